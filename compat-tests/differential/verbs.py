@@ -106,7 +106,7 @@ MISSING = {
     "Replication": ["admin replicate info s3"],
     "Administration": [
         "ilm tier list s3", "batch list s3", "idp openid list s3", "idp ldap list s3", "admin config get s3 region",
-        "admin kms key list s3", "admin trace s3", "admin logs s3", "admin service unfreeze s3",
+        "admin kms key list s3", "admin logs s3", "admin service unfreeze s3",
         "admin cluster iam export s3", "admin cluster bucket export s3/data"],
 }
 CORS = "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>"
@@ -140,7 +140,7 @@ def verbs_that_differ(s3):
     yield s3.mc("cors set s3/data cors.xml").differs("CORS", "ok")
     for row, commands in MISSING.items():
         for line in commands:
-            streams = s3.name == "MinIO" and re.match("watch|admin (trace|logs)", line)
+            streams = s3.name == "MinIO" and re.match("watch|admin logs", line)
             yield s3.mc(line, seconds=2 if streams else 20).differs(row, "fails")
 
 

@@ -162,6 +162,34 @@ metrics() {
   same "$(status "$url/minio/v2/metrics/cluster")" 403
 }
 
+trace() {
+  timeout 60 mc admin trace local >all.trace 2>&1 &
+  local all=$!
+  timeout 60 mc admin trace --errors --verbose local >errors.trace 2>&1 &
+  local errors=$!
+  for _ in $(seq 100); do
+    echo text | mc pipe local/plain/traced
+    status "$url/plain/traced"
+    grep -q '200 OK.*plain/traced' all.trace && grep -q '403 Forbidden' errors.trace && break
+    sleep 0.2
+  done
+  kill "$all" "$errors"
+  has '200 OK.* s3\..*plain/traced' cat all.trace
+  has 'GET /plain/traced' cat errors.trace
+  same "$(grep -c '200 OK\|Signature' errors.trace)" 0
+  mc admin user add local viewer the-secret-of-viewer
+  mc alias set viewer "$url" viewer the-secret-of-viewer
+  # mc does not show the body of this refusal.
+  refuses "Unable to listen" timeout 20 mc admin trace viewer
+  mc admin policy attach local consoleAdmin --user viewer
+  timeout 60 mc admin trace viewer >viewer.trace 2>&1 &
+  local viewer=$!
+  for _ in $(seq 100); do status "$url/plain/traced"; grep -q traced viewer.trace && break; sleep 0.2; done
+  mc admin user disable local viewer
+  wait "$viewer" || true
+  has EOF cat viewer.trace
+}
+
 missing() {
   refuses "see ambryctl" mc admin config get local region
   has "not supported" bash -c 'timeout 10 mc watch local/media 2>&1'
@@ -193,5 +221,6 @@ check "version, undo" versions
 check "retention, legalhold" locks
 check "ilm, cors, encrypt" settings
 check "the token of admin prometheus generate" metrics
+check "admin trace" trace
 check "admin and watch name what is missing" missing
 check "a restart with TLS and a region leaves existing buckets alone" restart

@@ -48,7 +48,7 @@ public static class AccessRules
         : PolicyRules.NeedsTrust(ask.Action, facts)
             ? (who.IsOfAccount || who.Kind == PrincipalKind.WebIdentity ? null : AccessReason.None)
         : who.IsUnlimitedAccount ? FindForAccount(who.Account, facts, state)
-        : who.IsOfAccount || who.Kind == PrincipalKind.Anonymous ? null
+        : who.IsOfAccount || who.Kind is PrincipalKind.Anonymous or PrincipalKind.LogDelivery ? null
         : AccessReason.None;
 
     private static AccessReason FindForOperator(Principal who, OperatorRight needed) =>

@@ -78,7 +78,7 @@ internal static class PolicyRules
         }
 
         if (facts.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets) && facts.Policy is { IsPublic: true }
-            && !IsWithin(who, facts.Owner))
+            && !IsWithin(who, facts.Owner) && who.Kind != PrincipalKind.LogDelivery)
         {
             return (default, Denial.RestrictPublicBuckets);
         }

@@ -2,6 +2,7 @@ using Ambry.Admin.Jobs;
 using Ambry.Gateway;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
+using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
@@ -28,6 +29,8 @@ internal interface INodeComponents
     AdminJobs Jobs { get; }
 
     WorkerRegistry Workers { get; }
+
+    AccessLog? AccessLog { get; }
 
     StorageNode? Storage { get; }
 

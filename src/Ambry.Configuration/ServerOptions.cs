@@ -84,6 +84,8 @@ internal sealed record ServerOptions
 
     public MaintenanceSettings Maintenance { get; init; } = new();
 
+    public AccessLogSettings AccessLog { get; init; } = new();
+
     public required RouterOptions Router { get; init; }
 
     public required TimeSpan DrainLimit { get; init; }

@@ -166,6 +166,7 @@ internal static class ServerSettings
         typeof(StorageSettings),
         typeof(MetadataSettings),
         typeof(MaintenanceSettings),
+        typeof(AccessLogSettings),
         typeof(HandleSettings),
         typeof(PeerSettings),
         typeof(PeerTimeouts));
@@ -219,6 +220,7 @@ internal static class ServerSettings
             Storage = StorageSettings.Read(settings),
             Replication = PeerSettings.ReadReplication(settings),
             Maintenance = MaintenanceSettings.Read(settings),
+            AccessLog = AccessLogSettings.Read(settings),
             MetadataStore = metadata,
             Router = new RouterOptions { MemoryBudgetBytes = settings.Get(RouterMemory) },
             DrainLimit = settings.Get(DrainLimit),

@@ -11,6 +11,7 @@ internal sealed class GatewayMetrics
     private readonly Counter<long> _aborts;
     private readonly Counter<long> _refusals;
     private readonly Counter<long> _overBudget;
+    private readonly Counter<long> _bucketLogLines;
 
     public GatewayMetrics(Meter meter)
     {
@@ -22,6 +23,8 @@ internal sealed class GatewayMetrics
             "ambry.gateway.proofs.refused", "{request}", "Requests that failed authentication");
         _overBudget = meter.CreateCounter<long>(
             "ambry.gateway.policy.budget_exceeded", "{request}", "Requests whose policies took too much work to match");
+        _bucketLogLines = meter.CreateCounter<long>(
+            "ambry.gateway.bucket_log.lines", "{line}", "Lines of server access logs: delivered, refused or dropped");
     }
 
     public void Finished(string operation, int status, TimeSpan duration) => _duration.Record(
@@ -37,4 +40,7 @@ internal sealed class GatewayMetrics
 
     /// <param name="reason">The returned error code, or Anonymous for a request without credentials.</param>
     public void Refused(string reason) => _refusals.Add(1, new KeyValuePair<string, object?>("reason", reason));
+
+    public void BucketLogLines(string outcome, int count) =>
+        _bucketLogLines.Add(count, new KeyValuePair<string, object?>("outcome", outcome));
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Encryption;
 using Ambry.S3.Auth;
 using Ambry.S3.Xml;
@@ -59,6 +60,18 @@ public sealed record GatewayOptions
     /// both.
     /// </summary>
     public bool LogsRequests { get; init; }
+
+    /// <summary>Null records nothing.</summary>
+    public IAccessSink? AccessLog { get; init; }
+
+    /// <summary>How many buckets, and how many accounts, have traffic metrics of their own.</summary>
+    public int MetricNamesMax { get; init; } = 200;
+
+    /// <summary>How long the lines of a bucket's server access log wait for more.</summary>
+    public TimeSpan BucketLogInterval { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The undelivered lines of all buckets. One log object has up to an eighth of it.</summary>
+    public long BucketLogBytesMax { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>The length of a day in lifecycle rules; shorter only on test systems.</summary>
     public TimeSpan LifecycleDay { get; init; } = TimeSpan.FromDays(1);

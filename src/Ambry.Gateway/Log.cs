@@ -81,4 +81,14 @@ internal static partial class Log
         LogLevel.Error,
         "The policy of bucket {BucketId} is unreadable and denies all requests until its owner replaces or deletes it")]
     public static partial void PolicyUnreadable(ILogger logger, ulong bucketId);
+
+    [LoggerMessage(
+        7040,
+        LogLevel.Warning,
+        "The server access log of {Bucket} was not delivered to {Target}: {Error}. The target must exist and allow "
+            + "s3:PutObject to the service logging.s3.amazonaws.com.")]
+    public static partial void BucketLogRefused(ILogger logger, string bucket, string? target, string error);
+
+    [LoggerMessage(7041, LogLevel.Warning, "The last server access logs were not delivered: {Fault}")]
+    public static partial void BucketLogsNotFlushed(ILogger logger, string fault);
 }

@@ -25,6 +25,7 @@ internal sealed class ObjectRules
             [BucketDocumentKind.Cors] = Cors = new CorsDocument(store),
             [BucketDocumentKind.Encryption] = Encryption.Document,
             [BucketDocumentKind.Lifecycle] = Lifecycle = new LifecycleRulesDocument(store, options.LifecycleDay),
+            [BucketDocumentKind.Logging] = Logging = new LoggingDocument(store, buckets),
             [BucketDocumentKind.ObjectLock] = new ObjectLockDocument(store),
             [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
             [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts),
@@ -47,4 +48,6 @@ internal sealed class ObjectRules
     public LifecycleRulesDocument Lifecycle { get; }
 
     public PolicyDocument Policy { get; }
+
+    public LoggingDocument Logging { get; }
 }

@@ -1,11 +1,14 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
 using Ambry.S3.Errors;
@@ -42,6 +45,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Authorizer _authorizer;
     private readonly OperationHandlers _handlers;
     private readonly ErrorResponses _errors;
+    private readonly AccessRecorder _recorder;
 
     public S3Gateway(
         IObjectStore store,
@@ -78,6 +82,9 @@ public sealed class S3Gateway : IDisposable
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
+        var logWriter = new BucketLogWriter(InProcess, rules.Logging, _owners, ids, time);
+        BucketLogs = new BucketLogs(logWriter, options, _metrics, time, loggers.CreateLogger(AccessAudit.Category));
+        _recorder = new AccessRecorder(options, new(_meter, options.MetricNamesMax, time), BucketLogs, time);
         _errors = new ErrorResponses(options, call =>
         {
             ApplyStandardHeaders(call);
@@ -92,6 +99,21 @@ public sealed class S3Gateway : IDisposable
     public InProcessS3 InProcess { get; }
 
     public RootBuckets RootBuckets { get; }
+
+    public BucketLogs BucketLogs { get; }
+
+    /// <summary>
+    /// Returns a verified credential with its present policies, for a response that outlives its signature. Null once
+    /// the key is revoked, has expired or has another secret.
+    /// </summary>
+    public async ValueTask<S3Credential?> RefreshAsync(S3Credential verified, CancellationToken token) =>
+        await _credentials.FindAsync(verified.AccessKey, verified.SessionToken, token) is { } present
+        && !(present.ExpiresAt <= _time.GetUtcNow()) && present.HashSecret([]).SequenceEqual(verified.HashSecret([]))
+            ? present
+            : null;
+
+    /// <summary>Records a removal by a lifecycle rule in the access log and in the bucket's log.</summary>
+    public void NoteExpired(BucketRecord bucket, DueItem item) => _recorder.NoteExpired(bucket, item);
 
     /// <summary>Lends the gateway's signature check, logs and metrics to one request of IAM or STS.</summary>
     public ServiceRequest BeginServiceRequest(HttpContext context)
@@ -115,6 +137,7 @@ public sealed class S3Gateway : IDisposable
         {
             CorsRules = _cors.Default,
             Audit = _audit,
+            Recorder = _recorder,
         };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
@@ -124,6 +147,7 @@ public sealed class S3Gateway : IDisposable
         }
         catch (Exception gone) when (RequestFaults.IsClientGone(gone, context))
         {
+            call.IsClientGone = true;
             Log.ClientGone(_logger, call.Ids.RequestId, call.OperationName);
         }
         catch (Exception exception)
@@ -134,6 +158,7 @@ public sealed class S3Gateway : IDisposable
         var elapsed = _time.GetElapsedTime(started);
         _metrics.Finished(call.OperationName, context.Response.StatusCode, elapsed);
         LogRequest(call, elapsed);
+        _recorder.NoteFinished(call, elapsed);
         RequestSpans.Describe(span, call);
     }
 
@@ -259,6 +284,7 @@ public sealed class S3Gateway : IDisposable
             Log.ResponseAborted(_logger, exception, call.Ids.RequestId, call.OperationName, call.BytesSent);
             _metrics.Aborted(call.OperationName);
             RequestSpans.MarkAborted(span);
+            call.ErrorCode = "ResponseAborted";
             call.Http.Abort();
             return;
         }

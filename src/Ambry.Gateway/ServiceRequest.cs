@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using Ambry.Access;
+using Ambry.Access.Records;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Auth;
 using Ambry.S3.Errors;
@@ -25,6 +27,7 @@ public sealed class ServiceRequest
     private readonly long _started;
     private S3Request? _head;
     private string _accessKey = "-";
+    private Principal _caller = Principal.Anonymous;
 
     internal ServiceRequest(
         S3Call call,
@@ -46,6 +49,12 @@ public sealed class ServiceRequest
 
     /// <summary>The name in logs and metrics, from a closed set.</summary>
     public string Operation { get; set; } = "UnknownAction";
+
+    /// <summary>Whether the operation changes identities or permissions.</summary>
+    public bool IsChange { get; set; }
+
+    /// <summary>The entities that the request names, for the access log; never a secret.</summary>
+    public string? Detail { get; set; }
 
     /// <exception cref="S3Exception">The headers are too long.</exception>
     public S3Request Head => _head ??= RequestReader.Read(_call.Http, _options.HeaderBytesMax);
@@ -69,6 +78,7 @@ public sealed class ServiceRequest
             if (credential is not null)
             {
                 _accessKey = credential.AccessKey;
+                _caller = credential.Principal;
                 _call.Http.Features.Get<IClientConnection>()?.Trust();
             }
 
@@ -91,6 +101,7 @@ public sealed class ServiceRequest
         if (RequestFaults.IsClientGone(exception, _call.Http))
         {
             Log.ClientGone(_logger, Id, Operation);
+            Record(AccessRecord.ClientGoneStatus, errorCode: null, bytesIn: 0);
             return null;
         }
 
@@ -106,6 +117,7 @@ public sealed class ServiceRequest
     {
         var (response, elapsed) = (_call.Http.Response, _time.GetElapsedTime(_started));
         _metrics.Finished(Operation, response.StatusCode, elapsed);
+        Record(response.StatusCode, errorCode, bytesIn);
         var level = _options.LogsRequests ? LogLevel.Information : LogLevel.Debug;
         Log.RequestFinished(
             _logger,
@@ -146,6 +158,29 @@ public sealed class ServiceRequest
         {
             // The S3 pipeline reports the malformed request.
             return false;
+        }
+    }
+
+    private void Record(int status, string? errorCode, long bytesIn)
+    {
+        var category = AccessRecorder.Classify(IsChange, _caller.IsOfAccount, status);
+        if (_options.AccessLog is { } log && log.Wants(category))
+        {
+            log.Add(category, new AccessRecord(_time.GetUtcNow(), "iam", Operation, _caller.Name, status)
+            {
+                Error = errorCode,
+                Arn = _caller.Kind == PrincipalKind.Account ? null : _caller.Arn,
+                Account = _caller.AccountNumber,
+                AccessKey = _caller.IsOfAccount ? _accessKey : null,
+                Address = Origin.Address?.ToString(),
+                Method = AccessRecord.Cut(_call.Http.Request.Method),
+                Detail = AccessRecord.Cut(Detail, 1024),
+                BytesIn = bytesIn,
+                BytesOut = _call.Http.Response.ContentLength ?? 0,
+                Microseconds = (long)_time.GetElapsedTime(_started).TotalMicroseconds,
+                RequestId = Id,
+                UserAgent = AccessRecord.Cut(_call.Http.Request.Headers.UserAgent),
+            });
         }
     }
 

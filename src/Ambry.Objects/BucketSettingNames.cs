@@ -37,4 +37,7 @@ public static class BucketSettingNames
 
     /// <summary>The bucket's ACL; absent for a private bucket.</summary>
     public const string Acl = "acl";
+
+    /// <summary>The target of the server access log, as the XML document that S3 returns.</summary>
+    public const string Logging = "logging";
 }

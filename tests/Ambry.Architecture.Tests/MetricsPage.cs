@@ -4,10 +4,12 @@ using Ambry.Admin.Metrics;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Gateway;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Handles;
 using Ambry.Host.Connections;
 using Ambry.Metadata;
 using Ambry.Network;
+using Ambry.Node.AccessLogs;
 using Ambry.Node.Credentials;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
@@ -35,8 +37,8 @@ internal static class MetricsPage
         page.Append("# Metrics\n\n");
         page.Append("Generated from the instruments and compared with them in a test; to write it anew, run the\n");
         page.Append("architecture tests with `AMBRY_UPDATE_DOCS=1`. Tags come from closed sets: operations, status\n");
-        page.Append("codes, errors, and the workers, disks and partitions of a node. Only usage names buckets and\n");
-        page.Append("owners.\n\n");
+        page.Append("codes, errors, and the workers, disks and partitions of a node. Only usage and traffic name\n");
+        page.Append("buckets and accounts.\n\n");
         page.Append("`GET /metrics` on the admin listener has all of these, and the `dotnet.*` instruments of the\n");
         page.Append("runtime: memory, its collector, threads and exceptions. [monitoring.md](monitoring.md) has\n");
         page.Append("alerts and a dashboard.\n");
@@ -90,6 +92,10 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         var collected = new MeasuredInstruments();
         collected.Listen();
         Measure(new GatewayMetrics(collected._meters.Create(new MeterOptions("Ambry.Gateway"))));
+        new TrafficMetrics(collected._meters.Create("Ambry.Gateway"), 1, TimeProvider.System).Add("b", "a", 200, 1, 1);
+        using var disk = new FileDisk(collected._folder.FullName);
+        new AccessLog(disk, new(), new RandomIdSource(), TimeProvider.System, NullLogger.Instance)
+            .Watch(collected._meters);
         Measure(new NetworkMetrics(collected._meters));
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
@@ -176,6 +182,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Aborted("GetObject");
         metrics.Refused("SignatureDoesNotMatch");
         metrics.BudgetExceeded();
+        metrics.BucketLogLines("delivered", 1);
     }
 
     private static void Measure(NetworkMetrics metrics)

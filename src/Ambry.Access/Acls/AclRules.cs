@@ -48,7 +48,8 @@ internal static class AclRules
                 continue;
             }
 
-            if (grant.Grantee == AclGrantee.AllUsers || (grant.IsPublic && !isAnonymous))
+            if (grant.Grantee == AclGrantee.AllUsers || (grant.IsPublic && !isAnonymous)
+                || (grant.Grantee == AclGrantee.LogDelivery && who.Kind == PrincipalKind.LogDelivery))
             {
                 return PrincipalMatch.Indirect;
             }

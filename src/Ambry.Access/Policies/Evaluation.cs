@@ -53,6 +53,7 @@ internal readonly ref struct Evaluation
         "aws:principaltype" => Who.Kind == PrincipalKind.RoleSession ? "AssumedRole" : Who.Kind.ToString(),
         "aws:principaltag/" => key.FindTag(Who.Tags),
         "aws:tokenissuetime" => Who.IssuedAt,
+        "aws:principalisawsservice" when Who.Kind == PrincipalKind.LogDelivery => "true",
         "aws:principalisawsservice" or "aws:viaawsservice" => Who.Kind == PrincipalKind.Anonymous ? null : "false",
 
         // A client must not satisfy a condition with a header or parameter that its operation ignores.

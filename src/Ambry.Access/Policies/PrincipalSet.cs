@@ -9,6 +9,7 @@ internal sealed class PrincipalSet
     private readonly HashSet<string> _canonicalIds = [];
     private readonly HashSet<string> _identities = [];
     private readonly HashSet<string> _providers = [];
+    private readonly HashSet<string> _services = [];
     private readonly bool _isEverybody;
 
     public PrincipalSet(IEnumerable<(string Type, string Value)> entries)
@@ -46,7 +47,9 @@ internal sealed class PrincipalSet
     /// <param name="ids">The unique ids of ARNs and the generations of accounts; null to compare names only.</param>
     public PrincipalMatch Match(Principal who, IReadOnlyDictionary<string, string>? ids) => who.Kind switch
     {
-        PrincipalKind.Anonymous => _isEverybody ? PrincipalMatch.Indirect : PrincipalMatch.None,
+        PrincipalKind.LogDelivery when _services.Contains(who.Name) => PrincipalMatch.Direct,
+        PrincipalKind.Anonymous or PrincipalKind.LogDelivery =>
+            _isEverybody ? PrincipalMatch.Indirect : PrincipalMatch.None,
         PrincipalKind.WebIdentity => NamesProvider(who.Arn ?? "") ? PrincipalMatch.Direct : PrincipalMatch.None,
         _ when NamesCaller(who, ids) => PrincipalMatch.Direct,
         _ when _isEverybody || NamesIssuer(who, ids) => PrincipalMatch.Indirect,
@@ -64,6 +67,7 @@ internal sealed class PrincipalSet
     /// </summary>
     public bool Exempts(Principal who, IReadOnlyDictionary<string, string>? ids) =>
         _isEverybody
+        || (who.Kind == PrincipalKind.LogDelivery && _services.Contains(who.Name))
         || (NamesAccount(who, ids) && who.Boundary is null
             && (who.Kind == PrincipalKind.Account || NamesCaller(who, ids))
             && (who.Kind != PrincipalKind.RoleSession || NamesIssuer(who, ids)));
@@ -117,6 +121,7 @@ internal sealed class PrincipalSet
         {
             ("CanonicalUser", _) => (_canonicalIds, value),
             ("Federated", _) => (_providers, value),
+            ("Service", _) => (_services, value),
             ("AWS", _) when Arns.IsAccountNumber(value) => (_accountNumbers, value),
             ("AWS", ["arn", "aws", var service, "", var account, var name]) when Arns.IsAccountNumber(account) =>
                 (service, name.Split('/')) switch
@@ -129,8 +134,6 @@ internal sealed class PrincipalSet
             _ => default,
         };
         set?.Add(entry);
-
-        // No AWS service calls this store, so a service principal is valid and matches no caller.
-        return set is not null || type == "Service";
+        return set is not null;
     }
 }

@@ -43,8 +43,10 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
         IPAddress? address,
         CancellationToken token)
     {
+        var recorder = new AdminRecorder(process, operation, exchange, caller, address);
         if (AccessRules.DecideOperation(caller, operation.Action).Grant is null)
         {
+            recorder.Note(AdminStatus.Denied, note: null);
             return ToResult(new AdminError(AdminStatus.Denied, $"'{caller.Name}' may not do {operation.Action.Name}"));
         }
 
@@ -56,6 +58,7 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
         {
             bool isCutOff = call.IsCutOff || token.IsCancellationRequested;
             _audit.Note(caller, address, exchange.Request, (int)result.Status, call.Note, isCutOff);
+            recorder.Note(result.Status, call.Note);
         }
 
         return result;

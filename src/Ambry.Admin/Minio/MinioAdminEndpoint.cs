@@ -20,9 +20,13 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
     private static readonly TimeSpan TurnWaitMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>The parameters that the access log shows.</summary>
+    private static readonly string[] LoggedParameters =
+        ["accessKey", "name", "group", "status", "bucket", "policyName", "userOrGroup"];
+
     private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
         .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
-        .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations)
+        .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
         .ToFrozenDictionary(operation => operation.Route, StringComparer.Ordinal);
 
     private readonly SemaphoreSlim _changing = new(1, 1);
@@ -30,7 +34,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
     public async Task InvokeAsync(HttpContext http, S3Gateway gateway, IamServices iam, string rootUser)
     {
-        var exchange = new Exchange(http, gateway.BeginServiceRequest(http), iam, rootUser);
+        var exchange = new Exchange(http, gateway.BeginServiceRequest(http), iam, rootUser) { Gateway = gateway };
         QueryException? error = null;
         try
         {
@@ -42,7 +46,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
                 ?? (exchange.Request.Translate(exception) is { } fault
                     ? MinioErrors.Of(fault.Error.Code, fault.Error.Status, fault.Message)
                     : null);
-            if (error is null)
+            if (error is null || http.Response.HasStarted)
             {
                 return;
             }
@@ -66,7 +70,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
                 isCutOff: false);
         }
 
-        await WriteAsync(exchange);
+        exchange.Request.Detail = $"{exchange.Request.Detail} {exchange.Call?.Note}".Trim();
+        await (http.Response.HasStarted ? Task.CompletedTask : WriteAsync(exchange));
         exchange.Request.Finish(error?.Error.Code, exchange.Body.Length);
     }
 
@@ -101,6 +106,9 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
             ?? throw MinioErrors.Of(
                 "NotImplemented", 501, "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
         (exchange.Operation, exchange.Request.Operation) = (operation, $"MinioAdmin{operation.Action}");
+        exchange.Request.IsChange = operation.IsChange;
+        exchange.Request.Detail = string.Join(
+            ' ', LoggedParameters.Where(request.Query.ContainsKey).Select(key => $"{key}={request.Query[key]}"));
         exchange.Body = await QueryEndpoint.ReadBodyAsync(exchange.Http);
         S3Credential credential = await AuthenticateAsync(exchange);
         if (!operation.IsChange)
@@ -125,9 +133,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
     }
 
-    private async Task RunAsync(Exchange exchange, MinioOperation operation, S3Credential credential)
-    {
-        MinioCall call = exchange.Call = new MinioCall(operation, exchange.Http, credential, exchange.Body)
+    private MinioCall Begin(Exchange exchange, MinioOperation operation, S3Credential credential) =>
+        new(operation, exchange.Http, credential, exchange.Body)
         {
             Iam = exchange.Iam,
             RootUser = exchange.RootUser,
@@ -135,10 +142,23 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
             Dispatcher = dispatcher,
             Keys = exchange.Request.ReadKeys(),
         };
+
+    private async Task RunAsync(Exchange exchange, MinioOperation operation, S3Credential credential)
+    {
+        MinioCall call = exchange.Call = Begin(exchange, operation, credential);
         object? result = await operation.Run(call);
         if (!call.IsChecked)
         {
             throw new InvalidOperationException($"{operation.Route} did not check the caller's permission.");
+        }
+
+        if (result is MinioTrace trace)
+        {
+            await trace.WriteAsync(
+                exchange.Http.Response,
+                async () => await exchange.Gateway.RefreshAsync(credential, call.Token) is { } present
+                    && Begin(exchange, operation, present).IsAllowed());
+            return;
         }
 
         byte[] json = result is null ? [] : JsonSerializer.SerializeToUtf8Bytes(result);
@@ -149,6 +169,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
     /// <summary>The parts of a request that its response, log line and audit line need.</summary>
     private sealed record Exchange(HttpContext Http, ServiceRequest Request, IamServices Iam, string RootUser)
     {
+        public required S3Gateway Gateway { get; init; }
+
         public MinioOperation? Operation { get; set; }
 
         public MinioCall? Call { get; set; }

@@ -10,7 +10,7 @@ namespace Ambry.Gateway.Authorization;
 internal sealed class AccessAudit(ILoggerFactory loggers, GatewayOptions options, TimeProvider time)
 {
     /// <summary>The host writes this category at any log level.</summary>
-    private const string Category = "Ambry.Audit";
+    public const string Category = "Ambry.Audit";
 
     private readonly ILogger _logger = loggers.CreateLogger(Category);
 

@@ -41,6 +41,7 @@ internal sealed class Authorizer(
         }
 
         var bucket = RequireBucket(call, call.BucketName, await store.FindBucketAsync(call.BucketName, call.Aborted));
+        call.FoundBucket = bucket;
         call.Access = await buckets.FindAsync(bucket, call.Aborted);
         await PrefetchDocumentAsync(call);
         var target = new AccessTarget(bucket, call.Access, resource) { VersionId = call.VersionId };
@@ -218,6 +219,7 @@ internal sealed class Authorizer(
     {
         target = target with { Version = found?.Value?.Version };
         var decision = call.Permissions.DecideOperation(call, target, ofSource, out var action);
+        call.IsAllowedByAcl |= decision.Reason == AccessReason.Acl;
         return decision.Grant is { } grant ? new(grant) : RefuseAsync(call, target, found, decision, action, ofSource);
     }
 

@@ -132,9 +132,12 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
         && (ask.Action == "s3:PutObjectTagging"
             || (ask.Action == "s3:PutObjectAcl" && !target.Access.HasAcls));
 
-    /// <summary>Like a canned ACL, a grant to the writer or the bucket's owner needs no right of its own.</summary>
+    /// <summary>
+    /// Like a canned ACL, a grant to the writer or the bucket's owner needs no right of its own. Nor do the target
+    /// grants of a log object.
+    /// </summary>
     private static bool IsNeeded(OperationCall call, S3Ask ask, in AccessTarget target) => ask.When is null
-        || (ask.When(call.Request.Headers)
+        || (ask.When(call.Request.Headers) && call.Caller.Kind != PrincipalKind.LogDelivery
             && !(ask.Action == "s3:PutObjectAcl" && AclHeaders.GrantsOnlyTo(
                 call.Request.Headers, call.Target.Query, call.Caller.CanonicalId, target.Bucket!.Owner)));
 }

@@ -7,6 +7,9 @@ public enum BucketDocumentKind
     Encryption,
     Lifecycle,
 
+    /// <summary>Cannot be deleted; an empty document turns it off.</summary>
+    Logging,
+
     /// <summary>Cannot be deleted.</summary>
     ObjectLock,
     Ownership,

@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Access.Records;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
@@ -42,7 +43,8 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         var bounds = new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = call.Aborted };
         await Parallel.ForAsync(0, results.Length, bounds, async (index, token) =>
         {
-            results[index] = await DeleteAsync(call, request.Items[index], deciding, token);
+            (results[index], var status) = await DeleteAsync(call, request.Items[index], deciding, token);
+            Record(call, results[index], status, deciding);
         });
         await ResponseDocuments.WriteAsync(
             call, StatusCodes.Status200OK, new DeleteResultDocument(results, request.IsQuiet));
@@ -64,7 +66,16 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         }
     }
 
-    private async ValueTask<XmlDeleted> DeleteAsync(
+    /// <param name="deciding">Also guards the HTTP context, which the record is read from.</param>
+    private static void Record(S3Call call, XmlDeleted result, int status, Lock deciding)
+    {
+        lock (deciding)
+        {
+            call.Recorder?.NoteDeleted(call, result, status);
+        }
+    }
+
+    private async ValueTask<ItemResult> DeleteAsync(
         S3Call call, DeleteObjectsItem item, Lock deciding, CancellationToken token)
     {
         if (item.Key.Length > S3Target.KeyLengthMaxBytes)
@@ -89,13 +100,27 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         if (decision.Grant is null)
         {
             var denial = Permissions.Deny(call, action, target, decision.Denial);
-            return Failed(item, denial.Error) with { Message = denial.Message };
+            return Failed(item, denial.Error, denial.Message);
         }
 
-        var deleted = await store.DeleteObjectAsync(
-            ObjectPath.Of(decision.Grant, call.Approved),
-            Deletions.RequestOf(call, item.VersionId, condition),
-            token);
+        try
+        {
+            return await RemoveAsync(call, item, ObjectPath.Of(decision.Grant, call.Approved), condition, token);
+        }
+        catch (Exception fault) when (fault is not S3Exception)
+        {
+            // The key may be deleted all the same.
+            var (result, status) = Failed(item, S3Errors.InternalError);
+            status = call.Aborted.IsCancellationRequested ? AccessRecord.ClientGoneStatus : status;
+            Record(call, result with { Code = "Interrupted" }, status, deciding);
+            throw;
+        }
+    }
+
+    private async ValueTask<ItemResult> RemoveAsync(
+        S3Call call, DeleteObjectsItem item, ObjectPath path, WriteCondition condition, CancellationToken token)
+    {
+        var deleted = await store.DeleteObjectAsync(path, Deletions.RequestOf(call, item.VersionId, condition), token);
         call.Audit?.NoteDeleted(call, deleted);
         if (deleted.Error == ObjectError.NoSuchBucket)
         {
@@ -105,15 +130,18 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
 
         var marker = deleted.Value is { Version.IsDeleteMarker: true } made ? made.VersionId : null;
         return deleted.Error == ObjectError.None || deleted.WasAbsent(condition)
-            ? new XmlDeleted(item.Key, item.VersionId, marker, Code: null, Message: null)
+            ? new(new(item.Key, item.VersionId, marker, Code: null, Message: null), StatusCodes.Status204NoContent)
             : Failed(item, deleted.Error);
     }
 
     // A malformed version id is an invalid argument in a single delete, but a missing version in a bulk delete.
-    private static XmlDeleted Failed(DeleteObjectsItem item, ObjectError error) => error == ObjectError.InvalidVersionId
+    private static ItemResult Failed(DeleteObjectsItem item, ObjectError error) => error == ObjectError.InvalidVersionId
         ? Failed(item, S3Errors.NoSuchVersion)
-        : Failed(item, ObjectErrorMap.ToS3Error(error)) with { Message = ObjectErrorMap.MessageOf(error) };
+        : Failed(item, ObjectErrorMap.ToS3Error(error), ObjectErrorMap.MessageOf(error));
 
-    private static XmlDeleted Failed(DeleteObjectsItem item, S3Error error) =>
-        new(item.Key, item.VersionId, MarkerVersionId: null, error.Code, error.Message);
+    private static ItemResult Failed(DeleteObjectsItem item, S3Error error, string? message = null) =>
+        new(new(item.Key, item.VersionId, MarkerVersionId: null, error.Code, message ?? error.Message), error.Status);
+
+    /// <param name="Status">The status that a single delete would have had.</param>
+    private readonly record struct ItemResult(XmlDeleted Deleted, int Status);
 }

@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.Access.Acls;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
@@ -46,7 +47,7 @@ internal static class ObjectAcls
 
     /// <summary>The store's root writes on behalf of the bucket's owner, who must be able to read the object.</summary>
     private static string OwnerOfNew(OperationCall call) =>
-        !call.Access.HasAcls || call.Permissions.IsRoot(call.Caller)
+        !call.Access.HasAcls || call.Permissions.IsRoot(call.Caller) || call.Caller.Kind == PrincipalKind.LogDelivery
         || (call.Access.Ownership == ObjectOwnership.BucketOwnerPreferred
             && call.Header(AclHeaders.Canned)?.Trim() == AclHeaders.BucketOwnerFullControl)
             ? call.BucketOwner

@@ -17,6 +17,7 @@ internal readonly record struct ObjectSelection(int Status, long Offset, long Le
     /// <summary>Evaluates conditions, part number and range, in this order.</summary>
     public static ObjectSelection Of(OperationCall call, StoredObject source, TimeProvider time)
     {
+        call.ObjectSizeBytes = source.Version.SizeBytes;
         CheckConditions(call, source, time);
         var range = call.Header("Range");
         if (call.Parameter("partNumber") is not { } partNumber)

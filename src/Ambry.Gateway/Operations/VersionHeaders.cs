@@ -16,6 +16,7 @@ internal static class VersionHeaders
     /// <summary>Sets nothing if the bucket never had versioning.</summary>
     public static void Apply(S3Call call, StoredObject version)
     {
+        (call.AnsweredVersionId, call.AnsweredDeleteMarker) = (version.VersionId, version.Version.IsDeleteMarker);
         Set(call, VersionId, version.VersionId);
         Set(call, DeleteMarker, version.Version.IsDeleteMarker ? "true" : null);
     }
@@ -23,6 +24,7 @@ internal static class VersionHeaders
     /// <summary>For write responses, which omit the null version's id. Only reads report it.</summary>
     public static void ApplyWritten(S3Call call, StoredObject version)
     {
+        call.AnsweredVersionId = version.VersionId;
         Set(call, VersionId, version.VersionId == VersionIds.Null ? null : version.VersionId);
         LifecycleHeaders.Apply(call, version);
     }
@@ -30,7 +32,8 @@ internal static class VersionHeaders
     /// <summary>For a version that was requested by id and no longer exists.</summary>
     public static void Apply(S3Call call, string versionId) => Set(call, VersionId, versionId);
 
-    public static void ApplySource(S3Call call, string? versionId) => Set(call, CopySourceVersionId, versionId);
+    public static void ApplySource(S3Call call, string? versionId) =>
+        Set(call, CopySourceVersionId, call.AnsweredSourceVersionId = versionId);
 
     /// <summary>The headers for the delete marker that caused an error, if any.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> OfError(ObjectError error, StoredObject? marker)

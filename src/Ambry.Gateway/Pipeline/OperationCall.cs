@@ -89,6 +89,24 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
     /// <summary>For the log line of a request that may have failed early.</summary>
     public string OperationName => _operation?.Name ?? "-";
 
+    /// <summary>Null if the request failed before this step, like the other known parts.</summary>
+    public S3Target? KnownTarget => _target;
+
+    public S3Operation? KnownOperation => _operation;
+
+    public S3Authentication? KnownAuthentication => _authentication;
+
+    public NamedSource? KnownSource => _source;
+
+    /// <summary>The requested bucket if it exists, even when access is denied. Only for logs and metrics.</summary>
+    public BucketRecord? FoundBucket { get; set; }
+
+    /// <summary>Whether the request needed an ACL's grant.</summary>
+    public bool IsAllowedByAcl { get; set; }
+
+    /// <summary>The whole size of the object that is read.</summary>
+    public long? ObjectSizeBytes { get; set; }
+
     /// <summary>The path as sent, for error documents.</summary>
     public string Resource => _target?.RawPath ?? "/";
 

@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Authorization;
 using Ambry.Objects.Lifecycle;
 using Ambry.S3.CrossOrigin;
@@ -39,6 +40,18 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     /// <summary>The returned error code; null on success.</summary>
     public string? ErrorCode { get; set; }
+
+    public bool IsClientGone { get; set; }
+
+    /// <summary>Null for a request of IAM or STS.</summary>
+    public AccessRecorder? Recorder { get; init; }
+
+    /// <summary>For the access log, because a kept-alive response has no such header.</summary>
+    public string? AnsweredVersionId { get; set; }
+
+    public string? AnsweredSourceVersionId { get; set; }
+
+    public bool AnsweredDeleteMarker { get; set; }
 
     public override ClientOrigin FindOrigin(GatewayOptions options) => ClientOrigin.Of(Http, options.TrustedProxies);
 

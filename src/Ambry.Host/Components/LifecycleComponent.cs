@@ -15,7 +15,11 @@ internal static class LifecycleComponent
     private const double PollSecondsMax = 5;
 
     public static LifecycleServices Open(
-        ComponentLifetime lifetime, S3ComponentSetup setup, ShardedMetadataStore metadata, ObjectsMetrics? metrics)
+        ComponentLifetime lifetime,
+        S3ComponentSetup setup,
+        ShardedMetadataStore metadata,
+        ObjectsMetrics? metrics,
+        Action<BucketRecord, DueItem> onRemoved)
     {
         NodeContext node = setup.Node;
         var logger = node.Logs.CreateLogger<LifecycleWorker>();
@@ -24,6 +28,7 @@ internal static class LifecycleComponent
             Day = setup.Options.LifecycleDay,
             RemovalsPerSecond = node.Options.S3!.LifecycleRate,
             Metrics = metrics,
+            OnRemoved = onRemoved,
         };
         if (services.Day.TotalDays < 1)
         {

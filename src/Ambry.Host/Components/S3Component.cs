@@ -81,12 +81,13 @@ internal static class S3Component
 
         var usage = new UsageWorker(metadataStore.Quotas, node.Meters);
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
-        var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics);
+        var lifecycle = LifecycleComponent.Open(parts, setup, metadataStore, metrics, gateway.NoteExpired);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
         QueryEndpoint query = QueryComponent.Open(parts, gateway, setup.Options, setup.Query!, logs);
         ILogger workerLog = logs.CreateLogger("Ambry.Host.Workers");
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
+        parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval, time, workerLog);
         return new OpenS3(gateway, query, consistency, lifecycle);
     }
 

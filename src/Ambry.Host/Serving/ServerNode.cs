@@ -15,6 +15,7 @@ using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Node;
+using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
@@ -81,6 +82,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public AdminJobs Jobs { get; private set; } = null!;
 
     public WorkerRegistry Workers => _node.Lifetime.Workers;
+
+    public AccessLog? AccessLog { get; private set; }
 
     /// <summary>Null without the data role.</summary>
     public StorageNode? Storage { get; private set; }
@@ -158,6 +161,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         // A job would take the drain for a fault of the store.
         await Jobs.DisposeAsync();
+        await (S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask);
         await DrainMetadataAsync();
         await (_network?.DrainAsync() ?? Task.CompletedTask);
     }
@@ -175,6 +179,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
         Fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));
+        AccessLog = AccessLog.Open(_node);
         _network = _options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
 
         // Opening a log reserves space. A delete needs the metadata log, so that log is served first on a tight disk.
@@ -288,7 +293,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
             return;
         }
 
-        GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3) };
+        GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
         var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {

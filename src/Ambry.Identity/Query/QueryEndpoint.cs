@@ -19,6 +19,13 @@ internal sealed class QueryEndpoint(
 
     private const int ReadBytes = 4096;
 
+    /// <summary>The parameters that the access log shows. Others may hold tokens.</summary>
+    private static readonly string[] LoggedParameters =
+    [
+        "UserName", "NewUserName", "GroupName", "NewGroupName", "RoleName", "RoleArn", "RoleSessionName", "PolicyName",
+        "PolicyArn", "VersionId", "PermissionsBoundary", "AccessKeyId", "Status", "OpenIDConnectProviderArn",
+    ];
+
     private readonly AccessState _state = new(options.OwnerId);
 
     public async Task InvokeAsync(HttpContext http)
@@ -109,6 +116,9 @@ internal sealed class QueryEndpoint(
 
         exchange.Service = action.Service;
         exchange.Request.Operation = action.Name;
+        exchange.Request.IsChange = action.ChangesAccess;
+        exchange.Request.Detail = string.Join(
+            ' ', LoggedParameters.Where(key => parameters[key] is not null).Select(key => $"{key}={parameters[key]}"));
         return action;
     }
 

@@ -5,6 +5,9 @@ namespace Ambry.Objects.Lifecycle;
 /// <summary>A version or an upload that a rule removes. It has either an expiry or an upload id.</summary>
 public sealed record DueItem(string RuleId, ObjectKey Key, long SizeBytes, Expiry? Expiry, Guid? UploadId)
 {
+    /// <summary>Null for an upload and for a null version.</summary>
+    public string? VersionId { get; init; }
+
     /// <summary>The kind of item, as reports and metrics name it.</summary>
     public string Kind => Expiry?.Kind switch
     {

@@ -73,6 +73,7 @@ internal sealed class ItemRemover(LifecycleServices services)
         if (error == MetadataError.None)
         {
             services.Metrics?.Expired(item.Kind);
+            services.OnRemoved?.Invoke(bucket, item);
         }
 
         return error;

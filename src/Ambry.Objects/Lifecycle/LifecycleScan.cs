@@ -107,7 +107,10 @@ public sealed class LifecycleScan(
             byte newerMin = (byte)(rule.NoncurrentKept + 1);
             var expiry = new Expiry(
                 kind, VersionRef.Of(version), version.ReferenceId, rule.Tags, key.Current.Number, newerMin);
-            due.Add(new DueItem(rule.Id, key.Key, version.SizeBytes, expiry, UploadId: null));
+            due.Add(new DueItem(rule.Id, key.Key, version.SizeBytes, expiry, UploadId: null)
+            {
+                VersionId = version.IsNull ? null : VersionIds.Format(version),
+            });
         }
     }
 

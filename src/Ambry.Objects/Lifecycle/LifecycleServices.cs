@@ -21,6 +21,9 @@ public sealed record LifecycleServices(
 
     public ObjectsMetrics? Metrics { get; init; }
 
+    /// <summary>Called after each removal, also concurrently.</summary>
+    public Action<BucketRecord, DueItem>? OnRemoved { get; init; }
+
     /// <summary>The bucket's present lifecycle document; empty if it has none or was deleted.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> FindDocumentAsync(BucketRecord bucket, CancellationToken token) =>
         await Metadata.FindRecordAsync(bucket.Ref, token) is { } present

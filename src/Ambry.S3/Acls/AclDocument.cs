@@ -40,15 +40,22 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
     {
         output.OpenDocument(Root);
         Show(Acl.Owner).WriteTo(output, "Owner");
-        output.Open(List);
-        foreach (var (grantee, account, permission) in Acl.Grants)
+        WriteGrants(output, List, Acl.Grants, Show);
+        output.Close(Root);
+    }
+
+    internal static void WriteGrants(
+        XmlOutput output, string element, IReadOnlyList<AclGrant> grants, Func<string, XmlOwner>? show)
+    {
+        output.Open(element);
+        foreach (var (grantee, account, permission) in grants)
         {
             output.Open("Grant");
             output.OpenTyped("Grantee", grantee == AclGrantee.Account ? "CanonicalUser" : "Group");
             if (grantee == AclGrantee.Account)
             {
                 output.Element("ID", account);
-                output.Element("DisplayName", Show(account).DisplayName);
+                output.Element("DisplayName", show?.Invoke(account).DisplayName);
             }
             else
             {
@@ -60,8 +67,7 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
             output.Close("Grant");
         }
 
-        output.Close(List);
-        output.Close(Root);
+        output.Close(element);
     }
 
     private static List<AclGrant> ReadGrants(XmlReader reader)

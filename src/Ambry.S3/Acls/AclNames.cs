@@ -46,4 +46,14 @@ public static class AclNames
 
     internal static S3Exception Invalid(string message, string name, string value) =>
         new(S3Errors.InvalidArgument, message) { Extras = [new("ArgumentName", name), new("ArgumentValue", value)] };
+
+    /// <summary>Returns the x-amz-grant-* headers that ask for these grants.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> ToHeaders(IEnumerable<AclGrant> grants) =>
+        from grant in grants
+        group grant.Grantee == AclGrantee.Account
+            ? $"id=\"{grant.Account}\""
+            : $"uri=\"{Groups.First(known => known.Grantee == grant.Grantee).Uri}\""
+        by Permissions.First(known => known.Permission == grant.Permission).Name into same
+        select KeyValuePair.Create(
+            $"x-amz-grant-{same.Key.ToLowerInvariant().Replace('_', '-')}", string.Join(", ", same));
 }

@@ -295,6 +295,9 @@ public static class S3Errors
         400,
         "The storage class you specified is not valid");
     public static readonly S3Error InvalidTag = new("InvalidTag", 400, "The tag provided was not a valid tag.");
+    public static readonly S3Error InvalidTargetBucketForLogging =
+        new("InvalidTargetBucketForLogging", 400, "The target bucket cannot receive logs.");
+
     public static readonly S3Error NoSuchKey = new("NoSuchKey", 404, "The specified key does not exist.");
     public static readonly S3Error NoSuchVersion = new("NoSuchVersion", 404, "The specified version does not exist.");
     public static readonly S3Error NotModified = new("NotModified", 304, "Not Modified");
@@ -412,7 +415,7 @@ public static class S3Errors
         InvalidBucketState, InvalidBucketAclWithObjectOwnership, InvalidBucketOwnerAWSAccountID,
         InvalidLocationConstraint, NoSuchBucket,
         OperationAborted, PermanentRedirect, Redirect, TemporaryRedirect, TooManyBuckets, QuotaExceeded,
-        InvalidRedirectLocation,
+        InvalidRedirectLocation, InvalidTargetBucketForLogging,
         AccessControlListNotSupported, AccessForbidden, ConditionalRequestConflict, InvalidEncryptionAlgorithmError,
         InvalidObjectState, InvalidRange, InvalidStorageClass, InvalidTag, NoSuchKey, NoSuchVersion, NotModified,
         PreconditionFailed, InvalidPart, InvalidPartOrder, InvalidPartNumber, TooManyParts, InvalidWriteOffset,

@@ -143,8 +143,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetBucketLogging, "GET", S3Level.Bucket, "logging")
         {
-            State = S3OperationState.Absent,
-            EmptyDocument = "BucketLoggingStatus",
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketLoggingTests",
         },
         new(S3OperationKind.GetBucketMetadataConfiguration, "GET", S3Level.Bucket, "metadataConfiguration"),
         new(S3OperationKind.GetBucketMetadataTableConfiguration, "GET", S3Level.Bucket, "metadataTable"),
@@ -269,7 +269,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "BucketLifecycleTests",
         },
-        new(S3OperationKind.PutBucketLogging, "PUT", S3Level.Bucket, "logging"),
+        new(S3OperationKind.PutBucketLogging, "PUT", S3Level.Bucket, "logging")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketLoggingTests",
+        },
         new(S3OperationKind.PutBucketMetricsConfiguration, "PUT", S3Level.Bucket, "metrics") { Refinements = ["id"] },
         new(S3OperationKind.PutBucketNotificationConfiguration, "PUT", S3Level.Bucket, "notification"),
         new(S3OperationKind.PutBucketOwnershipControls, "PUT", S3Level.Bucket, "ownershipControls")

@@ -4,6 +4,7 @@ using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
+using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
@@ -28,6 +29,8 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
     public SecretSeal Seal => throw new NotSupportedException();
 
     public AdminJobs Jobs => null!;
+
+    public AccessLog? AccessLog => null;
 
     public WorkerRegistry Workers => throw new NotSupportedException();
 

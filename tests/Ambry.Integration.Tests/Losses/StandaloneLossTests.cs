@@ -85,6 +85,7 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         table.ShouldBe(LossTable.Refuses, "disk0/partitions/0/log/manifest", "removed", "emptied");
         table.ShouldBe(LossTable.Recovers, "mapping/manifest", "removed");
         table.ShouldBe(LossTable.Recovers, "admin_jobs", "removed", "emptied");
+        table.ShouldBe(LossTable.Recovers, "access_log", "removed", "emptied");
         foreach (string part in (string[])["fence", "disk0/ambry.fence", "disk0/partitions/0/index"])
         {
             table.ShouldBe(LossTable.Recovers, part, "removed", "emptied", "older");

@@ -130,6 +130,8 @@ internal static class ErrorTable
             Malformed = BadXml,
         },
         new(S3OperationKind.GetBucketLocation),
+        new(S3OperationKind.GetBucketLogging),
+        new(S3OperationKind.PutBucketLogging) { Body = "<BucketLoggingStatus/>", Malformed = BadXml },
         new(S3OperationKind.GetBucketVersioning),
         new(S3OperationKind.GetBucketOwnershipControls),
         new(S3OperationKind.GetBucketTagging) { Allowed = "404 NoSuchTagSet" },

@@ -20,6 +20,7 @@ public sealed class InProcessDocumentTests : InProcessTest
         [Kind.Lifecycle] = ("lifecycle", Nest(
             "LifecycleConfiguration Rule",
             $"<ID>a</ID><Filter/><Status>Enabled</Status>{Nest("Expiration Days", "1")}")),
+        [Kind.Logging] = ("logging", Nest("BucketLoggingStatus LoggingEnabled TargetBucket", "bucket")),
         [Kind.ObjectLock] = ("object-lock", Nest("ObjectLockConfiguration ObjectLockEnabled", "Enabled")),
         [Kind.Ownership] = ("ownershipControls", Ownership("ObjectWriter")),
         [Kind.Policy] = ("policy", Document(Allow("GetObject", "bucket/*", "*"))),
@@ -51,7 +52,7 @@ public sealed class InProcessDocumentTests : InProcessTest
         (await GetAlikeAsync(Owner, kind)).ShouldBe(shown);
 
         var deleted = await OutcomeAsync(S3.DeleteDocumentAsync(As(Owner), "bucket", kind, default));
-        var isPermanent = kind is Kind.ObjectLock or Kind.Versioning;
+        var isPermanent = kind is Kind.ObjectLock or Kind.Logging or Kind.Versioning;
         deleted.ShouldBe(isPermanent ? Show(await SendAsync(Owner, $"DELETE {target}")) : "ok");
         (await GetAlikeAsync(Owner, kind)).ShouldStartWith(isPermanent ? shown : "404");
 
