@@ -30,10 +30,12 @@ internal sealed class AdminTarget : IDisposable
     public AdminClient Client { get; }
 
     /// <exception cref="UsageException">The address is invalid.</exception>
-    public static AdminTarget Of(ParseResult parsed, ControlStreams io)
+    public static AdminTarget Of(ParseResult parsed, ControlStreams io) => Of(parsed.GetValue(Admin)!, parsed, io);
+
+    /// <exception cref="UsageException">The address is invalid.</exception>
+    public static AdminTarget Of(string text, ParseResult parsed, ControlStreams io)
     {
         var faults = new Faults();
-        string text = parsed.GetValue(Admin)!;
         DataNodeId? node = ClusterArguments.Node(AdminLink.Bare(text), "--admin", faults);
         faults.ThrowIfAny();
         DataNodeId address = node!.Value;
