@@ -12,7 +12,7 @@ internal static class S3Command
     private static readonly IS3Case[] Cases =
     [
         new StartCase(), new GetCase(), new PutCase(), new NamesCase(), new TlsCase(), new ManyCase(), new SteadyCase(),
-        new SpaceCase(), new EncryptionCase(), new PolicyCase(), new BaselineCase(),
+        new SpaceCase(), new EncryptionCase(), new PolicyCase(), new AccessLogCase(), new BaselineCase(),
     ];
 
     private static readonly TimeSpan LongLength = TimeSpan.FromMinutes(10);
@@ -29,7 +29,7 @@ internal static class S3Command
 
     private static readonly Option<string?> Baseline = new("--baseline")
     {
-        Description = "Another ambry, such as an earlier commit's, for the case 'baseline'.",
+        Description = "Another ambry, such as an earlier commit's, for the cases 'baseline' and 'access-log'.",
     };
 
     private static readonly Option<double> Seconds = new("--seconds")
