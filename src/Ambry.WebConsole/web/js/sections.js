@@ -1,7 +1,8 @@
 // The entries of the main menu, in order. The first is the start page.
+import activity from "./activity/section.js";
 import buckets from "./buckets/section.js";
 import health from "./health/section.js";
 import keys from "./keys/section.js";
 import people from "./people/section.js";
 
-export default [buckets, keys, people, health];
+export default [buckets, keys, people, activity, health];

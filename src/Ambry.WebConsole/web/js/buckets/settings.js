@@ -1,5 +1,5 @@
 import { admin, allowed, mayAdmin, orNull } from "../kit/api.js";
-import { button, field, select } from "../kit/controls.js";
+import { button, check, field, select } from "../kit/controls.js";
 import { change, dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { count } from "../kit/format.js";
@@ -9,6 +9,7 @@ import { getSetting, putSetting, s3 } from "../kit/s3.js";
 import { emptyBucket } from "../objects/delete.js";
 import { MODES, MODES_HELP } from "../objects/lock.js";
 import { tagsCard } from "../objects/tags.js";
+import { allowLogDelivery } from "./log-delivery.js";
 import { usageCard } from "./quota.js";
 
 const editable = (title, content, mayEdit, edit, label = "Edit") =>
@@ -122,10 +123,12 @@ async function encryptionCard({ name, may }) {
 
 async function loggingCard({ name, may }) {
     const present = (await getSetting(name, "logging"))?.LoggingEnabled;
-    const submit = ({ TargetBucket, TargetPrefix }) =>
-        putSetting(name, "logging", {
+    const submit = async ({ TargetBucket, TargetPrefix, allows }) => {
+        await putSetting(name, "logging", {
             BucketLoggingStatus: TargetBucket ? { LoggingEnabled: { ...present, TargetBucket, TargetPrefix } } : {},
         });
+        if (TargetBucket && allows) await allowLogDelivery(name, TargetBucket, TargetPrefix);
+    };
     const edit = () =>
         change(
             "Server access logging",
@@ -135,6 +138,10 @@ async function loggingCard({ name, may }) {
                     help: "Another bucket of this account. Empty turns logging off.",
                 }),
                 field("Target prefix", "TargetPrefix", { value: present?.TargetPrefix ?? `${name}/` }),
+                check("Allow delivery in the target's policy", "allows", {
+                    checked: true,
+                    help: "The target receives logs only if it allows the service logging.s3.amazonaws.com to write.",
+                }),
             ],
             { submit },
         );

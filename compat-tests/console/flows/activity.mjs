@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { card, click, fillIn, follow, inspect, see, settled, signIn, submit, visit } from "../browser.mjs";
+import { allow, createBucket, createUser, HOSTILE, put, s3, s3As } from "../store.mjs";
+
+const Bucket = "watched";
+const nextPoll = (page) => page.waitForResponse(/activity\/trace/);
+let cleaner;
+
+async function apply(page, values) {
+    const shown = await page.locator("h1").elementHandle();
+    await fillIn(page, values);
+    await click(page, "Apply");
+    await page.waitForFunction((old) => !old.isConnected, shown);
+    await settled(page);
+}
+
+export default {
+    async "the live trace filters, and a pause loses no request"(page) {
+        await createBucket(Bucket);
+        await follow(page, "Activity");
+        await see(page, "Live requests");
+        await apply(page, { Bucket, "Key or prefix": "in/" });
+        await put(Bucket, { "out/other": "x", [`in/${HOSTILE}`]: "x" });
+        await assert.rejects(s3.getObject({ Bucket, Key: "in/missing" }));
+        await see(page, HOSTILE);
+        await see(page, "NoSuchKey");
+        await click(page, "Pause");
+        await put(Bucket, { "in/later": "x" });
+        for (let polls = 0; polls < 3; polls++) await nextPoll(page);
+        assert.equal(await page.getByText(/in\/later|out\/other/).count(), 0);
+        await click(page, "Resume");
+        await see(page, "in/later");
+        await inspect(page, "activity-live");
+    },
+
+    async "top names the busiest principal first"(page) {
+        cleaner = await createUser("cleaner", allow("s3:*", `arn:aws:s3:::${Bucket}/*`));
+        await visit(page, "activity/top", { bucket: Bucket });
+        for (const client of [s3, ...Array(5).fill(s3As(cleaner))])
+            await client.headObject({ Bucket, Key: "in/later" });
+        await see(page.locator("tbody tr").first(), "cleaner");
+        await click(page, "Pause");
+        await inspect(page, "activity-top");
+    },
+
+    async "the log shows who deleted one key of many"(page) {
+        const Objects = Array.from({ length: 120 }, (_, i) => ({ Key: `reports/${i}.pdf` }));
+        await s3As(cleaner).deleteObjects({ Bucket, Delete: { Objects } });
+        await follow(page, "Access log");
+        await click(page, "Show older");
+        await see(page, "CreateBucket");
+        await apply(page, { "Key or prefix": "reports/77", Period: "Last hour" });
+        await inspect(page, "activity-log");
+        await page.getByRole("button", { name: /^Details of DeleteObjects/ }).click();
+        await see(page.getByRole("dialog"), cleaner.accessKeyId);
+        await inspect(page, "activity-record");
+        await click(page, "Done");
+    },
+
+    async "server access logging is enabled together with the target's policy"(page) {
+        await createBucket("watched-logs");
+        await visit(page, `buckets/${Bucket}/settings`);
+        await card(page, "Server access logging").getByRole("button").click();
+        await submit(page, "Save", { "Target bucket": "watched-logs" });
+        assert.equal((await s3.getBucketLogging({ Bucket })).LoggingEnabled.TargetPrefix, "watched/");
+        assert.match(
+            (await s3.getBucketPolicy({ Bucket: "watched-logs" })).Policy,
+            /logging\.s3.*watched-logs\/watched/,
+        );
+        await s3.putBucketLogging({ Bucket, BucketLoggingStatus: {} });
+    },
+
+    async "a user without the right is not offered the page"() {
+        const page = await signIn(cleaner);
+        assert.equal(await page.getByRole("link", { name: "Activity" }).count(), 0);
+    },
+};
