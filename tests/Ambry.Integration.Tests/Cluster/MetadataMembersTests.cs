@@ -6,6 +6,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Control;
 using Ambry.Integration.Tests.Support;
+using Ambry.Testing.Metadata;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -219,7 +220,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
                 fault is AmazonServiceException or ShouldAssertException or HttpRequestException
                 && TimeProvider.System.GetElapsedTime(began) < (limit ?? Limit))
             {
-                await Task.Yield();
+                await Pauses.ForAsync(50);
             }
         }
     }
@@ -237,7 +238,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             catch (AmazonServiceException refused) when (refused.StatusCode == HttpStatusCode.ServiceUnavailable
                 && TimeProvider.System.GetElapsedTime(began) < Limit)
             {
-                await Task.Yield();
+                await Pauses.ForAsync(50);
             }
         }
     }
@@ -299,7 +300,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             ["members"] = new JsonArray(),
         };
         await _processes[i].StartAsync(settings, _map);
-        await EventuallyAsync(() => _processes[i].GetAsync("/cluster/status"));
+        await EventuallyAsync(() => _processes[i].GetAsync("/cluster/status"), ServerProcess.StartLimit);
     }
 
     private JsonObject Settings(int i, params string[] roles) => new()

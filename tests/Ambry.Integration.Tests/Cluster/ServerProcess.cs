@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ambry.Integration.Tests.Support;
+using Ambry.Testing.Metadata;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -12,7 +13,7 @@ namespace Ambry.Integration.Tests.Cluster;
 /// </summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
 
     private readonly HttpClient _client;
     private readonly string _folder;
@@ -97,6 +98,8 @@ internal sealed class ServerProcess : IAsyncDisposable
             {
                 last = fault.Message;
             }
+
+            await Pauses.ForAsync(50);
         }
     }
 

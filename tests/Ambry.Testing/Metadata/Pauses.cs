@@ -1,7 +1,7 @@
 namespace Ambry.Testing.Metadata;
 
 /// <summary>Short rests of loops that look again and again whether something holds in real time.</summary>
-internal static class Pauses
+public static class Pauses
 {
     public static async ValueTask ForAsync(int milliseconds)
     {
