@@ -17,6 +17,8 @@ internal sealed class ActionSet
         }
 
         _isNegated = isNegated;
+        NamesOperatorAction = !isNegated
+            && names.Any(name => name.StartsWith(OperatorAction.Prefix, StringComparison.OrdinalIgnoreCase));
         _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
         _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name, budget: null)).ToArray());
     }
@@ -27,6 +29,9 @@ internal sealed class ActionSet
         _patterns = [];
         _s3 = new BitArray(S3Actions.All.Select(contains).ToArray());
     }
+
+    /// <summary>Whether a pattern spells out the prefix of the admin operations.</summary>
+    public bool NamesOperatorAction { get; }
 
     public bool Contains(S3Action action) => _s3[action.Index];
 

@@ -14,26 +14,29 @@ public static partial class NamedPrefixes
 {
     private const string ArnStart = "arn:aws:s3:::";
 
-    public static IEnumerable<NamedPrefix> Find(Policy policy, Principal who)
+    /// <summary>Of a bucket policy, only the statements that name the caller count: the others may be secret.</summary>
+    public static IReadOnlyList<NamedPrefix> Find(Policy policy, Principal who)
     {
-        var found = new List<NamedPrefix>();
         var reader = new Utf8JsonReader(System.Text.Encoding.UTF8.GetBytes(policy.Text));
-        var property = "";
-        while (reader.Read() && (reader.CurrentDepth > 0 || reader.TokenType == JsonTokenType.StartObject))
-        {
-            if (reader.TokenType == JsonTokenType.PropertyName)
-            {
-                property = reader.GetString()!.ToLowerInvariant();
-            }
-            else if (reader.TokenType == JsonTokenType.String && property is "resource" or "s3:prefix")
-            {
-                var text = Variable().Replace(reader.GetString()!, match => ValueOf(match.Groups[1].Value, who));
-                found.Add(property == "resource" ? OfResource(text) : new NamedPrefix(null, LiteralStart(text)));
-            }
-        }
-
-        return found.Distinct();
+        var statements = ValuesOf(JsonElement.ParseValue(ref reader), "Statement")
+            .Where((_, position) => policy.Kind != PolicyKind.Resource || policy.GrantsByName(position, who)).ToList();
+        string Expand(JsonElement text) => Variable().Replace($"{text}", match => ValueOf(match.Groups[1].Value, who));
+        var ofConditions =
+            from statement in statements
+            from condition in ValuesOf(statement, "Condition")
+            from test in ValuesOf(condition, name: null)
+            from prefix in ValuesOf(test, "s3:prefix")
+            select new NamedPrefix(null, LiteralStart(Expand(prefix)));
+        var resources = statements.SelectMany(statement => ValuesOf(statement, "Resource"));
+        return [.. resources.Select(arn => OfResource(Expand(arn))).Union(ofConditions)];
     }
+
+    /// <summary>A member holds one value or a list. A null name stands for all members.</summary>
+    private static IEnumerable<JsonElement> ValuesOf(JsonElement parent, string? name) =>
+        parent.ValueKind != JsonValueKind.Object ? [] : parent.EnumerateObject()
+            .Where(member => name is null || name.Equals(member.Name, StringComparison.OrdinalIgnoreCase))
+            .Select(member => member.Value)
+            .SelectMany(value => value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().ToArray() : [value]);
 
     private static NamedPrefix OfResource(string arn)
     {

@@ -95,6 +95,15 @@ public sealed class Policy
         .Where(account => account.Generation > 0)
         .ToDictionary(account => account.Name, account => FormattableString.Invariant($"{account.Generation}"));
 
+    /// <summary>The policy without the Allows that cover admin operations only by "*" or NotAction.</summary>
+    internal Policy ForOperatorActions() => new(
+        Text, Kind, Array.FindAll(_statements, one => one.IsDeny || one.Actions.NamesOperatorAction), ReadsObjectTags);
+
+    /// <summary>Whether the statement at a position of a bucket policy is an Allow that names the caller.</summary>
+    internal bool GrantsByName(int position, Principal who) =>
+        _statements.ElementAtOrDefault(position) is { IsDeny: false, IsNotPrincipal: false, Principals: { } named }
+        && !named.IsOpen && named.Match(who, _ids) != PrincipalMatch.None;
+
     internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
     {
         var result = default(PolicyResult);

@@ -93,7 +93,7 @@ public sealed class BucketOverview
         string[] prefixes = listsAll ? [] :
         [
             .. named.Concat(ofBucket.Select(one => one.Prefix)).Distinct().Take(PrefixesMax)
-                .Where(prefix => MayList(prefix) || May("s3:PutObject", prefix + "*") || May("s3:GetObject", prefix + "*"))
+                .Where(one => MayList(one) || May("s3:PutObject", one + "*") || May("s3:GetObject", one + "*"))
                 .Order(StringComparer.Ordinal),
         ];
         var owner = _owners.Show(bucket.Owner).DisplayName;
