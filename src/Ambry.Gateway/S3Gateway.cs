@@ -122,6 +122,13 @@ public sealed class S3Gateway : IDisposable
         return new ServiceRequest(call, _options, _verifier, _refusals, _metrics, _time, _logger);
     }
 
+    /// <summary>Returns the caller of in-process operations that act for a connected client.</summary>
+    public Requester ActFor(Access.Principal who, HttpContext client) =>
+        new(who, ClientOrigin.Of(client, _options.TrustedProxies))
+        {
+            FindTransportKey = new S3Call(client, RequestIds.Next(_ids), _owners, _permissions).FindTransportKey,
+        };
+
     /// <summary>Whether a request on the S3 listener is for IAM or STS.</summary>
     public bool IsServiceRequest(HttpContext context) => ServiceRequest.IsOne(context, _options);
 

@@ -3,19 +3,18 @@ using System.Diagnostics.Metrics;
 namespace Ambry.WebConsole;
 
 /// <summary>The console's own instruments. Its S3 and IAM calls count as the gateway's. Thread safe.</summary>
-internal sealed class ConsoleMetrics : IDisposable
+internal sealed class ConsoleMetrics
 {
-    private readonly Meter _meter = new("Ambry.Console");
+    public const string MeterName = "Ambry.Console";
+
     private readonly Counter<long> _signIns;
 
-    public ConsoleMetrics(Func<long> sessions)
+    public ConsoleMetrics(Meter meter, Func<long> sessions)
     {
-        _signIns = _meter.CreateCounter<long>(
+        _signIns = meter.CreateCounter<long>(
             "ambry.console.sign_ins", "{attempt}", "Sign-ins to the console: accepted, refused or limited.");
-        _meter.CreateObservableGauge("ambry.console.sessions", sessions, "{session}", "Sessions of the console.");
+        meter.CreateObservableGauge("ambry.console.sessions", sessions, "{session}", "Sessions of the console.");
     }
 
     public void CountSignIn(string result) => _signIns.Add(1, new KeyValuePair<string, object?>("result", result));
-
-    public void Dispose() => _meter.Dispose();
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Ambry.Admin;
 using Ambry.Configuration;
@@ -22,7 +23,7 @@ internal sealed class ConsoleServer : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly RunningRequests _running;
-    private readonly ConsoleMetrics _metrics;
+    private readonly Meter _meter = new(ConsoleMetrics.MeterName);
     private readonly SessionCookies _cookies;
     private readonly SignInEndpoints _signIn;
     private readonly OidcClient? _oidc;
@@ -35,11 +36,11 @@ internal sealed class ConsoleServer : IDisposable
         (_settings, _time, _logger) = (options.Console, time, logs.CreateLogger("Ambry.Console"));
         var sessions = new SessionTable();
         _running = new RunningRequests(time);
-        _metrics = new ConsoleMetrics(() => sessions.CountAt(time.GetUtcNow()));
+        var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
         _cookies = new SessionCookies(sessions, _settings, time);
         _oidc = _settings.Oidc is { } oidc ? new OidcClient(oidc, options.Identity.PrivateOrigins, time) : null;
         _admin = new AdminRelay(dispatcher);
-        _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, _metrics, logs);
+        _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
         _archives = new ArchiveEndpoints(time);
     }
 
@@ -73,7 +74,7 @@ internal sealed class ConsoleServer : IDisposable
     public void Dispose()
     {
         _oidc?.Dispose();
-        _metrics.Dispose();
+        _meter.Dispose();
     }
 
     private static ConsoleException Unavailable() => new(
@@ -115,12 +116,14 @@ internal sealed class ConsoleServer : IDisposable
     {
         HttpRequest request = call.Http.Request;
         string? token = call.IsFromScript ? request.Headers[ConsoleCall.TokenHeader].ToString()
-            : (request.Method, route) is ("GET", "s3" or "archive") ? request.Query[ConsoleCall.TokenParameter].ToString()
+            : (request.Method, route) is ("GET", "s3" or "archive") ? $"{request.Query[ConsoleCall.TokenParameter]}"
             : null;
         call.Session = await _cookies.FindAsync(call) is { } session && Secrets.AreEqual(session.Token, token)
             ? session
             : throw new ConsoleException(StatusCodes.Status401Unauthorized, "Your session has ended. Sign in again.");
-        call.Http.Features.Get<IClientConnection>()?.Trust();
+
+        // The listener's reserved places are for admin tokens, and browsers would use them up.
+        call.Http.Features.Set<IClientConnection>(new UnreservedConnection());
         await ((request.Method, route) switch
         {
             ("DELETE", "session") => _signIn.SignOutAsync(call),
@@ -161,7 +164,14 @@ internal sealed class ConsoleServer : IDisposable
         }
 
         http.Response.Headers.ContentDisposition = default;
-        await AdminServer.WriteAsync(
-            http, refusal?.Status ?? StatusCodes.Status500InternalServerError, refusal?.Message ?? "Failed; see the log.");
+        refusal ??= new(StatusCodes.Status500InternalServerError, "It failed. The server's log has the cause.");
+        await AdminServer.WriteAsync(http, refusal.Status, refusal.Message);
+    }
+
+    private sealed class UnreservedConnection : IClientConnection
+    {
+        public void Trust()
+        {
+        }
     }
 }

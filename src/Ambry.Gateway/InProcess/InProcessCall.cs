@@ -18,7 +18,7 @@ internal sealed class InProcessCall(
 
     public override ClientOrigin FindOrigin(GatewayOptions options) => who.Origin;
 
-    public override string? FindTransportKey(string name) => null;
+    public override string? FindTransportKey(string name) => who.FindTransportKey?.Invoke(name);
 
     public override void Answer(string name, string? value)
     {

@@ -13,6 +13,9 @@ namespace Ambry.Gateway.InProcess;
 /// </param>
 public sealed record Requester(Principal Principal, ClientOrigin Origin)
 {
+    /// <summary>Gives s3:TlsVersion, aws:UserAgent and aws:Referer; null without a client.</summary>
+    internal Func<string, string?>? FindTransportKey { get; init; }
+
     /// <summary>
     /// Background work has no address, so it passes no test for one. Its data crosses no client's network, so its
     /// transport counts as secure.

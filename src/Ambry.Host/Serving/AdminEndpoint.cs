@@ -13,10 +13,10 @@ namespace Ambry.Host.Serving;
 internal static class AdminEndpoint
 {
     /// <summary>
-    /// Slots for a few people and scrapers, and as many again for unauthenticated connections such as health probes: a
+    /// Slots for a few operators and scrapers, and more for health probes and for browsers, which open six each: a
     /// flood here must not starve S3 clients. A new connection is always admitted, so idle ones never block a probe.
     /// </summary>
-    private static readonly ConnectionLimits Places = new("admin", 200, 100)
+    private static readonly ConnectionLimits Places = new("admin", 1_000, 100)
     {
         BeginLimit = TimeSpan.FromSeconds(10),
         Grace = TimeSpan.Zero,

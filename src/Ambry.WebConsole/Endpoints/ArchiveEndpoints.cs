@@ -13,6 +13,7 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
     public const int ObjectsMax = 10_000;
     public const int ListBytesMax = 2 * 1024 * 1024;
     public const int ArchivesMax = 8;
+    public const int ArchivesOfAccountMax = 6;
     public const int ArchivesOfCallerMax = 3;
 
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
@@ -71,8 +72,10 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
                 }
             }
 
-            int own = _places.Values.Count(place => place.Session.Credential.Principal.Arn == call.Caller.Arn);
-            _places[id] = _places.Count < ArchivesMax && own < ArchivesOfCallerMax
+            var ofAccount = _places.Values.Select(place => place.Session.Credential.Principal)
+                .Where(who => who.Account == call.Caller.Account).ToList();
+            _places[id] = _places.Count < ArchivesMax && ofAccount.Count < ArchivesOfAccountMax
+                && ofAccount.Count(who => who.Arn == call.Caller.Arn) < ArchivesOfCallerMax
                 ? new Place(call.Session, null, 0)
                 : throw new ConsoleException(
                     StatusCodes.Status429TooManyRequests, "Too many archives are being downloaded. Try again later.");
@@ -83,7 +86,8 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
     {
         lock (_gate)
         {
-            if (_places.GetValueOrDefault(id) is not { Plan: { } plan } place || place.Session.Token != call.Session.Token)
+            if (_places.GetValueOrDefault(id) is not { Plan: { } plan } place
+                || place.Session.Token != call.Session.Token)
             {
                 throw new ConsoleException(StatusCodes.Status404NotFound, "This download has expired. Start it again.");
             }

@@ -59,7 +59,7 @@ internal sealed class ArchiveWriter(ConsoleCall call, ArchivePlan plan, TimeProv
         var read = new ReadRequest(plan.Bucket, plan.Prefix + item.Key) { VersionId = item.VersionId };
         try
         {
-            var who = new Requester(session.Credential.Principal, call.Origin);
+            Requester who = call.Backend.S3.ActFor(session.Credential.Principal, call.Http);
             return await call.Backend.S3.InProcess.ReadAsync(who, read, call.Aborted);
         }
         catch (S3Exception refusal) when (refusal.Error.Status < 500)
@@ -89,7 +89,7 @@ internal sealed class ArchiveWriter(ConsoleCall call, ArchivePlan plan, TimeProv
         while (count > 0);
     }
 
-    /// <summary>ZipArchive writes some records synchronously. Here they only fill the buffer, and block no thread.</summary>
+    /// <summary>ZipArchive writes some records synchronously. Here they only fill the buffer.</summary>
     private sealed class UnflushedWriter(PipeWriter inner) : PipeWriter
     {
         public override void Advance(int bytes) => inner.Advance(bytes);

@@ -37,7 +37,7 @@ internal static class GatewayRelay
         {
             Query =
             [
-                .. query.Where(pair => pair.Key is not (PathParameter or PreviewParameter or ConsoleCall.TokenParameter))
+                .. query.Where(one => one.Key is not (PathParameter or PreviewParameter or ConsoleCall.TokenParameter))
                     .Select(pair => KeyValuePair.Create(pair.Key, $"{pair.Value}")),
             ],
         });

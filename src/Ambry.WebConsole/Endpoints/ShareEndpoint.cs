@@ -7,7 +7,7 @@ namespace Ambry.WebConsole.Endpoints;
 /// <summary>Creates presigned URLs under the public address of S3. Stateless.</summary>
 internal static class ShareEndpoint
 {
-    /// <summary>A listener on all addresses is taken to be on the host by which the browser knows the console.</summary>
+    /// <summary>A listener on all addresses is taken to be on the console's host.</summary>
     public static string FindPublicOrigin(ConsoleCall call, ConsoleSettings settings)
     {
         ListenAddress listen = call.Backend.Options.Listen;

@@ -121,8 +121,8 @@ internal sealed class SignInEndpoints(
     }
 
     private string CallbackOf(ConsoleCall call) =>
-        (settings.Url?.AbsoluteUri ?? $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}/console/")
-        + "api/callback";
+        (settings.Url?.AbsoluteUri
+            ?? $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}/console/") + "api/callback";
 
     private void Admit(ConsoleCall call, string attempt)
     {

@@ -39,7 +39,7 @@ internal sealed class OidcClient : IDisposable
 
     /// <summary>Returns the provider's page for this sign-in.</summary>
     public async Task<string> BeginAsync(string verifier, string callback, CancellationToken token) =>
-        QueryHelpers.AddQueryString((await DiscoverAsync(token)).Authorization.AbsoluteUri, new Dictionary<string, string?>
+        QueryHelpers.AddQueryString((await DiscoverAsync(token)).SignInPage.AbsoluteUri, new Dictionary<string, string?>
         {
             ["response_type"] = "code",
             ["client_id"] = Settings.ClientId,
@@ -139,5 +139,5 @@ internal sealed class OidcClient : IDisposable
         }
     }
 
-    private sealed record Discovery(Uri Authorization, Uri Token, bool TakesBasic, long ReadAt);
+    private sealed record Discovery(Uri SignInPage, Uri Token, bool TakesBasic, long ReadAt);
 }

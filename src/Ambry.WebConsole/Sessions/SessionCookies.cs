@@ -28,8 +28,8 @@ internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings sett
     {
         SessionState? state = await ReadStateAsync(call.Backend.SessionKeys);
         DateTimeOffset end = call.Now + settings.SessionLife;
-        call.Session = new ConsoleSession(
-            credential, credential.ExpiresAt < end ? credential.ExpiresAt.Value : end, state?.Generation ?? 0, state?.Serial ?? 0);
+        end = credential.ExpiresAt < end ? credential.ExpiresAt.Value : end;
+        call.Session = new ConsoleSession(credential, end, state?.Generation ?? 0, state?.Serial ?? 0);
         sessions.Remove(CookieOf(call));
         call.Http.Response.Cookies.Append(NameOf(call), sessions.Add(call.Session, call.Now), OptionsOf(call));
     }

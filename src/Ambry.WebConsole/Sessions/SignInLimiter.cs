@@ -27,7 +27,7 @@ internal sealed class SignInLimiter
             SweepLocked(now);
             Counter all = _counters.GetValueOrDefault(ofAddress, new Counter(0, now));
             Counter same = _counters.GetValueOrDefault(ofKey, new Counter(0, now));
-            if (all.Count >= FailuresOfAddressMax || same.Count >= FailuresOfKeyMax || _counters.Count >= CountersMax)
+            if (all.Count >= FailuresOfAddressMax || same.Count >= FailuresOfKeyMax)
             {
                 return false;
             }
@@ -65,6 +65,12 @@ internal sealed class SignInLimiter
 
     private void SweepLocked(DateTimeOffset now)
     {
+        // Refusing instead would let the owner of many addresses lock everybody out.
+        if (_counters.Count >= CountersMax)
+        {
+            _counters.Clear();
+        }
+
         if ((now - _sweptAt).Duration() < TimeSpan.FromSeconds(1))
         {
             return;
