@@ -7,7 +7,7 @@ import { empty, heading } from "./kit/layout.js";
 import { currentRoute, href } from "./kit/routes.js";
 import { cancelTasks } from "./kit/tasks.js";
 import sections from "./sections.js";
-import { signInPage } from "./sign-in.js";
+import { refuseSharedOrigin, signInPage } from "./sign-in.js";
 import { switchTheme } from "./theme.js";
 
 const app = document.getElementById("app");
@@ -89,6 +89,7 @@ async function start(message) {
     try {
         const user = await call("GET", "session");
         if (user.token) return await enter(user);
+        await refuseSharedOrigin();
         setSession({ ...user, operations: [] });
         fill(app, signInPage(enter, message));
         app.querySelector("input").focus();

@@ -1,4 +1,4 @@
-import { call, session } from "./kit/api.js";
+import { ApiError, call, session } from "./kit/api.js";
 import { button, field, form, submitButton } from "./kit/controls.js";
 import { fill, h } from "./kit/dom.js";
 import { failure, note } from "./kit/feedback.js";
@@ -9,6 +9,18 @@ const OIDC_FAILURES = new Map([
     ["role", "You signed in, but no role of this store admits you. Ask its administrator."],
     ["provider", "The identity provider did not confirm the sign-in. The server's log has the cause."],
 ]);
+
+/** A stored page in the console's own origin could use its visitor's session. Only the browser sees a proxy's routes. */
+export async function refuseSharedOrigin() {
+    const options = { method: "HEAD", credentials: "omit", redirect: "manual", signal: AbortSignal.timeout(5_000) };
+    const [root] = await Promise.allSettled([fetch("/", options)]);
+    if (root.value?.headers.has("x-amz-request-id")) {
+        throw new ApiError(
+            403,
+            "S3 is served at this same host and port, so a stored web page could act as you. Give the console a host name or port of its own.",
+        );
+    }
+}
 
 export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute().query.failed)) {
     const problem = h("div", message && note("warning", message));

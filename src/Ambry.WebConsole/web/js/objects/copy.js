@@ -1,8 +1,9 @@
 // Copies, moves and restores. The bytes never pass through the browser.
 import { ApiError, call } from "../kit/api.js";
 import { check, field } from "../kit/controls.js";
-import { dialog } from "../kit/dialogs.js";
+import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
+import { note } from "../kit/feedback.js";
 import { count } from "../kit/format.js";
 import { s3, s3Response } from "../kit/s3.js";
 import { inParallel, runTask } from "../kit/tasks.js";
@@ -14,6 +15,7 @@ import { reloadIfIn } from "./paths.js";
 const KEPT = [
     "x-amz-server-side-encryption",
     "x-amz-server-side-encryption-aws-kms-key-id",
+    "x-amz-server-side-encryption-bucket-key-enabled",
     "x-amz-storage-class",
     "x-amz-website-redirect-location",
 ];
@@ -124,6 +126,13 @@ async function undelete(bucket, key) {
         await s3("DELETE", `${bucket}/${key}`, { query: { versionId } });
 }
 
+/** While versioning is suspended, a restore replaces the present version for good. */
+export const lossWarning = (isVersioned) =>
+    !isVersioned && [
+        note("danger", "Unless versioning is enabled, the present content is lost."),
+        typedConfirmation("overwrite"),
+    ];
+
 export function askToRestore(place, selection) {
     const { bucket, view } = place;
     const [text, isWanted, work] = view.at
@@ -141,8 +150,12 @@ export function askToRestore(place, selection) {
         void forEach(["Restore in ", userText(bucket)], "Restored", place, selection, isWanted, work).then(() =>
             reloadIfIn(bucket),
         );
-    dialog(`Restore ${count(selection.length, "item")}`, [namesOf(selection), h("p", text)], {
-        label: "Restore",
-        submit,
-    });
+    dialog(
+        `Restore ${count(selection.length, "item")}`,
+        [namesOf(selection), h("p", text), view.at && lossWarning(place.isVersioned)],
+        {
+            label: "Restore",
+            submit,
+        },
+    );
 }

@@ -134,7 +134,8 @@ function listingCard(place, prefix, first, read) {
             rows.length > 0 ? objectTable(place, rows, onSelect) : empty("folder-open", none),
             (rows.length > 0 || isPaged) &&
                 h(
-                    ".card-footer.actions.sticky-bottom.z-1.bg-body",
+                    ".card-footer.actions",
+                    { class: isPaged && "sticky-bottom z-1 bg-body" },
                     muted(isPaged && `Page ${cursors.length}: `, count(rows.length, "item")),
                     cursors.length > 1 && button("Previous", () => turnTo(cursors.slice(0, -1)), { small: true }),
                     next && button("Next", () => turnTo([...cursors, next]), { small: true }),

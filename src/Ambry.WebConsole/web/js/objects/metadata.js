@@ -23,6 +23,13 @@ const toHeader = (text) => String.fromCharCode(...new TextEncoder().encode(text)
 const toWord = (text) =>
     /^[ -~]*$/.test(text) && !text.includes("=?") ? text : `=?UTF-8?B?${btoa(toHeader(text.trim()))}?=`;
 
+const fromWord = (value) =>
+    fromHeader(
+        value.replace(/^=\?UTF-8\?B\?((?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?)\?=$/, (_, data) =>
+            atob(data),
+        ),
+    );
+
 function edit(path, etag, standard, own) {
     const editor = pairsEditor("Entry", own);
     const submit = (values) => {
@@ -61,7 +68,7 @@ export function metadataCard(path, headers, mayEdit) {
     ]);
     const own = [...headers]
         .filter(([name]) => name.startsWith(PREFIX))
-        .map(([name, value]) => [name.slice(PREFIX.length), fromHeader(value)]);
+        .map(([name, value]) => [name.slice(PREFIX.length), fromWord(value)]);
     return card(
         "Metadata",
         facts([...standard.filter(([, value]) => value), ...own].map((pair) => pair.map(userText))),

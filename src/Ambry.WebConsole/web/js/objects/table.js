@@ -35,6 +35,17 @@ function row(place, item) {
     );
 }
 
+/** The arrow keys, Home and End move between rows, so that Tab need not pass a thousand of them. */
+function onkeydown(event) {
+    const rows = [...event.currentTarget.rows];
+    const cell = event.target.closest("td");
+    const position = rows.indexOf(cell.parentElement);
+    const next = rows[{ ArrowUp: position - 1, ArrowDown: position + 1, Home: 0, End: rows.length - 1 }[event.key]];
+    if (!next) return;
+    event.preventDefault();
+    (next.cells[cell.cellIndex].querySelector("a, button") ?? next.querySelector("input")).focus();
+}
+
 export function objectTable(place, items, onSelect) {
     const all = h("input.form-check-input", { type: "checkbox", "aria-label": "Select all on this page" });
     const groups = Array.from({ length: Math.ceil(items.length / GROUP_ROWS) }, (_, i) =>
@@ -65,7 +76,7 @@ export function objectTable(place, items, onSelect) {
 
     const table = h(
         "table.objects",
-        { "aria-label": "Objects", onclick },
+        { "aria-label": "Objects", onclick, onkeydown },
         h(
             "thead",
             h(

@@ -5,13 +5,13 @@ import { bytes, count, time } from "../kit/format.js";
 import { actions, badge, card, muted, table } from "../kit/layout.js";
 import { go } from "../kit/routes.js";
 import { s3 } from "../kit/s3.js";
-import { copyObject } from "./copy.js";
+import { copyObject, lossWarning } from "./copy.js";
 import { download } from "./download.js";
 import { listVersions } from "./listing.js";
 import { bypassCheck, bypassHeaders } from "./lock.js";
 import { objectHref } from "./paths.js";
 
-function rowActions({ name: bucket, isLocked }, may, version) {
+function rowActions({ name: bucket, isLocked, isVersioned }, may, version) {
     const { key, versionId, isMarker } = version;
     const [path, label] = [
         `${bucket}/${key}`,
@@ -19,7 +19,7 @@ function rowActions({ name: bucket, isLocked }, may, version) {
     ];
     const ask = (...parts) => void dialog(...parts).then((isDone) => isDone && go(objectHref(bucket, key)));
     const restore = () =>
-        ask(`Restore ${label}`, h("p", "A copy of it becomes the current version."), {
+        ask(`Restore ${label}`, [h("p", "A copy of it becomes the current version."), lossWarning(isVersioned)], {
             label: "Restore",
             submit: () => copyObject(path, versionId, path),
         });
