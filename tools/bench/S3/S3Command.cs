@@ -13,6 +13,7 @@ internal static class S3Command
     [
         new StartCase(), new GetCase(), new PutCase(), new NamesCase(), new TlsCase(), new ManyCase(), new SteadyCase(),
         new SpaceCase(), new EncryptionCase(), new PolicyCase(), new AccessLogCase(), new BaselineCase(),
+        new ConsoleCase(),
     ];
 
     private static readonly TimeSpan LongLength = TimeSpan.FromMinutes(10);
@@ -40,7 +41,7 @@ internal static class S3Command
 
     private static readonly Option<int> Keys = new("--keys")
     {
-        Description = "Objects of the cases 'many' and 'space'.",
+        Description = "Objects of the cases 'many', 'space' and 'console'.",
         DefaultValueFactory = _ => 1_000_000,
     };
 
