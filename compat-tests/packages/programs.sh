@@ -16,6 +16,7 @@ notices() {
     grep -q "pkg:nuget/$name@" "$debian/opt/ambry/sbom.cdx.json"
     grep -q "^$name [0-9]" "$debian/opt/ambry/THIRD-PARTY-NOTICES.txt"
   done
+  grep -q "pkg:npm/plotly.js@" "$debian/opt/ambry/sbom.cdx.json"
   for name in "$COMPAT_PACKAGES"/*.nupkg; do
     "$PYTHON" -m zipfile --extract "$name" "$dir/nupkg/${name##*/}"
     grep -q '<license type="expression">Apache-2.0<' "$dir/nupkg/${name##*/}"/*.nuspec

@@ -1,15 +1,17 @@
 #:property PublishAot=false
 
 // Writes sbom.cdx.json (CycloneDX) and THIRD-PARTY-NOTICES.txt into a published folder. The components come from its
-// deps.json files, so they are exactly what is shipped, the runtime included.
+// deps.json files, so they are exactly what is shipped, the runtime included. The console embeds three libraries for
+// browsers, whose versions come from Directory.Packages.props.
 //
-//   dotnet run --file bom.cs -- FOLDER VERSION PACKAGE-CACHE
+//   dotnet run --file bom.cs -- FOLDER VERSION PACKAGE-CACHE PACKAGES-PROPS
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 
 (string folder, string version, string cache) = (args[0], args[1], args[2]);
+string VersionOf(string library) => XElement.Load(args[3]).Descendants(library + "Version").Single().Value;
 Package[] packages =
 [
     .. Directory.GetFiles(folder, "*.deps.json")
@@ -19,6 +21,9 @@ Package[] packages =
         .Distinct()
         .Order(StringComparer.Ordinal)
         .Select(path => Package.Read(Path.Combine(cache, path.ToLowerInvariant()))),
+    new("bootstrap", VersionOf("Bootstrap"), "MIT", "Copyright The Bootstrap Authors", [], "npm"),
+    new("plotly.js", VersionOf("Plotly"), "MIT", "Copyright Plotly, Inc.", [], "npm"),
+    new("@fortawesome/fontawesome-free", VersionOf("FontAwesome"), Package.Font, "© Fonticons, Inc.", [], "npm"),
 ];
 
 if (packages.FirstOrDefault(package => !package.IsPermissive) is { } other)
@@ -52,10 +57,14 @@ return 0;
 
 /// <param name="License">An SPDX expression; empty if the package gives none.</param>
 /// <param name="Texts">The licence and notice files in the package.</param>
-internal sealed record Package(string Id, string Version, string License, string Copyright, string[] Texts)
+internal sealed record Package(
+    string Id, string Version, string License, string Copyright, string[] Texts, string Type = "nuget")
 {
+    /// <summary>The licences of a font and of its style sheet.</summary>
+    public const string Font = "OFL-1.1 AND MIT";
+
     /// <summary>Licences that permit distribution in an Apache-2.0 product, given these notices.</summary>
-    public bool IsPermissive => License is "MIT" or "Apache-2.0" or "BSD-2-Clause" or "BSD-3-Clause";
+    public bool IsPermissive => License is "MIT" or "Apache-2.0" or "BSD-2-Clause" or "BSD-3-Clause" or Font;
 
     public static Package Read(string folder)
     {
@@ -83,7 +92,7 @@ internal sealed record Package(string Id, string Version, string License, string
     public JsonObject Describe()
     {
         JsonObject component = Describe("library", Id, Version, License);
-        component["purl"] = $"pkg:nuget/{Id}@{Version}";
+        component["purl"] = $"pkg:{Type}/{Id.Replace("@", "%40", StringComparison.Ordinal)}@{Version}";
         component["copyright"] = Copyright;
         return component;
     }

@@ -2,13 +2,14 @@
 services:
   s3:
     image: ambry:@VERSION@
-    command: server /data
+    command: server /data --console-address :9001
     environment:
       MINIO_ROOT_USER: ${MINIO_ROOT_USER:-admin}
       MINIO_ROOT_PASSWORD: ${MINIO_ROOT_PASSWORD:?choose a password of at least 16 characters}
       MINIO_DEFAULT_BUCKETS: first
     ports:
       - 127.0.0.1:9000:9000
+      - 127.0.0.1:9001:9001
     volumes:
       - data:/data
     read_only: true
