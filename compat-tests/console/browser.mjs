@@ -180,3 +180,12 @@ export async function inspect(page, name) {
         if (isAudited) await audit(page, label).catch((fault) => pageErrors.push(fault.message));
     }
 }
+
+export const tick = (page, ...names) => fillIn(page, Object.fromEntries(names.map((name) => [`Select ${name}`, true])));
+
+export const listed = (page) => page.locator(".objects tbody a").allTextContents();
+
+export async function fromMenu(page, item) {
+    await click(page, "More");
+    await click(page, item);
+}

@@ -21,6 +21,7 @@ using Ambry.Replication;
 using Ambry.Router;
 using Ambry.Server;
 using Ambry.Store;
+using Ambry.WebConsole;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Architecture.Tests;
@@ -103,6 +104,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         var workers = new WorkerRegistry(TimeProvider.System);
         workers.Add("reclaim", () => 0).BeginRun().Dispose();
         WorkerMetrics.Watch(collected._meters, workers, TimeProvider.System);
+        new ConsoleMetrics(collected._meters.Create(new MeterOptions(ConsoleMetrics.MeterName)), () => 0)
+            .CountSignIn("accepted");
         KeyRingCheck.Watch(collected._meters, _ => 0);
         var replication = new ReplicationMetrics(collected._meters);
         Measure(replication);

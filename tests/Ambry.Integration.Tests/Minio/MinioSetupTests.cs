@@ -169,6 +169,20 @@ public sealed class MinioSetupTests : IDisposable
         _warnings.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("MINIO_BROWSER", "on", "http://127.0.0.1:9001/console/")]
+    [InlineData("MINIO_BROWSER", "OFF", null)]
+    [InlineData("MINIO_BROWSER_REDIRECT_URL", "https://example.com/ui", "https://example.com/ui/console/")]
+    [InlineData("MINIO_BROWSER_REDIRECT_URL", "no url", "http://127.0.0.1:9001/console/")]
+    public async Task The_console_follows_minios_variables(string name, string value, string? link)
+    {
+        _environment[name] = value;
+
+        ServerOptions options = await ReadAsync(_folder, "--console-address=127.0.0.1:9001");
+
+        options.Console.LinkAt(options.Admin).ShouldBe(link);
+    }
+
     [Fact]
     public async Task Flags_without_effect_are_named()
     {

@@ -1,0 +1,147 @@
+using System.Text.Json.Nodes;
+using Ambry.Integration.Tests.Minio;
+using Ambry.Integration.Tests.Support;
+using Ambry.WebConsole.Endpoints;
+
+namespace Ambry.Integration.Tests.WebConsole;
+
+/// <summary>Requests that no page makes. The pages themselves are tested in compat-tests/console.</summary>
+public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore>
+{
+    [Theory]
+    [InlineData("GET buckets")]
+    [InlineData("GET s3?path=")]
+    [InlineData("PUT s3?path=forged")]
+    [InlineData("POST iam")]
+    [InlineData("GET admin/users")]
+    [InlineData("DELETE session")]
+    public async Task A_call_needs_both_the_cookie_and_its_token(string line)
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        using var stranger = new ConsoleClient(store.Ambry) { Token = root.Token };
+
+        (await stranger.StatusOfAsync(line)).ShouldBe(401);
+        foreach (string? token in (string?[])["wrong", null])
+        {
+            root.Token = token;
+            (await root.StatusOfAsync(line)).ShouldBe(401);
+        }
+    }
+
+    [Fact]
+    public async Task A_token_in_the_url_only_reads()
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        (string proof, root.Token) = ($"console-token={root.Token}", null);
+
+        (await root.StatusOfAsync($"GET s3?path=&{proof}")).ShouldBe(200);
+        (await root.StatusOfAsync($"PUT s3?path=forged&{proof}")).ShouldBe(401);
+    }
+
+    [Fact]
+    public async Task Admin_operations_follow_the_policies_and_never_export_secrets()
+    {
+        using ConsoleClient boss = await ConsoleClient.SignInAsync(store.Ambry, "boss", "the-secret-of-boss");
+        using ConsoleClient reader = await ConsoleClient.SignInAsync(store.Ambry, "reader", "the-secret-of-reader");
+        const string grant = """{"Statement":{"Effect":"Allow","Action":"ambry:*","Resource":"*"}}""";
+
+        (await boss.StatusOfAsync("GET admin/users")).ShouldBe(403);
+        await boss.StatusOfAsync("POST iam", $"Action=PutUserPolicy&UserName=boss&PolicyName=p&PolicyDocument={grant}");
+        (await boss.StatusOfAsync("GET admin/users")).ShouldBe(200);
+        (await reader.StatusOfAsync("GET admin/users")).ShouldBe(403);
+        (await reader.StatusOfAsync("PUT s3?path=of-reader")).ShouldBe(403);
+        (await boss.StatusOfAsync("GET admin/kms/export")).ShouldBe(404);
+        (await boss.StatusOfAsync("GET admin/mapping/backup")).ShouldBe(404);
+    }
+
+    [Fact]
+    public async Task Another_account_is_no_operator_and_sees_no_foreign_bucket()
+    {
+        await store.SucceedAsync("mb s3/open", "anonymous set public s3/open");
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        JsonNode key = await root.ReadAsync("POST admin/users", new { id = "tenant" });
+        using ConsoleClient tenant =
+            await ConsoleClient.SignInAsync(store.Ambry, $"{key["accessKey"]}", $"{key["secretKey"]}");
+
+        (await tenant.StatusOfAsync("GET admin/users")).ShouldBe(403);
+        (await tenant.ReadAsync("GET buckets"))["buckets"]!.AsArray().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_revocation_ends_the_sessions_of_its_key_only()
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        using ConsoleClient before = await ConsoleClient.SignInAsync(store.Ambry, "reader", "the-secret-of-reader");
+
+        (await root.StatusOfAsync("POST admin/sessions/revoke?of=root/reader")).ShouldBe(200);
+        using ConsoleClient after = await ConsoleClient.SignInAsync(store.Ambry, "reader", "the-secret-of-reader");
+
+        (await before.StatusOfAsync("GET buckets")).ShouldBe(401);
+        (await after.StatusOfAsync("GET buckets")).ShouldBe(200);
+        (await root.StatusOfAsync("GET buckets")).ShouldBe(200);
+    }
+
+    [Theory]
+    [InlineData("POST session", "null")]
+    [InlineData("POST session", """{"accessKey": null, "secretKey": "s"}""")]
+    [InlineData("POST allowed", "{")]
+    [InlineData("POST policy-check", "{}")]
+    [InlineData("POST share", """{"bucket": "b", "key": "k", "seconds": 604801}""")]
+    [InlineData("POST share", """{"bucket": "b", "key": "a/../k", "seconds": 60}""")]
+    [InlineData("POST archive", """{"name": "n", "bucket": "b", "prefix": "", "objects": [null]}""")]
+    public async Task A_malformed_body_is_a_bad_request(string line, string body)
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+
+        (await root.StatusOfAsync(line, body)).ShouldBe(400);
+    }
+
+    [Fact]
+    public async Task Archives_are_bounded_and_fetched_once_by_their_own_session()
+    {
+        static ArchivePlan Plan(int count) =>
+            new("n", "none", "", [.. Enumerable.Repeat(new ArchivedObject("k"), count)]);
+        using ConsoleClient boss = await ConsoleClient.SignInAsync(store.Ambry, "boss", "the-secret-of-boss");
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        (await boss.StatusOfAsync("POST archive", Plan(ArchiveEndpoints.ObjectsMax + 1))).ShouldBe(400);
+        string fetch = "";
+        for (int i = 0; i < ArchiveEndpoints.ArchivesOfCallerMax; i++)
+        {
+            fetch = $"GET archive?id={(await boss.ReadAsync("POST archive", Plan(1)))["id"]}";
+        }
+
+        (await boss.StatusOfAsync("POST archive", Plan(1))).ShouldBe(429);
+        (await root.StatusOfAsync(fetch)).ShouldBe(404);
+        (await boss.StatusOfAsync(fetch)).ShouldBe(200);
+        (await boss.StatusOfAsync(fetch)).ShouldBe(404);
+        (await boss.StatusOfAsync("POST archive", Plan(1))).ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task A_share_link_is_signed_for_the_public_address()
+    {
+        await using var server = new AmbryProcess();
+        await server.StartAsync("--console-s3-url", "HTTPS://Files.Example.com:443/");
+        using ConsoleClient root = await ConsoleClient.SignInAsync(server);
+        await root.StatusOfAsync("PUT s3?path=shared");
+        await root.StatusOfAsync("PUT s3?path=shared/a%20%2B%C3%BC", "content");
+        var link = new { bucket = "shared", key = "a +ü", seconds = 600 };
+
+        string url = $"{(await root.ReadAsync("POST share", link))["url"]}";
+
+        url.ShouldStartWith("https://files.example.com/shared/");
+        using var proxy = new HttpClient { DefaultRequestHeaders = { Host = "files.example.com" } };
+        (await proxy.GetStringAsync(server.Endpoint + new Uri(url).PathAndQuery)).ShouldBe("content");
+    }
+
+    [Fact]
+    public async Task A_console_that_is_off_is_not_served()
+    {
+        await using var server = new AmbryProcess();
+        await server.StartAsync("--console-enabled", "false");
+        using var client = new ConsoleClient(server);
+
+        (await client.StatusOfAsync("GET session")).ShouldBe(404);
+        (await client.StatusOfAsync("GET ../")).ShouldBe(404);
+    }
+}

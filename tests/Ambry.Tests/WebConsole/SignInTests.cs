@@ -1,0 +1,60 @@
+using System.Net;
+using Ambry.S3.Auth;
+using Ambry.WebConsole.Sessions;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.WebConsole;
+
+public sealed class SignInTests
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch;
+    private static readonly IPAddress Guesser = IPAddress.Parse("192.0.2.1");
+
+    private readonly SignInLimiter _limiter = new();
+
+    [Fact]
+    public void Guesses_at_a_key_stop_for_a_minute_and_do_not_lock_its_owner_out()
+    {
+        Enumerable.Range(0, 100).Count(_ => _limiter.TryBegin(Guesser, "key", Now)).ShouldBe(5);
+
+        _limiter.TryBegin(IPAddress.Parse("192.0.2.2"), "key", Now).ShouldBeTrue();
+        _limiter.TryBegin(Guesser, "key", Now.AddSeconds(59)).ShouldBeFalse();
+        _limiter.TryBegin(Guesser, "key", Now.AddSeconds(60)).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void A_network_of_ipv6_counts_as_one_address() => Enumerable.Range(0, 100)
+        .Count(i => _limiter.TryBegin(IPAddress.Parse($"2001:db8::{i}"), $"key-{i}", Now)).ShouldBe(30);
+
+    [Fact]
+    public void Successes_neither_count_nor_erase_failures()
+    {
+        int guesses = 0;
+        while (guesses < 100 && _limiter.TryBegin(Guesser, "own", Now))
+        {
+            _limiter.Succeed(Guesser, "own");
+            _limiter.TryBegin(Guesser, $"key-{guesses++}", Now).ShouldBeTrue();
+        }
+
+        guesses.ShouldBe(30);
+    }
+
+    [Fact]
+    public void A_flood_of_sign_ins_displaces_only_its_own_sessions()
+    {
+        static ConsoleSession Of(string account, string name, int hours) =>
+            new(new S3Credential(name, "secret"u8, account, name), Now.AddHours(hours), 0, 0);
+        var table = new SessionTable();
+        string[] others = [table.Add(Of("a", "quiet", 1), Now), table.Add(Of("b", "quiet", 1), Now)];
+
+        for (int i = 0; i < SessionTable.SessionsMax + 10; i++)
+        {
+            table.Add(Of("b", "busy", 2), Now);
+        }
+
+        others.Select(table.Find).ShouldAllBe(session => session != null);
+        table.CountAt(Now).ShouldBe(SessionTable.SessionsMax);
+        table.CountAt(Now.AddHours(2)).ShouldBe(0);
+    }
+}
