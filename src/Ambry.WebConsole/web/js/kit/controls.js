@@ -119,8 +119,7 @@ export function copyField(label, value) {
         async () => {
             // The clipboard interface exists only over TLS and on the loopback.
             input.select();
-            if (navigator.clipboard) await navigator.clipboard.writeText(value);
-            else document.execCommand("copy");
+            if (!document.execCommand("copy")) await navigator.clipboard.writeText(value);
             fill(copy, icon("check"), h("span", "Copied"));
             copy.focus();
         },
