@@ -13,7 +13,7 @@ internal sealed record AccessLogSettings
     public static readonly SettingsKey<AccessLogMode> ModeKey = SettingsKeys.Choice(
         "accessLog.mode",
         AccessLogMode.Changes,
-        "The requests that the access log records. `changes` are deletions, and changes of permissions and settings.");
+        "The requests that the access log records. `changes` are those that can destroy data or change its access.");
 
     /// <summary>About 700,000 records.</summary>
     public static readonly SettingsKey<long> SizeKey = SettingsKeys.Bytes(
@@ -21,7 +21,7 @@ internal sealed record AccessLogSettings
         "256MiB",
         "1MiB",
         null,
-        "The disk space for each of the access log's four categories. The default is at most 1% of the file system.");
+        "The disk space for each of the access log's six categories. The default is at most 1% of the file system.");
 
     public static readonly SettingsKey<TimeSpan> DeliveryIntervalKey = SettingsKeys.Duration(
         "accessLog.deliveryInterval",

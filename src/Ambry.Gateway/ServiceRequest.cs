@@ -53,6 +53,9 @@ public sealed class ServiceRequest
     /// <summary>Whether the operation changes identities or permissions.</summary>
     public bool IsChange { get; set; }
 
+    /// <summary>Whether the request has got as far as its permission check.</summary>
+    public Func<bool> IsAuthorized { get; set; } = static () => false;
+
     /// <summary>The entities that the request names, for the access log; never a secret.</summary>
     public string? Detail { get; set; }
 
@@ -90,6 +93,10 @@ public sealed class ServiceRequest
             throw;
         }
     }
+
+    /// <summary>Each value is cut by itself, so that a long one cannot hide the others.</summary>
+    public void Describe(IEnumerable<string> names, Func<string, string?> find) => Detail = string.Join(
+        ' ', names.Where(name => find(name) is not null).Select(name => $"{name}={AccessRecord.Cut(find(name))}"));
 
     public void LogAccessChange() =>
         Log.AccessChanged(_logger, Id, _accessKey, $"{Origin.Address}", Operation, "its account");
@@ -163,7 +170,8 @@ public sealed class ServiceRequest
 
     private void Record(int status, string? errorCode, long bytesIn)
     {
-        var category = AccessRecorder.Classify(IsChange, _caller.IsOfAccount, status);
+        var category = AccessRecorder.Classify(
+            IsChange ? AccessCategory.Changes : AccessCategory.Requests, IsAuthorized(), status);
         if (_options.AccessLog is { } log && log.Wants(category))
         {
             log.Add(category, new AccessRecord(_time.GetUtcNow(), "iam", Operation, _caller.Name, status)
@@ -174,7 +182,7 @@ public sealed class ServiceRequest
                 AccessKey = _caller.IsOfAccount ? _accessKey : null,
                 Address = Origin.Address?.ToString(),
                 Method = AccessRecord.Cut(_call.Http.Request.Method),
-                Detail = AccessRecord.Cut(Detail, 1024),
+                Detail = AccessRecord.Cut(Detail, 4096),
                 BytesIn = bytesIn,
                 BytesOut = _call.Http.Response.ContentLength ?? 0,
                 Microseconds = (long)_time.GetElapsedTime(_started).TotalMicroseconds,

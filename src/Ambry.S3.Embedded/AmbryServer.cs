@@ -150,6 +150,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         await using (_listeners)
         {
             await _listeners.DrainAsync(DrainLimit);
+            await (_node?.DeliverBucketLogsAsync() ?? Task.CompletedTask);
         }
     }
 

@@ -1,5 +1,6 @@
 using Ambry.Configuration;
 using Ambry.Gateway;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
@@ -15,4 +16,7 @@ internal sealed record ConsoleBackend(
     SessionCredentials Credentials,
     SessionKeys SessionKeys,
     IamDirectory Iam,
-    ShardedMetadataStore Metadata);
+    ShardedMetadataStore Metadata)
+{
+    public IAccessSink? AccessLog { get; init; }
+}

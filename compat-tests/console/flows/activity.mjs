@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { card, click, fillIn, follow, inspect, see, settled, signIn, submit, visit } from "../browser.mjs";
+import { card, click, fillIn, follow, inspect, see, settled, signIn, submit, tick, visit } from "../browser.mjs";
 import { allow, createBucket, createUser, HOSTILE, put, s3, s3As } from "../store.mjs";
 
 const Bucket = "watched";
@@ -31,6 +31,11 @@ export default {
         await click(page, "Resume");
         await see(page, "in/later");
         await inspect(page, "activity-live");
+        const other = await signIn();
+        await visit(other, `buckets/${Bucket}`);
+        await tick(other, "in/");
+        await click(other, "Download");
+        await see(page.locator("tbody tr", { hasText: "in/later" }), "GetObject");
     },
 
     async "top names the busiest principal first"(page) {

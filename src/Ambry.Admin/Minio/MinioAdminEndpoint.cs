@@ -107,8 +107,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
                 "NotImplemented", 501, "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
         (exchange.Operation, exchange.Request.Operation) = (operation, $"MinioAdmin{operation.Action}");
         exchange.Request.IsChange = operation.IsChange;
-        exchange.Request.Detail = string.Join(
-            ' ', LoggedParameters.Where(request.Query.ContainsKey).Select(key => $"{key}={request.Query[key]}"));
+        exchange.Request.Describe(LoggedParameters, name => request.Query[name]);
+        exchange.Request.IsAuthorized = () => exchange.Call is { IsChecked: true };
         exchange.Body = await QueryEndpoint.ReadBodyAsync(exchange.Http);
         S3Credential credential = await AuthenticateAsync(exchange);
         if (!operation.IsChange)

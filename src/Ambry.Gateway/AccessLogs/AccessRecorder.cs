@@ -10,6 +10,7 @@ using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 using Ambry.S3.Requests;
 using Ambry.S3.Xml;
+using static Ambry.S3.Operations.S3OperationKind;
 
 namespace Ambry.Gateway.AccessLogs;
 
@@ -23,9 +24,10 @@ internal sealed class AccessRecorder(
     private readonly IAccessSink? _sink = options.AccessLog;
 
     /// <summary>After a fault or a disconnection, an authorized change may have taken effect.</summary>
-    public static AccessCategory Classify(bool isChange, bool isAuthorized, int status) =>
-        !isChange ? AccessCategory.Requests
-        : isAuthorized && status is < 400 or >= AccessRecord.ClientGoneStatus ? AccessCategory.Changes
+    /// <param name="ofSuccess">The category that the request has if it takes effect.</param>
+    public static AccessCategory Classify(AccessCategory ofSuccess, bool isAuthorized, int status) =>
+        isAuthorized && status is < 400 or >= AccessRecord.ClientGoneStatus ? ofSuccess
+        : ofSuccess is AccessCategory.Requests or AccessCategory.Writes ? AccessCategory.Requests
         : AccessCategory.Refused;
 
     public void NoteFinished(S3Call call, TimeSpan elapsed)
@@ -35,9 +37,9 @@ internal sealed class AccessRecorder(
         traffic.Add(call.FoundBucket?.Name, account, status, call.Body?.Position ?? 0, call.BytesSent);
 
         // A bulk delete succeeds even if every key is refused. Its keys have records of their own.
-        var category = call.KnownOperation is { Kind: S3OperationKind.DeleteObjects }
-            ? Classify(isChange: status >= 400, isAuthorized: false, status)
-            : Classify(IsChange(call.KnownOperation), call.AuthorizedAt is not null, status);
+        var category = call.KnownOperation is { Kind: DeleteObjects }
+            ? (status >= 400 ? AccessCategory.Refused : AccessCategory.Requests)
+            : Classify(CategoryOf(call), call.AuthorizedAt is not null, status);
         var source = call.KnownSource?.Target.Bucket;
         if (!IsWanted(category, call.FoundBucket) && !BucketLogs.IsOn(source))
         {
@@ -56,7 +58,7 @@ internal sealed class AccessRecorder(
     /// <summary>Records one key of DeleteObjects at once, because the request may never finish.</summary>
     public void NoteDeleted(S3Call call, XmlDeleted item, int status)
     {
-        var category = Classify(isChange: true, isAuthorized: true, status);
+        var category = Classify(AccessCategory.Deletions, isAuthorized: true, status);
         if (IsWanted(category, call.FoundBucket))
         {
             var record = Describe(call, status, TimeSpan.Zero) with
@@ -90,14 +92,21 @@ internal sealed class AccessRecorder(
         }
     }
 
-    /// <summary>Everything but reads and uploads.</summary>
-    private static bool IsChange(S3Operation? operation) => operation switch
+    private static AccessCategory CategoryOf(S3Call call) => call.KnownOperation switch
     {
-        null or { Method: "GET" or "HEAD" or "OPTIONS" } or { State: not S3OperationState.Implemented } => false,
-        { Method: "DELETE" } => true,
-        { Level: S3Level.Object } => operation.Selector is not (null or "uploads" or "uploadId"),
-        _ => operation.Kind != S3OperationKind.PostObject,
+        null or { Method: "GET" or "HEAD" or "OPTIONS" } or { State: not S3OperationState.Implemented } =>
+            AccessCategory.Requests,
+        { Kind: DeleteObject or RenameObject or AbortMultipartUpload } => AccessCategory.Deletions,
+        { Kind: UploadPart or UploadPartCopy } => AccessCategory.Requests,
+        { Kind: PutObject or PostObject or CopyObject or CreateMultipartUpload or CompleteMultipartUpload } =>
+            MayReplaceOrGrant(call) ? AccessCategory.Writes : AccessCategory.Requests,
+        _ => AccessCategory.Changes,
     };
+
+    /// <summary>A commit does not report whether its key existed, so every write without versioning counts.</summary>
+    private static bool MayReplaceOrGrant(S3Call call) => call is { AuthorizedAt: not null, FoundBucket: { } bucket }
+        && (call.Access.HasAcls
+            || (bucket.Versioning != VersioningMode.Enabled && call.Operation.Kind != CreateMultipartUpload));
 
     /// <summary>An unknown key is left out: it is often a secret that was entered in the wrong field.</summary>
     private static string? FindAccessKey(S3Call call) => call.KnownAuthentication?.Credential?.AccessKey
@@ -110,7 +119,7 @@ internal sealed class AccessRecorder(
     {
         try
         {
-            if (call.KnownOperation?.Kind == S3OperationKind.RenameObject)
+            if (call.KnownOperation?.Kind == RenameObject)
             {
                 var key = RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName);
                 return record with { SourceBucket = record.Bucket, SourceKey = Encoding.UTF8.GetString(key.Span) };

@@ -21,6 +21,7 @@ public sealed class BucketLogs
     private readonly SemaphoreSlim _delivering = new(1, 1);
     private readonly Dictionary<(BucketRecord Source, DateTime Day), BucketLogBatch> _open = [];
     private readonly List<BucketLogBatch> _batches = [];
+    private readonly Dictionary<BucketId, long> _heldBySource = [];
     private readonly BucketLogWriter _writer;
     private readonly GatewayOptions _options;
     private readonly GatewayMetrics _metrics;
@@ -59,7 +60,9 @@ public sealed class BucketLogs
     {
         lock (_gate)
         {
-            if (_heldBytes + line.Length > _options.BucketLogBytesMax)
+            // One busy bucket, or one failing target, leaves a quarter to the others.
+            var own = _heldBySource.GetValueOrDefault(source.Id) + line.Length;
+            if (_heldBytes + line.Length > _options.BucketLogBytesMax || own > _options.BucketLogBytesMax / 4 * 3)
             {
                 _metrics.BucketLogLines("dropped", 1);
                 return;
@@ -74,6 +77,7 @@ public sealed class BucketLogs
 
             Encoding.ASCII.GetBytes(line, batch.Content);
             batch.LineCount++;
+            _heldBySource[source.Id] = own;
             _heldBytes += line.Length;
             if (batch.Content.WrittenCount >= _options.BucketLogBytesMax / 8)
             {
@@ -114,6 +118,10 @@ public sealed class BucketLogs
                     {
                         _batches.Remove(batch);
                         _heldBytes -= batch.Content.WrittenCount + BatchOverheadBytes;
+                        if ((_heldBySource[batch.Source.Id] -= batch.Content.WrittenCount) == 0)
+                        {
+                            _heldBySource.Remove(batch.Source.Id);
+                        }
                     }
                 }
             }

@@ -28,5 +28,8 @@ internal static class ConsoleComponent
     public static ConsoleBackend? FindBackend(ServerOptions options, ServerNode node) =>
         node is { Gateway.S3: { } s3, MetadataStore.Store: { } store, Secrets: var keys }
             ? new(options.S3!, s3.Gateway, s3.Query, keys.Credentials!, keys.SessionKeys, keys.Accounts!.Iam, store)
+            {
+                AccessLog = node.AccessLog,
+            }
             : null;
 }

@@ -161,13 +161,15 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         // A job would take the drain for a fault of the store.
         await Jobs.DisposeAsync();
-        await (S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask);
+        await DeliverBucketLogsAsync();
         await DrainMetadataAsync();
         await (_network?.DrainAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
     public StatusMonitor StartMonitor(ProcessView view) => StatusMonitor.Start(view, _node, _folder!, _network);
+
+    public Task DeliverBucketLogsAsync() => S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask;
 
     public ValueTask DisposeAsync() => _node.Lifetime.DisposeAsync();
 

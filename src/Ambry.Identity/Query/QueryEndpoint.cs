@@ -87,6 +87,7 @@ internal sealed class QueryEndpoint(
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,
         };
+        request.IsAuthorized = () => call.IsChecked;
         QueryResult? result = await action.Handle(call);
         if (!call.IsChecked)
         {
@@ -117,8 +118,7 @@ internal sealed class QueryEndpoint(
         exchange.Service = action.Service;
         exchange.Request.Operation = action.Name;
         exchange.Request.IsChange = action.ChangesAccess;
-        exchange.Request.Detail = string.Join(
-            ' ', LoggedParameters.Where(key => parameters[key] is not null).Select(key => $"{key}={parameters[key]}"));
+        exchange.Request.Describe(LoggedParameters, name => parameters[name]);
         return action;
     }
 

@@ -31,7 +31,7 @@ internal sealed class AccessLog(
         .. Enum.GetValues<AccessCategory>().Select(category => new Category(
             new LogFiles(disk, category, settings.SizeBytes),
             new LineBuffer(MemoryBudget.OfProcess.Scale(
-                category is AccessCategory.Changes or AccessCategory.Requests ? BufferBytes : BufferBytes / 4)))),
+                category is AccessCategory.Deletions or AccessCategory.Requests ? BufferBytes : BufferBytes / 4)))),
     ];
 
     private long _reportedDrops;

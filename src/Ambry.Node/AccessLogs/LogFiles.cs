@@ -50,7 +50,7 @@ internal sealed class LogFiles(IDisk disk, AccessCategory category, long? sizeBy
         }
 
         await file.WriteAsync(end, lines, token);
-        if (category == AccessCategory.Changes)
+        if (category is AccessCategory.Changes or AccessCategory.Deletions)
         {
             // Makes the lines durable, and then the names of a new file and of its folder.
             await file.SyncAsync(token);

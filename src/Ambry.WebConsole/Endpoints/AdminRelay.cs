@@ -39,17 +39,17 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         request.Path = new PathString(path);
         AdminOperation operation = Find(request);
         string name = call.Caller.Arn ?? call.Caller.Name;
-        if (!Allows(call, operation))
+        OperatorRight right = Allows(call, operation) ? operation.Action.Right : OperatorRight.None;
+        AdminResult result = await dispatcher.RunAsync(
+            operation,
+            new HttpExchange(call.Http, operation),
+            AdminAccess.ToOperator(name, right),
+            call.Origin.Address,
+            call.Aborted);
+        if (result.Status == AdminStatus.Denied && !call.Http.Response.HasStarted)
         {
             throw new ConsoleException(StatusCodes.Status403Forbidden, $"{name} may not do {operation.Action.Name}.");
         }
-
-        await dispatcher.RunAsync(
-            operation,
-            new HttpExchange(call.Http, operation),
-            AdminAccess.ToOperator(name, operation.Action.Right),
-            call.Origin.Address,
-            call.Aborted);
     }
 
     private static string RouteOf(AdminOperation operation) => $"{operation.Method} {operation.Template}";

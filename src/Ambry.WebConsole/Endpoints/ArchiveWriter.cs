@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Text;
+using Ambry.Access.Records;
+using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.InProcess;
 using Ambry.Protocol;
 using Ambry.S3.Errors;
@@ -60,15 +62,36 @@ internal sealed class ArchiveWriter(ConsoleCall call, ArchivePlan plan, TimeProv
         try
         {
             Requester who = call.Backend.S3.ActFor(session.Credential.Principal, call.Http);
-            return await call.Backend.S3.InProcess.ReadAsync(who, read, call.Aborted);
+            OpenedObject found = await call.Backend.S3.InProcess.ReadAsync(who, read, call.Aborted);
+            Record(read with { VersionId = found.VersionId }, found.SizeBytes, error: null);
+            return found;
         }
         catch (S3Exception refusal) when (refusal.Error.Status < 500)
         {
+            Record(read, sizeBytes: 0, refusal.Error);
             PlainText key = item.Key;
             _refusals.Append($"{refusal.Error.Code}\t{key}\n");
             return null;
         }
     }
+
+    /// <summary>The gateway records only its HTTP requests.</summary>
+    private void Record(ReadRequest read, long sizeBytes, S3Error? error) => call.Backend.AccessLog?.Add(
+        AccessCategory.Requests,
+        new AccessRecord(time.GetUtcNow(), "s3", "GetObject", call.Caller.Name, error?.Status ?? 200)
+        {
+            Error = error?.Code,
+            Arn = call.Caller.Arn,
+            Account = call.Caller.AccountNumber,
+            AccessKey = call.Session.Credential.AccessKey,
+            Address = call.Origin.Address?.ToString(),
+            Method = "GET",
+            Bucket = AccessRecord.Cut(read.Bucket),
+            Key = AccessRecord.Cut(read.Key, 1024),
+            VersionId = AccessRecord.Cut(read.VersionId),
+            Detail = "archive",
+            BytesOut = sizeBytes,
+        });
 
     private async Task AddAsync(ZipArchive zip, string path, DateTimeOffset modified, Stream content)
     {

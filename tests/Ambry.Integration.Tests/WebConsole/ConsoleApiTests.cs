@@ -81,6 +81,20 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
         (await root.StatusOfAsync("GET buckets")).ShouldBe(200);
     }
 
+    [Fact]
+    public async Task The_access_log_has_a_refused_operation_and_the_target_of_a_padded_change()
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        using ConsoleClient reader = await ConsoleClient.SignInAsync(store.Ambry, "reader", "the-secret-of-reader");
+
+        await reader.StatusOfAsync("DELETE admin/users/wanted");
+        await root.StatusOfAsync("POST iam", $"Action=CreateGroup&GroupName=hidden&UserName={new string('a', 5000)}");
+
+        string log = (await root.ReadAsync("GET admin/activity/log")).ToJsonString();
+        log.ShouldContain("/users/wanted");
+        log.ShouldContain("GroupName=hidden");
+    }
+
     [Theory]
     [InlineData("POST session", "null")]
     [InlineData("POST session", """{"accessKey": null, "secretKey": "s"}""")]

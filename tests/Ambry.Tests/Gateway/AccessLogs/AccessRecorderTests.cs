@@ -17,7 +17,7 @@ public sealed class AccessRecorderTests : AccessTest
     private protected override GatewayOptions Options => new() { AccessLog = _records };
 
     [Theory]
-    [InlineData(Owner, "DELETE /bucket/x", AccessCategory.Changes)]
+    [InlineData(Owner, "DELETE /bucket/x", AccessCategory.Deletions)]
     [InlineData(Owner, "DELETE /bucket?policy", AccessCategory.Changes)]
     [InlineData(Owner, "DELETE /bucket?lifecycle", AccessCategory.Changes)]
     [InlineData(Owner, "PUT /bucket/x?acl|x-amz-acl: private", AccessCategory.Changes)]
@@ -25,7 +25,9 @@ public sealed class AccessRecorderTests : AccessTest
     [InlineData(Ann, "DELETE /bucket/x", AccessCategory.Refused)]
     [InlineData(Anonymous, "DELETE /bucket/x", AccessCategory.Refused)]
     [InlineData(Owner, "GET /bucket/x", AccessCategory.Requests)]
-    [InlineData(Owner, "PUT /bucket/y", AccessCategory.Requests)]
+    [InlineData(Owner, "PUT /bucket/x", AccessCategory.Writes)]
+    [InlineData(Owner, "POST /bucket/x?uploads", AccessCategory.Requests)]
+    [InlineData(Ann, "PUT /bucket/x", AccessCategory.Requests)]
     [InlineData(Owner, "PUT /bucket/y|x-amz-copy-source: nonsense", AccessCategory.Requests)]
     [InlineData(Owner, "PATCH /bucket/y", AccessCategory.Requests)]
     public async Task Only_a_change_that_took_effect_is_among_the_changes(
@@ -43,7 +45,7 @@ public sealed class AccessRecorderTests : AccessTest
         var records = (await _records.OfAsync(sent)).OrderBy(one => one.Record.Key).ToList();
 
         records.Select(one => $"{one.Category} {one.Record.Key} {one.Record.Status}")
-            .ShouldBe(["Requests  200", "Changes x 204", "Refused y 403"]);
+            .ShouldBe(["Requests  200", "Deletions x 204", "Refused y 403"]);
         var deleted = records[1].Record;
         (deleted.Arn, deleted.AccessKey, deleted.Address).ShouldBe((AnnArn, Ann, "127.0.0.1"));
         deleted.VersionId.ShouldBe((await sent).Values("DeleteMarkerVersionId")[0]);

@@ -16,7 +16,7 @@ const PERIODS = [
 const MODES = {
     off: "The access log is off. Set accessLog.mode to changes or all to record requests.",
     changes:
-        "The log records deletions and changes of permissions and settings. With accessLog.mode all, it also has reads and uploads.",
+        "The log records deletions, writes without versioning, and changes of permissions and settings. With accessLog.mode all, it has every request.",
     all: "The log records every request.",
 };
 
