@@ -2,6 +2,7 @@
 import { iam } from "../kit/api.js";
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
+import { policyText } from "../kit/policy-editor.js";
 import { go } from "../kit/routes.js";
 import { listAll, nameOf, pageOf } from "./iam.js";
 import { listHolders } from "./holders.js";
@@ -24,7 +25,13 @@ async function identitySteps(kind, target) {
         each(`ListAttached${kind}Policies`, "AttachedPolicies", `Detach${kind}Policy`, "PolicyArn"),
         each(`List${kind}Policies`, "PolicyNames", `Delete${kind}Policy`, "PolicyName"),
     ]);
-    return steps.filter(Boolean).flat();
+    const parts = steps.filter(Boolean).flat();
+    // A role's sessions go on meanwhile, so a denial of everything comes first and goes last.
+    const guard = { PolicyName: "being-deleted" };
+    const denial = { ...guard, PolicyDocument: policyText({ Effect: "Deny", Action: "*", Resource: "*" }) };
+    return kind === "Role" && parts.length > 1
+        ? [["PutRolePolicy", denial], ...parts.filter(([, part]) => part.PolicyName !== guard.PolicyName), ["DeleteRolePolicy", guard]]
+        : parts;
 }
 
 async function policySteps(target, conflict) {
