@@ -25,7 +25,8 @@ internal sealed class ConsistencyJobs(
 
     public JobPlan Verify(string? bucket, bool readsContent) => new(VerifyKind, VerifyAsync)
     {
-        Claim = $"{VerifyKind} {bucket}",
+        // Health compares results by claim, and a run without content must not clear the damage that one with it found.
+        Claim = $"{VerifyKind} {bucket}{(readsContent ? " with content" : "")}",
         State = new VerifyState(bucket, readsContent),
         Resumes = true,
     };

@@ -20,6 +20,8 @@ internal sealed record ProcessFacts(DateTimeOffset Now, NodeStatus Status)
 
     public DateTimeOffset? FlushFailedAt { get; init; }
 
+    public DateTimeOffset? RecordsDroppedAt { get; init; }
+
     public double MetadataFreeShare { get; init; } = 1;
 
     /// <summary>The last five minutes.</summary>

@@ -16,6 +16,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
 
     private volatile HistoryRings? _rings;
     private volatile Rise _corruption = new(0, null);
+    private volatile Rise _droppedRecords = new(0, null);
     private volatile Rise _failedFlushes = new(0, null);
 
     /// <summary>A disk of unknown size does not count.</summary>
@@ -37,6 +38,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             "ambry_store_corrupt_blobs_total", "ambry_store_scrub_errors_total", "ambry_store_quarantines_total");
         _corruption = _corruption.To(corrupt, now);
         _failedFlushes = _failedFlushes.To(view.Metrics.SumOf("ambry_metadata_fold_put_off_total"), now);
+        _droppedRecords = _droppedRecords.To(view.Node.AccessLog?.DroppedCount ?? 0, now);
         _rings = rings;
     }
 
@@ -107,6 +109,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             ],
             UnreadableSecrets = MetricReadings.Observe("ambry.secrets.unreadable").Find(g => g.Tag == "false").Value,
             CorruptionAt = _corruption.At,
+            RecordsDroppedAt = _droppedRecords.At,
             FlushFailedAt = _failedFlushes.At,
             MetadataFreeShare = hasOwnFolder ? (double)folder.FreeBytes / folder.TotalBytes : 1,
             Recent = _rings?.ToReport(now, TimeSpan.FromMinutes(5)).Points ?? [],

@@ -109,11 +109,11 @@ internal static class ProcessRules
         "Check the disks of both nodes and the network between them. `ambryctl cluster show` has the lag.",
         "troubleshooting.md#a-cluster-change-is-stuck");
 
-    /// <summary>A later run replaces a result. Lost objects matter for longer than a failed attempt.</summary>
+    /// <summary>Only a finished run replaces a result. Lost objects matter for longer than a failure.</summary>
     private static IEnumerable<StatusFinding> CheckJobs(ProcessFacts facts) => facts.Jobs
         .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
-        .DistinctBy(entry => (entry.Job.Kind, entry.Claim))
-        .Select(entry => entry.Job)
+        .GroupBy(entry => (entry.Job.Kind, entry.Claim), entry => entry.Job)
+        .SelectMany(runs => runs.Take(1).Union(runs.Where(job => job.IsClean || job.State == "found").Take(1)))
         .Where(job => !job.IsClean
             && facts.Now - job.EndedAt < TimeSpan.FromDays(job is { Kind: "verify", State: "found" } ? 7 : 1))
         .Select(job => Attention(
@@ -167,6 +167,15 @@ internal static class ProcessRules
                 "corruption",
                 $"Stored data failed its checksum at {facts.CorruptionAt:u}",
                 "The log names the disk. Check the device, then run `ambryctl mapping verify --content`.",
+                "troubleshooting.md#disk-space-and-damage");
+        }
+
+        if (facts.Now - facts.RecordsDroppedAt < TimeSpan.FromHours(1))
+        {
+            yield return Attention(
+                "accessLog",
+                $"The access log dropped records at {facts.RecordsDroppedAt:u}",
+                "The log has the cause. Check the space, speed and permissions of `dataDir`.",
                 "troubleshooting.md#disk-space-and-damage");
         }
 

@@ -41,6 +41,7 @@ public sealed class StatusRulesTests
         Check(Well with { UnreadableSecrets = 1, CorruptionAt = Now, FlushFailedAt = Now })
             .ShouldBe("failing secrets, attention corruption, attention metadataDisk");
         Check(Well with { CorruptionAt = Now.AddDays(-2), Recent = [Errors(9, 9)] }).ShouldBe("");
+        Check(Well with { RecordsDroppedAt = Now }).ShouldBe("attention accessLog");
         Check(Well with { Recent = [Errors(10, 1000)] }).ShouldBe("");
         Check(Well with { Recent = [Errors(10, 100)] }).ShouldBe("failing serverErrors");
 
@@ -55,6 +56,8 @@ public sealed class StatusRulesTests
         Check(Well with { Jobs = [Job("b", "done"), Job("a", "cancelled"), Job("a", "found")] })
             .ShouldBe("attention job");
         Check(Well with { Jobs = [Job("a", "failed")], Now = Now.AddDays(2) }).ShouldBe("");
+        Check(Well with { Jobs = [Job("a", "failed"), Job("a", "found")], Now = Now.AddDays(2) })
+            .ShouldBe("attention job");
 
         static (string, JobReport) Job(string claim, string state) =>
             (claim, new("id", "verify", state, Now, Now, "line", new Dictionary<string, long>(), 0, []));
