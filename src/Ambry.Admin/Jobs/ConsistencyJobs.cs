@@ -71,6 +71,7 @@ internal sealed class ConsistencyJobs(
             metadataStore, router, time, logs.CreateLogger<MetadataVerifier>(), metrics);
         Take(await verifier.RunAsync(options, seen: null, token));
         return state.HasGaps ? new JobResult(IsClean: false, "a shard did not answer: not every key was seen")
+            : state.Bucket is not null && job.CountOf("buckets") == 0 ? new JobResult(false, "there is no such bucket")
             : job.CountOf("faults") > 0 ? new JobResult(IsClean: false, "keys have lost their blobs")
             : new JobResult(IsClean: true, "every key has its blob");
 

@@ -54,6 +54,7 @@ public sealed class ConsistencyJobsTests
         (await client.SendAsync("GET", "/first/replaced")).Body.ShouldBe(Small);
         (await client.SendAsync("GET", "/first/moved")).Body.ShouldBe(Small, "a copy comes back as what it was of");
         (await client.SendAsync("HEAD", "/first/killed")).Status.ShouldBe(404);
+        (await RunAsync(ambry, "verify?bucket=frist")).ShouldBe(("found", "there is no such bucket"));
         (await RunAsync(ambry, "verify?bucket=first")).ShouldBe(("done", "every key has its blob"));
         (await RunAsync(ambry, "orphans?delete=true&minAge=1h")).Line.ShouldStartWith("0 deleted, ");
         (await client.SendAsync("GET", "/first/parts")).Body.ShouldBe([.. Part, .. Small]);
