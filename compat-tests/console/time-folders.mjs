@@ -1,4 +1,4 @@
-// For `bench s3 --only console`: prints the milliseconds from a click on a folder to the frame that has its 1,000 rows.
+// For `bench s3 --only console`: prints the milliseconds from a click on a folder to its first frame, and to its last row.
 //   node time-folders.mjs BUCKET PREFIX FOLDERS
 import assert from "node:assert/strict";
 import { browser, signIn, visit } from "./browser.mjs";
@@ -13,8 +13,11 @@ async function open(position) {
         new MutationObserver(resolve).observe(document.querySelector("main"), { childList: true }),
     );
     // A timer that is set during a frame fires after its layout and paint.
-    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-    return [performance.now() - start, document.querySelectorAll(".objects tbody tr").length];
+    const frame = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+    await frame();
+    const shown = performance.now() - start;
+    while (document.querySelector(".objects").ariaBusy) await frame();
+    return [[shown, performance.now() - start], document.querySelectorAll(".objects tbody tr").length];
 }
 
 const page = await signIn();

@@ -27,12 +27,14 @@ internal sealed class ConsoleCase : IS3Case
             var paths = Enumerable.Range(filled, keys - filled).Select(number => Names.Of(Name, number));
             await Filling.PutAsync(node.Target, paths, S3Loads.Content(100), token);
             filled = keys;
-            double[] times = await TimeAsync(node, keys / 1000, token);
-            context.Report.Add(Name, $"a folder of 1,000 among {keys:N0} keys", "ms", times, Target.Below(300));
+            double[][] times = await TimeAsync(node, keys / 1000, token);
+            string folder = $"a folder of 1,000 among {keys:N0} keys";
+            context.Report.Add(Name, $"{folder}, on the screen", "ms", times.Select(one => one[0]), Target.Below(300));
+            context.Report.Add(Name, $"{folder}, with all rows below it", "ms", times.Select(one => one[1]));
         }
     }
 
-    private async Task<double[]> TimeAsync(SingleNode node, int folders, CancellationToken token)
+    private async Task<double[][]> TimeAsync(SingleNode node, int folders, CancellationToken token)
     {
         var start = new ProcessStartInfo("node", [Script, S3Context.Bucket, $"{Name}/", $"{folders}"])
         {
@@ -49,7 +51,7 @@ internal sealed class ConsoleCase : IS3Case
         string output = await browser.StandardOutput.ReadToEndAsync(token);
         await browser.WaitForExitAsync(token);
         return browser.ExitCode == 0
-            ? JsonSerializer.Deserialize<double[]>(output)!
+            ? JsonSerializer.Deserialize<double[][]>(output)!
             : throw new InvalidOperationException($"{Script} ended with {browser.ExitCode}.");
     }
 }

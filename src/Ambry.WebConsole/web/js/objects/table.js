@@ -11,28 +11,35 @@ import { share } from "./share.js";
 /** The browser lays out only the groups on the screen; console.css has their estimated height. */
 const GROUP_ROWS = 20;
 
-function row(place, item) {
-    const { bucket, folder, view, may } = place;
+/** Cloning a row takes a fraction of the time of building it. The table handles the clicks of all rows. */
+const templateOf = (hasButtons) =>
+    h(
+        "tr",
+        h("td", h("input.form-check-input", { type: "checkbox" })),
+        h("td", h("a", icon("folder"))),
+        h("td.number"),
+        h("td.number.wide-only"),
+        h("td.number.wide-only", hasButtons && [rowButton("Share", "link"), rowButton("Download", "download")]),
+    );
+const [PLAIN_ROW, READABLE_ROW] = [false, true].map(templateOf);
+
+function row({ bucket, folder, view, may }, item) {
     const name = item.key.slice(folder.length) || "/";
-    const href = item.isFolder
+    const hasContent = !item.isFolder && !item.isMarker;
+    const element = (hasContent && may.read ? READABLE_ROW : PLAIN_ROW).cloneNode(true);
+    const [link, modified] = [element.firstChild.nextSibling.firstChild, element.lastChild.previousSibling];
+    element.firstChild.firstChild.ariaLabel = `Select ${name}`;
+    link.href = item.isFolder
         ? folderHref(bucket, item.key, view)
         : objectHref(bucket, item.key, view.at && item.versionId);
-    const hasContent = !item.isFolder && !item.isMarker;
-    return h(
-        "tr",
-        h("td", h("input.form-check-input", { type: "checkbox", "aria-label": `Select ${name}` })),
-        h("td", h("a", { href }, icon(item.isFolder ? "folder" : iconOf(name)), userText(name))),
-        h("td.number", item.isMarker ? badge("Deleted", "danger") : hasContent && bytes(item.size)),
-        h("td.number.wide-only", item.modified && time(item.modified)),
-        h(
-            "td.number.wide-only",
-            hasContent &&
-                may.read && [
-                    rowButton(`Share ${name}`, "link", () => share(bucket, item)),
-                    rowButton(`Download ${name}`, "download", () => download(place, [item])),
-                ],
-        ),
-    );
+    link.append(userText(name));
+    if (item.isFolder) return element;
+
+    link.firstChild.className = `fa-solid fa-${iconOf(name)}`;
+    modified.previousSibling.append(hasContent ? bytes(item.size) : badge("Deleted", "danger"));
+    modified.append(time(item.modified));
+    for (let button = element.lastChild.firstChild; button; button = button.nextSibling) button.ariaLabel += ` ${name}`;
+    return element;
 }
 
 /** The arrow keys, Home and End move between rows, so that Tab need not pass a thousand of them. */
@@ -48,16 +55,14 @@ function onkeydown(event) {
 
 export function objectTable(place, items, onSelect) {
     const all = h("input.form-check-input", { type: "checkbox", "aria-label": "Select all on this page" });
-    const groups = Array.from({ length: Math.ceil(items.length / GROUP_ROWS) }, (_, i) =>
-        h(
-            "tbody",
-            items.slice(i * GROUP_ROWS, (i + 1) * GROUP_ROWS).map((item) => row(place, item)),
-        ),
-    );
     let anchor = 0;
 
     function onclick({ target, shiftKey }) {
+        const [action, item] = [target.closest("button")?.title, items[target.closest("tr")?.rowIndex - 1]];
+        if (action === "Share") share(place.bucket, item);
+        if (action === "Download") download(place, [item]);
         if (target.type !== "checkbox") return;
+        drawUpTo(Infinity);
         const boxes = [...table.querySelectorAll("tbody input")];
         const position = Math.max(0, boxes.indexOf(target));
         const range =
@@ -88,7 +93,22 @@ export function objectTable(place, items, onSelect) {
                 h("th.wide-only", h("span.visually-hidden", "Actions")),
             ),
         ),
-        groups,
     );
+
+    function drawUpTo(end) {
+        for (let i = table.tBodies.length * GROUP_ROWS; i < Math.min(end, items.length); i += GROUP_ROWS) {
+            table.append(
+                h(
+                    "tbody",
+                    items.slice(i, i + GROUP_ROWS).map((item) => row(place, item)),
+                ),
+            );
+        }
+        table.ariaBusy = end < items.length ? "true" : null;
+    }
+
+    // The rows below the screen follow right after the first frame.
+    drawUpTo(3 * GROUP_ROWS);
+    requestAnimationFrame(() => setTimeout(drawUpTo, 10, Infinity));
     return table;
 }

@@ -30,7 +30,11 @@ async function identitySteps(kind, target) {
     const guard = { PolicyName: "being-deleted" };
     const denial = { ...guard, PolicyDocument: policyText({ Effect: "Deny", Action: "*", Resource: "*" }) };
     return kind === "Role" && parts.length > 1
-        ? [["PutRolePolicy", denial], ...parts.filter(([, part]) => part.PolicyName !== guard.PolicyName), ["DeleteRolePolicy", guard]]
+        ? [
+              ["PutRolePolicy", denial],
+              ...parts.filter(([, part]) => part.PolicyName !== guard.PolicyName),
+              ["DeleteRolePolicy", guard],
+          ]
         : parts;
 }
 
