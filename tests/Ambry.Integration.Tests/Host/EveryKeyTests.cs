@@ -21,6 +21,7 @@ public sealed class EveryKeyTests : IDisposable
           "adminTls.certificate": "/c", "adminTls.key": "/k", "s3Tls.certificate": "/c", "s3Tls.key": "/k",
           "iamTls.certificate": "/c", "iamTls.key": "/k", "handleTls.certificate": "/c", "handleTls.key": "/k",
           "peerTls.certificate": "/c", "peerTls.key": "/k", "peerTls.authority": "/a",
+          "consoleOidc.issuer": "https://sso", "consoleOidc.clientId": "c", "consoleOidc.roles": ["r"],
           "vault.address": "https://vault", "vault.tokenFile": "/t"
         }
         """;
@@ -33,6 +34,8 @@ public sealed class EveryKeyTests : IDisposable
           "routes": [{"to": "a:1", "via": "b:2"}, {"to": "c:1", "via": "d:2"}],
           "handle.accounts": [{"name": "photos", "id": 7, "containers": [{"name": "public", "id": 1}]}],
           "s3.trustedProxies": ["10.0.0.0/8", "::1"], "oidc.privateOrigins": ["http://dex:5556"],
+          "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
+          "consoleOidc.issuer": "https://other",
           "vault.address": "https://other", "handle.publicUrl": "https://other", "handle.chunkTtl": "2h"
         }
         """)!;

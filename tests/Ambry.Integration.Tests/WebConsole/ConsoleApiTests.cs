@@ -42,16 +42,16 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
     public async Task Admin_operations_follow_the_policies_and_never_export_secrets()
     {
         using ConsoleClient boss = await ConsoleClient.SignInAsync(store.Ambry, "boss", "the-secret-of-boss");
-        using ConsoleClient reader = await ConsoleClient.SignInAsync(store.Ambry, "reader", "the-secret-of-reader");
+        await store.SucceedAsync("admin user add s3 ops the-secret-of-ops");
+        using ConsoleClient ops = await ConsoleClient.SignInAsync(store.Ambry, "ops", "the-secret-of-ops");
         const string grant = """{"Statement":{"Effect":"Allow","Action":"ambry:*","Resource":"*"}}""";
+        await boss.StatusOfAsync("POST iam", $"Action=PutUserPolicy&UserName=ops&PolicyName=p&PolicyDocument={grant}");
 
         (await boss.StatusOfAsync("GET admin/users")).ShouldBe(403);
-        await boss.StatusOfAsync("POST iam", $"Action=PutUserPolicy&UserName=boss&PolicyName=p&PolicyDocument={grant}");
-        (await boss.StatusOfAsync("GET admin/users")).ShouldBe(200);
-        (await reader.StatusOfAsync("GET admin/users")).ShouldBe(403);
-        (await reader.StatusOfAsync("PUT s3?path=of-reader")).ShouldBe(403);
-        (await boss.StatusOfAsync("GET admin/kms/export")).ShouldBe(404);
-        (await boss.StatusOfAsync("GET admin/mapping/backup")).ShouldBe(404);
+        (await ops.StatusOfAsync("GET admin/users")).ShouldBe(200);
+        (await ops.StatusOfAsync("PUT s3?path=of-ops")).ShouldBe(403);
+        (await ops.StatusOfAsync("GET admin/kms/export")).ShouldBe(404);
+        (await ops.StatusOfAsync("GET admin/mapping/backup")).ShouldBe(404);
     }
 
     [Fact]
