@@ -16,6 +16,7 @@ public sealed class LogRewriteConcurrencyTests : ILogAppendObserver
 
     private readonly ConcurrentDictionary<long, LogPosition> _positions = [];
     private volatile bool _done;
+    private volatile int _cycles;
 
     [Fact]
     public async Task Whatever_is_kept_can_be_read_at_any_time()
@@ -25,7 +26,7 @@ public sealed class LogRewriteConcurrencyTests : ILogAppendObserver
         Task<int> rewriting = Task.Run(() => RewriteUntilDone(log));
         Task<int>[] reading = [.. Enumerable.Range(0, 3).Select(seed => Task.Run(() => ReadUntilDone(log, seed)))];
         Task<int> scanning = Task.Run(() => ScanUntilDone(log));
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => AppendAll(log))));
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => AppendAll(log, rewriting))));
         _done = true;
         int cycles = await rewriting;
         await scanning;
@@ -42,19 +43,24 @@ public sealed class LogRewriteConcurrencyTests : ILogAppendObserver
 
     private static bool IsKept(long lsn) => lsn % 5 < 2;
 
-    private async Task AppendAll(AppendLog log)
+    private async Task AppendAll(AppendLog log, Task rewriting)
     {
         for (int i = 0; i < Appends / 4; i++)
         {
             byte[] part = Bytes(i, Size);
             await log.AppendAsync(new LogAppend(1, part, Durable: this), default);
-            await Task.Yield();
+
+            // Without waiting for the rewrites, the appends can end before their thread has had a turn.
+            do
+            {
+                await Task.Yield();
+            }
+            while (_cycles < (i / 50) - 1 && !rewriting.IsCompleted);
         }
     }
 
     private async Task<int> RewriteUntilDone(AppendLog log)
     {
-        int cycles = 0;
         uint next = 0;
         while (!_done)
         {
@@ -88,10 +94,10 @@ public sealed class LogRewriteConcurrencyTests : ILogAppendObserver
             }
 
             await rewrite.ReleaseSourcesAsync(default);
-            cycles++;
+            _cycles++;
         }
 
-        return cycles;
+        return _cycles;
     }
 
     private async Task<int> ReadUntilDone(AppendLog log, int seed)
