@@ -19,6 +19,7 @@ internal sealed class ConsistencyJobs(
 {
     public const string VerifyKind = "verify";
     public const string ScanKind = "orphans";
+    public const string NoBucket = "there is no such bucket";
 
     /// <summary>How often a job reports progress.</summary>
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromMilliseconds(500);
@@ -71,7 +72,7 @@ internal sealed class ConsistencyJobs(
             metadataStore, router, time, logs.CreateLogger<MetadataVerifier>(), metrics);
         Take(await verifier.RunAsync(options, seen: null, token));
         return state.HasGaps ? new JobResult(IsClean: false, "a shard did not answer: not every key was seen")
-            : state.Bucket is not null && job.CountOf("buckets") == 0 ? new JobResult(false, "there is no such bucket")
+            : state.Bucket is not null && job.CountOf("buckets") == 0 ? new JobResult(IsClean: false, NoBucket)
             : job.CountOf("faults") > 0 ? new JobResult(IsClean: false, "keys have lost their blobs")
             : new JobResult(IsClean: true, "every key has its blob");
 

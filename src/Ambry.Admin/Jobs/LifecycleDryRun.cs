@@ -21,7 +21,7 @@ internal sealed class LifecycleDryRun(LifecycleServices services)
         (string bucketName, long days, bool withDisabled) = job.StateAs<State>();
         if (await services.Metadata.FindBucketAsync(bucketName, token) is not { } bucket)
         {
-            return new JobResult(IsClean: false, "there is no such bucket");
+            return new JobResult(IsClean: false, ConsistencyJobs.NoBucket);
         }
 
         if (await services.FindDocumentAsync(bucket, token) is not { IsEmpty: false } document)

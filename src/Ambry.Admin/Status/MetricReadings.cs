@@ -12,7 +12,9 @@ internal static class MetricReadings
     {
         var durations = new long[HistorySample.BucketCount];
         long clientErrors = 0;
-        long serverErrors = 0;
+
+        // A response that fails after its first byte has the status 200.
+        long serverErrors = metrics.SumOf("ambry_gateway_response_aborts_total");
         foreach (MetricSeries series in metrics.SeriesOf("ambry_gateway_request_duration_seconds"))
         {
             long before = durations.Sum();

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Jobs;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
 using static Ambry.Admin.Status.Findings;
@@ -114,7 +115,7 @@ internal static class ProcessRules
         .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
         .GroupBy(entry => (entry.Job.Kind, entry.Claim), entry => entry.Job)
         .SelectMany(runs => runs.Take(1).Union(runs.Where(job => job.IsClean || job.State == "found").Take(1)))
-        .Where(job => !job.IsClean
+        .Where(job => !job.IsClean && job.Line != ConsistencyJobs.NoBucket
             && facts.Now - job.EndedAt < TimeSpan.FromDays(job is { Kind: "verify", State: "found" } ? 7 : 1))
         .Select(job => Attention(
             "job",

@@ -53,14 +53,15 @@ public sealed class StatusRulesTests
     public void Only_a_finished_run_of_the_same_scope_clears_a_job()
     {
         Check(Well with { Jobs = [Job("a", "done"), Job("a", "found")] }).ShouldBe("");
+        Check(Well with { Jobs = [Job("typo", "found", "there is no such bucket")] }).ShouldBe("");
         Check(Well with { Jobs = [Job("b", "done"), Job("a", "cancelled"), Job("a", "found")] })
             .ShouldBe("attention job");
         Check(Well with { Jobs = [Job("a", "failed")], Now = Now.AddDays(2) }).ShouldBe("");
         Check(Well with { Jobs = [Job("a", "failed"), Job("a", "found")], Now = Now.AddDays(2) })
             .ShouldBe("attention job");
 
-        static (string, JobReport) Job(string claim, string state) =>
-            (claim, new("id", "verify", state, Now, Now, "line", new Dictionary<string, long>(), 0, []));
+        static (string, JobReport) Job(string claim, string state, string line = "line") =>
+            (claim, new("id", "verify", state, Now, Now, line, new Dictionary<string, long>(), 0, []));
     }
 
     [Fact]
