@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Ambry.Access;
 using Ambry.Admin;
@@ -46,7 +47,7 @@ internal sealed class SignInEndpoints(
         Admit(call, accessKey);
         var claimed = new S3Credential("claimed", Encoding.UTF8.GetBytes(secretKey), Principal.Anonymous);
         S3Credential? found = await call.Backend.Credentials.FindAsync(accessKey, sessionToken: null, call.Aborted);
-        if (!ConsoleSession.HaveSameSecret(claimed, found ?? claimed) || found is null || found.ExpiresAt <= call.Now)
+        if (!HaveSameSecret(claimed, found ?? claimed) || found is null || found.ExpiresAt <= call.Now)
         {
             // An unknown key may be a secret in the wrong field.
             NoteFailure(call, found is null ? "unknown or disabled key" : $"wrong secret or expiry of {accessKey}");
@@ -99,6 +100,9 @@ internal sealed class SignInEndpoints(
 
         call.Http.Response.Redirect(failure is null ? "../" : $"../#/?failed={failure}");
     }
+
+    private static bool HaveSameSecret(S3Credential one, S3Credential other) =>
+        CryptographicOperations.FixedTimeEquals(one.HashSecret([]), other.HashSecret([]));
 
     private async Task<string?> RedeemAsync(ConsoleCall call, OidcClient client, string verifier)
     {

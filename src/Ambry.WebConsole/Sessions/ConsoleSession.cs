@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 
@@ -15,16 +14,13 @@ internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset Ex
     /// </summary>
     public string Token { get; } = Secrets.Create();
 
-    public static bool HaveSameSecret(S3Credential one, S3Credential other) =>
-        CryptographicOperations.FixedTimeEquals(one.HashSecret([]), other.HashSecret([]));
-
     /// <summary>Returns the session with the key's present rights; null if the key or the session has ended.</summary>
     /// <exception cref="IOException">The gateway's copy of the keys has expired.</exception>
     public async ValueTask<ConsoleSession?> RefreshAsync(
         ConsoleBackend backend, DateTimeOffset now, CancellationToken token) =>
-        await backend.Credentials.FindAsync(Credential.AccessKey, Credential.SessionToken, token) is { } latest
-        && now < ExpiresAt && !(latest.ExpiresAt <= now) && !IsRevoked(backend.SessionKeys.State)
-        && HaveSameSecret(latest, Credential) && latest.Principal.UniqueId == Credential.Principal.UniqueId
+        await backend.S3.RefreshAsync(Credential, token) is { } latest
+        && now < ExpiresAt && !IsRevoked(backend.SessionKeys.State)
+        && latest.Principal.UniqueId == Credential.Principal.UniqueId
             ? this with { Credential = latest }
             : null;
 
