@@ -5,7 +5,7 @@ import { h, userText } from "../kit/dom.js";
 import { policyText } from "../kit/policy-editor.js";
 import { go } from "../kit/routes.js";
 import { listAll, nameOf, pageOf } from "./iam.js";
-import { listHolders } from "./holders.js";
+import { listAttachments } from "./attachments.js";
 
 const CONSEQUENCES = {
     User: "Its access keys, sessions, inline policies and memberships end with it. Its objects stay.",
@@ -39,12 +39,12 @@ async function identitySteps(kind, target) {
 }
 
 async function policySteps(target, conflict) {
-    const holders = await listHolders(target.PolicyArn);
-    // Removing a boundary would widen its holder's rights.
-    if (holders.some((holder) => holder.isBoundary)) throw conflict;
+    const attachments = await listAttachments(target.PolicyArn);
+    // Removing a boundary would widen the rights of its user or role.
+    if (attachments.some((attachment) => attachment.isBoundary)) throw conflict;
     const versions = await listAll("ListPolicyVersions", "Versions", target);
     return [
-        ...holders.map(({ kind, name }) => [`Detach${kind}Policy`, { [`${kind}Name`]: name }]),
+        ...attachments.map(({ kind, name }) => [`Detach${kind}Policy`, { [`${kind}Name`]: name }]),
         ...versions
             .filter((one) => one.IsDefaultVersion !== "true")
             .map(({ VersionId }) => ["DeletePolicyVersion", { VersionId }]),

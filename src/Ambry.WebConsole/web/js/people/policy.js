@@ -7,7 +7,7 @@ import { note } from "../kit/feedback.js";
 import { time } from "../kit/format.js";
 import { actions, badge, card, columns, facts, heading, muted, table } from "../kit/layout.js";
 import { askToDelete } from "./delete.js";
-import { holdersCard } from "./holders.js";
+import { attachmentsCard } from "./attachments.js";
 import { isBuiltIn, listAll, mayIam, pageOf } from "./iam.js";
 import { arnView, confirmStep, policyView } from "./parts.js";
 import { identityEditor } from "./templates.js";
@@ -79,9 +79,9 @@ export async function policyPage(PolicyArn) {
         mayIam(PolicyArn, ...READS, ...(isOwn ? CHANGES : [])),
         isOwn && listAll("ListPolicyVersions", "Versions", { PolicyArn }).catch(orNull(403)),
     ]);
-    const [{ text, isMinio }, holders] = await Promise.all([
+    const [{ text, isMinio }, attachments] = await Promise.all([
         may.GetPolicyVersion ? readVersion(PolicyArn, Policy.DefaultVersionId) : {},
-        may.ListEntitiesForPolicy && holdersCard(PolicyArn),
+        may.ListEntitiesForPolicy && attachmentsCard(PolicyArn),
     ]);
     return [
         heading(userText(Policy.PolicyName), {
@@ -108,7 +108,7 @@ export async function policyPage(PolicyArn) {
             text && card("Document", policyView(text)),
             h(
                 "div",
-                holders,
+                attachments,
                 versions && versionsCard(PolicyArn, versions, may),
                 card("Details", facts([["ARN", arnView(Policy.Arn)]])),
             ),

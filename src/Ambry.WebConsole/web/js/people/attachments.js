@@ -9,7 +9,7 @@ import { chooser, none } from "./parts.js";
 
 const KINDS = ["User", "Group", "Role"];
 
-export async function listHolders(PolicyArn) {
+export async function listAttachments(PolicyArn) {
     const ofUse = async (PolicyUsageFilter, isBoundary) => {
         const elements = KINDS.map((kind) => `Policy${kind}s`);
         return (await listAll("ListEntitiesForPolicy", elements, { PolicyArn, PolicyUsageFilter })).map((one) => {
@@ -20,9 +20,9 @@ export async function listHolders(PolicyArn) {
     return (await Promise.all([ofUse("PermissionsPolicy", false), ofUse("PermissionsBoundary", true)])).flat();
 }
 
-export async function holdersCard(PolicyArn) {
-    const [holders, may] = await Promise.all([
-        listHolders(PolicyArn),
+export async function attachmentsCard(PolicyArn) {
+    const [attachments, may] = await Promise.all([
+        listAttachments(PolicyArn),
         allowed(Object.fromEntries(KINDS.map((kind) => [kind, [`iam:Attach${kind}Policy`, arnOf(kind, "any")]]))),
     ]);
     const attach = (kind) => async () =>
@@ -37,7 +37,7 @@ export async function holdersCard(PolicyArn) {
     const show = (rows) => table("Identities", definitions, rows, none("No user, group or role has this policy."));
     return card(
         "Attached to",
-        paged("Find a name", holders, (one) => one.name, show, { size: 10 }),
+        paged("Find a name", attachments, (one) => one.name, show, { size: 10 }),
         {
             flush: true,
             controls: menu(
