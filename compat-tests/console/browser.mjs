@@ -156,8 +156,8 @@ async function audit(page, label) {
 /** Runs axe-core on the page as it is: light and wide, then dark and narrow. With CONSOLE_SCREENSHOTS it takes four pictures. */
 export async function inspect(page, name) {
     await settled(page);
-    // TLS changes no page.
-    if (isTls) return;
+    // TLS changes no page, and a cluster only those about health.
+    if (isTls || (process.env.COMPAT_CLUSTER && !name.startsWith("health"))) return;
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
     const more = screenshots
         ? [

@@ -239,4 +239,39 @@ export default {
         await page.getByRole("button", { name: /^Delete the version/ }).click();
         await assert.rejects(submit(page, "Delete"), /lock/i);
     },
+
+    async "a restore warns while versioning is suspended"(page) {
+        await s3.putBucketVersioning({ Bucket: "history", VersioningConfiguration: { Status: "Suspended" } });
+        await put("history", { same: "only copy" });
+        await open(page, "same", "history");
+        await page.getByRole("button", { name: /^Restore the version/ }).click();
+        await see(page, "the present content is lost");
+        await submit(page, "Restore", { "Type overwrite to confirm": "overwrite" });
+        assert.equal(await textOf("history", "same"), "then");
+    },
+
+    async "more than a page of one key's versions is read and emptied"(page) {
+        await createBucket("churn", { busy: "first", quiet: "first" }, { versioned: true });
+        await s3.deleteObjects({ Bucket: "churn", Delete: { Objects: Array(1000).fill({ Key: "busy" }) } });
+        await open(page, "busy", "churn");
+        await click(page, "Show older");
+        await see(page, "200 versions");
+        await visit(page, "buckets/churn", { deleted: 1 });
+        await click(page, "Next");
+        await settled(page);
+        assert.deepEqual(await listed(page), ["quiet"]);
+        await visit(page, "buckets/churn/settings");
+        await click(page, "Empty bucket");
+        await submit(page, "Empty", { "Type permanently delete to confirm": "permanently delete" });
+        await finished(page, "Deleted 1,002 items");
+        await s3.deleteBucket({ Bucket: "churn" });
+    },
+
+    async "a sound has a player"(page) {
+        // The head of a WAV file with one second of 8,000 one-byte samples.
+        const head = "52494646641f000057415645666d74201000000001000100401f0000401f00000100080064617461401f0000";
+        await put(Bucket, { "silence.wav": Buffer.concat([Buffer.from(head, "hex"), Buffer.alloc(8000, 128)]) });
+        await open(page, "silence.wav");
+        await page.waitForFunction(() => document.querySelector("audio").duration === 1);
+    },
 };

@@ -327,6 +327,8 @@ export default {
             assert.equal((await iam.getPolicy({ PolicyArn })).Policy.AttachmentCount, 2);
             await iam.addUserToGroup({ UserName: "payroll-job", GroupName: "payroll-team" });
             await iam.attachUserPolicy({ UserName: "payroll-job", PolicyArn });
+            await iam.attachRolePolicy({ RoleName: "payroll-audit", PolicyArn });
+            await iam.putRolePolicy({ RoleName: "payroll-audit", PolicyName: "own", PolicyDocument: policy(READ) });
             for (const [kind, name] of [
                 ["User", "paula"],
                 ["Role", "payroll-audit"],

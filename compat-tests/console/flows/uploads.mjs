@@ -72,4 +72,11 @@ export default {
         await see(page.locator("#tasks"), /quota/);
         await finished(page, "1 failure");
     },
+
+    async "a chosen folder keeps its paths"(page) {
+        const [chooser] = await Promise.all([page.waitForEvent("filechooser"), fromMenu(page, "Upload a folder")]);
+        await chooser.setFiles(`${folderWith({ "album/day/one": "1" })}/album`);
+        await finished(page, "Uploaded 1 file");
+        assert.equal(await textOf(Bucket, "album/day/one"), "1");
+    },
 };
