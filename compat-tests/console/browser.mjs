@@ -46,6 +46,8 @@ export async function newPage() {
         );
     }
     const page = await context.newPage();
+    // The first listener turns the interception on in the background, and a click right after it could come first.
+    page.on("filechooser", () => {});
     page.on("pageerror", (fault) => pageErrors.push(fault.stack));
     page.on(
         "console",
