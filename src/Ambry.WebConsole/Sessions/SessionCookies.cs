@@ -20,8 +20,10 @@ internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings sett
         Path = null,
         HttpOnly = true,
         SameSite = sites,
-        Secure = call.Origin.IsSecure || call.Http.Request.Headers.Origin.ToString().StartsWith("https:")
-            || (settings.Url?.Scheme == Uri.UriSchemeHttps && call.Http.Request.Headers.Origin.Count == 0),
+
+        // The browser's own scheme counts, which differs from this connection's behind a proxy.
+        Secure = (call.Http.Request.Headers.Origin.FirstOrDefault() ?? settings.Url?.AbsoluteUri)
+            ?.StartsWith("https:", StringComparison.Ordinal) ?? call.Origin.IsSecure,
     };
 
     public async Task BeginAsync(ConsoleCall call, S3Credential credential)

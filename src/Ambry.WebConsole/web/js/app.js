@@ -51,6 +51,7 @@ async function enter(user) {
     setSession(user);
     // During an outage some rights cannot be read, and the other sections must still open.
     const answers = await Promise.allSettled(sections.map((section) => section.isOffered()));
+    if (session !== user) return;
     offered = sections.filter((_, i) => answers[i].value);
     fill(
         navigation,
