@@ -1,5 +1,6 @@
 """Every verb of MinIO's client."""
 import re
+from concurrent.futures import ThreadPoolExecutor, wait
 
 from steps import Step, case
 
@@ -145,12 +146,23 @@ def verbs_that_differ(s3):
 
 
 @case
+def a_trace_shows_requests(s3):
+    s3.prepare("mb s3/traced")
+    with ThreadPoolExecutor() as pool:
+        trace = pool.submit(s3.run, ["mc", "admin", "trace", "--errors", "s3"], seconds=8)
+        while wait([trace], timeout=0.2).not_done:
+            s3.send("GET", "/traced/absent")
+    shown = {" ".join(fields) for fields in re.findall(r"\[(.+?)\] (\S+) \S+/traced/absent", trace.result()[1])}
+    yield Step("mc admin trace", ", ".join(sorted(shown))).gives("404 Not Found s3.GetObject")
+
+
+@case
 def no_verb_is_left_out(s3):
     def listed(*command):
         section = re.search(r"COMMANDS:\n(.*?)\n\s*\n", s3.run(["mc", *command, "--help"])[1], re.DOTALL)[1]
         return {" ".join([*command, line.split()[0].rstrip(",")]) for line in section.splitlines()}
 
-    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", *sum(MISSING.values(), [])]
+    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "admin trace", *sum(MISSING.values(), [])]
     verbs = {" ".join(line.split()[:2 if line.startswith("admin") else 1]) for line in tried}
     left = (listed() | listed("admin")) - verbs - OF_DRIVES - OF_THE_VENDOR - {"admin"}
     yield Step("verbs without a case", str(sorted(left))).gives("[]")
