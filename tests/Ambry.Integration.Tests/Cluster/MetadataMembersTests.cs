@@ -300,7 +300,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             ["members"] = new JsonArray(),
         };
         await _processes[i].StartAsync(settings, _map);
-        await EventuallyAsync(() => _processes[i].GetAsync("/cluster/status"), ServerProcess.StartLimit);
+        await EventuallyAsync(() => _processes[i].GetAsync("/cluster/status"));
     }
 
     private JsonObject Settings(int i, params string[] roles) => new()

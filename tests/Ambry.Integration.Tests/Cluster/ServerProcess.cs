@@ -13,7 +13,7 @@ namespace Ambry.Integration.Tests.Cluster;
 /// </summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    public static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
 
     private readonly HttpClient _client;
     private readonly string _folder;
