@@ -13,4 +13,7 @@ public static class BlobLimits
     /// 64 KiB: key of 1 KiB, user metadata of 2 KiB, headers, with room for tags and encryption envelopes.
     /// </summary>
     public const int MaxUserMetadataBytes = 64 * 1024;
+
+    /// <summary>The limit of stored user metadata. A fragment's includes its header of up to 1 KiB.</summary>
+    public static int MaxStoredMetadataBytes(bool isFragment) => MaxUserMetadataBytes + (isFragment ? 1024 : 0);
 }

@@ -14,4 +14,7 @@ public sealed record GetBlobRequest(
     /// processes.
     /// </summary>
     public bool IsUnderWay { get; init; }
+
+    /// <summary>The fragment that the replica must hold and the range refers to; null for a full replica.</summary>
+    public FragmentId? Fragment { get; init; }
 }

@@ -19,6 +19,13 @@ public interface IReplicationClient
     ValueTask<FetchBlobsResponse> FetchBlobsAsync(
         DataNodeId node, FetchBlobsRequest request, CancellationToken token);
 
+    /// <summary>
+    /// Reads the fragment that <see cref="GetBlobRequest.Fragment"/> names. The caller disposes the response. By
+    /// default the transport carries no fragments.
+    /// </summary>
+    ValueTask<GetBlobResponse> GetFragmentAsync(DataNodeId node, GetBlobRequest request, CancellationToken token) =>
+        new(new GetBlobResponse(PeerError.BadRequest));
+
     /// <summary>The node's cluster map when it is newer than <paramref name="knownVersion"/>.</summary>
     ValueTask<ClusterMapResponse> GetClusterMapAsync(DataNodeId node, long knownVersion, CancellationToken token);
 }

@@ -14,4 +14,10 @@ public sealed record PutBlobRequest(
     /// id. A transport that may deliver a request twice must drop this flag, as the network does.
     /// </summary>
     public bool IsOnlyCopy { get; init; }
+
+    /// <summary>
+    /// The fragment that the content is; null for a whole blob. The size in the properties is then the fragment's, and
+    /// the user metadata begins with its header.
+    /// </summary>
+    public FragmentId? Fragment { get; init; }
 }

@@ -32,11 +32,12 @@ internal static class ProjectTable
         new("Log", ["Protocol", "Disks"], ["System.IO.Hashing"]),
         new("Store", ["Protocol", "Disks", "Log"], []),
         new("ClusterMap", ["Protocol"], []),
+        new("Coding", ["Protocol"], []),
         new("Network", ["Protocol"], ["Polly.Core"]),
 
         // Disks, for the disk that the token file lies on.
-        new("Replication", ["Protocol", "Disks", "Log", "ClusterMap", "Store"], []),
-        new("Router", ["Protocol", "ClusterMap"], []),
+        new("Replication", ["Protocol", "Disks", "Log", "ClusterMap", "Coding", "Store"], []),
+        new("Router", ["Protocol", "ClusterMap", "Coding"], []),
 
         // Log and Disks, for the faults that a shard turns into errors.
         new("Metadata", ["Protocol", "Disks", "Log"], []),
