@@ -9,8 +9,8 @@ public sealed record ClusterLayout(HardwareLayout HardwareLayout, PartitionLayou
     /// <summary>The map of a hundred thousand partitions takes half of it.</summary>
     public const int JsonBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>The version of the JSON shape that this code writes and the newest it reads.</summary>
-    public const int FormatVersion = 1;
+    /// <summary>The newest version of the JSON shape. A layout without machines or codes keeps version 1.</summary>
+    public const int FormatVersion = 2;
 
     /// <summary>Orders the layouts of a cluster. Every change raises the hardware or the partition version.</summary>
     public long Version => HardwareLayout.Version + PartitionLayout.Version;

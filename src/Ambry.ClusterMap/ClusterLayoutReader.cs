@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.ClusterMap;
 
 /// <summary>The JSON form of a layout, read with every bound checked.</summary>
@@ -54,7 +56,7 @@ internal static class ClusterLayoutReader
 
     private static DataNodeLayout ReadDataNode(LayoutNode node)
     {
-        node.Expect("hostname", "port", "adminPort", "rackId", "hardwareState", "disks");
+        node.Expect("hostname", "port", "adminPort", "rackId", "machineId", "hardwareState", "disks");
         return new DataNodeLayout(
             node.Text("hostname"),
             (int)node.Number("port", 1, ushort.MaxValue),
@@ -63,6 +65,7 @@ internal static class ClusterLayoutReader
             node.List("disks", ClusterLayoutRules.MaxDisksPerNode, ReadDisk))
         {
             AdminPort = (int)node.OptionalNumber("adminPort", 1, ushort.MaxValue),
+            MachineId = node.OptionalText("machineId"),
         };
     }
 
@@ -86,19 +89,26 @@ internal static class ClusterLayoutReader
 
     private static PartitionEntry ReadPartition(LayoutNode node)
     {
-        node.Expect("id", "partitionClass", "partitionState", "replicaCapacityInBytes", "replicas");
+        node.Expect("id", "partitionClass", "partitionState", "replicaCapacityInBytes", "coding", "replicas");
         return new PartitionEntry(
             (uint)node.Number("id", 0, uint.MaxValue),
             node.Text("partitionClass"),
             node.Word("partitionState", PartitionState.ReadWrite),
             node.Number(
                 "replicaCapacityInBytes", ClusterLayoutRules.MinReplicaBytes, ClusterLayoutRules.MaxReplicaBytes),
-            node.List("replicas", ClusterLayoutRules.MaxReplicasPerPartition, ReadReplica));
+            node.List("replicas", ClusterLayoutRules.MaxReplicasPerPartition, ReadReplica))
+        {
+            Coding = node.Has("coding") ? ReadCode(node.Child("coding").Expect("data", "parity")) : null,
+        };
     }
+
+    private static ErasureCode ReadCode(LayoutNode node) => new(
+        (int)node.Number("data", ErasureCode.DataMin, ErasureCode.DataMax),
+        (int)node.Number("parity", ErasureCode.ParityMin, ErasureCode.ParityMax));
 
     private static ReplicaEntry ReadReplica(LayoutNode node)
     {
-        node.Expect("hostname", "port", "mountPath", "replicaState", "replaces");
+        node.Expect("hostname", "port", "mountPath", "replicaState", "fragment", "replaces");
         return new ReplicaEntry(
             node.Text("hostname"),
             (int)node.Number("port", 1, ushort.MaxValue),
@@ -106,6 +116,9 @@ internal static class ClusterLayoutReader
             node.Word("replicaState", ReplicaState.Standby))
         {
             Replaces = node.OptionalNode("replaces"),
+            Fragment = node.Has("fragment")
+                ? (int)node.Number("fragment", 0, ErasureCode.DataMax + ErasureCode.ParityMax - 1)
+                : null,
         };
     }
 

@@ -40,6 +40,7 @@ public static class ClusterLayoutRules
 
         Dictionary<(DataNodeId Node, string MountPath), long> freeBytes = CheckHardware(layout.HardwareLayout, faults);
         CheckPartitions(layout.PartitionLayout, freeBytes, faults);
+        CodingRules.Check(layout, faults);
     }
 
     private static Dictionary<(DataNodeId Node, string MountPath), long> CheckHardware(

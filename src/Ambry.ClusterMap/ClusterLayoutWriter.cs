@@ -12,7 +12,7 @@ internal static class ClusterLayoutWriter
         using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Indented = true }))
         {
             json.WriteStartObject();
-            json.WriteNumber("version", ClusterLayout.FormatVersion);
+            json.WriteNumber("version", NeedsNewFormat(layout) ? ClusterLayout.FormatVersion : 1);
             WriteHardware(json, layout.HardwareLayout);
             WritePartitions(json, layout.PartitionLayout);
             json.WriteEndObject();
@@ -20,6 +20,11 @@ internal static class ClusterLayoutWriter
 
         return buffer.WrittenSpan.ToArray();
     }
+
+    /// <summary>Earlier releases read version 1, so an upgrade node by node keeps it.</summary>
+    private static bool NeedsNewFormat(ClusterLayout layout) =>
+        layout.PartitionLayout.Partitions.Any(partition => partition.Coding is not null)
+        || layout.HardwareLayout.Datacenters.Any(dc => dc.DataNodes.Any(node => node.MachineId.Length > 0));
 
     private static void WriteHardware(Utf8JsonWriter json, HardwareLayout hardware)
     {
@@ -61,6 +66,11 @@ internal static class ClusterLayoutWriter
             json.WriteString("rackId", node.RackId);
         }
 
+        if (node.MachineId.Length > 0)
+        {
+            json.WriteString("machineId", node.MachineId);
+        }
+
         json.WriteString("hardwareState", LayoutNames<HardwareState>.Of(node.HardwareState));
         json.WriteStartArray("disks");
         foreach (DiskLayout disk in node.Disks)
@@ -89,6 +99,14 @@ internal static class ClusterLayoutWriter
             json.WriteString("partitionClass", partition.PartitionClass);
             json.WriteString("partitionState", LayoutNames<PartitionState>.Of(partition.PartitionState));
             json.WriteNumber("replicaCapacityInBytes", partition.ReplicaCapacityInBytes);
+            if (partition.Coding is { } code)
+            {
+                json.WriteStartObject("coding");
+                json.WriteNumber("data", code.Data);
+                json.WriteNumber("parity", code.Parity);
+                json.WriteEndObject();
+            }
+
             json.WriteStartArray("replicas");
             foreach (ReplicaEntry replica in partition.Replicas)
             {
@@ -97,6 +115,11 @@ internal static class ClusterLayoutWriter
                 json.WriteNumber("port", replica.Port);
                 json.WriteString("mountPath", replica.MountPath);
                 json.WriteString("replicaState", LayoutNames<ReplicaState>.Of(replica.ReplicaState));
+                if (replica.Fragment is { } fragment)
+                {
+                    json.WriteNumber("fragment", fragment);
+                }
+
                 if (replica.Replaces is { } replaced)
                 {
                     json.WriteString("replaces", replaced.ToString());

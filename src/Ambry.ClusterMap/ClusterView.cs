@@ -33,7 +33,7 @@ public sealed class ClusterView
         Layout = layout;
         LocalDataCenter = localDataCenter;
         Partitions = ToPartitions(layout, localDataCenter);
-        WritablePartitions = Partitions.Where(IsWritable).ToArray();
+        WritablePartitions = Partitions.Where(partition => IsWritable(partition.Serving)).ToArray();
         _partitions = Partitions.ToFrozenDictionary(p => p.Id);
         _replicasByNode = Partitions.SelectMany(p => p.Replicas).GroupBy(r => r.Node)
             .ToFrozenDictionary(g => g.Key, g => g.ToArray());
@@ -73,8 +73,11 @@ public sealed class ClusterView
     private static bool IsWritable(Partition partition) =>
         partition.State != PartitionState.ReadOnly
         && partition.LocalReplicas.Count > 0
-        && partition.LocalReplicas.Count(r => ReplicaEligibility.Allows(r.State, ReplicaOperation.Put))
-            >= partition.Redundancy.WriteQuorum(DurableReplicas);
+        && (partition.ServesFragments
+            ? partition.FragmentQuorum!.IsMetBy(TakesPuts)
+            : partition.LocalReplicas.Count(TakesPuts) >= partition.Redundancy.WriteQuorum(DurableReplicas));
+
+    private static bool TakesPuts(Replica replica) => ReplicaEligibility.Allows(replica.State, ReplicaOperation.Put);
 
     private static Partition[] ToPartitions(ClusterLayout layout, DataCenterId local)
     {
@@ -91,7 +94,11 @@ public sealed class ClusterView
                 entry.PartitionClass,
                 entry.PartitionState,
                 replicas,
-                replicas.Where(r => r.DataCenter == local).ToArray());
+                replicas.Where(r => r.DataCenter == local).ToArray())
+            {
+                Coding = entry.Coding,
+                FragmentQuorum = entry.Coding is { } code ? new FragmentQuorum(code, replicas) : null,
+            };
         }
 
         Replica ToReplica(PartitionEntry partition, ReplicaEntry entry)
@@ -108,7 +115,11 @@ public sealed class ClusterView
                 node.RackId,
                 entry.MountPath,
                 partition.ReplicaCapacityInBytes,
-                available ? entry.ReplicaState : ReplicaState.Offline);
+                available ? entry.ReplicaState : ReplicaState.Offline)
+            {
+                Fragment = entry.Fragment is { } number ? new FragmentId(partition.Coding!.Value, number) : null,
+                MachineId = node.MachineId,
+            };
         }
     }
 }

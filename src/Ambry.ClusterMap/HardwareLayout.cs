@@ -12,6 +12,9 @@ public sealed record DataNodeLayout(
 {
     /// <summary>The port of the node's admin listener on the same host; 0 if unspecified.</summary>
     public int AdminPort { get; init; }
+
+    /// <summary>The machine that the node shares with others; empty if the node has one of its own.</summary>
+    public string MachineId { get; init; } = "";
 }
 
 public sealed record DiskLayout(string MountPath, long CapacityInBytes, HardwareState HardwareState);

@@ -44,6 +44,8 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
         return this;
     }
 
+    public bool Has(string name) => TryMember(name, out _);
+
     public string Text(string name)
     {
         string? text = TryMember(name, out JsonElement member) && member.ValueKind == JsonValueKind.String

@@ -11,10 +11,36 @@ public sealed record Partition(
     IReadOnlyList<Replica> Replicas,
     IReadOnlyList<Replica> LocalReplicas)
 {
-    public Redundancy Redundancy => new(Replicas.Count, LocalReplicas.Count);
+    /// <summary>The code of the fragment replicas; null for a replicated partition.</summary>
+    public ErasureCode? Coding { get; init; }
+
+    /// <summary>The write rule of the fragment replicas; null for a replicated partition.</summary>
+    public FragmentQuorum? FragmentQuorum { get; init; }
+
+    public Redundancy Redundancy => new(Replicas.Count, LocalReplicas.Count) { Coding = Coding };
+
+    /// <summary>
+    /// Whether routers use the fragment replicas. During a conversion they use the full ones, until the last of those
+    /// stops taking changes.
+    /// </summary>
+    public bool ServesFragments => Coding is not null && !Replicas.Any(static replica =>
+        replica.Fragment is null && ReplicaEligibility.Allows(replica.State, ReplicaOperation.Delete));
+
+    /// <summary>Whether the partition is coded and still has a full replica.</summary>
+    public bool IsConverting => Coding is not null && Replicas.Any(static replica => replica.Fragment is null);
+
+    /// <summary>The partition with only the replicas that routers ask and count.</summary>
+    public Partition Serving => IsConverting ? Select(fragments: ServesFragments) : this;
 
     /// <summary>The replica that holds the only copy; null if there are several.</summary>
     public Replica? OnlyCopy => Redundancy.IsOnlyCopy ? Replicas[0] : null;
+
+    /// <summary>The partition with only its fragment replicas, or only its full ones.</summary>
+    public Partition Select(bool fragments) => this with
+    {
+        Replicas = [.. Replicas.Where(replica => replica.Fragment.HasValue == fragments)],
+        LocalReplicas = [.. LocalReplicas.Where(replica => replica.Fragment.HasValue == fragments)],
+    };
 }
 
 /// <summary>One replica: a partition on a disk of a node. Immutable.</summary>
@@ -26,4 +52,19 @@ public sealed record Replica(
     string RackId,
     string MountPath,
     long CapacityBytes,
-    ReplicaState State);
+    ReplicaState State)
+{
+    /// <summary>The fragment that the replica holds of each blob; null for a full replica.</summary>
+    public FragmentId? Fragment { get; init; }
+
+    /// <inheritdoc cref="DataNodeLayout.MachineId"/>
+    public string MachineId { get; init; } = "";
+
+    /// <summary>The name of the replica's node, machine or rack. All nodes without a rack share one.</summary>
+    public string NameIn(FailureDomain domain) => domain switch
+    {
+        FailureDomain.Rack => RackId,
+        FailureDomain.Machine when MachineId.Length > 0 => MachineId,
+        _ => Node.ToString(),
+    };
+}

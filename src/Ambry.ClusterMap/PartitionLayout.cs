@@ -11,7 +11,11 @@ public sealed record PartitionEntry(
     string PartitionClass,
     PartitionState PartitionState,
     long ReplicaCapacityInBytes,
-    IReadOnlyList<ReplicaEntry> Replicas);
+    IReadOnlyList<ReplicaEntry> Replicas)
+{
+    /// <summary>The code of the fragment replicas; null for a replicated partition.</summary>
+    public ErasureCode? Coding { get; init; }
+}
 
 /// <param name="ReplicaState">The requested state: STANDBY to serve, INACTIVE to leave, OFFLINE to be out of
 /// service.</param>
@@ -20,6 +24,9 @@ public sealed record ReplicaEntry(
 {
     /// <summary>During a move, the node whose replica this one replaces; otherwise null.</summary>
     public DataNodeId? Replaces { get; init; }
+
+    /// <summary>The number of the fragment that the replica holds of each blob; null for a full replica.</summary>
+    public int? Fragment { get; init; }
 }
 
 /// <summary>Whether a partition takes new blobs. Deletes and replication go on in all states.</summary>
