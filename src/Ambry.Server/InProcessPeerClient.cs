@@ -48,6 +48,9 @@ public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find)
         find(node)?.FetchBlobsAsync(request, token)
         ?? ValueTask.FromResult(new FetchBlobsResponse(PeerError.Unreachable, [], null));
 
+    public ValueTask<GetBlobResponse> GetFragmentAsync(
+        DataNodeId node, GetBlobRequest request, CancellationToken token) => GetAsync(node, request, token);
+
     public ValueTask<ClusterMapResponse> GetClusterMapAsync(
         DataNodeId node, long knownVersion, CancellationToken token) =>
         find(node)?.GetClusterMapAsync(knownVersion, token)

@@ -310,6 +310,7 @@ internal sealed class StoreOpener(
     private BlobStoreOptions OptionsOf(Replica replica) => new()
     {
         PartitionId = replica.Partition,
+        Fragment = replica.Fragment,
         CapacityBytes = replica.CapacityBytes,
         SegmentBytes = SegmentBytesOf(replica),
         HeadroomBytes = HeadroomOf(replica),

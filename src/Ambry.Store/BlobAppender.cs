@@ -15,8 +15,14 @@ internal sealed class BlobAppender(
 
     public PeerError Check(PutBlobRequest request)
     {
+        if (request.Fragment != services.Options.Fragment)
+        {
+            // The sender has another cluster map.
+            return PeerError.ReplicaUnavailable;
+        }
+
         if (request.Content.Length > BlobLimits.MaxContentBytes
-            || request.UserMetadata.Length > BlobLimits.MaxUserMetadataBytes
+            || request.UserMetadata.Length > BlobLimits.MaxStoredMetadataBytes(request.Fragment is not null)
             || request.Content.Length + request.UserMetadata.Length + SegmentOverheadBytes
                 > services.Options.SegmentBytes)
         {

@@ -92,6 +92,9 @@ public sealed class BlobStore : IAsyncDisposable
 
     public PartitionId PartitionId => _descriptor.Partition;
 
+    /// <summary>The fragment that the store holds of each blob; null for whole blobs.</summary>
+    public FragmentId? Fragment => _descriptor.Fragment;
+
     /// <summary>A unique id from the store's creation. It distinguishes the tokens of a replaced replica.</summary>
     public Guid IncarnationId => _descriptor.Incarnation;
 
@@ -176,14 +179,18 @@ public sealed class BlobStore : IAsyncDisposable
     /// the 64 KiB blocks that the range touches. The caller disposes the result.
     /// </summary>
     public ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token) =>
-        _reader.GetAsync(request, token);
+        request.Fragment == Fragment
+            ? _reader.GetAsync(request, token)
+            : new(new GetBlobResponse(PeerError.ReplicaUnavailable));
 
     /// <summary>
     /// Like <see cref="GetAsync"/>, but leaves the content in its file for a zero-copy send. The segment's space is not
     /// freed until the caller disposes the lease.
     /// </summary>
     public ValueTask<ContentLease> OpenContentAsync(GetBlobRequest request, CancellationToken token) =>
-        _reader.OpenContentAsync(request, token);
+        request.Fragment == Fragment
+            ? _reader.OpenContentAsync(request, token)
+            : new(new ContentLease(PeerError.ReplicaUnavailable));
 
     /// <summary>
     /// Stores a blob. None means that the blob is durable by the store's mode, or already exists with the same bytes.

@@ -12,6 +12,12 @@ public sealed class BlobStoreOptions
     /// </summary>
     public required PartitionId PartitionId { get; init; }
 
+    /// <summary>
+    /// The fragment that the replica holds of each blob; null for whole blobs. It is written and compared like the
+    /// partition.
+    /// </summary>
+    public FragmentId? Fragment { get; init; }
+
     /// <summary>Bytes of records, headers and wasted segment tails that the replica may hold.</summary>
     public required long CapacityBytes { get; init; }
 

@@ -13,17 +13,22 @@ internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Inca
     public const int EncodedLength = 44;
     public const string FileName = "store.descriptor";
 
-    private const ushort Version = 1;
+    private const ushort FullVersion = 1;
+
+    /// <summary>Earlier releases refuse this version, and so never serve a fragment as a blob.</summary>
+    private const ushort FragmentVersion = 2;
     private const int ChecksumOffset = EncodedLength - sizeof(uint);
 
     private static ReadOnlySpan<byte> Magic => "AMBRYSTO"u8;
+
+    /// <summary>Null for a store of whole blobs.</summary>
+    public FragmentId? Fragment { get; init; }
 
     public static bool TryRead(ReadOnlySpan<byte> source, out StoreDescriptor descriptor)
     {
         descriptor = default;
         if (source.Length != EncodedLength || !source.StartsWith(Magic)
-            || BinaryPrimitives.ReadUInt16LittleEndian(source[8..]) != Version
-            || BinaryPrimitives.ReadUInt16LittleEndian(source[10..]) != 0
+            || !TryReadFragment(source, out FragmentId? fragment)
             || ReadChecksum(source) != Crc32C.Compute(source[..ChecksumOffset]))
         {
             return false;
@@ -32,8 +37,20 @@ internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Inca
         descriptor = new StoreDescriptor(
             new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(source[12..])),
             new Guid(source.Slice(16, 16), bigEndian: true),
-            BinaryPrimitives.ReadInt64LittleEndian(source[32..]));
+            BinaryPrimitives.ReadInt64LittleEndian(source[32..]))
+        {
+            Fragment = fragment,
+        };
         return true;
+    }
+
+    private static bool TryReadFragment(ReadOnlySpan<byte> source, out FragmentId? fragment)
+    {
+        ushort version = BinaryPrimitives.ReadUInt16LittleEndian(source[8..]);
+        fragment = version == FragmentVersion
+            ? new FragmentId(new ErasureCode(source[10] >> 4, source[10] & 0x0F), source[11])
+            : null;
+        return fragment?.IsValid ?? (version == FullVersion && source[10] == 0 && source[11] == 0);
     }
 
     private static uint ReadChecksum(ReadOnlySpan<byte> source) =>
@@ -42,8 +59,10 @@ internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Inca
     public void Write(Span<byte> destination)
     {
         Magic.CopyTo(destination);
-        BinaryPrimitives.WriteUInt16LittleEndian(destination[8..], Version);
-        BinaryPrimitives.WriteUInt16LittleEndian(destination[10..], 0);
+        BinaryPrimitives.WriteUInt16LittleEndian(destination[8..], Fragment is null ? FullVersion : FragmentVersion);
+        FragmentId fragment = Fragment.GetValueOrDefault();
+        destination[10] = (byte)((fragment.Code.Data << 4) | fragment.Code.Parity);
+        destination[11] = (byte)fragment.Number;
         BinaryPrimitives.WriteUInt32LittleEndian(destination[12..], Partition.Value);
         Incarnation.TryWriteBytes(destination.Slice(16, 16), bigEndian: true, out _);
         BinaryPrimitives.WriteInt64LittleEndian(destination[32..], CreatedAtMillis);

@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Protocol;
 using Ambry.Store.Index;
 using Ambry.Store.Records;
 
@@ -54,6 +55,13 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
     {
         if (await StoreDescriptor.ReadAsync(disk, folder, token) is { } found)
         {
+            if (found.Fragment != services.Options.Fragment)
+            {
+                throw new StoreFormatException(
+                    $"The folder '{folder}' holds {Describe(found.Fragment)}, but the cluster map expects "
+                    + $"{Describe(services.Options.Fragment)}.");
+            }
+
             return found.Partition == services.Options.PartitionId
                 ? found
                 : throw new StoreFormatException(
@@ -67,11 +75,16 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         }
 
         var created = new StoreDescriptor(
-            services.Options.PartitionId, services.Options.Ids.NextId(), UnixMillis.From(services.Time.GetUtcNow()));
+            services.Options.PartitionId, services.Options.Ids.NextId(), UnixMillis.From(services.Time.GetUtcNow()))
+        {
+            Fragment = services.Options.Fragment,
+        };
         await created.WriteAsync(disk, folder, token);
         Log.Created(services.Logger, folder, created.Partition.Value, created.Incarnation);
         return created;
     }
+
+    private static string Describe(FragmentId? fragment) => fragment?.ToString() ?? "whole blobs";
 
     private async ValueTask<OpenedStore> RecoverAsync(OpenedStore store, CancellationToken token)
     {

@@ -50,7 +50,8 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
             ?? throw new ProtocolException("The body of an outcome is not one.");
         if (error == PeerError.None && call is not null
             && call.Type is MessageType.Get or MessageType.ReplicaMetadata or MessageType.ChangedPartitions
-                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore or MessageType.Report)
+                or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore or MessageType.Report
+                or MessageType.GetFragment)
         {
             throw new ProtocolException($"A bare success answers no {call.Type.NameOf()}.");
         }

@@ -45,7 +45,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     public async ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token)
     {
         if (request.Content.Length > BlobLimits.MaxContentBytes
-            || request.UserMetadata.Length > BlobLimits.MaxUserMetadataBytes)
+            || request.UserMetadata.Length > BlobLimits.MaxStoredMetadataBytes(request.Fragment is not null))
         {
             return PeerError.BadRequest;
         }
@@ -63,6 +63,9 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         PeerAnswer answer = await CallAsync(node, head, default, bytes, token).ConfigureAwait(false);
         return answer.Value as GetBlobResponse ?? new GetBlobResponse(answer.Error);
     }
+
+    public ValueTask<GetBlobResponse> GetFragmentAsync(
+        DataNodeId node, GetBlobRequest request, CancellationToken token) => GetAsync(node, request, token);
 
     public async ValueTask<PeerError> DeleteAsync(
         DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>

@@ -15,42 +15,51 @@ internal static class BlobCodec
     public static EncodedFrame EncodePut(PutBlobRequest request)
     {
         var writer = new FrameWriter(64 + request.UserMetadata.Length);
+        WriteFragment(ref writer, request.Fragment);
         writer.WriteCount(request.Content.Length);
         writer.Write(Crc32C.Compute(request.Content.Span));
         writer.Write(request.Id);
         writer.Write(request.Properties);
         writer.WriteCount(request.UserMetadata.Length);
         writer.Write(request.UserMetadata.Span);
-        return writer.End(MessageType.Put);
+        return writer.End(request.Fragment is null ? MessageType.Put : MessageType.PutFragment);
     }
 
-    public static PutHead? TryReadPut(ReadOnlySpan<byte> body)
+    public static PutHead? TryReadPut(ReadOnlySpan<byte> body) => TryReadPut(body, isFragment: false);
+
+    public static PutHead? TryReadPut(ReadOnlySpan<byte> body, bool isFragment)
     {
         var reader = new FieldReader(body);
+        FragmentId? fragment = isFragment ? ReadFragment(ref reader) : null;
         int contentLength = reader.ReadCount(BlobLimits.MaxContentBytes);
         uint checksum = reader.ReadUInt32();
         BlobId id = reader.ReadId();
         BlobProperties properties = reader.ReadProperties();
-        ReadOnlySpan<byte> userMetadata = reader.ReadBytes(reader.ReadCount(BlobLimits.MaxUserMetadataBytes));
+        int metadataLength = reader.ReadCount(BlobLimits.MaxStoredMetadataBytes(isFragment));
+        ReadOnlySpan<byte> userMetadata = reader.ReadBytes(metadataLength);
         return reader.IsComplete
-            ? new PutHead(contentLength, checksum, id, properties, userMetadata.ToArray())
+            ? new PutHead(contentLength, checksum, id, properties, userMetadata.ToArray()) { Fragment = fragment }
             : null;
     }
 
     public static EncodedFrame EncodeGet(GetBlobRequest request)
     {
-        var writer = new FrameWriter(41);
+        var writer = new FrameWriter(44);
+        WriteFragment(ref writer, request.Fragment);
         writer.Write(request.Id);
         writer.Write(request.Offset);
         writer.Write((uint)(request.Length ?? NoLength));
         writer.Write((byte)((request.IncludeDeleted ? IncludeDeleted : 0)
             | (request.IncludeExpired ? IncludeExpired : 0)));
-        return writer.End(MessageType.Get);
+        return writer.End(request.Fragment is null ? MessageType.Get : MessageType.GetFragment);
     }
 
-    public static GetBlobRequest? TryReadGet(ReadOnlySpan<byte> body)
+    public static GetBlobRequest? TryReadGet(ReadOnlySpan<byte> body) => TryReadGet(body, isFragment: false);
+
+    public static GetBlobRequest? TryReadGet(ReadOnlySpan<byte> body, bool isFragment)
     {
         var reader = new FieldReader(body);
+        FragmentId? fragment = isFragment ? ReadFragment(ref reader) : null;
         BlobId id = reader.ReadId();
         long offset = reader.ReadNumber();
         int length = (int)reader.ReadUInt32();
@@ -63,6 +72,9 @@ internal static class BlobCodec
                 length == NoLength ? null : length,
                 (flags & IncludeDeleted) != 0,
                 (flags & IncludeExpired) != 0)
+            {
+                Fragment = fragment,
+            }
             : null;
     }
 
@@ -147,12 +159,30 @@ internal static class BlobCodec
         int rangeOffset = reader.ReadCount(contentLength);
         int rangeLength = reader.ReadCount(contentLength - rangeOffset);
         BlobProperties properties = reader.ReadProperties();
-        ReadOnlySpan<byte> userMetadata = reader.ReadBytes(reader.ReadCount(BlobLimits.MaxUserMetadataBytes));
+        int metadataLength = reader.ReadCount(BlobLimits.MaxStoredMetadataBytes(isFragment: true));
+        ReadOnlySpan<byte> userMetadata = reader.ReadBytes(metadataLength);
         ReadOnlySpan<byte> checksums = reader.ReadBytes(BlockChecksums.LengthFor(contentLength));
         return reader.IsComplete
             ? new GetAnswerHead(
                 contentLength, rangeOffset, rangeLength, properties, userMetadata.ToArray(), checksums.ToArray())
             : null;
+    }
+
+    private static void WriteFragment(ref FrameWriter writer, FragmentId? fragment)
+    {
+        if (fragment is { } named)
+        {
+            writer.Write((byte)named.Code.Data);
+            writer.Write((byte)named.Code.Parity);
+            writer.Write((byte)named.Number);
+        }
+    }
+
+    private static FragmentId ReadFragment(ref FieldReader reader)
+    {
+        var fragment = new FragmentId(new ErasureCode(reader.ReadByte(), reader.ReadByte()), reader.ReadByte());
+        reader.Require(fragment.IsValid);
+        return fragment;
     }
 
     private static void WriteGetAnswer(
@@ -190,7 +220,10 @@ internal static class BlobCodec
 
 /// <summary>A PUT before its content, which follows the frame.</summary>
 internal sealed record PutHead(
-    int ContentLength, uint Checksum, BlobId Id, BlobProperties Properties, byte[] UserMetadata);
+    int ContentLength, uint Checksum, BlobId Id, BlobProperties Properties, byte[] UserMetadata)
+{
+    public FragmentId? Fragment { get; init; }
+}
 
 /// <summary>An answer to a GET before its content, which follows the frame.</summary>
 /// <param name="Checksums">CRC-32C of each block of the content, little-endian.</param>

@@ -20,6 +20,10 @@ internal static class MessageRights
 
         // A metadata shard's leader deletes the blobs of deleted objects, and reads their part lists.
         [MessageType.Get] = Gateway | Metadata,
+        [MessageType.PutFragment] = Gateway | Metadata,
+
+        // Data nodes rebuild their fragments from those of their peers.
+        [MessageType.GetFragment] = PeerRoles.All,
         [MessageType.Delete] = Gateway | Metadata,
         [MessageType.UpdateTtl] = Gateway,
         [MessageType.Undelete] = Gateway,

@@ -27,6 +27,12 @@ internal enum MessageType : byte
     ChangedPartitions = 13,
     Report = 14,
 
+    /// <summary>A PUT with a fragment's numbers. Earlier releases refuse it.</summary>
+    PutFragment = 15,
+
+    /// <summary>A GET with a fragment's numbers, answered like a GET.</summary>
+    GetFragment = 16,
+
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
     GetAnswer = 0x82,
@@ -65,13 +71,16 @@ internal static class MessageTypes
         MessageType.Proof => "Proof",
         MessageType.ChangedPartitions => "ChangedPartitions",
         MessageType.Report => "Report",
+        MessageType.PutFragment => "PutFragment",
+        MessageType.GetFragment => "GetFragment",
         _ => "Unknown",
     };
 
     /// <summary>Whether content follows the frame. Its length is unknown without a valid body.</summary>
-    public static bool HasContent(this MessageType request) => request is MessageType.Put or MessageType.MetadataStore;
+    public static bool HasContent(this MessageType request) =>
+        request is MessageType.Put or MessageType.PutFragment or MessageType.MetadataStore;
 
     /// <summary>Whether an answer of a type may follow a request of a type.</summary>
     public static bool MayAnswer(this MessageType answer, MessageType request) => answer == MessageType.Outcome
-        || (byte)answer == ((byte)request | 0x80);
+        || (byte)answer == ((byte)(request == MessageType.GetFragment ? MessageType.Get : request) | 0x80);
 }

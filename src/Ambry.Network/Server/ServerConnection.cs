@@ -297,7 +297,10 @@ internal sealed partial class ServerConnection : IDisposable
         head.Id,
         head.Properties,
         head.UserMetadata,
-        await ReceiveAsync(permit, head.ContentLength, head.Checksum).ConfigureAwait(false));
+        await ReceiveAsync(permit, head.ContentLength, head.Checksum).ConfigureAwait(false))
+    {
+        Fragment = head.Fragment,
+    };
 
     private async ValueTask<ReadOnlyMemory<byte>> ReceiveAsync(RequestPermit permit, int length, uint checksum)
     {
@@ -340,6 +343,8 @@ internal sealed partial class ServerConnection : IDisposable
     {
         MessageType.Put => BlobCodec.TryReadPut(body),
         MessageType.Get => BlobCodec.TryReadGet(body),
+        MessageType.PutFragment => BlobCodec.TryReadPut(body, isFragment: true),
+        MessageType.GetFragment => BlobCodec.TryReadGet(body, isFragment: true),
         MessageType.Delete => BlobCodec.TryReadDelete(body),
         MessageType.UpdateTtl => BlobCodec.TryReadUpdateTtl(body),
         MessageType.Undelete => BlobCodec.TryReadUndelete(body),

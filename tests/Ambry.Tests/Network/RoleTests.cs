@@ -100,8 +100,13 @@ public sealed class RoleTests : IDisposable
     {
         BlobId id = NetworkKit.Id(1);
         DateTimeOffset now = DateTimeOffset.UnixEpoch;
+        var fragment = new FragmentId(new ErasureCode(2, 2), 3);
         PeerError error = type switch
         {
+            MessageType.PutFragment =>
+                await client.PutAsync(node, NetworkKit.Blob(1, 10) with { Fragment = fragment }, default),
+            MessageType.GetFragment =>
+                (await client.GetFragmentAsync(node, new GetBlobRequest(id) { Fragment = fragment }, default)).Error,
             MessageType.Put => await client.PutAsync(node, NetworkKit.Blob(1, 10), default),
             MessageType.Get => (await client.GetAsync(node, new GetBlobRequest(id), default)).Error,
             MessageType.Delete => await client.DeleteAsync(node, new DeleteBlobRequest(id, now), default),
