@@ -132,6 +132,13 @@ internal static class ServerSettings
     public static readonly SettingsKey<long> RouterMemory = SettingsKeys.Bytes(
         "router.memory", "160MiB", "16MiB", null, "Memory for the content of all requests of a gateway.");
 
+    public static readonly SettingsKey<long> CodeFrom = SettingsKeys.Bytes(
+        "router.codeFrom",
+        "128KiB",
+        "0",
+        "4MiB",
+        "The size from which blobs prefer erasure-coded partitions. Smaller ones prefer replicated partitions.");
+
     public static readonly SettingsKey<TimeSpan> DrainLimit = SettingsKeys.Duration(
         "drainLimit", "30s", "1s", "1h", "How long running requests may continue after a stop.");
 
@@ -222,7 +229,11 @@ internal static class ServerSettings
             Maintenance = MaintenanceSettings.Read(settings),
             AccessLog = AccessLogSettings.Read(settings),
             MetadataStore = metadata,
-            Router = new RouterOptions { MemoryBudgetBytes = settings.Get(RouterMemory) },
+            Router = new RouterOptions
+            {
+                MemoryBudgetBytes = settings.Get(RouterMemory),
+                CodeFromBytes = (int)settings.Get(CodeFrom),
+            },
             DrainLimit = settings.Get(DrainLimit),
             LogLevel = settings.Get(LogLevel),
             RunAs = settings.Get(RunAs),

@@ -77,7 +77,8 @@ public sealed class BlobRouter : IBlobRouter
     public string? WriteFault => _writes.Fault;
 
     /// <summary>Bytes of content that all operations hold now.</summary>
-    public long BytesInUse => _services.Budget.InUseBytes + _services.SmallReadReserve.InUseBytes;
+    public long BytesInUse =>
+        _services.Budget.InUseBytes + _services.SmallReadReserve.InUseBytes + _services.CodingBudget.InUseBytes;
 
     /// <summary>
     /// Checks whether the cluster accepts puts, using small probe puts while it does not. Call it about every second.

@@ -23,6 +23,15 @@ internal static partial class Log
     public static partial void WrongLength(
         ILogger logger, PartitionId partition, DataNodeId node, BlobId id, int actual, int expected);
 
+    [LoggerMessage(4005, LogLevel.Error, "{Node} sent something other than {Fragment} of {Id}")]
+    public static partial void WrongFragment(ILogger logger, DataNodeId node, FragmentId fragment, BlobId id);
+
+    [LoggerMessage(4006, LogLevel.Error, "Fragment {Number} of {Id} was decoded, but fails its checksum")]
+    public static partial void DecodedWrongly(ILogger logger, int number, BlobId id);
+
+    [LoggerMessage(4007, LogLevel.Error, "Blob {Id} has {Actual} bytes, but at least {Expected} were due")]
+    public static partial void WrongBlobSize(ILogger logger, BlobId id, int actual, long expected);
+
     [LoggerMessage(4010, LogLevel.Warning, "The queue of background deletes is full; {Id} is left to the garbage scan")]
     public static partial void BackgroundDeleteQueueFull(ILogger logger, BlobId id);
 

@@ -19,6 +19,7 @@ internal sealed class RouterMetrics
     private readonly Counter<long> _reads;
     private readonly Counter<long> _slippedPuts;
     private readonly Counter<long> _deletes;
+    private readonly Counter<long> _decoded;
     private readonly Meter _meter;
 
     public RouterMetrics(IMeterFactory factory)
@@ -41,6 +42,8 @@ internal sealed class RouterMetrics
             "ambry.router.puts.slipped", "{chunk}", "Chunks that missed their quorum, and why");
         _deletes = meter.CreateCounter<long>(
             "ambry.router.background_deletes", "{blob}", "Blobs that were queued for, deleted by, or given up by it");
+        _decoded = meter.CreateCounter<long>(
+            "ambry.router.decoded", "By", "Content that reads computed, because its data fragment was unavailable");
     }
 
     /// <summary>
@@ -86,6 +89,8 @@ internal sealed class RouterMetrics
 
         _reads.Add(1, new KeyValuePair<string, object?>("from", isLocal ? "local" : "remote"));
     }
+
+    public void Decoded(int bytes) => _decoded.Add(bytes);
 
     public void PutSlipped(RouterError error) =>
         _slippedPuts.Add(1, new KeyValuePair<string, object?>("error", error.ToString()));

@@ -18,7 +18,7 @@ public sealed class RouterOptions
 
     /// <summary>
     /// The memory for all operations' content; at least two chunks. Operations beyond it wait, then are refused.
-    /// Small reads have a reserve of another sixteenth.
+    /// Small reads have a reserve of another sixteenth, and erasure coding has another quarter.
     /// </summary>
     public long MemoryBudgetBytes { get; set; } = 256L * 1024 * 1024;
 
@@ -36,6 +36,12 @@ public sealed class RouterOptions
 
     /// <summary>Operations that may wait for the budget; further ones are refused at once. At least 0.</summary>
     public int MemoryWaitersMax { get; set; } = 1024;
+
+    /// <summary>
+    /// Blobs of at least this size prefer coded partitions, and smaller ones replicated partitions; from 0. A small
+    /// blob's fragments would cost more in records and seeks than they save in bytes.
+    /// </summary>
+    public int CodeFromBytes { get; set; } = 128 * 1024;
 
     /// <summary>Local replicas that a chunk is sent to; at least the success target.</summary>
     public int PutParallelism { get; set; } = 3;
@@ -114,6 +120,7 @@ public sealed class RouterOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MemoryBudgetBytes, 2L * ChunkSizeBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(MemoryWaitersMax, 0);
         ArgumentOutOfRangeException.ThrowIfLessThan(ReadBlockBytesMin, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(CodeFromBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(PutSuccessTarget, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(PutParallelism, PutSuccessTarget);
         ArgumentOutOfRangeException.ThrowIfLessThan(SlippedPutAttempts, 0);

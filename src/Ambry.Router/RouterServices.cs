@@ -32,6 +32,13 @@ internal sealed record RouterServices(
     /// </summary>
     public ByteBudget SmallReadReserve { get; } = Options.CreateBudget(Options.MemoryBudgetBytes / 16, Time);
 
+    /// <summary>
+    /// Memory beside <see cref="Budget"/> for parity and for the fragments that a read decodes. Its callers hold a part
+    /// of the budget already, and would deadlock if they waited for more of it. The widest code needs twice a chunk.
+    /// </summary>
+    public ByteBudget CodingBudget { get; } = Options.CreateBudget(
+        Math.Max(Options.MemoryBudgetBytes / 4, 3L * BlobLimits.MaxContentBytes), Time);
+
     public UploadShares UploadShares { get; } = new(Options, Time);
 
     public WritePermits WritePermits { get; } = new(Time);

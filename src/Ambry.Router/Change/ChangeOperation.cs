@@ -68,36 +68,39 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
 
     /// <summary>
     /// Succeeds on a quorum, or if all replicas responded and those with the blob updated it. The others get the blob
-    /// and the update by replication.
+    /// and the update by replication. Fragments always need their write quorum, or too few would outlive the old expiry.
     /// </summary>
     private async Task<RouterError> UpdateOneAsync(UpdateTtlRequest request)
     {
-        IReadOnlyList<Replica> replicas = services.Map.Current.FindPartition(request.Id.Partition) is { } partition
-            ? ReplicaSelector.ForChange(partition, ReplicaOperation.UpdateTtl)
-            : [];
-        if (replicas.Count == 0)
+        Partition? partition = services.Map.Current.FindPartition(request.Id.Partition)?.Serving;
+        IReadOnlyList<Replica> replicas = partition is null
+            ? []
+            : ReplicaSelector.ForChange(partition, ReplicaOperation.UpdateTtl);
+        if (partition is null || replicas.Count == 0 || LacksFragments(partition, replicas))
         {
             return RouterError.Unavailable;
         }
 
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
         var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.UpdateTtl);
+        IAnswerTracker quorum = FragmentTracker.Around(tracker, partition, replicas, ReplicaOperation.UpdateTtl);
         FanOut fanOut = FanOut.Start(
             services,
             replicas,
-            tracker,
+            quorum,
             (replica, token) => services.PendingChanges.TrackAsync(
                 request.Id, replica, services.Peers.UpdateTtlAsync(replica.Node, request, token)));
         await fanOut.Decided;
-        if (tracker.Reached)
+        if (quorum.Reached)
         {
             return RouterError.None;
         }
 
         await fanOut.Settled;
         return tracker.GoneSeen ? RouterError.NotFound
-            : tracker.AllKnown && tracker.Successes > 0 ? RouterError.None
-            : tracker.Failure;
+            : tracker.Successes == 0 || !tracker.AllKnown ? tracker.Failure
+            : partition.ServesFragments ? RouterError.Unavailable
+            : RouterError.None;
     }
 
     /// <summary>
@@ -108,7 +111,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request)
     {
-        if (services.Map.Current.FindPartition(request.Id.Partition) is not { } partition)
+        if (services.Map.Current.FindPartition(request.Id.Partition)?.Serving is not { } partition)
         {
             return RouterError.Unavailable;
         }
@@ -116,19 +119,20 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         Replica[] asked = ReplicaSelector.ForChange(partition, ReplicaOperation.Undelete)
             .Where(r => services.FailureDetector.Look(r) != ReplicaHealth.Down).ToArray();
         var tracker = new MajorityTracker(partition, asked, ReplicaOperation.Undelete);
-        if (tracker.IsOutOfReach)
+        if (tracker.IsOutOfReach || LacksFragments(partition, asked))
         {
             return RouterError.Unavailable;
         }
 
+        IAnswerTracker quorum = FragmentTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
         FanOut fanOut = FanOut.Start(
             services,
             asked,
-            tracker,
+            quorum,
             (replica, token) => services.PendingChanges.TrackAsync(
                 request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, token)));
         await fanOut.Decided;
-        if (tracker.Reached)
+        if (quorum.Reached)
         {
             return RouterError.None;
         }
@@ -144,6 +148,9 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             : tracker.Failure is RouterError.NotFound or RouterError.NotDeleted ? RouterError.Unavailable
             : tracker.Failure;
     }
+
+    private static bool LacksFragments(Partition partition, IReadOnlyList<Replica> asked) =>
+        partition.ServesFragments && !partition.FragmentQuorum!.IsMetBy(asked.Contains);
 
     /// <param name="IncludeDeleted">Whether the parts of a deleted composite are changed.</param>
     private sealed record Change(bool IncludeDeleted, Func<BlobId, Task<RouterError>> ApplyAsync);

@@ -54,7 +54,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope)
     {
-        Partition? partition = services.Map.Current.FindPartition(id.Partition);
+        Partition? partition = services.Map.Current.FindPartition(id.Partition)?.Serving;
         IReadOnlyList<Replica> replicas = partition is null
             ? []
             : ReplicaSelector.ForChange(partition, ReplicaOperation.Delete);

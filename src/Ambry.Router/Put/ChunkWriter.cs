@@ -5,7 +5,8 @@ namespace Ambry.Router;
 
 /// <summary>
 /// Writes one blob of at most a chunk to a quorum, sending it to all local replicas of a random partition at once.
-/// After a missed quorum it retries once with another partition and id (a slipped put). Thread safe.
+/// A coded partition's replicas get one fragment each. After a missed quorum it retries once with another partition and
+/// id (a slipped put). Thread safe.
 /// </summary>
 internal sealed class ChunkWriter(
     RouterServices services, PartitionChooser chooser, ReplicaSelector selector, BackgroundDeleter deleter)
@@ -25,17 +26,19 @@ internal sealed class ChunkWriter(
     {
         PartitionId[] tried = [];
         RouterError error = RouterError.InsufficientCapacity;
-        FanOut? last = null;
+        ChunkAttempt? last = null;
         using IDisposable? permit = kind == BlobKind.Chunk
             ? await services.WritePermits.TakeAsync(buffer.Length)
             : null;
         try
         {
-            int slips = 0;
             ClusterView view = services.Map.Current;
-            while (true)
+            for (int slips = 0; slips <= services.Options.SlippedPutAttempts && error != RouterError.BadRequest;)
             {
-                using PartitionChoice choice = chooser.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax);
+                // After a missed quorum a replicated partition is the better chance, because it needs fewer nodes.
+                bool prefersCoded = slips == 0 && buffer.Length >= services.Options.CodeFromBytes;
+                using PartitionChoice choice =
+                    chooser.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded);
                 if (choice.Partition is not { } partition)
                 {
                     error = tried.Length == 0 ? choice.Error : error;
@@ -43,35 +46,30 @@ internal sealed class ChunkWriter(
                 }
 
                 BlobId id = NewId(view, options, kind, partition.Id);
-                (last, QuorumTracker? tracker) = Send(partition, id, options, userMetadata, buffer, slips > 0);
-                await (last?.Decided ?? Task.CompletedTask);
-                if (tracker is { Reached: true })
+                (last, error) = await SendAsync(partition, id, options, userMetadata, buffer, slips > 0);
+                await (last?.FanOut.Decided ?? Task.CompletedTask);
+                if (last is { Quorum.Reached: true })
                 {
                     OnStored(id, choice);
                     return new ChunkResult(RouterError.None, id, buffer.Length);
                 }
 
-                if (last is not null)
-                {
-                    await last.Settled;
-                }
-
+                await (last?.FanOut.Settled ?? Task.CompletedTask);
+                last?.Dispose();
                 tried = [.. tried, partition.Id];
-                error = tracker?.Failure ?? RouterError.Unavailable;
-                bool isSealed = tracker is not null && CleanUp(id, tracker, error, choice.WasSealed);
+                error = last?.Responses.Failure ?? error;
+                Invariant.Check(error != RouterError.None);
+                bool isSealed = last is not null && CleanUp(id, last.Responses, error, choice.WasSealed);
                 slips += isSealed && tried.Length <= MaxSealedTries ? 0 : 1;
-                if (slips > services.Options.SlippedPutAttempts || error == RouterError.BadRequest)
-                {
-                    break;
-                }
             }
 
             return new ChunkResult(error, default, 0);
         }
         finally
         {
-            if (last is null || last.Settled.IsCompleted)
+            if (last is null || last.FanOut.Settled.IsCompleted)
             {
+                last?.Dispose();
                 buffer.Dispose();
             }
             else
@@ -85,19 +83,24 @@ internal sealed class ChunkWriter(
     /// A hung replica must not pin the memory of a chunk that the quorum has. It is abandoned after a timeout or under
     /// memory pressure, and gets the chunk by replication.
     /// </summary>
-    private async Task DisposeWhenSettledAsync(FanOut fanOut, ChunkBuffer buffer)
+    private async Task DisposeWhenSettledAsync(ChunkAttempt attempt, ChunkBuffer buffer)
     {
-        buffer.Offer(() => fanOut.Abandon(areHanging: false));
+        FanOut fanOut = attempt.FanOut;
+        Action abandon = () => fanOut.Abandon(areHanging: false);
+        buffer.Offer(abandon);
+        attempt.Scratch?.Offer(abandon);
         using ITimer timer = services.Time.CreateTimer(
             static state => ((FanOut)state!).Abandon(areHanging: true),
             fanOut,
             services.Options.PutStragglerWait,
             Timeout.InfiniteTimeSpan);
         await fanOut.Settled;
+        attempt.Dispose();
         buffer.Dispose();
     }
 
-    private (FanOut? FanOut, QuorumTracker? Tracker) Send(
+    /// <summary>Returns the attempt, or why nothing was sent.</summary>
+    private async ValueTask<(ChunkAttempt? Attempt, RouterError Error)> SendAsync(
         Partition partition,
         BlobId id,
         PutBlobOptions options,
@@ -105,11 +108,18 @@ internal sealed class ChunkWriter(
         ChunkBuffer buffer,
         bool hasSlipped)
     {
-        int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
+        ErasureCode? code = partition.ServesFragments ? partition.Coding : null;
+        int target = code?.Data + 1 ?? partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
         IReadOnlyList<Replica> replicas = selector.ForPut(partition, target, hasSlipped);
         if (replicas.Count < target)
         {
-            return (null, null);
+            return (null, RouterError.Unavailable);
+        }
+
+        ChunkFragments? fragments = code is null ? null : await ChunkFragments.EncodeAsync(services, code.Value, buffer);
+        if (code is not null && fragments is null)
+        {
+            return (null, RouterError.Busy);
         }
 
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
@@ -119,13 +129,7 @@ internal sealed class ChunkWriter(
             // Every attempt has a new id.
             IsOnlyCopy = partition.Redundancy.IsOnlyCopy,
         };
-        var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.Put);
-        FanOut fanOut = FanOut.Start(
-            services,
-            replicas,
-            tracker,
-            (replica, token) => services.Peers.PutAsync(replica.Node, request, token));
-        return (fanOut, tracker);
+        return (ChunkAttempt.Start(services, partition, replicas, target, request, fragments), RouterError.None);
     }
 
     /// <summary>

@@ -15,9 +15,11 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
     /// <param name="exactLength">The required length, or null for any. Another length counts as corruption.</param>
     /// <param name="answerBytes">The bytes that the caller reserved for the response.</param>
     public ValueTask<FetchResult> FetchAsync(
-        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token) => request.IsUnderWay
-        ? FetchPatientlyAsync(request, exactLength, answerBytes, token)
-        : FetchOnceAsync(request, exactLength, answerBytes, token);
+        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token) =>
+        FetchAsync(new FetchRequest(request, exactLength, answerBytes), token);
+
+    public ValueTask<FetchResult> FetchAsync(FetchRequest fetch, CancellationToken token) =>
+        fetch.Get.IsUnderWay ? FetchPatientlyAsync(fetch, token) : FetchOnceAsync(fetch, token);
 
     /// <summary>Fetches a part list, optionally also of a deleted blob.</summary>
     /// <param name="isNested">Whether the list is a part of another list.</param>
@@ -58,13 +60,12 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         return new PartListResult(RouterError.Corrupt, []);
     }
 
-    private async ValueTask<FetchResult> FetchPatientlyAsync(
-        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
+    private async ValueTask<FetchResult> FetchPatientlyAsync(FetchRequest fetch, CancellationToken token)
     {
         long began = services.Time.GetTimestamp();
         while (true)
         {
-            FetchResult result = await FetchOnceAsync(request, exactLength, answerBytes, token);
+            FetchResult result = await FetchOnceAsync(fetch, token);
             if (result is not { WasBusy: true, Error: RouterError.Busy or RouterError.Unavailable }
                 || services.Time.GetElapsedTime(began) >= BusyPatience)
             {
@@ -75,21 +76,48 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         }
     }
 
-    private ValueTask<FetchResult> FetchOnceAsync(
-        GetBlobRequest request, int? exactLength, int answerBytes, CancellationToken token)
+    private ValueTask<FetchResult> FetchOnceAsync(FetchRequest fetch, CancellationToken token)
     {
         ClusterView view = services.Map.Current;
-        if (view.FindPartition(request.Id.Partition) is not { } partition)
+        if (view.FindPartition(fetch.Get.Id.Partition) is not { } partition)
         {
             // The view may be older than the id: no evidence that the blob is not there.
             return new(new FetchResult(RouterError.Unavailable, null));
         }
 
-        ReadSize size = ReadLatencies.SizeOf(answerBytes);
-        IReadOnlyList<Replica> pool = selector.ForGet(view, partition, request.Id, size);
+        return partition.IsConverting ? FetchDuringConversionAsync(view, partition, fetch, token)
+            : FetchFromAsync(view, partition, fetch, token);
+    }
+
+    /// <summary>The kind of replica that does not serve may supply the blob, but never decides an error.</summary>
+    private async ValueTask<FetchResult> FetchDuringConversionAsync(
+        ClusterView view, Partition partition, FetchRequest fetch, CancellationToken token)
+    {
+        FetchResult result = await FetchFromAsync(view, partition.Serving, fetch, token);
+        Partition others = partition.Select(fragments: !partition.ServesFragments);
+        bool isDeleted = result is { Error: RouterError.NotFound, IsAbsent: false };
+        if (result.Error == RouterError.None || (isDeleted && !fetch.Get.IncludeDeleted) || others.Replicas.Count == 0)
+        {
+            return result;
+        }
+
+        FetchResult second = await FetchFromAsync(view, others, fetch, token);
+        return second.Error == RouterError.None ? second : result;
+    }
+
+    /// <param name="partition">With replicas of one kind.</param>
+    private ValueTask<FetchResult> FetchFromAsync(
+        ClusterView view, Partition partition, FetchRequest fetch, CancellationToken token)
+    {
+        GetBlobRequest request = fetch.Get;
+        IReadOnlyList<Replica> pool = selector.ForGet(view, partition, request.Id, fetch.Size);
+        if (partition.Replicas is [{ Fragment: not null }, ..])
+        {
+            return new FragmentFetch(services, partition, pool, fetch).RunAsync(token);
+        }
+
         var tracker = new OperationTracker(
             pool, partition, request.Id.Origin, services.Options.PutSuccessTarget, request.IncludeDeleted);
-        var fetch = new FetchRequest(request, exactLength, answerBytes);
         return view.IsSingleNode && partition.Redundancy.IsOnlyCopy && tracker.TryNext(out Replica only)
             ? AskOnlyReplicaAsync(only, only.DataCenter == view.LocalDataCenter, tracker, fetch, token)
             : new FetchRace(services, view, tracker, fetch).RunAsync(token);

@@ -67,7 +67,8 @@ internal sealed class BlockFetch
             {
                 IsUnderWay = true,
             };
-            FetchResult result = await fetcher.FetchAsync(request, Step.Length, Step.Length, token);
+            FetchResult result = await fetcher.FetchAsync(
+                new FetchRequest(request, Step.Length, Step.Length) { BlobBytes = Step.BlobBytes }, token);
             var block = new FetchedBlock(_services.Budget, reservedBytes, result);
             reservedBytes = 0;
             Exchange(block)?.Dispose();

@@ -104,7 +104,9 @@ internal sealed class CompositeCursor(
         long from = Math.Max(start - _position, 0);
         long to = Math.Min(end - _position, part.SizeBytes);
         _position += part.SizeBytes;
-        step = touches ? new CursorStep(CursorStepKind.Segment, part.Id, from, (int)(to - from)) : default;
+        step = touches
+            ? new CursorStep(CursorStepKind.Segment, part.Id, from, (int)(to - from)) { BlobBytes = (int)part.SizeBytes }
+            : default;
         return touches;
     }
 
@@ -126,4 +128,8 @@ internal enum CursorStepKind
 
 /// <summary>The range of one stored blob that comes next, or why there is none.</summary>
 internal readonly record struct CursorStep(
-    CursorStepKind Kind, BlobId Id = default, long Offset = 0, int Length = 0, RouterError Error = RouterError.None);
+    CursorStepKind Kind, BlobId Id = default, long Offset = 0, int Length = 0, RouterError Error = RouterError.None)
+{
+    /// <summary>The blob's size according to its list.</summary>
+    public int BlobBytes { get; init; }
+}

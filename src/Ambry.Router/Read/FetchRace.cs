@@ -88,25 +88,8 @@ internal sealed class FetchRace
 
         GetBlobResponse response = await pending;
         PeerError error = _request.CheckBlock(_services, attempt.Replica, response);
-        Learn(attempt, error);
+        _request.Learn(_services, attempt, error);
         Finish(attempt, response, error);
-    }
-
-    private void Learn(FetchAttempt attempt, PeerError error)
-    {
-        TimeSpan took = _services.Time.GetElapsedTime(attempt.StartedAt);
-        if (attempt.WasUnderWay
-            || (attempt.WasAborted && took < _services.Latencies.GetPatience(attempt.IsLocal, _request.Size)))
-        {
-            // The attempt was aborted too early to indicate the replica's health.
-            return;
-        }
-
-        _services.FailureDetector.Report(attempt.Replica, error);
-        if (error == PeerError.None)
-        {
-            _services.Latencies.Record(attempt.Replica.Node, attempt.IsLocal, _request.Size, took);
-        }
     }
 
     private void Finish(FetchAttempt attempt, GetBlobResponse response, PeerError error)

@@ -8,6 +8,9 @@ namespace Ambry.Router;
 /// <param name="AnswerBytes">The budget bytes of one response. The caller has reserved them once.</param>
 internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int AnswerBytes)
 {
+    /// <summary>The blob's size, if the caller knows it. It saves a read of fragments one round trip.</summary>
+    public int? BlobBytes { get; init; }
+
     public ReadSize Size => ReadLatencies.SizeOf(AnswerBytes);
 
     /// <summary>The extra time allowed for a large response.</summary>
@@ -34,6 +37,24 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
         {
             Log.PeerThrew(services.Logger, replica.Node, replica.Partition, e);
             return new GetBlobResponse(PeerError.Internal);
+        }
+    }
+
+    /// <summary>Tells the failure detector and the latencies how an attempt ended.</summary>
+    public void Learn(RouterServices services, FetchAttempt attempt, PeerError error)
+    {
+        TimeSpan took = services.Time.GetElapsedTime(attempt.StartedAt);
+        if (attempt.WasUnderWay
+            || (attempt.WasAborted && took < services.Latencies.GetPatience(attempt.IsLocal, Size)))
+        {
+            // The attempt was aborted too early to indicate the replica's health.
+            return;
+        }
+
+        services.FailureDetector.Report(attempt.Replica, error);
+        if (error == PeerError.None)
+        {
+            services.Latencies.Record(attempt.Replica.Node, attempt.IsLocal, Size, took);
         }
     }
 

@@ -91,11 +91,12 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
             // The reservation for the range beyond the content's end is released at once.
             int fetchedBytes = result.Response.Content.Length;
             reservedBytes = wanted - fetchedBytes;
-            long left = Math.Max(0, result.Response.Properties!.SizeBytes - offset);
+            var blob = new BlobPart(id, result.Response.Properties!.SizeBytes);
+            long left = Math.Max(0, blob.SizeBytes - offset);
             var block = new FetchedBlock(budget, fetchedBytes, result);
             return new OpenBlobResult(
                 RouterError.None,
-                new SimpleBlobReader(services, fetcher, id, block, offset, offset + Math.Min(length, left)));
+                new SimpleBlobReader(services, fetcher, blob, block, offset, offset + Math.Min(length, left)));
         }
         finally
         {

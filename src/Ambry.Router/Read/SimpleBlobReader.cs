@@ -9,7 +9,8 @@ namespace Ambry.Router;
 /// <param name="offset">The offset of the first block.</param>
 /// <param name="end">The end of the range within the blob.</param>
 internal sealed class SimpleBlobReader(
-    RouterServices services, BlobFetcher fetcher, BlobId id, FetchedBlock block, long offset, long end) : IBlobReader
+    RouterServices services, BlobFetcher fetcher, BlobPart blob, FetchedBlock block, long offset, long end)
+    : IBlobReader
 {
     // Null if the caller consumes the block whole, as most do.
     private OfferedBlock? _offered;
@@ -78,7 +79,7 @@ internal sealed class SimpleBlobReader(
     private CompositeBlobReader ReadFrom(long next, int stepBytes)
     {
         var cursor = new CompositeCursor(
-            fetcher, [new BlobPart(id, end)], next, end, () => Math.Min(stepBytes, services.GetReadStepMax()));
+            fetcher, [blob], next, end, () => Math.Min(stepBytes, services.GetReadStepMax()));
         return new CompositeBlobReader(services, fetcher, cursor);
     }
 }

@@ -7,7 +7,8 @@ namespace Ambry.Router;
 /// Assigns partitions to new chunks in shuffled rounds: each is chosen once, in random order, before any repeats.
 /// Partitions thus stay within one chunk of each other per gateway, and gateways are uncorrelated. Concurrent small
 /// blobs are the exception: see <see cref="SyncGroup"/>. Partitions whose local replicas are all up are preferred;
-/// without any, the next best grade is used. Thread safe; <c>_gate</c> guards everything.
+/// without any, the next best grade is used. A blob gets its preferred kind of partition, coded or replicated, unless
+/// only the other kind has a quorum up. Thread safe; <c>_gate</c> guards everything.
 /// </summary>
 internal sealed class PartitionChooser(RouterServices services)
 {
@@ -22,11 +23,20 @@ internal sealed class PartitionChooser(RouterServices services)
     /// </summary>
     private const int SealedTriesMax = 4;
 
+    /// <summary>The order in which grades are tried. <c>IsPreferred</c> is the kind of partition.</summary>
+    private static readonly (Grade Grade, bool IsPreferred)[] Order =
+    [
+        (Grade.AllUp, true), (Grade.QuorumUp, true), (Grade.AllUp, false), (Grade.QuorumUp, false),
+        (Grade.QuorumEligible, true), (Grade.QuorumEligible, false), (Grade.Sealed, true), (Grade.Sealed, false),
+    ];
+
     private readonly Lock _gate = new();
     private readonly Dictionary<PartitionId, long> _sealedUntil = [];
     private ClusterView? _view;
     private Partition[] _candidates = [];
     private Grade[] _grades = [];
+    private bool[] _isCoded = [];
+    private bool _hasBothKinds;
     private SyncGroup[] _groups = [];
     private int[] _deck = [];
     private int _dealt;
@@ -47,15 +57,18 @@ internal sealed class PartitionChooser(RouterServices services)
     /// Picks a partition that is not excluded, or returns why not: all are read-only or have too few replicas.
     /// </summary>
     /// <param name="isSmall">Whether the blob should share a sync. The caller then disposes the choice.</param>
-    public PartitionChoice Pick(ClusterView view, IReadOnlyList<PartitionId> excluded, bool isSmall = false)
+    /// <returns>A partition with only the replicas that serve.</returns>
+    public PartitionChoice Pick(
+        ClusterView view, IReadOnlyList<PartitionId> excluded, bool isSmall = false, bool prefersCoded = false)
     {
         lock (_gate)
         {
             Refresh(view);
             Grade worst = excluded.Count < SealedTriesMax ? Grade.Sealed : Grade.QuorumEligible;
-            for (Grade grade = Grade.AllUp; grade <= worst; grade++)
+            foreach ((Grade grade, bool isPreferred) in Order)
             {
-                if (Deal(grade, excluded) is { } dealt)
+                bool? isCoded = _hasBothKinds ? prefersCoded == isPreferred : null;
+                if (grade <= worst && (isPreferred || _hasBothKinds) && Deal(grade, isCoded, excluded) is { } dealt)
                 {
                     return isSmall && grade != Grade.Sealed
                         ? JoinLocked(dealt, excluded)
@@ -130,7 +143,10 @@ internal sealed class PartitionChooser(RouterServices services)
             // Includes partitions of any replica count, which the operator chooses, and those with too few writable
             // replicas, which is transient and not a lack of capacity.
             _candidates = view.Partitions
-                .Where(p => p.State != PartitionState.ReadOnly && p.LocalReplicas.Count > 0).ToArray();
+                .Where(p => p.State != PartitionState.ReadOnly && p.LocalReplicas.Count > 0)
+                .Select(p => p.Serving).ToArray();
+            _isCoded = Array.ConvertAll(_candidates, p => p.ServesFragments);
+            _hasBothKinds = _isCoded.Contains(true) && _isCoded.Contains(false);
             _grades = new Grade[_candidates.Length];
             _groups = SyncGroup.Of(_candidates);
             _deck = Enumerable.Range(0, _candidates.Length).ToArray();
@@ -165,34 +181,40 @@ internal sealed class PartitionChooser(RouterServices services)
         int up = 0;
         foreach (Replica replica in partition.LocalReplicas)
         {
-            if (ReplicaEligibility.Allows(replica.State, ReplicaOperation.Put))
-            {
-                // A due probe counts as up. A put must act as the probe, or the replica would never get writes again.
-                eligible++;
-                up += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? 0 : 1;
-            }
+            eligible += TakesPuts(replica) ? 1 : 0;
+            up += IsUp(replica) ? 1 : 0;
         }
 
         int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
-        return eligible < target ? Grade.TooFew
+        FragmentQuorum? fragments = partition.ServesFragments ? partition.FragmentQuorum : null;
+        return !(fragments?.IsMetBy(TakesPuts) ?? eligible >= target) ? Grade.TooFew
             : isSealed ? Grade.Sealed
             : up == partition.LocalReplicas.Count ? Grade.AllUp
-            : up >= target ? Grade.QuorumUp
+            : fragments?.IsMetBy(IsUp) ?? up >= target ? Grade.QuorumUp
             : Grade.QuorumEligible;
     }
+
+    private static bool TakesPuts(Replica replica) => ReplicaEligibility.Allows(replica.State, ReplicaOperation.Put);
+
+    /// <summary>
+    /// A due probe counts as up. A put must act as the probe, or the replica would never get writes again.
+    /// </summary>
+    private bool IsUp(Replica replica) =>
+        TakesPuts(replica) && services.FailureDetector.Look(replica) != ReplicaHealth.Down;
 
     /// <summary>
     /// One Fisher-Yates step among this grade's partitions not yet chosen in the round; other grades stay eligible.
     /// Starts a new round if none is left. Returns the index of the partition.
     /// </summary>
-    private int? Deal(Grade grade, IReadOnlyList<PartitionId> excluded)
+    /// <param name="isCoded">Null for any kind.</param>
+    private int? Deal(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded)
     {
-        int at = Find(grade, excluded);
+        int at = Find(grade, isCoded, excluded);
         if (at < 0 && _dealt > 0)
         {
             int dealt = _dealt;
             _dealt = 0;
-            at = Find(grade, excluded);
+            at = Find(grade, isCoded, excluded);
             _dealt = at < 0 ? dealt : 0;
         }
 
@@ -205,14 +227,15 @@ internal sealed class PartitionChooser(RouterServices services)
         return _deck[_dealt++];
     }
 
-    private int Find(Grade grade, IReadOnlyList<PartitionId> excluded)
+    private int Find(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded)
     {
         int left = _deck.Length - _dealt;
         int start = left > 1 ? services.Ids.NextInt(left) : 0;
         for (int i = 0; i < left; i++)
         {
             int at = _dealt + ((start + i) % left);
-            if (_grades[_deck[at]] == grade && !excluded.Contains(_candidates[_deck[at]].Id))
+            if (_grades[_deck[at]] == grade && (isCoded is null || _isCoded[_deck[at]] == isCoded)
+                && !excluded.Contains(_candidates[_deck[at]].Id))
             {
                 return at;
             }

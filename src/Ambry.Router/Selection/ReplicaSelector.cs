@@ -64,6 +64,11 @@ internal sealed class ReplicaSelector(RouterServices services)
     /// is back stays marked down until its back-off ends, and one that just died is not marked yet.</param>
     public IReadOnlyList<Replica> ForPut(Partition partition, int successTarget, bool hasSlipped)
     {
+        if (partition.ServesFragments)
+        {
+            return ForFragments(partition, hasSlipped);
+        }
+
         if (partition.Redundancy.LocalCopies == 1)
         {
             return IsWritable(partition.LocalReplicas[0]) ? partition.LocalReplicas : [];
@@ -93,6 +98,15 @@ internal sealed class ReplicaSelector(RouterServices services)
         partition.OnlyCopy is { } only && ReplicaEligibility.Allows(only.State, operation)
             ? partition.Replicas
             : FindAllowing(partition, operation);
+
+    /// <summary>Every fragment is sent, unless its replica is down and not needed. Empty if too few take puts.</summary>
+    private List<Replica> ForFragments(Partition partition, bool hasSlipped)
+    {
+        List<Replica> writable = [.. partition.Replicas.Where(IsWritable)];
+        List<Replica> up = writable.FindAll(replica => services.FailureDetector.Check(replica) != ReplicaHealth.Down);
+        List<Replica> chosen = hasSlipped || !partition.FragmentQuorum!.IsMetBy(up.Contains) ? writable : up;
+        return chosen == up || partition.FragmentQuorum!.IsMetBy(IsWritable) ? chosen : [];
+    }
 
     private static Replica[] FindAllowing(Partition partition, ReplicaOperation operation) =>
         partition.Replicas.Where(r => ReplicaEligibility.Allows(r.State, operation)).ToArray();

@@ -30,7 +30,8 @@ internal sealed class SyncGroup
         var groups = new Dictionary<string, SyncGroup>();
         return Array.ConvertAll(partitions, partition =>
         {
-            var each = partition.LocalReplicas.Select(replica => $"{replica.Node} {replica.MountPath}");
+            var each = partition.LocalReplicas.Select(replica => $"{replica.Node} {replica.MountPath}")
+                .Append(partition.ServesFragments ? "coded" : "");
             string disks = string.Join('\n', each.Order(StringComparer.Ordinal));
             return groups.TryGetValue(disks, out SyncGroup? group) ? group : groups[disks] = new SyncGroup();
         });

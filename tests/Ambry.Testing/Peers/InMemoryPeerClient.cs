@@ -63,6 +63,13 @@ public sealed class InMemoryPeerClient(ClusterView view, MemoryPool<byte> pool) 
     /// <summary>Flips a bit of one copy.</summary>
     public void Corrupt(DataNodeId node, BlobId id) => _blobs[(node, id)].Content[0] ^= 1;
 
+    /// <summary>Replaces one copy with what another function makes of it, under valid checksums.</summary>
+    public void Rewrite(DataNodeId node, BlobId id, Func<PutBlobRequest, PutBlobRequest> change)
+    {
+        StoredBlob old = _blobs[(node, id)];
+        _blobs[(node, id)] = new StoredBlob(change(old.Request with { Content = old.Content }), old.Lsn);
+    }
+
     /// <summary>Takes one copy away without a trace, as a compaction or a lost disk does.</summary>
     public void Forget(DataNodeId node, BlobId id) => _blobs.TryRemove((node, id), out _);
 

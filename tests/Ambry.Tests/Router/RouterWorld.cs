@@ -20,10 +20,11 @@ internal sealed class RouterWorld
 
     public RouterWorld(
         int nodes = 3, int replicas = 3, int partitions = 6, Action<RouterOptions>? configure = null,
-        Func<int, ReplicaState>? state = null, int dataCenters = 1, IMeterFactory? meters = null)
+        Func<int, ReplicaState>? state = null, int dataCenters = 1, IMeterFactory? meters = null,
+        Func<DataNodeId[], ClusterView>? view = null)
     {
         Nodes = Enumerable.Range(0, nodes).Select(n => new DataNodeId("node" + n, 6667)).ToArray();
-        View = CreateView(Nodes, replicas, partitions, state, dataCenters);
+        View = view?.Invoke(Nodes) ?? CreateView(Nodes, replicas, partitions, state, dataCenters);
         Map = new LiveClusterMap(View);
         Peers = new InMemoryPeerClient(View, PeerPool);
         Options = new RouterOptions { ChunkSizeBytes = ChunkBytes };
