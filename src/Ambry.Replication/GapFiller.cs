@@ -1,6 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
-using Ambry.Store;
+using Ambry.Replication.Fragments;
 
 namespace Ambry.Replication;
 
@@ -48,6 +48,7 @@ internal sealed class GapFiller(ReplicationServices services)
         {
             // Binds even if nothing is being pulled, because the gaps are unknown until they are loaded.
             binding = await sync.BindAsync(token);
+            CloseFalseConflicts(sync, binding);
             if (binding?.Gaps.Next(services.Now) is not { } gap)
             {
                 return false;
@@ -73,15 +74,52 @@ internal sealed class GapFiller(ReplicationServices services)
         }
     }
 
+    /// <summary>Under an older map, the checksum of a peer's fragment was taken for that of another blob.</summary>
+    private void CloseFalseConflicts(ReplicaSyncState sync, ReplicaBinding? binding)
+    {
+        if (sync.Coded is { } coded && binding is not null && binding.Gaps.CloseConflicts(
+                source => coded.Replicas.Any(peer => peer.Node == source && peer.Fragment is not null)) > 0)
+        {
+            services.Unsaved.Add(sync.Partition);
+        }
+    }
+
+    private async ValueTask<bool> TryRebuildAsync(
+        ReplicaSyncState sync, Partition coded, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
+    {
+        // A gap that only silence has caused does not suggest that this replica once had the blob.
+        bool isUnsure = sync.Local.IsBehind || gap.Error == PeerError.Corrupt;
+        using FetchBlobsResponse response = await new FragmentSource(services, coded, binding, source: null)
+            .FetchAsync([new WantedBlob(gap.Id, isUnsure ? ContentAnswer.Unsure : ContentAnswer.Absent)], token);
+        FetchedBlob blob = response.Blobs[0];
+        if (blob.Error != PeerError.None)
+        {
+            return blob.Error == PeerError.NotFound;
+        }
+
+        // The sender may not have the expiry of the skipped record yet.
+        if (gap.ExpiresAt is null || gap.ExpiresAt > blob.Properties!.ExpiresAt)
+        {
+            blob = blob with { Properties = blob.Properties! with { ExpiresAt = gap.ExpiresAt } };
+        }
+
+        return await TryStoreAsync(binding, gap.Source, gap, blob, token);
+    }
+
     private bool IsExpired(ReplicaGap gap) => gap.ExpiresAt <= services.WallClock;
 
     private async ValueTask<bool> TryFillAsync(
         ReplicaSyncState sync, ReplicaBinding binding, ReplicaGap gap, CancellationToken token)
     {
+        if (sync.Coded is { } coded)
+        {
+            return await TryRebuildAsync(sync, coded, binding, gap, token);
+        }
+
         DataCenterId here = sync.Local.Place.DataCenter;
         foreach (Replica peer in sync.Peers.OrderBy(peer => peer.DataCenter != here))
         {
-            if (await TryFillAsync(binding.Store, peer.Node, gap, token))
+            if (await TryFillAsync(binding, peer.Node, gap, token))
             {
                 return true;
             }
@@ -91,34 +129,25 @@ internal sealed class GapFiller(ReplicationServices services)
     }
 
     private async ValueTask<bool> TryFillAsync(
-        BlobStore store, DataNodeId peer, ReplicaGap gap, CancellationToken token)
+        ReplicaBinding binding, DataNodeId peer, ReplicaGap gap, CancellationToken token)
     {
-        using RequestTimeout timeout = services.StartTimeout(token);
-        try
-        {
-            using FetchBlobsResponse response = await services.Setup.Client.FetchBlobsAsync(
-                peer, new FetchBlobsRequest(services.Setup.Self, gap.Id.Partition, [gap.Id]), timeout.Token);
-            if (response.Error != PeerError.None || response.Blobs is not [{ Error: PeerError.None } blob]
-                || blob.Id != gap.Id || blob.Properties is not { } properties)
-            {
-                return false;
-            }
+        using FetchBlobsResponse response = await services.FetchAsync(peer, gap.Id.Partition, [gap.Id], token);
+        return response.Blobs is [{ Error: PeerError.None } blob]
+            && await TryStoreAsync(binding, peer, gap, blob, token);
+    }
 
-            var request = new PutBlobRequest(gap.Id, properties, blob.UserMetadata, blob.Content);
-            PeerError error = await store.PutReplicatedAsync(request, gap.LifeVersion, token);
-            if (error == PeerError.None)
-            {
-                services.Setup.Observer?.OnReplicated(new ReplicationEvent(
-                    gap.Id.Partition, peer, EntryOf(gap, properties, blob)));
-            }
-
-            return error is PeerError.None or PeerError.AlreadyUpdated or PeerError.Deleted
-                or PeerError.LifeVersionConflict;
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+    private async ValueTask<bool> TryStoreAsync(
+        ReplicaBinding binding, DataNodeId peer, ReplicaGap gap, FetchedBlob blob, CancellationToken token)
+    {
+        PeerError error = await binding.Store.PutReplicatedAsync(binding.ToRequest(blob), gap.LifeVersion, token);
+        if (error == PeerError.None)
         {
-            return false;
+            services.Setup.Observer?.OnReplicated(
+                new ReplicationEvent(gap.Id.Partition, peer, EntryOf(gap, blob.Properties!, blob)));
         }
+
+        return error is PeerError.None or PeerError.AlreadyUpdated or PeerError.Deleted
+            or PeerError.LifeVersionConflict;
     }
 
     private static StoreEntry EntryOf(ReplicaGap gap, BlobProperties properties, in FetchedBlob blob) => new(

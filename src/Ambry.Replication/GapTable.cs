@@ -127,6 +127,11 @@ internal sealed class GapTable
     /// <summary>Closes all gaps of a deleted or abandoned blob and returns their number.</summary>
     public int Close(BlobId id) => Remove(id, _ => true);
 
+    /// <summary>Closes the content conflicts with these sources and returns their number.</summary>
+    public int CloseConflicts(Func<DataNodeId, bool> isSource) => Items
+        .Where(gap => gap.Error == PeerError.AlreadyExists && isSource(gap.Source))
+        .Sum(conflict => Remove(conflict.Id, gap => gap == conflict));
+
     /// <summary>Returns a missing blob that is due for a retry.</summary>
     public ReplicaGap? Next(TimeSpan now)
     {

@@ -29,7 +29,9 @@ internal sealed record Links(
             PartitionId partition = local.Place.Partition;
             ReplicaSyncState sync = before.SyncStates.GetValueOrDefault(partition)
                 ?? new ReplicaSyncState(partition, services);
-            Replica[] peers = [.. (view.FindPartition(partition)?.Replicas ?? []).Where(peer => peer.Node != self)];
+            Partition? placed = view.FindPartition(partition);
+            Replica[] peers = [.. (placed?.Replicas ?? []).Where(peer => peer.Node != self)];
+            sync.Coded = placed?.Coding is null ? null : placed;
             sync.Set(local, peers, now);
             syncStates.Add(partition, sync);
             foreach (Replica peer in peers)

@@ -129,4 +129,29 @@ internal static partial class Log
         Level = LogLevel.Error,
         Message = "Blob {Blob} of partition {Partition} is damaged here, and no other replica has it whole.")]
     public static partial void NotRepaired(ILogger logger, string blob, PartitionId partition);
+
+    [LoggerMessage(
+        EventId = 3540,
+        Level = LogLevel.Debug,
+        Message = "Blob {Blob} of partition {Partition} is skipped: its write has only {Fragments} fragments.")]
+    public static partial void Unfinished(ILogger logger, string blob, PartitionId partition, int fragments);
+
+    [LoggerMessage(
+        EventId = 3541,
+        Level = LogLevel.Error,
+        Message = "Intact fragments of blob {Blob} of partition {Partition} decode to bytes that fail their checksums. "
+            + "Nothing was stored. Check this machine's memory, and report the defect.")]
+    public static partial void DecodedWrongly(ILogger logger, string blob, PartitionId partition);
+
+    [LoggerMessage(
+        EventId = 3542,
+        Level = LogLevel.Warning,
+        Message = "The last full replica of partition {Partition} stays for now: {Problem}.")]
+    public static partial void ConversionBlocked(ILogger logger, PartitionId partition, string problem);
+
+    [LoggerMessage(
+        EventId = 3543,
+        Level = LogLevel.Information,
+        Message = "The fragments of partition {Partition} decode to the full copies of all {Blobs} live blobs.")]
+    public static partial void ConversionChecked(ILogger logger, PartitionId partition, long blobs);
 }

@@ -11,6 +11,17 @@ internal sealed class PartitionSet
     private readonly Lock _gate = new();
     private HashSet<PartitionId> _items = [];
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _items.Count == 0;
+            }
+        }
+    }
+
     public void Add(PartitionId partition)
     {
         lock (_gate)

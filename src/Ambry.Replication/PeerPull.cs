@@ -23,6 +23,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     private int _corruptRounds;
     private long _unreadLsn;
     private TimeSpan _unreadSince;
+    private TimeSpan? _unsureSince;
     private bool _isSettled;
     private volatile bool _isIdle;
     private long _awaitedLsn;
@@ -125,6 +126,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         {
             _failures = 0;
             _lastError = PeerError.None;
+            _unsureSince = null;
             _lagBytes = answer.LagBytes;
             if (answer.LastLsn <= answer.Next.Lsn)
             {
@@ -198,6 +200,18 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
             }
 
             return _unreadSince;
+        }
+    }
+
+    /// <summary>
+    /// Records that a blob's fragments may be lost. Returns the time of the first such blob in the peer's answer, so
+    /// that many of them share one wait.
+    /// </summary>
+    public TimeSpan OnUnsure(TimeSpan now)
+    {
+        lock (_gate)
+        {
+            return _unsureSince ??= now;
         }
     }
 

@@ -21,10 +21,16 @@ internal sealed class PullApplier(
     // The most small records that share one sync; more would gain nothing.
     private const int TogetherMax = 256;
 
+    // Twice the time after which a restarted replica votes again.
+    private static readonly TimeSpan UnsurePatience = TimeSpan.FromMinutes(1);
+
     private readonly List<PlannedEntry> _wave = [];
     private readonly HashSet<BlobId> _ids = [];
 
     public int Applied { get; private set; }
+
+    /// <summary>Whether the blobs come from a <see cref="Fragments.FragmentSource"/>, which has checked them.</summary>
+    public bool IsCoded { get; init; }
 
     /// <summary>
     /// Applies all entries or a prefix. Returns false if it stopped early; the pull then pauses with the token before
@@ -129,9 +135,10 @@ internal sealed class PullApplier(
     {
         switch (blob.Error)
         {
-            case PeerError.None when IsOf(entry, blob):
-                var request = new PutBlobRequest(blob.Id, blob.Properties!, blob.UserMetadata, blob.Content);
-                return binding.Store.PutReplicatedAsync(request, entry.LifeVersion, token);
+            case PeerError.None when IsCoded || IsOf(entry, blob):
+                return binding.Store.PutReplicatedAsync(binding.ToRequest(blob), entry.LifeVersion, token);
+            case PeerError.NotLevel when IsCoded:
+                return ValueTask.FromResult(PeerError.NotLevel);
             case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
                 // The peer has since dropped the blob; the record of that follows.
                 return ValueTask.FromResult(PeerError.NotFound);
@@ -144,7 +151,8 @@ internal sealed class PullApplier(
         }
     }
 
-    private static bool IsOf(in StoreEntry entry, in FetchedBlob blob) =>
+    /// <summary>Whether a whole blob has the size and checksum that its record states.</summary>
+    public static bool IsOf(in StoreEntry entry, in FetchedBlob blob) =>
         entry.Kind != StoreRecordKind.Put
         || (entry.SizeBytes == blob.Content.Length && entry.ContentCrc == Crc32C.Compute(blob.Content.Span));
 
@@ -183,7 +191,11 @@ internal sealed class PullApplier(
                 && services.Now - pull.OnUnread(entry.Lsn, services.Now) < services.Options.UnreadPatience:
                 pull.OnFailed(PeerError.DiskUnavailable, services.Now, services.Backoff);
                 return false;
-            case PeerError.Corrupt:
+            case PeerError.NotLevel when !binding.Gaps.Has(entry.Id, link.Node)
+                && services.Now - pull.OnUnsure(services.Now) < UnsurePatience:
+                pull.OnFailed(PeerError.NotLevel, services.Now, services.Backoff);
+                return false;
+            case PeerError.Corrupt or PeerError.NotLevel:
                 return TryPassOver(entry, PeerError.Corrupt);
             case PeerError.Unreadable:
                 return TryPassOver(entry, PeerError.DiskUnavailable);

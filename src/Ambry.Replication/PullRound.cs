@@ -214,7 +214,7 @@ internal sealed class PullRound(
 
         link.AnsweredAt = services.WallClock;
         asked.Pull.OnAnswer(answer, services.Now, services.WallClock);
-        return new PullSession(services, link, asked.Binding, asked.Pull, answer)
+        return new PullSession(services, link, asked.Sync, asked.Binding, asked.Pull, answer)
         {
             LeavesToLeader = !link.IsLocal && services.Options.InterMode == InterMode.LeaderBased
                 && !isLeader(asked.Sync),

@@ -1,4 +1,6 @@
+using Ambry.ClusterMap;
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 
 namespace Ambry.Replication;
 
@@ -7,13 +9,19 @@ namespace Ambry.Replication;
 /// the token over the applied prefix. One worker.
 /// </summary>
 internal sealed class PullSession(
-    ReplicationServices services, PeerLink link, ReplicaBinding binding, PeerPull pull, ReplicaChanges changes)
+    ReplicationServices services,
+    PeerLink link,
+    ReplicaSyncState sync,
+    ReplicaBinding binding,
+    PeerPull pull,
+    ReplicaChanges changes)
 {
     // Bounds the look-ups of one step. A larger response takes several windows.
     private const int WindowEntriesMax = 1024;
 
     private static readonly TimeSpan LeaderPoll = TimeSpan.FromSeconds(1);
 
+    private readonly Partition? _coded = sync.Coded;
     private int _next;
     private PullApplier? _applier;
 
@@ -47,7 +55,7 @@ internal sealed class PullSession(
     /// <summary>Processes one window. Faults of the peer or store pause the pull and do not throw.</summary>
     public async ValueTask StepAsync(CancellationToken token)
     {
-        _applier ??= new PullApplier(services, link, binding, pull, changes.Next.Incarnation);
+        _applier ??= NewApplier();
         PullWindow window = await PlanAsync(token);
         try
         {
@@ -75,12 +83,24 @@ internal sealed class PullSession(
             return;
         }
 
-        _applier ??= new PullApplier(services, link, binding, pull, changes.Next.Incarnation);
+        _applier ??= NewApplier();
         if (changes.Next == pull.Progress.Current || await _applier.AdvanceAsync(changes.Next.Lsn, token))
         {
             pull.OnCaughtUp(changes);
         }
     }
+
+    private PullApplier NewApplier() =>
+        new(services, link, binding, pull, changes.Next.Incarnation) { IsCoded = _coded is not null };
+
+    /// <summary>
+    /// In a coded partition a peer's size and checksum may be those of another fragment. A TTL update has neither, and
+    /// is new to the store exactly if the put is.
+    /// </summary>
+    private StoreEntry ToComparable(in StoreEntry entry) =>
+        _coded is not null && entry.Kind == StoreRecordKind.Put
+            ? entry with { Kind = StoreRecordKind.TtlUpdate, SizeBytes = 0, ContentCrc = 0 }
+            : entry;
 
     private async ValueTask<PullWindow> PlanAsync(CancellationToken token)
     {
@@ -88,7 +108,7 @@ internal sealed class PullSession(
         for (int i = _next; i < changes.Entries.Count && window.Entries.Count < WindowEntriesMax; i++)
         {
             StoreEntry entry = changes.Entries[i];
-            PeerError preview = await binding.Store.PreviewAsync(entry, token);
+            PeerError preview = await binding.Store.PreviewAsync(ToComparable(entry), token);
             if (!TryPlan(window, entry, preview))
             {
                 break;
@@ -157,9 +177,9 @@ internal sealed class PullSession(
         int fetched = 0;
         while (at < window.Entries.Count)
         {
-            using FetchBlobsResponse? response = fetched < window.Fetches.Count
-                ? await FetchAsync(window.Fetches.GetRange(fetched, window.Fetches.Count - fetched), token)
-                : null;
+            using FetchBlobsResponse? response = fetched == window.Fetches.Count ? null
+                : _coded is { } coded ? await RebuildAsync(coded, window, fetched, token)
+                : await FetchAsync(window.Fetches.GetRange(fetched, window.Fetches.Count - fetched), token);
             if (fetched < window.Fetches.Count && response is null)
             {
                 return false;
@@ -183,56 +203,47 @@ internal sealed class PullSession(
         return true;
     }
 
+    /// <summary>Null if the map no longer has the peer.</summary>
+    private async ValueTask<FetchBlobsResponse?> RebuildAsync(
+        Partition coded, PullWindow window, int first, CancellationToken token)
+    {
+        if (coded.Replicas.FirstOrDefault(replica => replica.Node == link.Node) is not { } peer)
+        {
+            return null;
+        }
+
+        var source = new FragmentSource(services, coded, binding, peer);
+        WantedBlob[] wanted =
+        [
+            .. from planned in window.Entries
+               where planned.Fetch >= first
+               let isUnsure = sync.Local.IsBehind || sync.MayLack(planned.Entry.Id)
+               select new WantedBlob(planned.Entry.Id, isUnsure ? ContentAnswer.Unsure : ContentAnswer.Absent)
+               {
+                   Record = planned.Entry,
+               },
+        ];
+        FetchBlobsResponse response = await source.FetchAsync(wanted, token);
+        Bytes += source.BytesRead;
+        services.Metrics.Fetched(link.Scope, source.BytesRead);
+        return response;
+    }
+
     /// <summary>Null when the peer did not send them; then the pull pauses.</summary>
     private async ValueTask<FetchBlobsResponse?> FetchAsync(List<BlobId> ids, CancellationToken token)
     {
-        PeerError error;
-        using RequestTimeout timeout = services.StartTimeout(token);
-        try
+        FetchBlobsResponse response = await services.FetchAsync(link.Node, changes.Partition, ids, token);
+        if (response.Error == PeerError.None)
         {
-            FetchBlobsResponse response = await services.Setup.Client.FetchBlobsAsync(
-                link.Node,
-                new FetchBlobsRequest(services.Setup.Self, changes.Partition, ids),
-                timeout.Token);
-            if (IsAnswerTo(ids, response))
-            {
-                long bytes = response.Blobs.Sum(blob => (long)blob.Content.Length + blob.UserMetadata.Length);
-                Bytes += bytes;
-                services.Metrics.Fetched(link.Scope, bytes);
-                return response;
-            }
-
-            error = response.Error != PeerError.None ? response.Error : PeerError.BadRequest;
-            response.Dispose();
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            error = PeerError.Unreachable;
+            long bytes = response.Blobs.Sum(blob => (long)blob.Content.Length + blob.UserMetadata.Length);
+            Bytes += bytes;
+            services.Metrics.Fetched(link.Scope, bytes);
+            return response;
         }
 
-        services.Metrics.Failed(link.Scope, error);
-        Log.FetchFailed(services.Logger, changes.Partition, link.Node, error);
-        pull.OnFailed(error, services.Now, services.Backoff);
+        services.Metrics.Failed(link.Scope, response.Error);
+        Log.FetchFailed(services.Logger, changes.Partition, link.Node, response.Error);
+        pull.OnFailed(response.Error, services.Now, services.Backoff);
         return null;
-    }
-
-    private static bool IsAnswerTo(List<BlobId> ids, FetchBlobsResponse response)
-    {
-        if (response.Error != PeerError.None || response.Blobs.Count == 0 || response.Blobs.Count > ids.Count)
-        {
-            return false;
-        }
-
-        for (int i = 0; i < response.Blobs.Count; i++)
-        {
-            FetchedBlob blob = response.Blobs[i];
-            if (blob.Id != ids[i]
-                || (blob.Error == PeerError.None && blob.Properties?.SizeBytes != blob.Content.Length))
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 }

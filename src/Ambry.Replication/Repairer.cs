@@ -1,5 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 using Ambry.Store;
 
 namespace Ambry.Replication;
@@ -49,6 +50,11 @@ internal sealed class Repairer(
             return RepairOutcome.Retry;
         }
 
+        if (sync.Coded is { } coded)
+        {
+            return sync.Bound is { } binding ? await TryRebuildAsync(id, coded, binding, token) : RepairOutcome.Retry;
+        }
+
         DataCenterId here = sync.Local.Place.DataCenter;
         foreach (Replica peer in sync.Peers.OrderBy(peer => peer.DataCenter != here))
         {
@@ -77,12 +83,7 @@ internal sealed class Repairer(
             }
 
             var request = new PutBlobRequest(id, properties, blob.UserMetadata, blob.Content);
-            return await store.RepairAsync(request, token) switch
-            {
-                PeerError.None => RepairOutcome.Repaired,
-                PeerError.NotFound or PeerError.Deleted or PeerError.Expired => RepairOutcome.Needless,
-                _ => RepairOutcome.Retry,
-            };
+            return ToOutcome(await store.RepairAsync(request, token));
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -90,11 +91,29 @@ internal sealed class Repairer(
         }
     }
 
+    private async ValueTask<RepairOutcome> TryRebuildAsync(
+        BlobId id, Partition coded, ReplicaBinding binding, CancellationToken token)
+    {
+        using FetchBlobsResponse response = await new FragmentSource(services, coded, binding, source: null)
+            .FetchAsync([new WantedBlob(id, ContentAnswer.Damaged)], token);
+        FetchedBlob blob = response.Blobs[0];
+        return ToOutcome(blob.Error == PeerError.None
+            ? await binding.Store.RepairAsync(binding.ToRequest(blob), token)
+            : blob.Error);
+    }
+
+    private static RepairOutcome ToOutcome(PeerError error) => error switch
+    {
+        PeerError.None => RepairOutcome.Repaired,
+        PeerError.NotFound or PeerError.Deleted or PeerError.Expired => RepairOutcome.Needless,
+        _ => RepairOutcome.Retry,
+    };
+
     private enum RepairOutcome
     {
         Repaired,
 
-        /// <summary>The blob or its partition no longer exists here.</summary>
+        /// <summary>The blob or its partition no longer exists here, or the blob's write was never finished.</summary>
         Needless,
 
         Retry,

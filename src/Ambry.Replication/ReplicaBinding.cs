@@ -73,6 +73,10 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         }
     }
 
+    /// <summary>The request that stores content which is already in this store's form.</summary>
+    public PutBlobRequest ToRequest(in FetchedBlob blob) =>
+        new(blob.Id, blob.Properties!, blob.UserMetadata, blob.Content) { Fragment = store.Fragment };
+
     public PeerPull? PullFrom(DataNodeId peer)
     {
         lock (_gate)

@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 using Ambry.Store;
 
 namespace Ambry.Replication;
@@ -20,6 +21,8 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     private readonly SemaphoreSlim _binding = new(1);
     private volatile ILocalReplica? _local;
     private volatile ReplicaBinding? _confirmed;
+    private volatile Partition? _coded;
+    private volatile ConversionCheck? _check;
     private IReadOnlyList<Replica> _peers = [];
     private ReplicaBinding? _bound;
     private ReplicaState _seen;
@@ -27,6 +30,16 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     private long? _drainLsn;
 
     public PartitionId Partition => partition;
+
+    /// <summary>The partition in the map if it is coded; otherwise null.</summary>
+    public Partition? Coded
+    {
+        get => _coded;
+        set => _coded = value;
+    }
+
+    /// <summary>The check that the last full replica of a conversion must pass; null for any other replica.</summary>
+    public ConversionCheck? Check => _check;
 
     public ILocalReplica Local
     {
@@ -209,7 +222,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
 
     /// <summary>
     /// Whether the data centre has other replicas, and all have the leaving replica's records up to its last client
-    /// write.
+    /// write. In a coded partition, the remaining replicas must also be able to stand in for it.
     /// </summary>
     public bool IsDrained(TimeSpan now)
     {
@@ -233,7 +246,46 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
 
         DataNodeId[] others = [.. Peers.Where(peer => peer.DataCenter == local.Place.DataCenter)
             .Select(peer => peer.Node)];
-        return others.Length > 0 && others.All(node => bound.Progress.PassedBy(node) >= wanted);
+        return others.Length > 0 && others.All(node => bound.Progress.PassedBy(node) >= wanted)
+            && (Coded is not { } coded || IsReplaced(coded, bound));
+    }
+
+    /// <summary>
+    /// Whether a serving replica has the same content or all of it. For the last full replica only the check shows
+    /// that, and this call starts it.
+    /// </summary>
+    private bool IsReplaced(Partition coded, ReplicaBinding bound)
+    {
+        FragmentId? own = bound.Store.Fragment;
+        bool hasSuccessor = Peers.Any(
+            peer => ReplicaEligibility.MayVoteNotFound(peer.State) && (peer.Fragment is null || peer.Fragment == own));
+        if (hasSuccessor || own is not null)
+        {
+            _check = null;
+            return hasSuccessor;
+        }
+
+        ConversionCheck check = _check = _check is { } known && known.IsOf(coded, bound)
+            ? known
+            : new ConversionCheck(services, coded, bound);
+        if (!check.Status.Passed)
+        {
+            services.Unchecked.Add(partition);
+        }
+
+        return check.Status.Passed;
+    }
+
+    /// <summary>
+    /// Whether peers could refill the replica if it were emptied: a full one, or k with distinct fragments. Only peers
+    /// count that are in sync themselves and have answered since a time.
+    /// </summary>
+    public bool CanBeRefilled(DateTimeOffset since)
+    {
+        Replica[] settled = [.. Peers.Where(peer => Bound?.PullFrom(peer.Node) is { IsSettled: true } pull
+            && pull.LastContact(services.Links.Peers.GetValueOrDefault(peer.Node)) >= since)];
+        return settled.Any(peer => peer.Fragment is null)
+            || settled.DistinctBy(peer => peer.Fragment).Count() >= Coded?.Coding?.Data;
     }
 
     /// <summary>Resets the progress tracking when the replica begins to join or leave.</summary>
@@ -248,6 +300,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
             }
 
             _seen = state;
+            _check = null;
             if (state == ReplicaState.Inactive)
             {
                 _leavingSince = services.Now;

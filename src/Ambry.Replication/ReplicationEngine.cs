@@ -1,5 +1,7 @@
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 
 namespace Ambry.Replication;
 
@@ -14,6 +16,8 @@ public sealed class ReplicationEngine
     private readonly FetchAnswers _fetches;
     private readonly Checkpointer _checkpointer;
     private readonly RepairQueue _repairs;
+    private readonly Repairer _repairer;
+    private readonly ConversionChecker _checker;
     private readonly PullScope _within;
     private readonly PullScope _between;
     private readonly PauseSwitch _paused = new();
@@ -27,6 +31,8 @@ public sealed class ReplicationEngine
         _answers = new ReplicaAnswers(_services);
         _repairs = new RepairQueue(_services.Backoff);
         _fetches = new FetchAnswers(Find, id => RequestRepair(id), id => RequestRepairOfUnread(id));
+        _repairer = new Repairer(_services, _repairs, Find);
+        _checker = new ConversionChecker(_services, id => RequestRepair(id));
         _checkpointer = new Checkpointer(_services);
         _within = new PullScope(
             new PeerSchedule(options.PollWithin, options.MaxWait, _services.Backoff),
@@ -39,10 +45,7 @@ public sealed class ReplicationEngine
             .. Enumerable.Range(0, options.WorkersWithin).Select(i => Puller(PeerLink.Within, i, _within)),
             .. Enumerable.Range(0, options.WorkersBetween).Select(i => Puller(PeerLink.Between, i, _between)),
             new ReplicationWorker("checkpoint", _checkpointer.RunOnceAsync),
-            new ReplicationWorker("repair", new Repairer(_services, _repairs, Find).RunOnceAsync)
-            {
-                Backlog = () => _repairs.Count,
-            },
+            new ReplicationWorker("repair", RepairAsync) { Backlog = () => _repairs.Count },
             new ReplicationWorker("gaps", new GapFiller(_services).RunOnceAsync) { Backlog = () => Gaps.Count },
         ];
         setup.Metrics.Register(this);
@@ -141,6 +144,18 @@ public sealed class ReplicationEngine
     /// </summary>
     public bool IsDrained(PartitionId partition) => Find(partition)?.IsDrained(_services.Now) ?? false;
 
+    /// <summary>The check that a conversion's last full replica must pass to be drained; null for others.</summary>
+    public ConversionCheckStatus? CheckOf(PartitionId partition) => Find(partition)?.Check?.Status;
+
+    /// <inheritdoc cref="ReplicaSyncState.CanBeRefilled"/>
+    public bool CanBeRefilled(PartitionId partition, DateTimeOffset since) =>
+        Find(partition)?.CanBeRefilled(since) == true;
+
+    /// <inheritdoc cref="FragmentVerifier.VerifyAsync"/>
+    public ValueTask<PeerError> VerifyFragmentAsync(
+        BlobId id, FragmentId fragment, GetBlobResponse stored, CancellationToken token) =>
+        FragmentVerifier.VerifyAsync(_services, Find(id.Partition)?.Peers ?? [], fragment, id, stored, token);
+
     /// <summary>The blobs that one replica lacks. While there are any it is not in sync with its peers.</summary>
     public IReadOnlyList<ReplicaGap> GapsOf(PartitionId partition) =>
         Find(partition) is { } sync ? GapsOf(sync) : [];
@@ -206,6 +221,12 @@ public sealed class ReplicationEngine
         _within.Schedule.OnContact(peer, now);
         _between.Schedule.OnContact(peer, now);
     }
+
+    private ValueTask<int> RepairAsync(CancellationToken token) =>
+        _services.Unchecked.IsEmpty ? _repairer.RunOnceAsync(token) : RepairAndCheckAsync(token);
+
+    private async ValueTask<int> RepairAndCheckAsync(CancellationToken token) =>
+        await _repairer.RunOnceAsync(token) + await _checker.RunOnceAsync(token);
 
     /// <summary>The workers of a scope share their work, so only the first reports it.</summary>
     private ReplicationWorker Puller(string name, int number, PullScope scope) =>

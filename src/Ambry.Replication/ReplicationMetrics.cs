@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 
 namespace Ambry.Replication;
 
@@ -20,6 +21,8 @@ public sealed class ReplicationMetrics
     private readonly Counter<long> _bytes;
     private readonly Counter<long> _errors;
     private readonly Counter<long> _corrupt;
+    private readonly Counter<long> _rebuilt;
+    private readonly Counter<long> _skipped;
 
     public ReplicationMetrics(IMeterFactory factory)
         : this(factory.Create(MeterName))
@@ -36,6 +39,10 @@ public sealed class ReplicationMetrics
             "ambry.replication.errors", "{error}", "Requests to peers, and records, that failed");
         _corrupt = meter.CreateCounter<long>(
             "ambry.replication.corrupt", "{blob}", "Blobs passed over because a peer's copy cannot be used");
+        _rebuilt = meter.CreateCounter<long>(
+            "ambry.replication.rebuilt", "{blob}", "Blobs of coded partitions that were copied, encoded or decoded");
+        _skipped = meter.CreateCounter<long>(
+            "ambry.replication.skipped", "{record}", "Records skipped because their coded write was not finished");
         meter.CreateObservableGauge(
             "ambry.replication.lag", () => Measure(lags => lags.Sum(lag => lag.LagBytes)), "By",
             "About how many bytes of records the replicas of this node are still to pull, summed over peers");
@@ -52,6 +59,11 @@ public sealed class ReplicationMetrics
         _errors.Add(1, Scope(scope), new("error", error.ToString()));
 
     internal void Corrupt(string scope) => _corrupt.Add(1, Scope(scope));
+
+    internal void Rebuilt(RebuildMethod method) =>
+        _rebuilt.Add(1, new KeyValuePair<string, object?>("method", method.ToString()));
+
+    internal void Skipped() => _skipped.Add(1);
 
     /// <summary>Reports the engine's lags for the lifetime of the meter, which never ends for None.</summary>
     internal void Register(ReplicationEngine engine)

@@ -1,4 +1,5 @@
 using Ambry.Protocol;
+using Ambry.Replication.Fragments;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Replication;
@@ -35,6 +36,11 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
     /// <summary>Replicas that may have gaps or have not loaded them, for the <see cref="GapFiller"/>.</summary>
     public PartitionSet Incomplete { get; } = new();
 
+    /// <summary>Leaving replicas that wait for the <see cref="ConversionChecker"/>.</summary>
+    public PartitionSet Unchecked { get; } = new();
+
+    public SilentPeers Silent { get; } = new();
+
     /// <summary>Monotonic time since the engine's creation.</summary>
     public TimeSpan Now => setup.Time.GetElapsedTime(_started);
 
@@ -44,6 +50,52 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
 
     /// <summary>Bounds a request to a peer; the caller disposes it.</summary>
     public RequestTimeout StartTimeout(CancellationToken token) => new(Options.RequestTimeout, setup.Time, token);
+
+    /// <summary>
+    /// Requests whole blobs from a peer. A response without an error has at least the first of them, in order; the
+    /// caller disposes it.
+    /// </summary>
+    public async ValueTask<FetchBlobsResponse> FetchAsync(
+        DataNodeId peer, PartitionId partition, List<BlobId> ids, CancellationToken token)
+    {
+        using RequestTimeout timeout = StartTimeout(token);
+        try
+        {
+            FetchBlobsResponse response = await setup.Client.FetchBlobsAsync(
+                peer, new FetchBlobsRequest(setup.Self, partition, ids), timeout.Token);
+            if (IsAnswerTo(ids, response))
+            {
+                return response;
+            }
+
+            response.Dispose();
+            return new(response.Error != PeerError.None ? response.Error : PeerError.BadRequest, [], null);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return new(PeerError.Unreachable, [], null);
+        }
+    }
+
+    private static bool IsAnswerTo(List<BlobId> ids, FetchBlobsResponse response)
+    {
+        if (response.Error != PeerError.None || response.Blobs.Count == 0 || response.Blobs.Count > ids.Count)
+        {
+            return false;
+        }
+
+        for (int i = 0; i < response.Blobs.Count; i++)
+        {
+            FetchedBlob blob = response.Blobs[i];
+            if (blob.Id != ids[i]
+                || (blob.Error == PeerError.None && blob.Properties?.SizeBytes != blob.Content.Length))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 }
 
 /// <summary>The token of one request, cancelled by the caller's token or by a timeout.</summary>

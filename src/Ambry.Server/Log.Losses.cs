@@ -16,4 +16,9 @@ internal static partial class Log
     [LoggerMessage(4582, LogLevel.Warning,
         "The disk at {MountPath} is filling up, so it retains deleted objects for {Retention} instead of {Usual}")]
     public static partial void RetentionShortened(ILogger logger, string mountPath, TimeSpan retention, TimeSpan usual);
+
+    [LoggerMessage(4590, LogLevel.Warning,
+        "The replica of coded partition {Partition} on {MountPath} was rolled back. It keeps its content until enough "
+        + "peers are in sync to rebuild it")]
+    public static partial void CodedReplicaOutrun(ILogger logger, PartitionId partition, string mountPath);
 }

@@ -137,7 +137,13 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
         {
             token.ThrowIfCancellationRequested();
             bool isRead = verifyContent && entry.Kind == StoreRecordKind.Put;
-            records.Add(new BlobRecord(entry, isRead ? await ReadThroughAsync(store, entry.Id, token) : null));
+            PeerError? content = isRead ? await ReadThroughAsync(store, entry.Id, token) : null;
+            if (content == PeerError.Unreachable)
+            {
+                return Refused(PeerError.Unreachable);
+            }
+
+            records.Add(new BlobRecord(entry, content));
         }
 
         return new BlobPage(PeerError.None, store.IncarnationId, found.CoveredTo, store.LastLsn, records);
@@ -145,10 +151,12 @@ internal sealed class ReplicaAdmin(NodeState node, StoreOpener opener, Replicati
 
     private static BlobPage Refused(PeerError error) => new(error, Guid.Empty, 0, 0, []);
 
-    private static async ValueTask<PeerError> ReadThroughAsync(BlobStore store, BlobId id, CancellationToken token)
+    private async ValueTask<PeerError> ReadThroughAsync(BlobStore store, BlobId id, CancellationToken token)
     {
-        using GetBlobResponse read = await store.GetAsync(new GetBlobRequest(id), token);
-        return read.Error.ToWire();
+        using GetBlobResponse read = await store.GetAsync(new GetBlobRequest(id) { Fragment = store.Fragment }, token);
+        return read.Error == PeerError.None && store.Fragment is { } fragment && replication is not null
+            ? await replication.VerifyFragmentAsync(id, fragment, read, token)
+            : read.Error.ToWire();
     }
 
     private PeerError SetEnabled(PartitionId partition, PeerOperation operation, bool isEnabled)

@@ -18,12 +18,18 @@ public sealed class ReplicaLifeCycleWorker
     // A peer that is silent for this long cannot be the leader.
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(30);
 
+    // Peers poll twice a second, so by then all the stores that were rolled back together are detected.
+    private static readonly TimeSpan RollbacksDetectedAfter = TimeSpan.FromSeconds(5);
+
     private readonly HostedDisk _disk;
     private readonly ReplicationEngine? _replication;
     private readonly StoreOpener _opener;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _ranking = new();
+
+    // When the coded replicas that are not yet rebuilt were found rolled back.
+    private readonly Dictionary<HostedReplica, DateTimeOffset> _outrunAt = [];
 
     // The inputs of the last ranking; guarded by _ranking.
     private (ClusterView View, IReadOnlyList<HostedReplica> Replicas, HashSet<DataNodeId> Answering)? _ranked;
@@ -91,7 +97,7 @@ public sealed class ReplicaLifeCycleWorker
     {
         if (replica.IsOutrun)
         {
-            return await RenewAsync(replica, token);
+            return MayRenew(replica) && await RenewAsync(replica, token);
         }
 
         switch (replica.State)
@@ -103,6 +109,26 @@ public sealed class ReplicaLifeCycleWorker
             default:
                 return false;
         }
+    }
+
+    /// <summary>
+    /// In a coded partition no single peer has the replica's data. Its old content stays, and is read, until the peers
+    /// could rebuild it.
+    /// </summary>
+    private bool MayRenew(HostedReplica replica)
+    {
+        if (_opener.View.FindPartition(replica.Partition)?.Coding is null)
+        {
+            return true;
+        }
+
+        if (_outrunAt.TryAdd(replica, _time.GetUtcNow()))
+        {
+            Log.CodedReplicaOutrun(_logger, replica.Partition, _disk.MountPath);
+        }
+
+        return _replication?.CanBeRefilled(replica.Partition, _outrunAt[replica] + RollbacksDetectedAfter) == true
+            && _outrunAt.Remove(replica);
     }
 
     /// <summary>Updates the marker file first. A crash must not leave a replica behind but unmarked.</summary>

@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
 using Ambry.Replication;
 
@@ -28,6 +29,9 @@ public sealed record ReplicaStatus(
     /// Whether the peers have all its data, so that a leaving replica may be removed from the layout.
     /// </summary>
     public bool IsDrained { get; init; }
+
+    /// <summary>The check that a conversion's last full replica must pass to be drained; null for others.</summary>
+    public ConversionCheckStatus? Check { get; init; }
 
     /// <summary>Too full for new blobs.</summary>
     public bool IsSealed { get; init; }

@@ -82,7 +82,12 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
     /// <summary>State of every replica.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas =>
-        [.. _state.Hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []))];
+    [
+        .. _state.Hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []) with
+        {
+            Check = Replication?.CheckOf(r.Partition),
+        }),
+    ];
 
     /// <summary>Whether the node is ready for requests.</summary>
     public NodeHealth Health

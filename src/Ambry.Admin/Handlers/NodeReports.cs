@@ -52,6 +52,7 @@ internal static class NodeReports
         replica.LastLsn)
     {
         Fault = replica.Reason,
+        Check = replica.Check,
         Peers = [.. lags.Select(lag => new PeerLagStatus(
             lag.Peer.ToString(), lag.LagBytes, lag.LagSeconds, lag.LastContact)
         {
@@ -66,6 +67,7 @@ internal static class NodeReports
         PeerError.None => null,
         PeerError.DiskUnavailable => "its disk cannot be read, or there is no room here",
         PeerError.Corrupt => "a blob fails its checksum there",
+        PeerError.NotLevel => "too few fragments of a blob are left",
         PeerError.Unreachable => "it does not answer",
         _ => $"it answers {error}",
     };

@@ -62,6 +62,10 @@ public sealed record ReplicaStatus(
     /// <summary>Peers' blobs that could not be replicated. A replica with gaps is not in sync.</summary>
     public IReadOnlyList<GapStatus> Gaps { get; init; } = [];
 
+    /// <summary>The check that a conversion's last full replica must pass to be drained; null for others.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConversionCheckStatus? Check { get; init; }
+
     /// <summary>Why the store does not serve; null when it does.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }

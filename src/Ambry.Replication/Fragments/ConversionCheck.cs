@@ -1,0 +1,134 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Status;
+using Ambry.Protocol;
+using Ambry.Store;
+
+namespace Ambry.Replication.Fragments;
+
+/// <summary>
+/// Compares every live blob of a conversion's last full replica with its fragments, before that replica may go. It is
+/// valid for one store and one set of fragment stores, and is not persisted. One worker steps; any thread reads the
+/// status.
+/// </summary>
+internal sealed class ConversionCheck(ReplicationServices services, Partition partition, ReplicaBinding binding)
+{
+    /// <summary>Bounds a step, so that the worker's repairs do not wait long.</summary>
+    private const int StepRecordsMax = 256;
+
+    /// <summary>The blobs that are compared at once. Each is in memory about three and a half times.</summary>
+    private const int GroupBytesMax = BlobLimits.MaxContentBytes;
+
+    private const int GroupBlobsMax = 32;
+
+    private readonly Replica[] _holders = HoldersOf(partition);
+    private readonly Guid?[] _stores = StoresOf(partition, binding);
+    private readonly Queue<StoreEntry> _records = [];
+    private volatile ConversionCheckStatus _status = new(0, binding.Store.LastLsn, 0, Passed: false, Problem: null);
+    private long _listedLsn;
+
+    public ConversionCheckStatus Status => _status;
+
+    /// <summary>Whether the check concerns these stores. A replaced fragment store needs a new one.</summary>
+    public bool IsOf(Partition current, ReplicaBinding bound) => bound == binding
+        && HoldersOf(current).Select(peer => (peer.Node, peer.Fragment))
+            .SequenceEqual(_holders.Select(peer => (peer.Node, peer.Fragment)))
+        && StoresOf(current, bound).SequenceEqual(_stores);
+
+    /// <summary>Compares the next few blobs. Returns false if there is a problem; the next step tries again.</summary>
+    /// <param name="onDamaged">Called for a blob whose full copy cannot be read.</param>
+    public async ValueTask<bool> StepAsync(Action<BlobId> onDamaged, CancellationToken token)
+    {
+        int needed = partition.Coding!.Value.Data;
+        string? problem = _holders.DistinctBy(peer => peer.Fragment).Count() < needed
+            ? $"fewer than {needed} distinct fragment replicas serve"
+            : _records.Count == 0 ? await ListAsync(token) : await CompareAsync(onDamaged, token);
+        if (problem is not null && problem != _status.Problem)
+        {
+            Log.ConversionBlocked(services.Logger, partition.Id, problem);
+        }
+
+        _status = _status with { LastLsn = binding.Store.LastLsn, Problem = problem };
+        return problem is null;
+    }
+
+    private static Replica[] HoldersOf(Partition partition) =>
+        [.. partition.Select(fragments: true).Replicas.Where(peer => ReplicaEligibility.MayVoteNotFound(peer.State))];
+
+    private static Guid?[] StoresOf(Partition partition, ReplicaBinding binding) =>
+        [.. HoldersOf(partition).Select(peer => binding.PullFrom(peer.Node)?.Progress.Current.Incarnation)];
+
+    private static bool MakesLive(StoreEntry entry) => entry.Kind is StoreRecordKind.Put or StoreRecordKind.Undelete;
+
+    private static int SizeOf(StoreEntry entry) =>
+        entry.Kind == StoreRecordKind.Put ? entry.SizeBytes : BlobLimits.MaxContentBytes;
+
+    /// <summary>Goes on to the store's current end, because a repair gives a blob a new record there.</summary>
+    private async ValueTask<string?> ListAsync(CancellationToken token)
+    {
+        BlobStore store = binding.Store;
+        long last = store.LastLsn;
+        PeerError synced = store.SyncedLsn < last ? await store.SyncAsync(token) : PeerError.None;
+        StoreEntries found = await store.FindSinceAsync(_listedLsn, StepRecordsMax, token);
+        if (synced != PeerError.None || found.Error != PeerError.None)
+        {
+            return "the full replica cannot list its blobs";
+        }
+
+        foreach (StoreEntry entry in found.Entries.Where(MakesLive))
+        {
+            _records.Enqueue(entry);
+        }
+
+        _listedLsn = Math.Max(_listedLsn, found.CoveredTo);
+        if (_records.Count == 0)
+        {
+            _status = _status with { CheckedLsn = _listedLsn, Passed = _listedLsn >= store.LastLsn };
+        }
+
+        if (_status.Passed)
+        {
+            Log.ConversionChecked(services.Logger, partition.Id, _status.Blobs);
+        }
+
+        return null;
+    }
+
+    private async ValueTask<string?> CompareAsync(Action<BlobId> onDamaged, CancellationToken token)
+    {
+        long bytes = 0;
+        StoreEntry[] group =
+            [.. _records.Take(GroupBlobsMax).TakeWhile(entry => (bytes += SizeOf(entry)) <= GroupBytesMax)];
+        foreach ((bool isLive, string? problem) in
+            await Task.WhenAll(group.Select(entry => CompareAsync(entry.Id, onDamaged, token))))
+        {
+            if (problem is not null)
+            {
+                return problem;
+            }
+
+            _status = _status with { CheckedLsn = _records.Dequeue().Lsn, Blobs = _status.Blobs + (isLive ? 1 : 0) };
+        }
+
+        return null;
+    }
+
+    private async Task<(bool IsLive, string? Problem)> CompareAsync(
+        BlobId id, Action<BlobId> onDamaged, CancellationToken token)
+    {
+        using GetBlobResponse full = await binding.Store.GetAsync(new GetBlobRequest(id), token);
+        switch (full.Error)
+        {
+            case PeerError.None:
+                return (true, await FragmentVerifier.FindProblemAsync(services, _holders, id, full, token));
+            case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
+                return (false, null);
+            default:
+                if (full.Error is PeerError.Corrupt or PeerError.Unreadable)
+                {
+                    onDamaged(id);
+                }
+
+                return (true, $"the full copy of blob {id} is {full.Error}");
+        }
+    }
+}

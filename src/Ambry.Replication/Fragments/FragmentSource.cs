@@ -1,0 +1,249 @@
+using Ambry.ClusterMap;
+using Ambry.Protocol;
+
+namespace Ambry.Replication.Fragments;
+
+/// <summary>
+/// Gets content for one replica of a coded partition: from a full replica, from a replica with the same fragment, or
+/// by decoding k fragments. It stores and deletes nothing. One caller at a time.
+/// </summary>
+/// <param name="source">The peer whose records name the blobs; null for gaps and damaged copies.</param>
+internal sealed class FragmentSource(
+    ReplicationServices services, Partition partition, ReplicaBinding binding, Replica? source)
+{
+    /// <summary>
+    /// The blobs that are read at once, by their decoded size. With the results, a worker holds about 16 MiB.
+    /// </summary>
+    private const int GroupBytesMax = 2 * BlobLimits.MaxContentBytes;
+
+    /// <summary>Each has one request to a peer in flight. Many small ones hide the round trips.</summary>
+    private const int DecodesMax = 32;
+
+    private readonly FragmentId? _target = binding.Store.Fragment;
+    private readonly ErasureCode _code = partition.Coding!.Value;
+
+    /// <summary>The bytes that peers have sent.</summary>
+    public long BytesRead { get; private set; }
+
+    /// <summary>
+    /// Returns the first blobs, at least one, as this replica stores them. NotFound means that a blob is to be skipped;
+    /// the other errors are those of <see cref="FragmentRules.Decide"/>. The caller disposes the response.
+    /// </summary>
+    public async ValueTask<FetchBlobsResponse> FetchAsync(IReadOnlyList<WantedBlob> wanted, CancellationToken token)
+    {
+        var owner = new Results(wanted);
+        try
+        {
+            var blobs = new List<FetchedBlob>();
+            while (blobs.Count < wanted.Count
+                && blobs.Sum(blob => (long)blob.Content.Length) < BlobLimits.MaxContentBytes
+                && blobs.TrueForAll(blob => blob.Error is PeerError.None or PeerError.NotFound))
+            {
+                List<WantedBlob> group = TakeGroup(wanted, blobs.Count);
+                await FindAsync(group, token);
+                blobs.AddRange(group.Select(blob => blob.Result!.Value));
+                BytesRead += group.Sum(blob => blob.BytesRead);
+            }
+
+            var response = new FetchBlobsResponse(PeerError.None, blobs, owner);
+            owner = null;
+            return response;
+        }
+        finally
+        {
+            owner?.Dispose();
+        }
+    }
+
+    private List<WantedBlob> TakeGroup(IReadOnlyList<WantedBlob> wanted, int first)
+    {
+        var group = new List<WantedBlob>();
+        long bytes = 0;
+        foreach (WantedBlob blob in wanted.Skip(first))
+        {
+            bytes += blob.Record is { Kind: StoreRecordKind.Put } put
+                ? (long)put.SizeBytes * (source?.Fragment is null ? 1 : _code.Data)
+                : BlobLimits.MaxContentBytes;
+            if (group.Count > 0 && bytes > GroupBytesMax)
+            {
+                break;
+            }
+
+            group.Add(blob);
+        }
+
+        return group;
+    }
+
+    private async ValueTask FindAsync(List<WantedBlob> group, CancellationToken token)
+    {
+        Replica[] peers = OrderPeers();
+        foreach (Replica peer in peers.Where(peer => peer.Fragment is null))
+        {
+            await CopyAsync(peer, [.. group.Where(blob => blob.Result is null)], token);
+        }
+
+        foreach (WantedBlob[] some in group.Where(blob => blob.Result is null).ToList().Chunk(DecodesMax))
+        {
+            Replica[] holders = [.. OrderPeers().Where(peer => peer.Fragment is not null)];
+            await Task.WhenAll(some.Select(blob => DecodeAsync(blob, holders, token)));
+        }
+    }
+
+    /// <summary>The source has the blob, and a peer that is catching up itself probably does not.</summary>
+    private Replica[] OrderPeers() =>
+    [
+        .. partition.Replicas.Where(peer => peer.Node != services.Setup.Self)
+            .OrderBy(peer => peer.Node != source?.Node)
+            .ThenBy(IsAvoided)
+            .ThenBy(peer => binding.PullFrom(peer.Node)?.IsSettled != true),
+    ];
+
+    private bool IsAvoided(Replica peer) => peer.Node != source?.Node
+        && (!ReplicaSyncState.IsPulledFrom(peer.State) || services.Silent.Contains(peer.Node, services.Now));
+
+    private async ValueTask CopyAsync(Replica peer, WantedBlob[] blobs, CancellationToken token)
+    {
+        int at = 0;
+        while (at < blobs.Length)
+        {
+            List<BlobId> ids = [.. blobs.Skip(at).Select(blob => blob.Id)];
+            using FetchBlobsResponse response = await services.FetchAsync(peer.Node, partition.Id, ids, token);
+            if (response.Error != PeerError.None)
+            {
+                services.Silent.Add(peer.Node, services.Now);
+                return;
+            }
+
+            foreach (FetchedBlob fetched in response.Blobs)
+            {
+                OnCopied(peer, blobs[at++], fetched);
+            }
+
+            if (response.Blobs[^1].Error == PeerError.DiskUnavailable)
+            {
+                // Each further device error may take many seconds.
+                return;
+            }
+        }
+    }
+
+    private void OnCopied(Replica peer, WantedBlob blob, in FetchedBlob fetched)
+    {
+        blob.BytesRead += fetched.Content.Length + fetched.UserMetadata.Length;
+        bool isSource = peer.Node == source?.Node;
+        ContentAnswer answer = FragmentRules.ToAnswer(fetched.Error);
+        if (answer == ContentAnswer.Present && isSource && !PullApplier.IsOf(blob.Record!.Value, fetched))
+        {
+            answer = ContentAnswer.Damaged;
+        }
+
+        blob.FullAnswers[peer.Node] = answer;
+        if (answer == ContentAnswer.Present)
+        {
+            blob.TakeFrom(fetched, _target);
+            services.Metrics.Rebuilt(_target is null ? RebuildMethod.Copied : RebuildMethod.Encoded);
+        }
+        else if (answer == ContentAnswer.Absent && isSource)
+        {
+            // The source has since dropped the blob; the record of that follows.
+            blob.End(PeerError.NotFound);
+        }
+    }
+
+    private async Task DecodeAsync(WantedBlob blob, Replica[] holders, CancellationToken token)
+    {
+        using var fragments = new FragmentSet(services, blob.Id);
+        while (!IsEnough(fragments) && !IsDroppedBySource(fragments) && Choose(holders, fragments) is [_, ..] next)
+        {
+            await fragments.ReadAsync(next, token);
+            foreach (Replica peer in next.Where(fragments.IsSilent))
+            {
+                services.Silent.Add(peer.Node, services.Now);
+            }
+        }
+
+        blob.BytesRead += fragments.BytesRead;
+        if (!IsEnough(fragments))
+        {
+            blob.End(await DecideAsync(blob, fragments, token));
+        }
+        else if (blob.TryTakeFrom(fragments, _target))
+        {
+            services.Metrics.Rebuilt(HasTarget(fragments) ? RebuildMethod.Copied : RebuildMethod.Decoded);
+        }
+        else
+        {
+            Log.DecodedWrongly(services.Logger, blob.Id.ToString(), partition.Id);
+            blob.End(PeerError.Corrupt);
+        }
+    }
+
+    private bool HasTarget(FragmentSet fragments) => _target is { } target && fragments.Has(target.Number);
+
+    private bool IsEnough(FragmentSet fragments) => fragments.Count >= _code.Data || HasTarget(fragments);
+
+    private bool IsDroppedBySource(FragmentSet fragments) =>
+        source is not null && fragments.ErrorOf(source.Node) is PeerError.Deleted or PeerError.Expired;
+
+    /// <summary>The next replicas to ask: one with the same fragment, or as many as are still needed.</summary>
+    private Replica[] Choose(Replica[] holders, FragmentSet fragments)
+    {
+        Replica[] open = Array.FindAll(
+            holders, peer => fragments.ErrorOf(peer.Node) is null && !fragments.Has(peer.Fragment!.Value.Number));
+        return open.FirstOrDefault(peer => peer.Fragment == _target && !IsAvoided(peer)) is { } same
+            ? [same]
+            : [.. open.DistinctBy(peer => peer.Fragment).Take(_code.Data - fragments.Count)];
+    }
+
+    private async ValueTask<PeerError> DecideAsync(WantedBlob blob, FragmentSet fragments, CancellationToken token)
+    {
+        // A source without the content has dropped it or lost its disk. The other holders have records of their own.
+        if (source is not null && AnswerOf(source) is ContentAnswer.Absent or ContentAnswer.Unsure)
+        {
+            return PeerError.NotFound;
+        }
+
+        PeerError decision = FragmentRules.Decide(partition, AnswerOf);
+        if (decision == PeerError.NotFound)
+        {
+            services.Metrics.Skipped();
+            Log.Unfinished(services.Logger, blob.Id.ToString(), partition.Id, fragments.Count);
+        }
+        else if (source?.Fragment is not null && AnswerOf(source) != ContentAnswer.Silent)
+        {
+            // A deleted or expired blob is rebuilt if possible, for an undelete, but nothing waits for it.
+            using GetBlobResponse live =
+                await FragmentSet.GetAsync(services, source, new GetBlobRequest(blob.Id, Length: 0), token);
+            return FragmentRules.ToAnswer(live.Error) is ContentAnswer.Absent or ContentAnswer.Unsure
+                ? PeerError.NotFound
+                : decision;
+        }
+
+        return decision;
+
+        // A fragment replica was not asked if another one has supplied its fragment.
+        ContentAnswer AnswerOf(Replica replica) => replica.Node == services.Setup.Self ? blob.Own
+            : replica.Fragment is null ? blob.FullAnswers.GetValueOrDefault(replica.Node)
+            : FragmentRules.ToAnswer(fragments.ErrorOf(replica.Node) ?? PeerError.None);
+    }
+
+    private sealed class Results(IReadOnlyList<WantedBlob> blobs) : IDisposable
+    {
+        public void Dispose()
+        {
+            foreach (WantedBlob blob in blobs)
+            {
+                blob.Dispose();
+            }
+        }
+    }
+}
+
+/// <summary>How a replica of a coded partition got a blob's content.</summary>
+internal enum RebuildMethod
+{
+    Copied,
+    Encoded,
+    Decoded,
+}
