@@ -14,6 +14,8 @@ public sealed class MessageCodecTests
     private static readonly FindToken Token = new(new Guid(1, 2, 3, new byte[8]), 99);
     private static readonly BlobProperties Properties = new(70_000, Time, Time.AddDays(1));
 
+    private static readonly FragmentId Fragment = new(new ErasureCode(4, 2), 5);
+
     private static readonly StoreEntry Entry = new(
         100, NetworkKit.Id(1), StoreRecordKind.TtlUpdate, 7, Time, Time.AddDays(2), 4096, 0xCAFEBABE);
 
@@ -28,6 +30,15 @@ public sealed class MessageCodecTests
             nameof(MessageType.Get),
             () => BlobCodec.EncodeGet(new GetBlobRequest(NetworkKit.Id(1), 5, 6, true, true)),
             body => BlobCodec.TryReadGet(body)),
+        new(
+            nameof(MessageType.PutFragment),
+            () => BlobCodec.EncodePut(
+                new PutBlobRequest(NetworkKit.Id(1), Properties, new byte[] { 1 }, new byte[9]) { Fragment = Fragment }),
+            body => BlobCodec.TryReadPut(body, isFragment: true)),
+        new(
+            nameof(MessageType.GetFragment),
+            () => BlobCodec.EncodeGet(new GetBlobRequest(NetworkKit.Id(1), 5, 6) { Fragment = Fragment }),
+            body => BlobCodec.TryReadGet(body, isFragment: true)),
         new(
             nameof(MessageType.Delete),
             () => BlobCodec.EncodeDelete(new DeleteBlobRequest(NetworkKit.Id(1), Time)),
