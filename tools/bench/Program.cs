@@ -14,6 +14,7 @@ var root = new RootCommand(
 {
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
-    S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(), MetadataChildCommand.Create(),
+    S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
+    MetadataChildCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();

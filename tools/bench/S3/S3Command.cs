@@ -1,12 +1,13 @@
 using System.CommandLine;
 using Ambry.Bench.Cluster;
+using Ambry.Bench.DiskSets;
 using Ambry.Bench.Engine;
 using Ambry.Bench.Growth;
 using Ambry.Bench.Peers;
 
 namespace Ambry.Bench.S3;
 
-/// <summary>`bench s3`, `peers` and `growth`: measure `ambry dev` against its budget and other servers.</summary>
+/// <summary>`bench s3`, `peers`, `disks` and `growth`: measure `ambry` against its budget and other servers.</summary>
 internal static class S3Command
 {
     private static readonly IS3Case[] Cases =
@@ -101,6 +102,25 @@ internal static class S3Command
         return command;
     }
 
+    public static Command CreateDisks()
+    {
+        var only = BenchOptions.Only(["kernel", "loads", "refill"]);
+        var command = new Command("disks", "Erasure coding on four folders, beside MinIO and ISA-L. Needs wrk.")
+        {
+            Dir, Binary, Quick, only, Rounds, Seconds, Json,
+        };
+        command.SetAction((parsed, token) =>
+        {
+            IS3Case[] cases = [new KernelCase(), new LoadsCase(), new RefillCase(parsed.GetValue(Quick) ? 32 : 500)];
+            return RunAsync(
+                cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
+                ContextOf(parsed),
+                parsed.GetValue(Json),
+                token);
+        });
+        return command;
+    }
+
     public static Command CreateGrowth()
     {
         var only = BenchOptions.Only(["keys", "object"]);
@@ -142,7 +162,7 @@ internal static class S3Command
     private static async Task RunAsync(
         IEnumerable<IS3Case> cases, S3Context context, string? json, CancellationToken token)
     {
-        if (cases.Any(one => one is not ObjectCase) && !Tools.IsInstalled("wrk"))
+        if (cases.Any(one => one is not (ObjectCase or KernelCase)) && !Tools.IsInstalled("wrk"))
         {
             throw new InvalidOperationException("wrk is not installed; Debian has it as the package wrk.");
         }

@@ -1,0 +1,63 @@
+using Ambry.Bench.Cluster;
+using Ambry.Bench.Peers;
+using Ambry.Bench.S3;
+
+namespace Ambry.Bench.DiskSets;
+
+/// <summary>`ambry` or `minio` on four folders, by the same command line. It can be restarted.</summary>
+/// <param name="options">Further arguments.</param>
+internal sealed class FolderSet(string name, string program, string folder, params string[] options)
+    : IAsyncDisposable
+{
+    public const int Count = 4;
+
+    private PeerProcess? _server;
+
+    public S3Target Target => _server!.Target;
+
+    public Subject Subject =>
+        new(name, Target.Endpoint, _server!.ProcessId, new UrlSigner(Target, TimeProvider.System.GetUtcNow()));
+
+    /// <param name="number">From 1.</param>
+    public string FolderOf(int number) => Path.Combine(folder, $"data{number}");
+
+    /// <summary>Starts a new store, and creates the bucket.</summary>
+    public Task CreateAsync(CancellationToken token)
+    {
+        for (int number = 1; number <= Count; number++)
+        {
+            Directory.CreateDirectory(FolderOf(number));
+        }
+
+        return Start().CreateBucketAsync(token);
+    }
+
+    /// <summary>Starts the stopped store, and returns once it takes an object.</summary>
+    public Task RestartAsync(CancellationToken token) => Start().RetryAsync(
+        () => Filling.PutAsync(Target, [$"/{S3Context.Bucket}/first"], S3Loads.Content(4 << 10), token), token);
+
+    public Task<double> MebibytesAsync(CancellationToken token) => DiskUse.MebibytesAsync(folder, token);
+
+    /// <summary>Kills the server, and keeps the folders.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _server = null;
+    }
+
+    private PeerProcess Start()
+    {
+        int port = LocalCluster.FreePort();
+        return _server = new PeerProcess(
+            folder,
+            port,
+            [program, "server", $"{folder}/data{{1...{Count}}}", "--address", $"127.0.0.1:{port}", .. options],
+            ("MINIO_ROOT_USER", PeerProcess.AccessKey),
+            ("MINIO_ROOT_PASSWORD", PeerProcess.SecretKey),
+            ("MINIO_BROWSER", "off"),
+            ("MINIO_UPDATE", "off"),
+
+            // MinIO otherwise refuses folders on the root file system.
+            ("MINIO_CI_CD", "on"));
+    }
+}
