@@ -68,7 +68,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
 
     /// <summary>
     /// Succeeds on a quorum, or if all replicas responded and those with the blob updated it. The others get the blob
-    /// and the update by replication. Fragments always need their write quorum, or too few would outlive the old expiry.
+    /// and the update by replication. Fragments need their write quorum, or too few would outlive the old expiry.
     /// </summary>
     private async Task<RouterError> UpdateOneAsync(UpdateTtlRequest request)
     {

@@ -42,7 +42,7 @@ internal sealed class FragmentEvidence(Partition partition, bool includeDeleted)
         IsAbsent: !_isGone && !_isCorrupt && IsUnacknowledged,
         _wasBusy);
 
-    /// <summary>Counts fragment numbers. During a move a number has two replicas, and both must lack the blob.</summary>
+    /// <summary>Counts fragment numbers. During a move, both replicas of a number must lack the blob.</summary>
     private int Absences => _absent.Count == 0
         ? 0
         : partition.Replicas.GroupBy(replica => replica.Fragment).Count(same => same.All(_absent.Contains));
@@ -57,7 +57,7 @@ internal sealed class FragmentEvidence(Partition partition, bool includeDeleted)
             || header.Fragment != answer.Replica.Fragment
             || Header?.DescribesSameBlob(header) == false
             || response.Content.Length != Math.Clamp(header.FragmentBytes - answer.Asked.Start, 0, answer.Asked.Length)
-            || (response.Content.Length > 0 && !header.Matches(answer.Number, answer.Asked.Start, response.Content.Span)))
+            || !(response.Content.IsEmpty || header.Matches(answer.Number, answer.Asked.Start, response.Content.Span)))
         {
             return false;
         }

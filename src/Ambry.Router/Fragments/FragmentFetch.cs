@@ -61,7 +61,7 @@ internal sealed class FragmentFetch(
         List<FragmentRange> missing = ranges.FindAll(IsMissing);
         return _evidence.IsFinal ? _evidence.Failure
             : missing.Count == 0 ? Assemble(ranges, [], 0)
-            : await DecodeAsync(ranges, header.ToWholeBlocks(missing.Min(r => r.Start), missing.Max(r => r.End)), token);
+            : await DecodeAsync(ranges, missing, token);
     }
 
     /// <summary>The ranges before a header has told the blob's size. A blob's start is always in fragment 0.</summary>
@@ -103,7 +103,7 @@ internal sealed class FragmentFetch(
         }
     }
 
-    /// <summary>Gives hung replicas up if k others remain. The allowance keeps overload from multiplying reads.</summary>
+    /// <summary>Gives hung replicas up if k others remain. The allowance bounds the extra reads.</summary>
     private bool TryAvoid(Replica[] silent)
     {
         if (pool.Except(silent).Where(IsFit).DistinctBy(NumberOf).Count() < _code.Data
@@ -118,8 +118,9 @@ internal sealed class FragmentFetch(
     }
 
     private async ValueTask<FetchResult> DecodeAsync(
-        List<FragmentRange> ranges, (int Start, int End) blocks, CancellationToken token)
+        List<FragmentRange> ranges, List<FragmentRange> missing, CancellationToken token)
     {
+        var blocks = _evidence.Header!.ToWholeBlocks(missing.Min(one => one.Start), missing.Max(one => one.End));
         int length = blocks.End - blocks.Start;
         if (!await services.CodingBudget.ReserveAsync(_code.Data * length, fetch.Get.IsUnderWay, token))
         {
@@ -256,7 +257,7 @@ internal sealed class FragmentFetch(
             RouterError.None, new GetBlobResponse(_evidence.Properties!, _evidence.UserMetadata, owner, content));
     }
 
-    /// <summary>A replica that a change of the blob has not reached yet is unfit too: it may lack a tombstone.</summary>
+    /// <summary>A replica that a change has not reached yet is unfit too: it may lack a tombstone.</summary>
     private bool IsFit(Replica replica) =>
         ReplicaEligibility.Allows(replica.State, ReplicaOperation.Get)
         && !_evidence.HasFailed(replica)

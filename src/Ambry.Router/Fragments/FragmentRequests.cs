@@ -5,8 +5,8 @@ namespace Ambry.Router;
 
 /// <summary>
 /// Concurrent requests for fragments, whose responses one caller takes in the order of their arrival. After disposal
-/// the open requests go on and their responses are dropped, because only its end tells a slow replica from a failed one.
-/// <c>_gate</c> guards the state; no external code runs under it.
+/// the open requests go on and their responses are dropped, because only its end tells a slow replica from a failed
+/// one. <c>_gate</c> guards the state; no external code runs under it.
 /// </summary>
 internal sealed class FragmentRequests(RouterServices services, FetchRequest fetch) : IDisposable
 {
@@ -35,7 +35,7 @@ internal sealed class FragmentRequests(RouterServices services, FetchRequest fet
     }
 
     /// <summary>
-    /// Returns null if no response arrives in time. The caller owns the response. Cancellation aborts the open requests.
+    /// Returns null if no response arrives in time. The caller owns the response. Cancellation aborts all requests.
     /// </summary>
     public async ValueTask<FragmentResponse?> TakeAsync(TimeSpan wait, CancellationToken token)
     {
@@ -97,7 +97,7 @@ internal sealed class FragmentRequests(RouterServices services, FetchRequest fet
 
         // A request to a replica whose probe is due acts as the probe.
         services.FailureDetector.Check(replica);
-        GetBlobRequest get = fetch.Get with { Offset = range.Start, Length = range.Length, Fragment = replica.Fragment };
+        var get = fetch.Get with { Offset = range.Start, Length = range.Length, Fragment = replica.Fragment };
         var request = new FetchRequest(get, null, fetch.AnswerBytes);
         GetBlobResponse response = await request.AskAsync(services, replica, attempt, attempt.Token);
         request.Learn(services, attempt, response.Error);

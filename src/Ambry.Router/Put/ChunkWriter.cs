@@ -116,7 +116,7 @@ internal sealed class ChunkWriter(
             return (null, RouterError.Unavailable);
         }
 
-        ChunkFragments? fragments = code is null ? null : await ChunkFragments.EncodeAsync(services, code.Value, buffer);
+        var fragments = code is null ? null : await ChunkFragments.EncodeAsync(services, code.Value, buffer);
         if (code is not null && fragments is null)
         {
             return (null, RouterError.Busy);

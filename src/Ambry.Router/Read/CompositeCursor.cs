@@ -104,9 +104,8 @@ internal sealed class CompositeCursor(
         long from = Math.Max(start - _position, 0);
         long to = Math.Min(end - _position, part.SizeBytes);
         _position += part.SizeBytes;
-        step = touches
-            ? new CursorStep(CursorStepKind.Segment, part.Id, from, (int)(to - from)) { BlobBytes = (int)part.SizeBytes }
-            : default;
+        step = touches ? new CursorStep(CursorStepKind.Segment, part.Id, from, (int)(to - from)) : default;
+        step = step with { BlobBytes = (int)part.SizeBytes };
         return touches;
     }
 

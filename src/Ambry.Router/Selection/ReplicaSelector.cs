@@ -99,13 +99,13 @@ internal sealed class ReplicaSelector(RouterServices services)
             ? partition.Replicas
             : FindAllowing(partition, operation);
 
-    /// <summary>Every fragment is sent, unless its replica is down and not needed. Empty if too few take puts.</summary>
+    /// <summary>Leaves out replicas that are down and not needed. Empty if too few take puts.</summary>
     private List<Replica> ForFragments(Partition partition, bool hasSlipped)
     {
         List<Replica> writable = [.. partition.Replicas.Where(IsWritable)];
         List<Replica> up = writable.FindAll(replica => services.FailureDetector.Check(replica) != ReplicaHealth.Down);
-        List<Replica> chosen = hasSlipped || !partition.FragmentQuorum!.IsMetBy(up.Contains) ? writable : up;
-        return chosen == up || partition.FragmentQuorum!.IsMetBy(IsWritable) ? chosen : [];
+        FragmentQuorum quorum = partition.FragmentQuorum!;
+        return !hasSlipped && quorum.IsMetBy(up.Contains) ? up : quorum.IsMetBy(IsWritable) ? writable : [];
     }
 
     private static Replica[] FindAllowing(Partition partition, ReplicaOperation operation) =>

@@ -33,7 +33,7 @@ public sealed class MessageCodecTests
         new(
             nameof(MessageType.PutFragment),
             () => BlobCodec.EncodePut(
-                new PutBlobRequest(NetworkKit.Id(1), Properties, new byte[] { 1 }, new byte[9]) { Fragment = Fragment }),
+                new PutBlobRequest(NetworkKit.Id(1), Properties, new byte[1], new byte[9]) { Fragment = Fragment }),
             body => BlobCodec.TryReadPut(body, isFragment: true)),
         new(
             nameof(MessageType.GetFragment),

@@ -12,7 +12,7 @@ internal sealed class RefillCase(int objects) : IS3Case
     /// <summary>Below the largest `router.codeFrom`, so that the same objects can be replicated.</summary>
     private const int ObjectBytes = (4 << 20) - 1;
 
-    /// <summary>The rate is taken between these shares of the content, which leaves out the start and the tail.</summary>
+    /// <summary>The rate is taken between these shares of the content, without the start and the tail.</summary>
     private const double From = 0.1;
 
     private const double To = 0.9;
