@@ -38,12 +38,18 @@ internal static class ClusterLayoutReader
 
     private static HardwareLayout ReadHardware(LayoutNode node)
     {
-        node.Expect("clusterName", "version", "datacenters");
+        node.Expect("clusterName", "version", "diskSet", "datacenters");
         return new HardwareLayout(
             node.Text("clusterName"),
             node.Number("version", 0, long.MaxValue),
-            node.List("datacenters", ClusterLayoutRules.MaxDatacenters, ReadDatacenter));
+            node.List("datacenters", ClusterLayoutRules.MaxDatacenters, ReadDatacenter))
+        {
+            DiskSet = node.Has("diskSet") ? ReadDiskSet(node.Child("diskSet").Expect("parity")) : null,
+        };
     }
+
+    private static DiskSet ReadDiskSet(LayoutNode node) =>
+        new((int)node.Number("parity", ErasureCode.ParityMin, ErasureCode.ParityMax));
 
     private static DatacenterLayout ReadDatacenter(LayoutNode node)
     {
@@ -56,7 +62,8 @@ internal static class ClusterLayoutReader
 
     private static DataNodeLayout ReadDataNode(LayoutNode node)
     {
-        node.Expect("hostname", "port", "adminPort", "rackId", "machineId", "hardwareState", "disks");
+        node.Expect(
+            "hostname", "port", "adminPort", "rackId", "machineId", "joining", "replacedBy", "hardwareState", "disks");
         return new DataNodeLayout(
             node.Text("hostname"),
             (int)node.Number("port", 1, ushort.MaxValue),
@@ -66,6 +73,8 @@ internal static class ClusterLayoutReader
         {
             AdminPort = (int)node.OptionalNumber("adminPort", 1, ushort.MaxValue),
             MachineId = node.OptionalText("machineId"),
+            IsJoining = node.Flag("joining"),
+            ReplacedBy = node.OptionalNode("replacedBy"),
         };
     }
 
@@ -89,7 +98,8 @@ internal static class ClusterLayoutReader
 
     private static PartitionEntry ReadPartition(LayoutNode node)
     {
-        node.Expect("id", "partitionClass", "partitionState", "replicaCapacityInBytes", "coding", "replicas");
+        node.Expect(
+            "id", "partitionClass", "partitionState", "replicaCapacityInBytes", "coding", "conversion", "replicas");
         return new PartitionEntry(
             (uint)node.Number("id", 0, uint.MaxValue),
             node.Text("partitionClass"),
@@ -99,8 +109,12 @@ internal static class ClusterLayoutReader
             node.List("replicas", ClusterLayoutRules.MaxReplicasPerPartition, ReadReplica))
         {
             Coding = node.Has("coding") ? ReadCode(node.Child("coding").Expect("data", "parity")) : null,
+            Conversion = node.Has("conversion") ? ReadConversion(node.Child("conversion")) : null,
         };
     }
+
+    private static Conversion ReadConversion(LayoutNode node) =>
+        new(ReadCode(node.Expect("data", "parity", "reopens")), node.Flag("reopens"));
 
     private static ErasureCode ReadCode(LayoutNode node) => new(
         (int)node.Number("data", ErasureCode.DataMin, ErasureCode.DataMax),

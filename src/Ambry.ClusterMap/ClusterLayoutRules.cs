@@ -41,6 +41,37 @@ public static class ClusterLayoutRules
         Dictionary<(DataNodeId Node, string MountPath), long> freeBytes = CheckHardware(layout.HardwareLayout, faults);
         CheckPartitions(layout.PartitionLayout, freeBytes, faults);
         CodingRules.Check(layout, faults);
+        CheckPlans(layout, faults);
+    }
+
+    /// <summary>Checks the members that direct the servers' own changes of the map.</summary>
+    private static void CheckPlans(ClusterLayout layout, LayoutFaults faults)
+    {
+        IReadOnlyList<DatacenterLayout> datacenters = layout.HardwareLayout.Datacenters;
+        if (layout.HardwareLayout.DiskSet is not null
+            && (datacenters.Count != 1 || datacenters[0].DataNodes.Any(node => node.Disks.Count != 1)))
+        {
+            faults.Add("layout.hardwareLayout.diskSet", "allows one data centre, and one disk for each node");
+        }
+
+        foreach (DatacenterLayout datacenter in datacenters)
+        {
+            foreach (DataNodeLayout node in datacenter.DataNodes.Where(node => node.ReplacedBy is { } id
+                && !datacenter.DataNodes.Any(n => n.TakesReplicas && n.Hostname == id.Host && n.Port == id.Port)))
+            {
+                faults.Add(
+                    $"layout.hardwareLayout.datacenters[{datacenter.Name}].dataNodes[{node.Hostname}:{node.Port}]",
+                    $"is replaced by {node.ReplacedBy}, which is no node of its data centre that takes replicas");
+            }
+        }
+
+        foreach (PartitionEntry partition in layout.PartitionLayout.Partitions.Where(partition =>
+            partition.Conversion is { Code: var code } && (datacenters.Count > 1 || (partition.Coding ?? code) != code)))
+        {
+            faults.Add(
+                $"layout.partitionLayout.partitions[{partition.Id}].conversion",
+                "needs a map with one data centre, and must not differ from the partition's coding");
+        }
     }
 
     private static Dictionary<(DataNodeId Node, string MountPath), long> CheckHardware(
@@ -70,7 +101,8 @@ public static class ClusterLayoutRules
 
                 foreach (DiskLayout disk in node.Disks)
                 {
-                    if (!disks.TryAdd((id, disk.MountPath), disk.CapacityInBytes))
+                    long room = hardware.DiskSet is null ? disk.CapacityInBytes : long.MaxValue;
+                    if (!disks.TryAdd((id, disk.MountPath), room))
                     {
                         faults.Add($"{path}.dataNodes[{id}].disks[{disk.MountPath}]", "is there twice");
                     }
@@ -81,14 +113,15 @@ public static class ClusterLayoutRules
         return disks;
     }
 
-    /// <summary>Two listeners cannot share a port of one host.</summary>
+    /// <summary>Two listeners cannot share a port of one host. Nodes of one machine may share a listener.</summary>
     private static void CheckPorts(HardwareLayout hardware, LayoutFaults faults)
     {
         var nodes = hardware.Datacenters
             .SelectMany(d => d.DataNodes.Select(n => (Datacenter: d.Name, Node: n)))
             .ToList();
         var taken = nodes.Select(x => (x.Node.Hostname, x.Node.Port)).ToHashSet();
-        foreach ((string datacenter, DataNodeLayout node) in nodes.Where(x => x.Node.AdminPort > 0))
+        foreach ((string datacenter, DataNodeLayout node) in nodes.Where(x => x.Node.AdminPort > 0).DistinctBy(x =>
+            (x.Node.Hostname, x.Node.AdminPort, x.Node.MachineId, x.Node.MachineId.Length > 0 ? 0 : x.Node.Port)))
         {
             if (!taken.Add((node.Hostname, node.AdminPort)))
             {

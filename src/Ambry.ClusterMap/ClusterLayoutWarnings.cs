@@ -1,3 +1,4 @@
+using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
@@ -22,7 +23,17 @@ internal static class ClusterLayoutWarnings
             FindSharedRacks(datacenter, layout.PartitionLayout, all);
         }
 
+        FindCrowdedMachines(layout, all);
         return all.Count <= MaxKept ? all : [.. all.Take(MaxKept), $"and {all.Count - MaxKept} more"];
+    }
+
+    /// <summary>A partition that survives a disk, but not one of three or more machines.</summary>
+    private static void FindCrowdedMachines(ClusterLayout layout, List<string> all)
+    {
+        var domains = new NodeDomains(layout);
+        all.AddRange((domains.SpansMachines ? layout.PartitionLayout.Partitions : [])
+            .Where(p => domains.Tolerated(p, FailureDomain.Machine) < 1 && domains.Tolerated(p, FailureDomain.Node) > 0)
+            .Select(p => $"partition {p.Id}: does not survive the loss of one machine"));
     }
 
     /// <summary>Ignores a replica that is being replaced, since it will be removed.</summary>

@@ -23,14 +23,23 @@ internal static class ClusterLayoutWriter
 
     /// <summary>Earlier releases read version 1, so an upgrade node by node keeps it.</summary>
     private static bool NeedsNewFormat(ClusterLayout layout) =>
-        layout.PartitionLayout.Partitions.Any(partition => partition.Coding is not null)
-        || layout.HardwareLayout.Datacenters.Any(dc => dc.DataNodes.Any(node => node.MachineId.Length > 0));
+        layout.PartitionLayout.Partitions.Any(p => p.Coding is not null || p.Conversion is not null)
+        || layout.HardwareLayout.DiskSet is not null
+        || layout.HardwareLayout.Datacenters.Any(
+            dc => dc.DataNodes.Any(node => node.MachineId.Length > 0 || !node.TakesReplicas));
 
     private static void WriteHardware(Utf8JsonWriter json, HardwareLayout hardware)
     {
         json.WriteStartObject("hardwareLayout");
         json.WriteString("clusterName", hardware.ClusterName);
         json.WriteNumber("version", hardware.Version);
+        if (hardware.DiskSet is { } set)
+        {
+            json.WriteStartObject("diskSet");
+            json.WriteNumber("parity", set.Parity);
+            json.WriteEndObject();
+        }
+
         json.WriteStartArray("datacenters");
         foreach (DatacenterLayout datacenter in hardware.Datacenters)
         {
@@ -71,6 +80,16 @@ internal static class ClusterLayoutWriter
             json.WriteString("machineId", node.MachineId);
         }
 
+        if (node.IsJoining)
+        {
+            json.WriteBoolean("joining", true);
+        }
+
+        if (node.ReplacedBy is { } successor)
+        {
+            json.WriteString("replacedBy", successor.ToString());
+        }
+
         json.WriteString("hardwareState", LayoutNames<HardwareState>.Of(node.HardwareState));
         json.WriteStartArray("disks");
         foreach (DiskLayout disk in node.Disks)
@@ -86,6 +105,26 @@ internal static class ClusterLayoutWriter
         json.WriteEndObject();
     }
 
+    private static void WriteCodes(Utf8JsonWriter json, PartitionEntry partition)
+    {
+        if (partition.Coding is { } code)
+        {
+            json.WriteStartObject("coding");
+            json.WriteNumber("data", code.Data);
+            json.WriteNumber("parity", code.Parity);
+            json.WriteEndObject();
+        }
+
+        if (partition.Conversion is { } conversion)
+        {
+            json.WriteStartObject("conversion");
+            json.WriteNumber("data", conversion.Code.Data);
+            json.WriteNumber("parity", conversion.Code.Parity);
+            json.WriteBoolean("reopens", conversion.Reopens);
+            json.WriteEndObject();
+        }
+    }
+
     private static void WritePartitions(Utf8JsonWriter json, PartitionLayout layout)
     {
         json.WriteStartObject("partitionLayout");
@@ -99,14 +138,7 @@ internal static class ClusterLayoutWriter
             json.WriteString("partitionClass", partition.PartitionClass);
             json.WriteString("partitionState", LayoutNames<PartitionState>.Of(partition.PartitionState));
             json.WriteNumber("replicaCapacityInBytes", partition.ReplicaCapacityInBytes);
-            if (partition.Coding is { } code)
-            {
-                json.WriteStartObject("coding");
-                json.WriteNumber("data", code.Data);
-                json.WriteNumber("parity", code.Parity);
-                json.WriteEndObject();
-            }
-
+            WriteCodes(json, partition);
             json.WriteStartArray("replicas");
             foreach (ReplicaEntry replica in partition.Replicas)
             {

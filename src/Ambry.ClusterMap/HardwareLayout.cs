@@ -1,7 +1,20 @@
+using Ambry.Protocol;
+
 namespace Ambry.ClusterMap;
 
 /// <summary>The machines of a cluster, in the terms of LinkedIn's Ambry. Immutable.</summary>
-public sealed record HardwareLayout(string ClusterName, long Version, IReadOnlyList<DatacenterLayout> Datacenters);
+public sealed record HardwareLayout(string ClusterName, long Version, IReadOnlyList<DatacenterLayout> Datacenters)
+{
+    /// <summary>Null for a cluster whose partitions an operator plans.</summary>
+    public DiskSet? DiskSet { get; init; }
+}
+
+/// <summary>
+/// Marks a cluster whose servers plan its partitions. Each node has one disk, and the capacities of its replicas are
+/// upper bounds that together may exceed the disk.
+/// </summary>
+/// <param name="Parity">The parity fragments of new coded partitions.</param>
+public sealed record DiskSet(int Parity);
 
 /// <param name="Id">Part of every blob id written there, so it never changes.</param>
 public sealed record DatacenterLayout(string Name, byte Id, IReadOnlyList<DataNodeLayout> DataNodes);
@@ -15,6 +28,15 @@ public sealed record DataNodeLayout(
 
     /// <summary>The machine that the node shares with others; empty if the node has one of its own.</summary>
     public string MachineId { get; init; } = "";
+
+    /// <summary>Whether the node has announced itself, and waits until an operator adds it.</summary>
+    public bool IsJoining { get; init; }
+
+    /// <summary>The node that takes over its replicas, after which it leaves the map; otherwise null.</summary>
+    public DataNodeId? ReplacedBy { get; init; }
+
+    /// <summary>Whether the planners may place replicas on the node.</summary>
+    public bool TakesReplicas => !IsJoining && ReplacedBy is null;
 }
 
 public sealed record DiskLayout(string MountPath, long CapacityInBytes, HardwareState HardwareState);

@@ -46,6 +46,17 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
 
     public bool Has(string name) => TryMember(name, out _);
 
+    /// <summary>False when it is absent.</summary>
+    public bool Flag(string name)
+    {
+        if (TryMember(name, out JsonElement member) && member.ValueKind is not (JsonValueKind.True or JsonValueKind.False))
+        {
+            Refuse(name, "must be true or false");
+        }
+
+        return member.ValueKind == JsonValueKind.True;
+    }
+
     public string Text(string name)
     {
         string? text = TryMember(name, out JsonElement member) && member.ValueKind == JsonValueKind.String

@@ -15,6 +15,9 @@ public sealed record PartitionEntry(
 {
     /// <summary>The code of the fragment replicas; null for a replicated partition.</summary>
     public ErasureCode? Coding { get; init; }
+
+    /// <summary>Null unless a conversion is queued or running.</summary>
+    public Conversion? Conversion { get; init; }
 }
 
 /// <param name="ReplicaState">The requested state: STANDBY to serve, INACTIVE to leave, OFFLINE to be out of

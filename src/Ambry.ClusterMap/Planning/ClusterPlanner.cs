@@ -147,6 +147,11 @@ public static class ClusterPlanner
     {
         var faults = new List<string>();
         Check(request, faults);
+        if (request.Coding is not null && layout.HardwareLayout.Datacenters.Count > 1)
+        {
+            faults.Add("coding: a cluster with several data centres cannot have coded partitions");
+        }
+
         var planState = new PlacementState(layout);
         var added = new List<PartitionEntry>();
         IReadOnlyList<PartitionEntry> there = layout.PartitionLayout.Partitions;
@@ -159,8 +164,9 @@ public static class ClusterPlanner
                 PlaceIn(planState, datacenter.Name, request, replicas, faults, added.Count);
             }
 
-            added.Add(new PartitionEntry(
-                (uint)id++, request.PartitionClass, PartitionState.ReadWrite, request.ReplicaCapacityBytes, replicas));
+            var partition = new PartitionEntry(
+                (uint)id++, request.PartitionClass, PartitionState.ReadWrite, request.ReplicaCapacityBytes, replicas);
+            added.Add(request.Coding is { } code && faults.Count == 0 ? Coded(partition, code) : partition);
         }
 
         return faults.Count > 0
@@ -170,7 +176,7 @@ public static class ClusterPlanner
 
     /// <summary>
     /// Brings every partition to a number of replicas in one data centre, as after that data centre was added. A
-    /// partition that has as many stays as it is.
+    /// partition that has as many, or a code, stays as it is.
     /// </summary>
     public static ClusterLayoutResult AddReplicas(ClusterLayout layout, string datacenter, int replicasPerPartition)
     {
@@ -187,7 +193,7 @@ public static class ClusterPlanner
             var replicas = new List<ReplicaEntry>(partition.Replicas);
             List<NodeSlot> nodes = [.. replicas.Select(r => planState.FindDisk(r)!.Node)];
             var kept = nodes.Where(n => n.Datacenter == datacenter).ToList();
-            while (kept.Count < replicasPerPartition && faults.Count < MaxFaults)
+            while (partition.Coding is null && kept.Count < replicasPerPartition && faults.Count < MaxFaults)
             {
                 if (planState.FindBest(datacenter, partition.ReplicaCapacityInBytes, kept, []) is not { } disk)
                 {
@@ -207,13 +213,14 @@ public static class ClusterPlanner
         return faults.Count > 0 ? new ClusterLayoutResult(null, faults) : WithPartitions(layout, all);
     }
 
-    /// <summary>The most common replica count per data centre; null without partitions.</summary>
+    /// <summary>The most common replica count per data centre; null without replicated partitions.</summary>
     public static int? ReplicasPerDatacenter(ClusterLayout layout)
     {
         var datacenters = layout.HardwareLayout.Datacenters
             .SelectMany(d => d.DataNodes.Select(n => (d.Name, Id: IdOf(n))))
             .ToDictionary(x => x.Id, x => x.Name);
         return layout.PartitionLayout.Partitions
+            .Where(p => p.Coding is null)
             .SelectMany(p => p.Replicas.Where(r => r.Replaces is null)
                 .GroupBy(r => datacenters[new DataNodeId(r.Hostname, r.Port)])
                 .Select(group => (int?)group.Count()))
@@ -223,7 +230,8 @@ public static class ClusterPlanner
     }
 
     /// <summary>
-    /// The partitions that a data centre can write to in the first layout but not in the second, with reasons.
+    /// The partitions that a data centre can write to in the first layout but not in the second, with reasons. A coded
+    /// partition counts if it cannot be read, or if no replicated partition takes its writes.
     /// </summary>
     public static IReadOnlyList<string> WritesLost(ClusterLayout from, ClusterLayout to)
     {
@@ -233,8 +241,13 @@ public static class ClusterPlanner
             var id = new DataCenterId(datacenter.Id);
             var after = new ClusterView(to, id);
             var writable = after.WritablePartitions.Select(p => p.Id).ToHashSet();
-            lost.AddRange(new ClusterView(from, id).WritablePartitions
-                .Where(p => !writable.Contains(p.Id))
+            var before = new ClusterView(from, id);
+            bool hasFallback = after.WritablePartitions.Any(p => p.Coding is null);
+            lost.AddRange(after.Partitions
+                .Where(p => LacksFragments(p) && before.FindPartition(p.Id) is { } old && !LacksFragments(old))
+                .Select(p => $"partition {p.Id}: too few fragments of {p.Coding} would remain to read it"));
+            lost.AddRange(before.WritablePartitions
+                .Where(p => !writable.Contains(p.Id) && (p.Coding is null || !hasFallback))
                 .Select(p => after.FindPartition(p.Id))
                 .OfType<Partition>()
                 .Select(p => $"partition {p.Id}: in {datacenter.Name} only "
@@ -260,11 +273,17 @@ public static class ClusterPlanner
 
     internal static ClusterLayoutResult Unknown(DataNodeId node) => Failed($"node {node}: is not in the layout");
 
+    internal static string InvalidCode(ErasureCode code) =>
+        $"coding {code}: must have {ErasureCode.DataMin} to {ErasureCode.DataMax} data fragments, and "
+        + $"{ErasureCode.ParityMin} to {ErasureCode.ParityMax} parity fragments";
+
     internal static string NoRoom(string datacenter, long bytes) =>
         $"{datacenter} has no other node with a disk of {bytes} bytes free";
 
     internal static bool IsOn(ReplicaEntry replica, DataNodeId node) =>
         replica.Port == node.Port && replica.Hostname == node.Host;
+
+    internal static DataNodeId NodeOf(ReplicaEntry replica) => new(replica.Hostname, replica.Port);
 
     internal static DataNodeId IdOf(DataNodeLayout node) => new(node.Hostname, node.Port);
 
@@ -273,6 +292,19 @@ public static class ClusterPlanner
 
     internal static DataNodeLayout? FindNode(ClusterLayout layout, DataNodeId node) =>
         layout.HardwareLayout.Datacenters.SelectMany(d => d.DataNodes).FirstOrDefault(n => IdOf(n) == node);
+
+    private static bool LacksFragments(Partition partition) => partition.Coding is { } code
+        && partition.Replicas.Where(r => ReplicaEligibility.Allows(r.State, ReplicaOperation.Get))
+            .DistinctBy(r => r.Fragment).Sum(r => r.Fragment is null ? code.Data : 1) < code.Data;
+
+    /// <summary>Numbers the replicas from the partition's id on, so that parity rotates over the nodes.</summary>
+    private static PartitionEntry Coded(PartitionEntry partition, ErasureCode code) => partition with
+    {
+        Coding = code,
+        Replicas = [.. partition.Replicas
+            .OrderBy(r => r.Hostname, StringComparer.Ordinal).ThenBy(r => r.Port)
+            .Select((r, index) => r with { Fragment = (int)((index + partition.Id) % code.Width) })],
+    };
 
     private static ClusterLayoutResult UnknownDisk(DataNodeLayout node, string mountPath) => Failed(
         $"node {IdOf(node)}: has no disk {mountPath}; it has "
@@ -293,6 +325,11 @@ public static class ClusterPlanner
             faults.Add($"replicas: must be 1 to {ClusterLayoutRules.MaxReplicasPerPartition}");
         }
 
+        if (request.Coding is { IsValid: false })
+        {
+            faults.Add(InvalidCode(request.Coding.Value));
+        }
+
         if (request.ReplicaCapacityBytes
             is < ClusterLayoutRules.MinReplicaBytes or > ClusterLayoutRules.MaxReplicaBytes)
         {
@@ -311,12 +348,13 @@ public static class ClusterPlanner
     {
         var kept = new List<NodeSlot>();
         NodeSlot[] elsewhere = [.. replicas.Select(r => planState.FindDisk(r)!.Node)];
-        for (int i = 0; i < request.ReplicasPerDatacenter; i++)
+        int count = request.Coding?.Width ?? request.ReplicasPerDatacenter;
+        for (int i = 0; i < count; i++)
         {
-            if (planState.FindBest(datacenter, request.ReplicaCapacityBytes, kept, []) is not { } disk)
+            if (planState.FindBest(datacenter, request.ReplicaCapacityBytes, kept, [], request.Coding) is not { } disk)
             {
                 faults.Add($"after {placed} of {request.Count} partitions, for replica {i + 1} of "
-                    + $"{request.ReplicasPerDatacenter}: {NoRoom(datacenter, request.ReplicaCapacityBytes)}");
+                    + $"{count}: {NoRoom(datacenter, request.ReplicaCapacityBytes)}");
                 return;
             }
 
@@ -335,7 +373,7 @@ public static class ClusterPlanner
                 DataNodes = [.. d.DataNodes.Select(n => IdOf(n) == node ? change(n) : n)],
             })]);
 
-    private static ClusterLayoutResult WithDatacenters(
+    internal static ClusterLayoutResult WithDatacenters(
         ClusterLayout layout, IReadOnlyList<DatacenterLayout> datacenters) =>
         Checked(layout with
         {
@@ -346,7 +384,7 @@ public static class ClusterPlanner
             },
         });
 
-    private static ClusterLayoutResult WithPartitions(
+    internal static ClusterLayoutResult WithPartitions(
         ClusterLayout layout, IReadOnlyCollection<PartitionId> partitions, Func<PartitionEntry, PartitionEntry> change)
     {
         var ids = partitions.Select(p => p.Value).ToHashSet();

@@ -40,9 +40,9 @@ public static class MovePlanner
     }
 
     /// <summary>
-    /// Plans few moves that satisfy the placement rules. It first separates replicas that needlessly share a rack. It
-    /// then moves replicas from the fullest disks to the emptiest, if that lowers the pair's maximum utilization.
-    /// Partitions with a move in progress are skipped.
+    /// Plans few moves that satisfy the placement rules. It first separates replicas that needlessly share a rack or
+    /// a machine. It then moves replicas from the fullest disks to the emptiest, if that lowers the pair's maximum
+    /// utilization. Partitions with a move or a conversion in progress are skipped.
     /// </summary>
     public static MovePlan Rebalance(ClusterLayout layout, int maxMoves)
     {
@@ -63,7 +63,12 @@ public static class MovePlanner
         NodeSlot[] others = [.. partition.Replicas
             .Select(r => planState.FindDisk(r)!.Node)
             .Where(n => n != leaving && n.Datacenter == leaving.Datacenter)];
-        DiskSlot? to = planState.FindBest(leaving.Datacenter, partition.ReplicaCapacityInBytes, others, [leaving]);
+        DiskSlot? to = planState.FindBest(
+            leaving.Datacenter,
+            partition.ReplicaCapacityInBytes,
+            others,
+            [leaving],
+            replica.Fragment is null ? null : partition.Coding);
         if (to is null)
         {
             faults.Add(

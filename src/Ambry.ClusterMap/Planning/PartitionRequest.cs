@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>A request for identical new partitions.</summary>
@@ -5,4 +7,8 @@ namespace Ambry.ClusterMap.Planning;
 /// <param name="ReplicasPerDatacenter">In each data centre of the cluster.</param>
 /// <param name="ReplicaCapacityBytes">The disk space of each replica.</param>
 public sealed record PartitionRequest(
-    int Count, int ReplicasPerDatacenter, long ReplicaCapacityBytes, string PartitionClass = "default");
+    int Count, int ReplicasPerDatacenter, long ReplicaCapacityBytes, string PartitionClass = "default")
+{
+    /// <summary>The code, whose fragments then replace the replicas; null for replicated partitions.</summary>
+    public ErasureCode? Coding { get; init; }
+}

@@ -34,23 +34,23 @@ internal sealed class RebalancePlan
     public List<ReplicaMove> Moves { get; } = [];
 
     /// <summary>
-    /// Separates two replicas of a partition in one rack, if another rack has space and no replica of it.
+    /// Separates two replicas of a partition in one rack or machine, if another has space and fewer of them.
     /// </summary>
     public void SplitRacks()
     {
         foreach (Held held in _held.Where(held => held.MayMove).ToList())
         {
             List<NodeSlot> others = OthersOf(held);
-            int here = others.Count(n => n.Rack == held.Disk.Node.Rack);
-            if (Moves.Count >= _maxMoves || here == 0 || held.Partition.HasMove)
+            (int Rack, int Machine) here = NeighboursOf(held.Disk.Node, others);
+            if (Moves.Count >= _maxMoves || here == (0, 0) || held.Partition.HasMove)
             {
                 continue;
             }
 
             DiskSlot? to = _planState.FindBest(held.Disk.Node.Datacenter, held.Bytes, others, [held.Disk.Node]);
-            if (to is not null && others.Count(n => n.Rack == to.Node.Rack) < here)
+            if (to is not null && NeighboursOf(to.Node, others) is var there && there != here && IsNoWorse(there, here))
             {
-                Move(held, to, "another replica is in the same rack");
+                Move(held, to, $"another replica is in the same {(there.Machine < here.Machine ? "machine" : "rack")}");
             }
         }
     }
@@ -97,8 +97,14 @@ internal sealed class RebalancePlan
 
         List<NodeSlot> others = OthersOf(held);
         return !others.Contains(to.Node)
-            && others.Count(n => n.Rack == to.Node.Rack) <= others.Count(n => n.Rack == held.Disk.Node.Rack);
+            && IsNoWorse(NeighboursOf(to.Node, others), NeighboursOf(held.Disk.Node, others));
     }
+
+    private static (int Rack, int Machine) NeighboursOf(NodeSlot node, List<NodeSlot> others) =>
+        (others.Count(n => n.Rack == node.Rack), others.Count(n => n.Machine == node.Machine));
+
+    private static bool IsNoWorse((int Rack, int Machine) there, (int Rack, int Machine) here) =>
+        there.Rack <= here.Rack && there.Machine <= here.Machine;
 
     /// <summary>
     /// Whether the target, with the replica, is less full than the source is now. Uses integers, because rounding would
@@ -133,7 +139,7 @@ internal sealed class RebalancePlan
     {
         var moved = new MovedPartition(new PartitionId(partition.Id))
         {
-            HasMove = partition.Replicas.Any(r => r.Replaces is not null),
+            HasMove = partition.Conversion is not null || partition.Replicas.Any(r => r.Replaces is not null),
         };
         foreach (ReplicaEntry replica in partition.Replicas)
         {

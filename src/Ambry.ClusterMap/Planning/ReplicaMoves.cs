@@ -28,7 +28,11 @@ public static class ReplicaMoves
     public static ClusterLayoutResult Begin(ClusterLayout layout, IReadOnlyCollection<ReplicaMove> moves) =>
         Change(layout, moves, (partition, move) => [
             .. partition.Replicas,
-            new ReplicaEntry(move.To.Host, move.To.Port, move.ToDisk) { Replaces = move.From },
+            new ReplicaEntry(move.To.Host, move.To.Port, move.ToDisk)
+            {
+                Replaces = move.From,
+                Fragment = partition.Replicas.FirstOrDefault(r => ClusterPlanner.IsOn(r, move.From))?.Fragment,
+            },
         ]);
 
     public static ClusterLayoutResult MarkLeaving(ClusterLayout layout, IReadOnlyCollection<ReplicaMove> moves) =>

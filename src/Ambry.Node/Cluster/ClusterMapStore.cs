@@ -126,6 +126,14 @@ internal sealed class ClusterMapStore : IDisposable
                 return new MapAnswer(MapResult.Outdated, version, offered, []);
             }
 
+            // Other nodes have checked the versions that this one skips.
+            if ((editedFrom == version || offered == version + 1)
+                && LayoutChangeRules.Check(present.Layout, next.Layout) is [_, ..] changes)
+            {
+                Log.MapRefused(_logger, source, string.Join("; ", changes));
+                return new MapAnswer(MapResult.Invalid, version, offered, changes);
+            }
+
             if (agree is not null && await agree(next.Layout) is { } refusal)
             {
                 return refusal;

@@ -121,6 +121,11 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
             {
                 return new MapAnswer(MapResult.Outdated, present.Version, next.Version, []);
             }
+
+            if (present.Version == editedFrom && LayoutChangeRules.Check(present, next) is [_, ..] changes)
+            {
+                return new MapAnswer(MapResult.Invalid, present.Version, next.Version, changes);
+            }
         }
 
         SettingResult put = await settings.PutAsync(SettingName, Encode(json), setting?.Version ?? 0, token);

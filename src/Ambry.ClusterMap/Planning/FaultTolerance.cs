@@ -1,0 +1,97 @@
+using Ambry.Protocol;
+
+namespace Ambry.ClusterMap.Planning;
+
+/// <summary>
+/// How many more disks, or machines, may fail right now, whichever they are, while every object stays readable and the
+/// metadata store keeps its majority. -1 means that a part is unavailable already.
+/// </summary>
+/// <param name="State">protected, degraded, unprotected or unavailable.</param>
+/// <param name="PlannedDisks">The figure once every replica and member is in sync, like the next.</param>
+/// <param name="Limit">The part with the lowest tolerance, such as "partition 3".</param>
+public sealed record FaultTolerance(
+    string State, int Disks, int Machines, int PlannedDisks, int PlannedMachines, string Limit)
+{
+    public const string Protected = "protected";
+    public const string Degraded = "degraded";
+
+    /// <summary>A part exists only once, or could not lose a disk even with all replicas in sync.</summary>
+    public const string Unprotected = "unprotected";
+    public const string Unavailable = "unavailable";
+
+    /// <summary>The answer as one or two sentences.</summary>
+    public string Text => State switch
+    {
+        Unavailable => $"Unavailable: too few replicas of {Limit} are in sync.",
+        Unprotected => $"Unprotected: {Limit} depends on a single disk, so no disk may fail.",
+        Degraded => $"Degraded: {Phrase(Disks, Machines)} may fail, limited by {Limit}. "
+            + $"With all replicas in sync, {Phrase(PlannedDisks, PlannedMachines)} may.",
+        _ => $"Protected: {Phrase(Disks, Machines)} may fail.",
+    };
+
+    /// <summary>Counts only replicas that the map has in service and that report to be in sync.</summary>
+    /// <param name="groups">The Raft groups of the metadata store; empty if it has none or is unknown.</param>
+    public static FaultTolerance Of(ClusterLayout layout, ClusterCondition condition, IEnumerable<VotingGroup> groups)
+    {
+        var domains = new NodeDomains(layout);
+        Part[] parts =
+        [
+            .. layout.PartitionLayout.Partitions.Select(partition => Of(partition, domains, condition)),
+            .. groups.Select(group => Of(group, domains)),
+        ];
+        (int disks, int machines) = (parts.Min(part => part.Now.Disks), parts.Min(part => part.Now.Machines));
+        int plannedDisks = Math.Max(disks, parts.Min(part => part.Planned.Disks));
+        int plannedMachines = Math.Max(machines, parts.Min(part => part.Planned.Machines));
+        Part? single = parts.FirstOrDefault(part => part.IsSingle);
+        Part weakest = disks == plannedDisks && machines < plannedMachines
+            ? parts.MinBy(part => part.Now.Machines)!
+            : parts.MinBy(part => part.Now.Disks)!;
+        (string state, Part limit) = disks < 0 ? (Unavailable, weakest)
+            : single is not null ? (Unprotected, single)
+            : disks < plannedDisks || machines < plannedMachines ? (Degraded, weakest)
+            : disks == 0 ? (Unprotected, weakest)
+            : (Protected, weakest);
+        return new FaultTolerance(state, disks, machines, plannedDisks, plannedMachines, limit.Name);
+    }
+
+    private static Part Of(PartitionEntry partition, NodeDomains domains, ClusterCondition condition)
+    {
+        ReplicaEntry[] inSync = [.. partition.Replicas.Where(replica =>
+            replica.ReplicaState is ReplicaState.Standby or ReplicaState.Leader
+            && condition.Find(partition, replica) is { InSync: true })];
+
+        // The target of a move stands for its source only once it is in sync.
+        ReplicaEntry[] planned = [.. partition.Replicas.Where(replica => replica.Replaces is null
+            && (replica.ReplicaState != ReplicaState.Inactive || partition.Conversion is null))];
+        (int Disks, int Machines) now = Count(inSync);
+        bool isSingle = now.Disks == 0 && inSync.Any(replica => replica.Fragment is null);
+        return new Part($"partition {partition.Id}", now, Count(planned), isSingle);
+
+        (int, int) Count(ReplicaEntry[] replicas) => (
+            domains.Tolerated(partition.Coding, replicas, FailureDomain.Node),
+            domains.Tolerated(partition.Coding, replicas, FailureDomain.Machine));
+    }
+
+    private static Part Of(VotingGroup group, NodeDomains domains)
+    {
+        int majority = (group.Members.Count / 2) + 1;
+        return new Part("the metadata store", Count(group.InSync), Count(group.Members), group.Members.Count == 1);
+
+        (int, int) Count(IReadOnlyList<DataNodeId> nodes) => (
+            NodeDomains.Tolerated(nodes.Select(node => node.ToString()), majority),
+            NodeDomains.Tolerated(nodes.Select(domains.MachineOf), majority));
+    }
+
+    private static string Phrase(int disks, int machines) =>
+        disks == 0 ? "no disk"
+        : machines == 0 ? $"{Counted(disks, "disk")}, but no machine,"
+        : $"{Counted(disks, "disk")} or {Counted(machines, "machine")}";
+
+    private static string Counted(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    private sealed record Part(
+        string Name, (int Disks, int Machines) Now, (int Disks, int Machines) Planned, bool IsSingle);
+}
+
+/// <summary>The members of one Raft group, and those of them that answer and follow its log.</summary>
+public sealed record VotingGroup(IReadOnlyList<DataNodeId> Members, IReadOnlyList<DataNodeId> InSync);

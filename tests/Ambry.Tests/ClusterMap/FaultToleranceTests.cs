@@ -1,0 +1,57 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Protocol;
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.ClusterMap.Clusters;
+using static Ambry.Tests.ClusterMap.PlannedCluster;
+
+namespace Ambry.Tests.ClusterMap;
+
+public sealed class FaultToleranceTests
+{
+    [Fact]
+    public void Three_members_limit_four_disks_to_one_failure()
+    {
+        ClusterLayout layout = Set(4);
+        DataNodeId[] members = [new("m0", 1), new("m0", 2), new("m0", 3)];
+
+        FaultTolerance.Of(layout, Healthy(layout), [new(members, members)]).Text
+            .ShouldBe("Protected: 1 disk, but no machine, may fail.");
+        FaultTolerance.Of(layout, Healthy(layout, members[0]), [new(members, members[1..])])
+            .ShouldBe(new FaultTolerance(FaultTolerance.Degraded, 0, 0, 1, 0, "the metadata store"));
+        FaultTolerance.Of(layout, Healthy(layout), [new(members[..1], members[..1])]).State
+            .ShouldBe(FaultTolerance.Unprotected);
+    }
+
+    [Fact]
+    public void The_figures_equal_those_of_trying_every_loss()
+    {
+        ClusterLayout layout = Set(3, 2, 2);
+        DataNodeId[] nodes = [.. Disks(3, 2, 2).Select(disk => disk.Node)];
+        DataNodeId[][] losses = [.. Enumerable.Range(0, 1 << nodes.Length)
+            .Select(bits => nodes.Where((_, index) => ((bits >> index) & 1) == 1).ToArray())];
+
+        foreach (DataNodeId[] down in losses)
+        {
+            DataNodeId[][] fatal = [.. losses.Where(more => layout.PartitionLayout.Partitions.Any(p =>
+                p.Replicas.Select(NodeOf).Except(down).Except(more).Count() < (p.Coding?.Data ?? 1)))];
+            FaultTolerance tolerance = ToleranceOf(layout, down);
+            tolerance.Disks.ShouldBe(fatal.Min(more => more.Length) - 1);
+            tolerance.Machines.ShouldBe(fatal.Min(more => more.DistinctBy(node => node.Host).Count()) - 1);
+            (tolerance.PlannedDisks, tolerance.PlannedMachines).ShouldBe((2, 1));
+        }
+    }
+
+    [Fact]
+    public void A_replica_that_is_not_in_sync_does_not_count()
+    {
+        ClusterLayout layout = Replicated(2, 1, 1);
+        var condition = new ClusterCondition(Reports(layout).Select(node => node.Node == "m0:1"
+            ? node with { Replicas = [node.Replicas[0], node.Replicas[1] with { InSync = false }] }
+            : node));
+
+        FaultTolerance.Of(layout, condition, []).Text
+            .ShouldBe("Unprotected: partition 1 depends on a single disk, so no disk may fail.");
+    }
+}
