@@ -5,6 +5,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 using Ambry.Node.MetadataStore;
 using Ambry.Objects.Lifecycle;
@@ -32,7 +33,14 @@ internal interface INodeComponents
 
     AccessLog? AccessLog { get; }
 
+    /// <summary>Null in a process with a disk set; see <see cref="StorageNodes"/>.</summary>
     StorageNode? Storage { get; }
+
+    /// <summary>All open storage nodes of the process. A disk of a set that is out of service has none.</summary>
+    IReadOnlyList<StorageNode> StorageNodes => Storage is { } only ? [only] : [];
+
+    /// <summary>All disks of this process's disk set; empty without one.</summary>
+    IReadOnlyList<FolderReport> Folders => [];
 
     MetadataMaintenance? Maintenance { get; }
 

@@ -3,32 +3,66 @@ namespace Ambry.Configuration;
 /// <summary>Checks the drives of a MinIO command line. Changes nothing on disk.</summary>
 internal static class MinioFolder
 {
+    /// <summary>A disk that hangs must not stop the start here. The survey of the disks reports it.</summary>
+    private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(2);
+
     private const string HowToMove =
         "Start Ambry on an empty folder beside MinIO and copy each bucket with 'mc mirror'; see docs/minio.md.";
 
-    /// <summary>Returns the only folder.</summary>
-    /// <exception cref="StartupException">There are several drives, or the folder is not usable.</exception>
-    public static string Choose(string[] drives)
+    /// <summary>Expands the ranges. Returns one folder, or at least three.</summary>
+    /// <exception cref="StartupException">The list or one of its folders is not usable.</exception>
+    public static async Task<string[]> ChooseAsync(string[] drives)
     {
-        if (drives is not [var folder] || IsPattern(folder) || folder.Contains("://", StringComparison.Ordinal))
+        string[] folders = [.. drives.SelectMany(Ellipsis.Expand)];
+        if (Array.Exists(folders, folder => folder.Contains("://", StringComparison.Ordinal)))
         {
             throw new StartupException(
-                "several drives or servers are not supported in this form: name one folder, or set up a cluster as "
+                "several servers are not supported in this form: name folders, or set up a cluster as "
                 + $"docs/operations/cluster.md describes. MinIO's drives cannot be opened. {HowToMove}");
         }
 
+        await CheckAsync(folders);
+        return folders.Length == 2
+            ? throw new StartupException(
+                "two folders are not supported: after the loss of one, the other is no majority for the metadata "
+                + "store. Name one folder, or at least three.")
+            : folders;
+    }
+
+    /// <exception cref="StartupException">A folder is not usable, or overlaps with another.</exception>
+    public static async Task CheckAsync(IReadOnlyList<string> folders)
+    {
+        TimeSpan limit = folders.Count == 1 ? Timeout.InfiniteTimeSpan : LookLimit;
+        Task[] checks = [.. folders.Select(folder => Task.Factory.StartNew(
+            () => Check(folder), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+        await Task.WhenAll(checks).WaitAsync(limit, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(checks.Where(check => check.IsCompleted));
+        string[] paths = [.. folders.Select(folder => ToFullPath(folder) + '/').Order(StringComparer.Ordinal)];
+        foreach ((string outer, string inner) in paths.Zip(paths.Skip(1)))
+        {
+            if (inner.StartsWith(outer, StringComparison.Ordinal))
+            {
+                throw new StartupException(
+                    $"{inner[..^1]} {(inner == outer ? "is named twice" : $"lies inside {outer[..^1]}")}: each disk "
+                    + "needs a folder of its own.");
+            }
+        }
+    }
+
+    public static string ToFullPath(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
+
+    private static void Check(string folder)
+    {
         if (string.IsNullOrWhiteSpace(folder) || (Path.Exists(folder) && !Directory.Exists(folder)))
         {
             throw new StartupException($"'{folder}' is not a folder. A configuration file goes after --config.");
         }
 
-        return Path.Exists(Path.Combine(folder, ".minio.sys"))
-            ? throw new StartupException(
-                $"{folder} holds MinIO's data (.minio.sys), which Ambry cannot read; nothing was changed. {HowToMove}")
-            : folder;
+        if (Path.Exists(Path.Combine(folder, ".minio.sys")))
+        {
+            throw new StartupException(
+                $"{folder} holds MinIO's data (.minio.sys), which Ambry cannot read; nothing was changed. {HowToMove}");
+        }
     }
-
-    /// <summary>MinIO's notation for a range of drives: /data{1...4}.</summary>
-    private static bool IsPattern(string drive) =>
-        drive.Contains('{', StringComparison.Ordinal) && drive.Contains("..", StringComparison.Ordinal);
 }

@@ -25,7 +25,7 @@ internal sealed class MinioSetup(
     /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
     public async Task ReadAsync(CancellationToken token)
     {
-        if (ReadFolder() is null)
+        if (await ReadFolderAsync() is null)
         {
             settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}.");
             return;
@@ -49,22 +49,55 @@ internal sealed class MinioSetup(
     }
 
     /// <summary>Returns the data folder; null when no layer names one.</summary>
-    private string? ReadFolder()
+    private async Task<string?> ReadFolderAsync()
     {
         string[] listed = variables.Find(VolumesVariable, "MINIO_ENDPOINTS")
             ?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
         if (parsed.GetValue(MinioFlags.Folders) is { Length: > 0 } given)
         {
-            settings.Set(ServerSettings.DataDir, MinioFolder.Choose(given), SettingsOrigin.Flag("DIR"));
+            await ReadDrivesAsync(given, SettingsOrigin.Flag("DIR"));
             bool isOverridden = listed.Length > 0 && !listed.SequenceEqual(given);
             Warn(isOverridden ? $"{VolumesVariable} has no effect: the command line names the folder." : null);
         }
         else if (listed.Length > 0)
         {
-            settings.Set(ServerSettings.DataDir, MinioFolder.Choose(listed), SettingsOrigin.Variable(VolumesVariable));
+            await ReadDrivesAsync(listed, SettingsOrigin.Variable(VolumesVariable));
         }
 
         return settings.IsGiven(ServerSettings.DataDir.Name) ? settings.GetPath(ServerSettings.DataDir) : null;
+    }
+
+    private async Task ReadDrivesAsync(string[] drives, SettingsOrigin origin)
+    {
+        string[] folders = await MinioFolder.ChooseAsync(drives);
+        settings.Set(ServerSettings.DataDir, folders[0], origin);
+        if (folders.Length > 1 && settings.OriginOf(ServerSettings.DataDir.Name) == origin)
+        {
+            UseDiskSet(folders);
+        }
+    }
+
+    private void UseDiskSet(IEnumerable<string> folders)
+    {
+        const string Variable = "MINIO_STORAGE_CLASS_STANDARD";
+        settings.SetDefault(ModeSettings.Folders, [.. folders.Select(MinioFolder.ToFullPath)]);
+
+        // As in a cluster: the copies on their way to the nodes need memory too, and a slow peer must not stop a pull.
+        settings.SetDefault(ServerSettings.RouterMemory, MemoryBudget.OfProcess.DefaultOf(ServerSettings.RouterMemory));
+        settings.SetDefault(PeerSettings.WorkersWithin, 2);
+        if (variables.Find(Variable) is not { } text)
+        {
+            return;
+        }
+
+        if (text.Split(':') is not ["EC", var digits] || !byte.TryParse(digits, out byte parity))
+        {
+            throw new StartupException($"{Variable} must be like EC:2.");
+        }
+
+        int nearest = Math.Clamp((int)parity, 1, Protocol.ErasureCode.ParityMax);
+        settings.Set(DiskSetOptions.ParityKey, nearest, SettingsOrigin.Variable(Variable));
+        Warn(nearest == parity ? null : $"{Variable}={text} is not supported: EC:{nearest} applies.");
     }
 
     private void ReadRegion()

@@ -23,6 +23,10 @@ internal static class ModeSettings
     public static readonly SettingsKey<IReadOnlyList<StartupBucket>> Buckets =
         SettingsKeys.Unlisted<IReadOnlyList<StartupBucket>>("startupBuckets", []);
 
+    /// <summary>The folders of a disk set, as full paths.</summary>
+    public static readonly SettingsKey<IReadOnlyList<string>> Folders =
+        SettingsKeys.Unlisted<IReadOnlyList<string>>("folders", null);
+
     public static readonly SettingsKey<int> MetadataSegment =
         SettingsKeys.Unlisted("metadataSegment", MetadataSettings.SegmentBytesDefault);
 

@@ -18,6 +18,9 @@ internal sealed record ServerOptions
     /// <summary>Null unless this is `ambry server DIR`, which is `ambry dev` with MinIO's settings.</summary>
     public MinioOptions? Minio { get; init; }
 
+    /// <summary>Null unless the process hosts one node per folder. <see cref="DataFolder"/> is then the first.</summary>
+    public DiskSetOptions? DiskSet { get; init; }
+
     /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
     public required Func<string, string?> Variables { get; init; }
 

@@ -170,6 +170,7 @@ internal static class ServerSettings
         typeof(IdentitySettings),
         typeof(ConsoleSettings),
         typeof(EncryptionSettings),
+        typeof(DiskSetOptions),
         typeof(StorageSettings),
         typeof(MetadataSettings),
         typeof(MaintenanceSettings),
@@ -197,6 +198,7 @@ internal static class ServerSettings
         {
             IsDev = !isCluster,
             Minio = settings.Get(ModeSettings.Minio),
+            DiskSet = DiskSetOptions.Read(settings),
             Variables = settings.Get(ModeSettings.Variables)!,
             AcceptedLoss = settings.Get(ModeSettings.Loss),
             NameOf = settings.NameOf,

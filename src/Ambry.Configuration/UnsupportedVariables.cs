@@ -16,7 +16,7 @@ internal static partial class UnsupportedVariables
         ("MINIO_IDENTITY_", "identity providers are not read from variables"),
         ("MINIO_KMS_", "encryption uses the key ring of docs/encryption.md"),
         ("MINIO_COMPRESSION_", "objects are stored uncompressed"),
-        ("MINIO_STORAGE_CLASS_", "one folder holds one copy; a cluster replicates"),
+        ("MINIO_STORAGE_CLASS_", "there is one storage class, whose parity needs several folders"),
         ("MINIO_AUDIT_", "the log goes to standard output"),
         ("MINIO_LOGGER_", "the log goes to standard output"),
         ("MINIO_OPTS", "only the flags on the command line count"),

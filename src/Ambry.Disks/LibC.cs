@@ -221,6 +221,22 @@ internal static class LibC
         }
     }
 
+    /// <summary>The device of the file system that holds a path; null when unknown.</summary>
+    public static ulong? DeviceOf(string path)
+    {
+        try
+        {
+            return FileStatus(OfPath, path, 0, NumberOnly, out Status status) == 0
+                ? ((ulong)status.DeviceMajor << 32) | status.DeviceMinor
+                : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // The C library predates this call.
+            return null;
+        }
+    }
+
     public static FileIdentity IdentityOf(SafeFileHandle file)
     {
         try

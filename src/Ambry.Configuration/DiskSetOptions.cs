@@ -1,0 +1,41 @@
+using Ambry.Log;
+
+namespace Ambry.Configuration;
+
+/// <summary>The settings of a process that hosts one storage node per folder. Immutable.</summary>
+/// <param name="Folders">Full paths, in the order of the command line.</param>
+/// <param name="Parity">The parity fragments of new coded partitions; null for the default.</param>
+internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity)
+{
+    public static readonly SettingsKey<int> ParityKey = SettingsKeys.Number(
+        "parity",
+        null,
+        1,
+        4,
+        "Parity fragments of each coded blob, for a server with several folders. The default is 1 for three disks and "
+        + "2 for more. A change applies to new data.");
+
+    /// <summary>Returns null for a process with one data folder.</summary>
+    public static DiskSetOptions? Read(SettingsReader settings)
+    {
+        int parity = settings.Get(ParityKey);
+        if (settings.Get(ModeSettings.Folders) is not { } folders)
+        {
+            if (parity > 0)
+            {
+                settings.Warnings.Add($"{settings.NameOf(ParityKey)} has no effect: it needs several folders.");
+            }
+
+            return null;
+        }
+
+        if (settings.Get(ServerSettings.Durability) == DurabilityMode.Interval)
+        {
+            settings.AddFault(
+                ServerSettings.Durability.Name,
+                "cannot be interval with several folders: a power cut would take the same writes from all disks");
+        }
+
+        return new DiskSetOptions(folders, parity > 0 ? parity : null);
+    }
+}

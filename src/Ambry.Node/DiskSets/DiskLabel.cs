@@ -1,0 +1,58 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Ambry.Protocol;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>Names the store and the node of a disk. Layout: docs/formats.md, "Disk sets". Immutable.</summary>
+/// <param name="Generation">See <see cref="RosterEntry.Generation"/>.</param>
+internal sealed record DiskLabel(DataNodeId Node, int Generation, LabelState State, SetRoster Roster)
+{
+    public const string FileName = "ambry.node";
+
+    /// <summary>Returns null for a damaged file or another version.</summary>
+    public static DiskLabel? TryParse(byte[] bytes)
+    {
+        ReadOnlySpan<byte> json = bytes.AsSpan(Array.IndexOf(bytes, (byte)'\n') + 1);
+        try
+        {
+            return bytes.AsSpan().StartsWith(HeaderOf(json))
+                ? JsonSerializer.Deserialize(json, LabelJson.Default.DiskLabel)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public byte[] ToBytes()
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, LabelJson.Default.DiskLabel);
+        return [.. HeaderOf(json), .. json];
+    }
+
+    private static byte[] HeaderOf(ReadOnlySpan<byte> json) =>
+        Encoding.ASCII.GetBytes($"ambry node 1 {Crc32C.Compute(json):x8}\n");
+}
+
+/// <summary>A disk serves only once its label is complete.</summary>
+internal enum LabelState
+{
+    /// <summary>The store is being created.</summary>
+    Creating,
+
+    /// <summary>The disk is being prepared for a store that exists.</summary>
+    Joining,
+
+    Complete,
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true,
+    UseStringEnumConverter = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(DiskLabel))]
+internal sealed partial class LabelJson : JsonSerializerContext;

@@ -1,0 +1,177 @@
+#pragma warning disable RS0030 // A survey must create nothing, and a FileDisk creates its folder.
+using System.Collections.Immutable;
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Node.AccessLogs;
+using Ambry.Node.Cluster;
+using Ambry.Node.Fences;
+using Ambry.Node.MetadataStore;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>
+/// Reads, writes and locks one folder of a disk set. Each call begins on a thread of its own and has a time limit, so a
+/// hung disk blocks no caller. Further calls fail while an earlier one hangs. Thread safe; calls take turns.
+/// </summary>
+internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
+{
+    public const string LockFile = "lock";
+
+    /// <summary>The start of the name of a folder to which the remains of a wiped disk were moved.</summary>
+    public const string RemainsPrefix = "ambry.remains-";
+
+    private const int FileBytesMax = 1 << 20;
+
+    /// <summary>A few small files take this long only on a disk that hangs.</summary>
+    private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(10);
+
+    private static readonly FileDiskOptions SmallDisk = new() { ReadThreads = 1, WriteThreads = 1 };
+
+    private static readonly string[] OwnNames =
+    [
+        ProcessMetadata.Folder, DevLayout.MountPath[1..], FenceCopies.FileName, LogFiles.Folder, "admin_jobs",
+        "admin_history", .. SharedFiles.Names,
+    ];
+
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private Task _last = Task.CompletedTask;
+    private IDisposable? _lock;
+
+    public string Path => path;
+
+    /// <summary>Creates nothing, and reports a fault of the disk as <see cref="FolderKind.Unusable"/>.</summary>
+    public async Task<FolderFacts> SurveyAsync(bool readsMap)
+    {
+        try
+        {
+            return await RunAsync(() => Task.FromResult(Survey(readsMap)));
+        }
+        catch (IOException fault)
+        {
+            return FolderFacts.Unusable(path, $"cannot be read: {fault.Message}");
+        }
+    }
+
+    /// <summary>Holds the folder's lock until <see cref="Dispose"/>. Creates a missing folder.</summary>
+    /// <exception cref="StartupException">Another process has the lock.</exception>
+    /// <exception cref="IOException">The disk failed or hangs.</exception>
+    public Task LockAsync() => RunAsync(() =>
+    {
+        using var disk = new FileDisk(path, SmallDisk);
+        _lock ??= disk.TryLock(LockFile) ?? throw new StartupException($"{path} is held by another ambry process.");
+        return Task.FromResult(true);
+    });
+
+    /// <param name="needsLabel">Keeps the write away from a folder that was wiped or unmounted meanwhile.</param>
+    /// <exception cref="IOException">The disk failed or hangs.</exception>
+    public Task WriteAsync(Func<FileDisk, Task> write, bool needsLabel = true) => RunAsync(async () =>
+    {
+        string needed = $"{path}/{(needsLabel ? DiskLabel.FileName : LockFile)}";
+        using FileDisk disk = File.Exists(needed)
+            ? new FileDisk(path, SmallDisk)
+            : throw new DiskException(DiskFault.Gone, $"{needed} is missing", null);
+        await write(disk);
+        return true;
+    });
+
+    /// <summary>Releases the lock, which would keep the file system from being unmounted.</summary>
+    public void Dispose() => Interlocked.Exchange(ref _lock, null)?.Dispose();
+
+    private static bool IsIgnored(string name) =>
+        name is "lost+found" or LockFile or ['.', ..] || name.StartsWith(RemainsPrefix, StringComparison.Ordinal)
+        || (name.EndsWith(DiskExtensions.TemporarySuffix, StringComparison.Ordinal)
+            && OwnNames.Append(DiskLabel.FileName).Append(DevLayout.FileName)
+                .Contains(name[..^DiskExtensions.TemporarySuffix.Length]));
+
+    private async Task<T> RunAsync<T>(Func<Task<T>> call)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            if (!_last.IsCompleted)
+            {
+                throw new TimeoutException();
+            }
+
+            Task<T> running = Task.Factory
+                .StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .Unwrap();
+            _last = running;
+            return await running.WaitAsync(CallLimit, time);
+        }
+        catch (TimeoutException late)
+        {
+            throw new DiskException(DiskFault.Hung, $"a call has hung for {CallLimit.TotalSeconds} s", late);
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new IOException(denied.Message, denied);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private FolderFacts Survey(bool readsMap)
+    {
+        if (!Directory.Exists(path))
+        {
+            string parent = path;
+            while (!Directory.Exists(parent) && System.IO.Path.GetDirectoryName(parent) is { } above)
+            {
+                parent = above;
+            }
+
+            return new FolderFacts(new FolderPlace(path, false, FileSystems.IsOnRoot(parent)), FolderKind.Missing)
+            {
+                TotalBytes = new DriveInfo(parent).TotalSize,
+            };
+        }
+
+        string[] entries =
+            [.. Directory.GetFileSystemEntries(path).Select(entry => System.IO.Path.GetFileName(entry))];
+        var place = new FolderPlace(path, FileSystems.IsMountPoint(path), FileSystems.IsOnRoot(path));
+        FolderFacts facts = Classify(new FolderFacts(place, FolderKind.Empty)
+        {
+            Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
+            TotalBytes = new DriveInfo(path).TotalSize,
+        });
+        return facts.Kind is not (FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished)
+            ? facts
+            : facts with
+            {
+                Files = SharedFiles.Names.Intersect(entries).ToImmutableDictionary(name => name, ReadCopy),
+                Layout = readsMap && entries.Contains(DevLayout.FileName)
+                    ? ClusterLayout.Parse(Read(DevLayout.FileName, ClusterLayout.JsonBytesMax)).Layout
+                    : null,
+            };
+    }
+
+    private FolderFacts Classify(FolderFacts facts)
+    {
+        if (facts.Entries.Contains(DiskLabel.FileName))
+        {
+            return DiskLabel.TryParse(Read(DiskLabel.FileName, FileBytesMax)) switch
+            {
+                null => FolderFacts.Unusable(path, $"has a damaged {DiskLabel.FileName}, or one of a newer release"),
+                { State: LabelState.Complete } label => facts with { Kind = FolderKind.Labelled, Label = label },
+                var label => facts with { Kind = FolderKind.Unfinished, Label = label },
+            };
+        }
+
+        return facts.Entries.Contains(DevLayout.FileName) ? facts with { Kind = FolderKind.SingleStore }
+            : facts.Entries.Except(OwnNames).FirstOrDefault() is { } foreign
+                ? FolderFacts.Unusable(path, $"is not empty: it holds '{foreign}'")
+            : facts.Entries.Count > 0 ? facts with { Kind = FolderKind.Remains }
+            : facts;
+    }
+
+    private FileCopy ReadCopy(string name) =>
+        new(TextFile.Decode(Read(name, FileBytesMax)), File.GetLastWriteTimeUtc($"{path}/{name}"));
+
+    private byte[] Read(string name, int bytesMax) => new FileInfo($"{path}/{name}").Length > bytesMax
+        ? throw new IOException($"{name} has more than {bytesMax} bytes")
+        : File.ReadAllBytes($"{path}/{name}");
+}

@@ -1,0 +1,222 @@
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Protocol;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>What a start does with the folders of an existing store. Immutable; making it changes nothing.</summary>
+/// <param name="Roster">Includes the planned replacements and additions.</param>
+/// <param name="Layout">The newest copy of the cluster map.</param>
+internal sealed record SetPlan(
+    SetRoster Roster, ClusterLayout Layout, SharedFiles Files, IReadOnlyList<FolderPlan> Folders)
+{
+    /// <summary>Returns null if all folders are empty, so that they may become a new store.</summary>
+    /// <param name="newStoreId">The id that a single store gets when it becomes a set.</param>
+    /// <exception cref="StartupException">The folders are no usable store.</exception>
+    public static SetPlan? Make(IReadOnlyList<FolderFacts> folders, AcceptedLoss accepted, Guid newStoreId)
+    {
+        if (folders.All(folder => folder.IsBlank))
+        {
+            return null;
+        }
+
+        FolderFacts[] labelled = [.. folders.Where(folder => folder.Kind == FolderKind.Labelled)];
+        SetRoster roster = labelled.Length > 0 ? RosterOf(labelled, folders) : RosterOfSingle(folders, newStoreId);
+        List<FolderPlan> plans = [.. folders.Select(folder => Recognise(folder, roster, labelled.Length == 0))];
+        FolderFacts[] kept = [.. plans.Where(plan => plan.Step == FolderStep.Keep).Select(plan => plan.Facts)];
+        if (plans.Where(plan => plan.Node is not null).GroupBy(plan => plan.Node, plan => plan.Facts.Folder)
+            .FirstOrDefault(twins => twins.Count() > 1) is { } same)
+        {
+            throw new StartupException(
+                $"{string.Join(" and ", same)} are both the disk of node {same.Key}. Empty the one that is a copy.");
+        }
+
+        SharedFiles files = SharedFiles.None.Update(kept);
+        ClusterLayout layout = kept.Select(folder => folder.Layout).MaxBy(copy => copy?.Version ?? -1)
+            ?? throw new StartupException(
+                $"no disk has an intact cluster-map.json ({Describe(folders)}). Put it back from a copy.");
+        foreach (FolderPlan plan in plans.Where(plan => plan.Step == FolderStep.Keep))
+        {
+            roster = roster.With(roster.Find(plan.Node!.Value)! with { Place = plan.Facts.Place });
+        }
+
+        roster = Add(Replace(roster, plans), plans, isAlone: files.Find(SharedFiles.ClusterSecret) is null);
+        var made = new SetPlan(roster with { Sequence = roster.Sequence + 1 }, layout, files, plans);
+        made.Check(accepted);
+        return made;
+    }
+
+    private static string Describe(IEnumerable<FolderFacts> folders) =>
+        string.Join("; ", folders.Select(folder => $"{folder.Folder} {folder.State}"));
+
+    /// <summary>Most disks decide which store this is, so that a message names the odd one.</summary>
+    private static SetRoster RosterOf(FolderFacts[] labelled, IReadOnlyList<FolderFacts> folders)
+    {
+        SetRoster[] copies =
+        [
+            .. labelled.Select(folder => folder.Label!.Roster)
+                .GroupBy(copy => (copy.StoreId, copy.Disks[0].Node))
+                .MaxBy(store => store.Count())!,
+        ];
+        SetRoster roster = SetRoster.Merge(copies);
+        foreach (FolderFacts folder in folders)
+        {
+            string? fault = folder.Kind switch
+            {
+                FolderKind.Labelled => SetRules.FindStranger(roster, folder.Label!),
+                FolderKind.SingleStore => $"holds another store, or has lost its {DiskLabel.FileName}",
+                _ => null,
+            };
+            if (fault is not null)
+            {
+                throw new StartupException($"{folder.Folder} {fault}. Nothing was changed.");
+            }
+        }
+
+        return roster;
+    }
+
+    private static SetRoster RosterOfSingle(IReadOnlyList<FolderFacts> folders, Guid storeId)
+    {
+        FolderFacts[] used = [.. folders.Where(folder => !folder.IsBlank)];
+        if (used is not [{ Kind: FolderKind.SingleStore } single])
+        {
+            throw new StartupException(
+                $"{Describe(used)}. A new store needs all folders empty, and a store of one disk grows only into empty "
+                + "folders. Nothing was changed.");
+        }
+
+        DataNodeId node = ModeSettings.SingleNode;
+        bool isOwn = single.Layout?.HardwareLayout is { ClusterName: "embedded", Datacenters: [{ DataNodes: [var only] }] }
+            && only.Hostname == node.Host && only.Port == node.Port;
+        return isOwn
+            ? new SetRoster(storeId, 0, 0, [node], [new RosterEntry(node, 1, single.Place)])
+            : throw new StartupException(
+                $"{single.Folder} has a damaged cluster-map.json, or one of several nodes but no {DiskLabel.FileName}. "
+                + "Only the folder of a single server can grow into a set of disks.");
+    }
+
+    private static FolderPlan Recognise(FolderFacts folder, SetRoster roster, bool isGrowing) => folder switch
+    {
+        { Kind: FolderKind.SingleStore } when isGrowing => new(folder, FolderStep.Keep, ModeSettings.SingleNode),
+        { Kind: FolderKind.Labelled } => new(folder, FolderStep.Keep, folder.Label!.Node),
+
+        // The creation wrote the files of all disks before it completed the first label.
+        { Label: { State: LabelState.Creating } label } when SetRules.FindStranger(roster, label) is null =>
+            new(folder, FolderStep.Keep, label.Node),
+        _ => new(folder, FolderStep.Wait, null) { Fault = folder.State },
+    };
+
+    /// <summary>Gives empty folders the names of absent nodes, first those that were last seen in them.</summary>
+    private static SetRoster Replace(SetRoster roster, List<FolderPlan> plans)
+    {
+        List<RosterEntry> absent = [.. roster.Disks.Where(disk => !plans.Exists(plan => plan.Node == disk.Node))];
+        FolderPlan[] empty =
+        [
+            .. plans.Where(plan => plan is
+                { Node: null, Facts.Kind: FolderKind.Empty or FolderKind.Unfinished or FolderKind.Remains })
+                .OrderBy(plan => !absent.Exists(entry => entry.Place.Folder == plan.Facts.Folder)),
+        ];
+        string[] waiting =
+        [
+            .. plans.Except(empty).Where(plan => plan.Node is null).Select(plan => plan.Facts.Folder),
+        ];
+        foreach (FolderPlan plan in empty)
+        {
+            if (SetRules.ChooseNode(plan.Facts.Folder, absent, waiting) is not { } entry)
+            {
+                continue;
+            }
+
+            absent.Remove(entry);
+            string? fault = SetRules.FindUnmounted(entry, plan.Facts.Place);
+            plans[plans.IndexOf(plan)] = fault is null
+                ? new FolderPlan(plan.Facts, FolderStep.Fill, entry.Node)
+                : plan with { Fault = fault };
+            roster = fault is null
+                ? roster.With(entry with { Generation = entry.Generation + 1, Place = plan.Facts.Place })
+                : roster;
+        }
+
+        return roster;
+    }
+
+    /// <summary>Makes new nodes of the folders beyond the roster.</summary>
+    private static SetRoster Add(SetRoster roster, List<FolderPlan> plans, bool isAlone)
+    {
+        if (plans.Count <= roster.Disks.Count)
+        {
+            return roster;
+        }
+
+        FolderPlan[] added = [.. plans.Where(plan => plan.Node is null)];
+        if (plans.Count - added.Length < roster.Disks.Count || !Array.TrueForAll(added, plan => plan.Facts.IsBlank))
+        {
+            throw new StartupException(
+                $"the store has {roster.Disks.Count} disks here, and more can be added only if these work and the new "
+                + $"folders are empty: {string.Join("; ", added.Select(plan => $"{plan.Facts.Folder} {plan.Fault}"))}.");
+        }
+
+        if (SetRules.FindOnRoot(added.Select(plan => plan.Facts.Place), plans.Select(p => p.Facts.Place)) is { } fault)
+        {
+            throw new StartupException($"{fault}.");
+        }
+
+        foreach (FolderPlan plan in added)
+        {
+            DataNodeId node = SetRules.NextNode(roster.Nodes);
+            roster = roster.With(new RosterEntry(node, 1, plan.Facts.Place) { IsAdded = true });
+            plans[plans.IndexOf(plan)] = new FolderPlan(plan.Facts, FolderStep.Fill, node);
+        }
+
+        int wanted = isAlone ? SetRules.MembersFor(roster.Disks.Count) - roster.Members.Count : 0;
+        return roster with { Joining = [.. roster.Nodes.Except(roster.Members).Take(wanted)] };
+    }
+
+    private void Check(AcceptedLoss accepted)
+    {
+        DataNodeId[] NodesOf(FolderStep step) =>
+            [.. Folders.Where(plan => plan.Step == step).Select(plan => plan.Node!.Value)];
+        DataNodeId[] lost = [.. Roster.Nodes.Except(NodesOf(FolderStep.Keep))];
+        string states = string.Join(
+            "; ",
+            Folders.Where(plan => plan.Step != FolderStep.Keep)
+                .Select(plan => $"{plan.Facts.Folder} {plan.Fault ?? plan.Facts.State}")
+                .DefaultIfEmpty($"the store has {Roster.Disks.Count} disks here, and {Folders.Count} are named"));
+        (AcceptedLoss Part, string? Loss)[] losses =
+        [
+            (AcceptedLoss.Metadata, SetRules.FindMetadataLoss(Roster, lost)),
+            (AcceptedLoss.Content, SetRules.FindContentLoss(Layout, NodesOf(FolderStep.Fill), lost)),
+        ];
+        if (Array.Find(losses, row => row.Loss is not null && !accepted.HasFlag(row.Part)) is (var part, { } loss))
+        {
+            throw new StartupException(
+                $"{loss}: {states}. Nothing was changed. Mount the disks again. If they are gone for good, see "
+                + $"docs/operations/disk-sets.md before you start once with {AcceptLossFlag.For(part)}.");
+        }
+
+        if (Files.RingFault is { } fault)
+        {
+            throw new StartupException($"{fault}.");
+        }
+    }
+}
+
+/// <param name="Node">Null for a folder that waits.</param>
+internal sealed record FolderPlan(FolderFacts Facts, FolderStep Step, DataNodeId? Node)
+{
+    /// <summary>Why the folder waits, as the predicate of a sentence.</summary>
+    public string? Fault { get; init; }
+}
+
+internal enum FolderStep
+{
+    /// <summary>The folder has its node's data.</summary>
+    Keep,
+
+    /// <summary>The folder becomes the new disk of its node.</summary>
+    Fill,
+
+    /// <summary>The folder stays out of service and untouched.</summary>
+    Wait,
+}

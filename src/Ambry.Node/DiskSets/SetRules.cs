@@ -1,0 +1,80 @@
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Protocol;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>Decides whether a folder may serve in a disk set, at the start and later. Pure.</summary>
+internal static class SetRules
+{
+    /// <summary>Why a labelled disk does not belong to the roster; null when it does.</summary>
+    public static string? FindStranger(SetRoster roster, DiskLabel label) =>
+        label.Roster.StoreId != roster.StoreId
+            ? $"is a disk of the store {label.Roster.StoreId}, not of the store {roster.StoreId}"
+        : roster.Find(label.Node) is not { } entry ? $"is the disk of node {label.Node} of another machine"
+        : entry.Generation != label.Generation
+            ? $"is the former disk of node {label.Node}, which was replaced; it lacks later writes, so empty it to use "
+                + "it again"
+        : null;
+
+    /// <summary>Chooses the node that an empty folder replaces. Returns null if other folders explain all.</summary>
+    /// <param name="absent">The nodes without a disk.</param>
+    /// <param name="others">The other folders without a node. Their disks may come back.</param>
+    public static RosterEntry? ChooseNode(string folder, IReadOnlyList<RosterEntry> absent, IEnumerable<string> others)
+    {
+        string[] waiting = [.. others];
+        return absent.FirstOrDefault(entry => entry.Place.Folder == folder)
+            ?? (absent.Count > waiting.Length ? absent.First(entry => !waiting.Contains(entry.Place.Folder)) : null);
+    }
+
+    /// <summary>Why an empty folder is taken for the mount point of an unmounted disk; null when it is not.</summary>
+    public static string? FindUnmounted(RosterEntry replaced, FolderPlace place) =>
+        (replaced.Place, place) is ({ IsOnRoot: false }, { IsOnRoot: true }) or ({ IsMounted: true }, { IsMounted: false })
+            ? $"is empty, and no disk is mounted there, unlike before; nothing is written until the disk of node "
+                + $"{replaced.Node} or a new one is mounted"
+            : null;
+
+    /// <summary>Why these folders cannot become new disks; null when they can.</summary>
+    public static string? FindOnRoot(IEnumerable<FolderPlace> added, IEnumerable<FolderPlace> all) =>
+        added.FirstOrDefault(place => place.IsOnRoot) is { } onRoot
+        && all.FirstOrDefault(place => !place.IsOnRoot) is { } other
+            ? $"{onRoot.Folder} is on the root file system, but {other.Folder} is not, so its disk seems not to be "
+                + "mounted. Mount it, or leave the folder out"
+            : null;
+
+    /// <summary>Why the metadata store cannot go on without these nodes; null when it can.</summary>
+    public static string? FindMetadataLoss(SetRoster roster, IReadOnlyCollection<DataNodeId> lost) =>
+        roster.Members.Count(lost.Contains) is var count && 2 * count >= roster.Members.Count && count > 0
+            ? $"{count} of the {roster.Members.Count} disks with the metadata store are lost"
+            : null;
+
+    /// <summary>Why the other nodes cannot refill the replaced ones; null when they can.</summary>
+    /// <param name="lost">All nodes without their data, the replaced ones too.</param>
+    public static string? FindContentLoss(
+        ClusterLayout layout, IReadOnlyCollection<DataNodeId> replaced, IReadOnlyCollection<DataNodeId> lost)
+    {
+        foreach (PartitionEntry partition in layout.PartitionLayout.Partitions)
+        {
+            ReplicaEntry[] left = [.. partition.Replicas.Where(replica => !lost.Contains(NodeOf(replica)))];
+            if (partition.Replicas.Any(replica => replaced.Contains(NodeOf(replica)))
+                && !Array.Exists(left, replica => replica.Fragment is null)
+                && left.DistinctBy(replica => replica.Fragment).Count() < (partition.Coding?.Data ?? 1))
+            {
+                return $"the remaining disks cannot rebuild partition {partition.Id}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The number of metadata replicas on a machine with this many disks.</summary>
+    public static int MembersFor(int disks) => disks >= 5 ? 5 : 3;
+
+    /// <summary>Names a node that no disk of the machine has had.</summary>
+    public static DataNodeId NextNode(IEnumerable<DataNodeId> used) =>
+        used.Any() && used.MaxBy(node => node.Port) is var last
+            ? last with { Port = last.Port + 1 }
+            : ModeSettings.SingleNode;
+
+    private static DataNodeId NodeOf(ReplicaEntry replica) => new(replica.Hostname, replica.Port);
+}
