@@ -128,6 +128,9 @@ internal sealed class MemberCaller(
     private sealed class LeaderSearch(MemberCaller caller, LeaderCall call)
     {
         private readonly HashSet<DataNodeId> _asked = [];
+
+        // What the members that responded in this round gave as the leader; null stands for none.
+        private readonly HashSet<DataNodeId?> _hints = [];
         private readonly long _started = caller.Time.GetTimestamp();
         private TimeSpan _pause = caller.Limits.PauseMin;
         private DataNodeId? _unreached;
@@ -151,6 +154,7 @@ internal sealed class MemberCaller(
         public TimeSpan NextPause()
         {
             _asked.Clear();
+            _hints.Clear();
             var pause = _pause;
             _pause = _pause * 2 < caller.Limits.PauseMax ? _pause * 2 : caller.Limits.PauseMax;
             return pause;
@@ -160,6 +164,12 @@ internal sealed class MemberCaller(
         public async ValueTask<CallResult?> AskAsync(DataNodeId node, CancellationToken token)
         {
             _asked.Add(node);
+            if (_hints.Count > 0 && !_hints.Contains(node) && caller.Directory.IsSuspect(node))
+            {
+                // The others are replacing a silent leader. A call to it would outlast their election.
+                return null;
+            }
+
             Encode(node);
 
             // From here on a change is not cancelled: it may be in flight.
@@ -185,6 +195,7 @@ internal sealed class MemberCaller(
                     return new CallResult(CallEnd.Done, reply.Payload);
                 case ReplyStatus.NotLeader:
                     _named = reply.Leader;
+                    _hints.Add(reply.Leader);
                     caller.Directory.Hint(call.Shard, node, reply.Leader);
                     return null;
                 case ReplyStatus.Busy:

@@ -7,6 +7,7 @@ using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Ambry.Tests.Network;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
 
@@ -106,6 +107,19 @@ public sealed class RemoteShardTests : IAsyncDisposable
 
         (await submitted.InTimeAsync()).Error.ShouldBe(MetadataError.None);
         _members.Shards[0].EffectsOf(command).ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task A_leader_that_hangs_is_not_called_while_the_others_elect()
+    {
+        var shard = await OpenAsync(directoryTime: new FakeTimeProvider());
+        var hung = _members.Names[0];
+        _members.Script = (_, to, _) => to == hung ? WireFault.Hangs : WireFault.None;
+        (await shard.SubmitAsync(NextCommand(), Token).InTimeAsync()).Error.ShouldBe(MetadataError.Unavailable);
+        _members.Lead(0, null);
+
+        // A call to the old leader would leave the outcome unknown.
+        (await shard.SubmitAsync(NextCommand(), Token).InTimeAsync()).Error.ShouldBe(MetadataError.NoLeader);
     }
 
     [Fact]
@@ -336,9 +350,13 @@ public sealed class RemoteShardTests : IAsyncDisposable
 
     /// <summary>Of a process that knows all members, and who leads at this moment.</summary>
     private async Task<RemoteShard> OpenAsync(
-        SequentialIds? ids = null, ILocalMember? local = null, RemoteLimits? limits = null)
+        SequentialIds? ids = null,
+        ILocalMember? local = null,
+        RemoteLimits? limits = null,
+        TimeProvider? directoryTime = null)
     {
-        var directory = new MetadataDirectory([_members.Names[0]], RunningTime.Instance, NullLogger.Instance);
+        var directory = new MetadataDirectory(
+            [_members.Names[0]], directoryTime ?? RunningTime.Instance, NullLogger.Instance);
         var caller = new MemberCaller(
             directory,
             _members.ClientOf(null),
