@@ -1,5 +1,3 @@
-using Ambry.Protocol;
-
 namespace Ambry.Router;
 
 /// <summary>
