@@ -21,7 +21,7 @@ internal interface INodeComponents
 
     SharedClusterMap? SharedMap { get; }
 
-    NodeFence Fence { get; }
+    IProcessFence Fence { get; }
 
     ProcessMetadata MetadataStore { get; }
 

@@ -41,7 +41,7 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
 
     /// <exception cref="StartupException">Half a pair, a pair too short to be safe, or an unreadable file.</exception>
     public static async Task<RootCredentials> LoadAsync(
-        FileDisk disk, Func<string, string?> environment, CancellationToken token)
+        ISecretFolder disk, Func<string, string?> environment, CancellationToken token)
     {
         if (TryPair(environment, AccessKeyVariable, SecretKeyVariable) is { } given)
         {
@@ -74,11 +74,11 @@ internal sealed record RootCredentials(string AccessKey, string SecretKey, bool 
     }
 
     /// <summary>The file's bytes; null when there is none.</summary>
-    public static async ValueTask<byte[]?> ReadFileAsync(FileDisk disk, CancellationToken token)
+    public static async ValueTask<byte[]?> ReadFileAsync(ISecretFolder disk, CancellationToken token)
     {
         try
         {
-            return await disk.TryReadAllAsync(FileName, MaxFileBytes, token);
+            return await disk.TryReadSecretAsync(FileName, MaxFileBytes, token);
         }
         catch (InvalidDataException large)
         {

@@ -36,6 +36,9 @@ internal sealed record ServerOptions
 
     public required string DataFolder { get; init; }
 
+    /// <summary>The data folder, or all folders of the disk set.</summary>
+    public IReadOnlyList<string> Folders => DiskSet?.Folders ?? [DataFolder];
+
     public AcceptedLoss AcceptedLoss { get; init; }
 
     public string? FirstClusterMap { get; init; }

@@ -15,7 +15,7 @@ namespace Ambry.Disks;
 /// Folders that an older version left accessible are restricted on use, which protects everything below them: see
 /// <see cref="DiskPermissions"/>.
 /// </remarks>
-public sealed class FileDisk : IDisk, IDisposable
+public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
 {
     private readonly string _root;
     private readonly TimeProvider _time;
@@ -202,6 +202,9 @@ public sealed class FileDisk : IDisk, IDisposable
             file?.Dispose();
         }
     }
+
+    public ValueTask<byte[]?> TryReadSecretAsync(string path, int maxBytes, CancellationToken token) =>
+        this.TryReadAllAsync(path, maxBytes, token);
 
     /// <summary>Writes a small file atomically and durably, owner-only regardless of the folder's mode.</summary>
     public async ValueTask WriteSecretAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken token)

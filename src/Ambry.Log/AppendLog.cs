@@ -55,6 +55,9 @@ public sealed class AppendLog : IAppendLog
 
     public long SyncedLsn => _loop.SyncedLsn;
 
+    /// <summary>The first failure, after which no append succeeds; null before it.</summary>
+    public Exception? Fault => _queue.Fault;
+
     public long FirstLsn => _segments.Oldest.FirstLsn;
 
     public long UsedBytes => _segments.SealedBytes(_options.BytesOf) + _loop.UsedTailBytes;

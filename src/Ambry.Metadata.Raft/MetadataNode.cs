@@ -94,6 +94,10 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="IMetadataService.Allows"/>
+    public static bool IsAllowed(PeerRoles caller, ReadOnlyMemory<byte> request) =>
+        MetadataRights.Allows(caller, request);
+
     /// <summary>The members of all shards, as known here.</summary>
     public IReadOnlyList<MetadataMember> Members()
     {
@@ -136,7 +140,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         ?? ValueTask.FromResult(new MetadataAnswer(PeerError.ReplicaUnavailable, default));
 
     /// <inheritdoc/>
-    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => MetadataRights.Allows(caller, request);
+    public bool Allows(PeerRoles caller, ReadOnlyMemory<byte> request) => IsAllowed(caller, request);
 
     /// <inheritdoc/>
     public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) =>

@@ -12,14 +12,14 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     /// <summary>The content memory limit of the peer listener.</summary>
     public static long PeerContentBytes => MemoryBudget.OfProcess.PeerContentBytes;
 
-    public ServerOptions Options { get; } = options;
+    public ServerOptions Options { get; private set; } = options;
 
     public ILoggerFactory Logs { get; } = logs;
 
     /// <summary>Null disables metrics, which only a node without peers may do.</summary>
     public IMeterFactory? Meters { get; } = meters;
 
-    public ComponentLifetime Lifetime { get; } =
+    public ComponentLifetime Lifetime { get; private set; } =
         new(new WorkerRegistry(TimeProvider.System), logs.CreateLogger("Ambry.Host.Components"));
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -30,13 +30,29 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
 
     public ILogger WorkerLog { get; } = logs.CreateLogger("Ambry.Host.Workers");
 
+    /// <summary>Returns the same services and lifetime with other options.</summary>
+    public NodeContext With(ServerOptions changed)
+    {
+        var copy = (NodeContext)MemberwiseClone();
+        copy.Options = changed;
+        return copy;
+    }
+
+    /// <summary>Returns the context of one disk of a set, which has a lifetime of its own.</summary>
+    public NodeContext ForDisk(ServerOptions own)
+    {
+        NodeContext copy = With(own);
+        copy.Lifetime = new(Lifetime.Workers.For(own.DataFolder), Logs.CreateLogger("Ambry.Host.Components"));
+        return copy;
+    }
+
     /// <summary>Runs a worker until shutdown.</summary>
     public void Drive(string name, Func<CancellationToken, ValueTask<int>> runOnce, LoopInterval interval) =>
         Lifetime.Drive(name, runOnce, interval, Time, WorkerLog);
 
     /// <summary>`ambry dev` keeps 1.5 times its budget, because allocations do not fill the slabs completely.</summary>
     private static long PoolBytesOf(ServerOptions options) => options.IsDev
-        ? options.RouterMemoryBytes * 3 / 2
+        ? (options.RouterMemoryBytes * 3 / 2) + (options.DiskSet is null ? 0 : PeerContentBytes)
         : (options.Node is null ? 0 : PeerContentBytes)
             + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0);
 }

@@ -5,6 +5,11 @@ public sealed class WorkerRegistry(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, WorkerStatus> _workers = new(StringComparer.Ordinal);
+    private WorkerRegistry? _parent;
+    private string _place = "";
+
+    /// <summary>Returns a registry whose workers are listed here too, with the place after their names.</summary>
+    public WorkerRegistry For(string place) => new(time) { _parent = this, _place = place };
 
     /// <summary>Lists a worker. A name that is taken gets a number.</summary>
     /// <param name="backlog">Counts the waiting items. Any thread calls it, so it must not block.</param>
@@ -12,6 +17,11 @@ public sealed class WorkerRegistry(TimeProvider time)
     {
         lock (_gate)
         {
+            if (_parent?.Add($"{name} {_place}", backlog) is { } listed)
+            {
+                return _workers[listed.Name] = listed;
+            }
+
             string unique = name;
             for (int number = 2; _workers.ContainsKey(unique); number++)
             {
@@ -27,6 +37,15 @@ public sealed class WorkerRegistry(TimeProvider time)
         lock (_gate)
         {
             _workers.Remove(worker.Name);
+            _parent?.Remove(worker);
+        }
+    }
+
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _workers.Values.ToList().ForEach(Remove);
         }
     }
 

@@ -51,6 +51,9 @@ public sealed class ReplicationMetrics
             "For how long the replica that is longest behind a peer has been so");
     }
 
+    /// <summary>Stops reporting the lags of an engine whose node has closed.</summary>
+    public void Unregister(ReplicationEngine engine) => _engines.TryRemove(engine, out _);
+
     internal void Applied(string scope, long records) => _records.Add(records, Scope(scope));
 
     internal void Fetched(string scope, long bytes) => _bytes.Add(bytes, Scope(scope));

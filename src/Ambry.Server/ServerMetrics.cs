@@ -65,6 +65,9 @@ public sealed class ServerMetrics
             "Blobs that the replica lacks and could not fetch from a peer");
     }
 
+    /// <inheritdoc cref="StorageNodeSetup.MountPrefix"/>
+    internal string MountPrefix { get; init; } = "";
+
     internal bool TimesRequests => _duration.Enabled;
 
     /// <summary>Starts reporting the node's replicas and disks.</summary>
@@ -79,6 +82,8 @@ public sealed class ServerMetrics
 
     private static KeyValuePair<string, object?> Operation(PeerOperation operation) =>
         new("operation", Enum.GetName(operation));
+
+    private KeyValuePair<string, object?> Mount(string path) => new("mount", MountPrefix + path);
 
     private IEnumerable<Measurement<long>> CountBy(Func<StorageNode, IEnumerable<string>> states) =>
         _node is not { } node
@@ -100,21 +105,21 @@ public sealed class ServerMetrics
         _node is not { } node
             ? []
             : node.Disks.Where(disk => bytes(disk) != long.MaxValue).Select(disk =>
-                new Measurement<long>(bytes(disk), new("disk", disk.MountPath), new("mount", disk.MountPath)));
+                new Measurement<long>(bytes(disk), new("disk", MountPrefix + disk.MountPath), Mount(disk.MountPath)));
 
     private IEnumerable<Measurement<long>> DiskStates() =>
         from disk in _node?.Disks ?? []
         from state in Enum.GetValues<DiskState>()
         select new Measurement<long>(
-            disk.State == state ? 1 : 0, new("mount", disk.MountPath), new("state", state.ToString()));
+            disk.State == state ? 1 : 0, Mount(disk.MountPath), new("state", state.ToString()));
 
     private IEnumerable<Measurement<long>> Retentions() =>
         from disk in _node?.Maintenance.Compaction ?? []
         select new Measurement<long>(
-            (long)disk.ObjectRetention.TotalSeconds, new KeyValuePair<string, object?>("mount", disk.MountPath));
+            (long)disk.ObjectRetention.TotalSeconds, Mount(disk.MountPath));
 
     private IEnumerable<Measurement<long>> OfReplicas(Func<ReplicaStatus, long> value) =>
         from replica in _node?.Replicas ?? []
         select new Measurement<long>(
-            value(replica), new("partition", replica.Partition.Value), new("mount", replica.MountPath));
+            value(replica), new("partition", replica.Partition.Value), Mount(replica.MountPath));
 }

@@ -25,6 +25,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     private readonly DiskReplacer _replacer;
     private readonly ReplicaPositions? _positions;
     private readonly ServerMetrics _metrics;
+    private readonly ReplicationMetrics? _sharedMetrics;
     private readonly ILogger _logger;
 
     private StorageNode(StorageNodeSetup setup, StoreOpener opener, ReplicationEngine? replication, HostedSet hosted)
@@ -38,7 +39,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         Admission = new AdmissionGate(options.RequestsInFlightMax, options.BytesInFlightMax);
         ReplicationAdmission = new AdmissionGate(
             options.ReplicationRequestsInFlightMax, options.ReplicationBytesInFlightMax);
-        _metrics = setup.Meters is { } meters ? new ServerMetrics(meters) : ServerMetrics.None;
+        _metrics = setup.Meters is { } meters
+            ? new ServerMetrics(meters) { MountPrefix = setup.MountPrefix }
+            : ServerMetrics.None;
         IndexFlush = new IndexFlushWorker(() => [.. _state.Hosted.Replicas.Values], _logger);
         Maintenance = new NodeMaintenance(
             options.Maintenance, time, _logger, replication is null ? null : id => replication.RequestRepair(id));
@@ -49,6 +52,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         _layout = new LayoutFollower(_state, opener, replication, _workers, _logger);
         _replacer = new DiskReplacer(setup, opener);
         _positions = setup.Positions;
+        _sharedMetrics = replication is null ? null : setup.ReplicationMetrics;
     }
 
     public DataNodeId Id { get; }
@@ -226,6 +230,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
         await _layout.CloseAllAsync();
         _metrics.Unregister();
+        _sharedMetrics?.Unregister(Replication!);
         Log.Closed(_logger, Id);
     }
 
@@ -245,7 +250,8 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
             Time = setup.Time,
             Ids = setup.Ids,
             Logger = setup.Logger,
-            Metrics = setup.Meters is { } meters ? new ReplicationMetrics(meters) : ReplicationMetrics.None,
+            Metrics = setup.ReplicationMetrics
+                ?? (setup.Meters is { } meters ? new ReplicationMetrics(meters) : ReplicationMetrics.None),
             Observer = setup.Observer,
         });
 }

@@ -14,6 +14,12 @@ public sealed record StorageNodeSetup(
     /// <summary>Creates the meters of the node and its stores. Without it, metrics are not exported.</summary>
     public IMeterFactory? Meters { get; init; }
 
+    /// <summary>Precedes the mount paths in metrics, to tell the nodes of one process apart.</summary>
+    public string MountPrefix { get; init; } = "";
+
+    /// <summary>Shared by the nodes of one process. Without it, the node creates its own.</summary>
+    public ReplicationMetrics? ReplicationMetrics { get; init; }
+
     /// <summary>The pool for read buffers.</summary>
     public MemoryPool<byte> Pool { get; init; } = MemoryPool<byte>.Shared;
 

@@ -232,7 +232,7 @@ internal sealed class StoreOpener(
             Guid? mark = setup.Mounts is { } mounts
                 ? await mounts.AdmitAsync(opened, disk.MountPath, token)
                 : null;
-            _metrics.AddDisk(opened.Name, disk.MountPath);
+            _metrics.AddDisk(opened.Name, setup.MountPrefix + disk.MountPath);
             disk.OnOpened(opened, mark);
             opened = null;
             return true;

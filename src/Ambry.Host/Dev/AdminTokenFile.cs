@@ -3,6 +3,7 @@ using System.Text;
 using Ambry.Access;
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Node.DiskSets;
 
 namespace Ambry.Host.Dev;
 
@@ -25,11 +26,24 @@ internal static class AdminTokenFile
         using var disk = new FileDisk(folder);
         if (!disk.FileExists(FileName))
         {
-            string made = RandomNumberGenerator.GetString(Alphabet, Length);
-            await disk.WriteSecretAsync(FileName, Encoding.ASCII.GetBytes(made + "\n"), token);
+            await CreateAsync(disk, token);
         }
 
         return new AdminTokenSetting(
             AdminTokenSetting.FirstName, OperatorRight.Operate, null, Path.Combine(folder, FileName));
     }
+
+    /// <summary>Returns the token that all disks of a set hold, and creates it if missing.</summary>
+    /// <exception cref="StartupException">The file holds no usable token.</exception>
+    public static async Task<AdminTokenSetting> FindAsync(RunningSet set, CancellationToken token)
+    {
+        await (set.FindText(FileName) is null ? CreateAsync(set, token) : ValueTask.CompletedTask);
+        string text = set.FindText(FileName)!.Trim();
+        return AdminToken.FaultOf(text, null) is { } fault
+            ? throw new StartupException($"{set.Name}/{FileName} {fault}.")
+            : AdminTokenSetting.First(text);
+    }
+
+    private static ValueTask CreateAsync(ISecretFolder folder, CancellationToken token) => folder.WriteSecretAsync(
+        FileName, Encoding.ASCII.GetBytes(RandomNumberGenerator.GetString(Alphabet, Length) + "\n"), token);
 }

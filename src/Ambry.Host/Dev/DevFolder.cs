@@ -1,6 +1,7 @@
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Cluster;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 
 namespace Ambry.Host.Dev;
@@ -30,9 +31,15 @@ internal static class DevFolder
         HttpServers.CheckAddress(options.S3!.Listen, options.NameOf(S3Settings.Listen));
     }
 
-    /// <exception cref="StartupException">The disk is too small for a new store.</exception>
+    /// <exception cref="StartupException">The disk is too small for a new store, or is one of a set.</exception>
     public static void Prepare(FileDisk disk, ServerOptions options)
     {
+        if (disk.FileExists(DiskLabel.FileName))
+        {
+            throw new StartupException(
+                $"{disk.Name} is one disk of a set. Start 'ambry server' with all folders of the set.");
+        }
+
         if (!HoldsStore(options.DataFolder))
         {
             NewStoreSpace.Require(disk, options.SegmentBytes, options.MetadataStore.SegmentBytes);

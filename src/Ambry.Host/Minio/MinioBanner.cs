@@ -17,7 +17,7 @@ internal static class MinioBanner
             ("S3", options.Minio!.PublicUrl is { } url ? $"{s3.Listen.Url}, known as {url}" : s3.Listen.Url),
             ("Console", options.Console.LinkAt(options.Admin) ?? "off"),
             ("Admin", options.Admin.Url),
-            ("Data", options.DataFolder),
+            ("Data", string.Join(' ', options.Folders)),
             ("Region", s3.Gateway.Signatures.AcceptsAnyRegion ? "any" : s3.Gateway.Region),
             ("Domains", string.Join(", ", s3.Gateway.Domains.DefaultIfEmpty("none"))),
             ("Buckets", string.Join(", ", s3.Buckets.Select(bucket => bucket.Name).DefaultIfEmpty("none configured"))),

@@ -31,7 +31,8 @@ internal static class ContainerStart
             return $"the server runs as root: it may not become user {id} ({Marshal.GetLastPInvokeErrorMessage()}).";
         }
 
-        string? unusable = FindUnusable(options) ?? TakeFolder(options.DataFolder, id);
+        string? unusable = FindUnusable(options)
+            ?? options.Folders.Select(folder => TakeFolder(folder, id)).FirstOrDefault(folder => folder is not null);
         int chosen = unusable is null ? id : 0;
         return SetUsers(chosen, chosen, chosen) != 0
             ? throw new InvalidOperationException($"setresuid failed: {Marshal.GetLastPInvokeErrorMessage()}")
@@ -68,8 +69,9 @@ internal static class ContainerStart
             options.ClusterSecret?.File, options.PeerTls?.Key,
         ];
         return files.FirstOrDefault(file => Path.Exists(file) && Access(file, Read) != 0)
-            ?? (((string[])["lock", "mapping", "disk0"]).Select(name => Path.Combine(options.DataFolder, name))
-                .Any(part => Path.Exists(part) && Access(part, ReadWrite) != 0) ? options.DataFolder : null);
+            ?? options.Folders.FirstOrDefault(folder => ((string[])["lock", "mapping", "disk0"])
+                .Select(name => Path.Combine(folder, name))
+                .Any(part => Path.Exists(part) && Access(part, ReadWrite) != 0));
     }
 
     /// <summary>Changes only the folder itself, and only if it must. Returns it if it stays unusable.</summary>

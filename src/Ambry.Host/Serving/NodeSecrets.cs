@@ -6,6 +6,7 @@ using Ambry.Host.Encryption;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
+using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node;
 using Ambry.Node.Credentials;
@@ -19,13 +20,16 @@ namespace Ambry.Host.Serving;
 /// <summary>A node's root keys, key ring and cache of access keys.</summary>
 internal sealed class NodeSecrets
 {
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
     private readonly NodeContext _node;
-    private readonly FileDisk _disk;
+    private readonly ISecretFolder _disk;
     private readonly KeyRingFile _ring;
     private readonly AccessFollower? _access;
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private SecretMaintenance? _maintenance;
 
-    private NodeSecrets(NodeContext node, FileDisk disk, RootCredentials? root, KeyRingFile ring, SecretSeal seal)
+    private NodeSecrets(NodeContext node, ISecretFolder disk, RootCredentials? root, KeyRingFile ring, SecretSeal seal)
     {
         _node = node;
         _disk = disk;
@@ -60,18 +64,18 @@ internal sealed class NodeSecrets
     public KeyRingCheck? RingCheck { get; private set; }
 
     /// <exception cref="StartupException">The root keys or the key ring are unusable.</exception>
-    public static async Task<NodeSecrets> OpenAsync(NodeContext node, FileDisk disk, CancellationToken token)
+    public static async Task<NodeSecrets> OpenAsync(
+        NodeContext node, ISecretFolder disk, bool isAlone, bool hadStore, CancellationToken token)
     {
         RootCredentials? root = node.Options.S3 is null
             ? null
             : await RootCredentials.LoadAsync(disk, node.Options.Variables, token);
-        if (root is { IsNew: true } && disk.FileExists(FenceCopies.FileName))
+        if (root is { IsNew: true } && hadStore)
         {
             Log.RootKeysRenewed(
                 node.Logs.CreateLogger("Ambry.Host.Credentials"), $"{disk.Name}/{RootCredentials.FileName}");
         }
 
-        bool isAlone = node.Options.MetadataStore.Place == MetadataPlace.Local;
         var environment = await KeyRingCommand.ExtendEnvironmentAsync(
             node.Options.Encryption.RingCommand, node.Options.Variables, token);
         var ring = new KeyRingFile(disk, node.Options.KeyRing, environment);
@@ -81,10 +85,32 @@ internal sealed class NodeSecrets
 
     /// <summary>Checks the ring of a standalone process. The gateway of a cluster checks it when it opens.</summary>
     /// <exception cref="StartupException">The ring does not open the stored secrets.</exception>
-    public Task CheckRingAsync(ProcessMetadata metadata, NodeFence fence, CancellationToken token)
+    public Task CheckRingAsync(ProcessMetadata metadata, IProcessFence fence, CancellationToken token)
     {
         RingCheck = new KeyRingCheck(_node, Seal, _ring, fence);
-        return Seal.IsAlone ? RingCheck.RequireAsync(metadata.Settings!, token) : Task.CompletedTask;
+        return metadata.Place == MetadataPlace.Local
+            ? RingCheck.RequireAsync(metadata.Settings!, token)
+            : Task.CompletedTask;
+    }
+
+    /// <summary>Waits until the ring opens the secrets of a replicated store. A disk set then seals its own.</summary>
+    public async Task WaitForRingAsync(ISystemSettings settings, CancellationToken token)
+    {
+        await RingCheck!.WaitAsync(settings, token);
+        while (_node.Options.DiskSet is not null)
+        {
+            try
+            {
+                await (Seal.IsAlone ? RingCheck.MakeMissingRingAsync(token) : Task.CompletedTask);
+                await _maintenance!.SealSetAsync(settings, token);
+                return;
+            }
+            catch (IOException fault)
+            {
+                Node.Log.SecretsKept(_node.WorkerLog, fault.Message);
+                await Task.Delay(RetryPause, _node.Time, token);
+            }
+        }
     }
 
     public SignatureOptions SignatureOptionsOf(S3Options s3) => s3.Gateway.Signatures with
@@ -129,7 +155,7 @@ internal sealed class NodeSecrets
         {
             ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Credentials");
             var watcher = new AccessFileWatcher(path, _node.Options.Variables, () => FindIam(metadata), logger);
-            await watcher.OpenAsync(appliesNow: metadata.Place == MetadataPlace.Local, token);
+            await watcher.OpenAsync(appliesNow: Seal.IsAlone && metadata.Settings is not null, token);
             _node.Drive("access file", watcher.RunOnceAsync, AccessFileWatcher.Interval);
         }
     }
@@ -138,7 +164,7 @@ internal sealed class NodeSecrets
     public void Drive(ProcessMetadata metadata)
     {
         ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Credentials");
-        var maintenance = new SecretMaintenance(Seal, _ring, logger)
+        _maintenance = new SecretMaintenance(Seal, _ring, logger)
         {
             RootKeys = Root is { FromEnvironment: false } ? new RootKeyFile(_disk, Accounts!, logger) : null,
             Accounts = Accounts,
@@ -146,6 +172,6 @@ internal sealed class NodeSecrets
             Settings = () => metadata.Settings,
             Alone = () => metadata.Store as LocalMetadataStore,
         };
-        _node.Drive("secrets", maintenance.RunOnceAsync, SecretMaintenance.Interval);
+        _node.Drive("secrets", _maintenance.RunOnceAsync, SecretMaintenance.Interval);
     }
 }

@@ -34,7 +34,7 @@ namespace Ambry.Host.Serving;
 /// The components of one process: always the cluster map, and, by role, a storage node, a metadata store, and a router
 /// with the S3 gateway. Stop all requests before Dispose, which closes them top down.
 /// </summary>
-internal sealed class ServerNode : INodeComponents, IAsyncDisposable
+internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 {
     public const string LockFile = "lock";
 
@@ -47,23 +47,18 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>After this, a standalone process starts unready and opens its gateway later.</summary>
     private static readonly TimeSpan KeysLimit = TimeSpan.FromSeconds(30);
 
-    private readonly ServerOptions _options;
-    private readonly NodeContext _node;
+    private NodeContext _node;
 
     /// <summary>Null for `ambry dev`, which has no peers.</summary>
     private NodeNetwork? _network;
     private ImmutableArray<FileDisk> _disks = [];
-    private FileDisk? _folder;
+    private IDisk? _folder;
 
-    private ServerNode(NodeContext node)
-    {
-        _node = node;
-        _options = node.Options;
-    }
+    private ServerNode(NodeContext node) => _node = node;
 
     public ClusterMapStore Maps { get; private set; } = null!;
 
-    public NodeFence Fence { get; private set; } = null!;
+    public IProcessFence Fence { get; private set; } = null!;
 
     /// <summary>Null unless map edits are committed through a replicated metadata store.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
@@ -85,7 +80,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     public AccessLog? AccessLog { get; private set; }
 
-    /// <summary>Null without the data role.</summary>
+    /// <summary>Null without the data role, and in a disk set.</summary>
     public StorageNode? Storage { get; private set; }
 
     /// <summary>Null without the gateway role.</summary>
@@ -109,7 +104,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public NodeKms? Kms { get; private set; }
 
     /// <summary>See <see cref="FileDisk.ReadsMayBlock"/>; true if it holds for any disk.</summary>
-    public bool ReadsMayBlock => _disks.Any(static disk => disk.ReadsMayBlock);
+    public bool ReadsMayBlock =>
+        Disks?.Nodes.Any(static node => node.ReadsMayBlock) ?? _disks.Any(static disk => disk.ReadsMayBlock);
 
     /// <summary>The id generator.</summary>
     public IIdSource Ids => _node.Ids;
@@ -126,7 +122,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public string? WriteFault => Router?.WriteFault;
 
     /// <summary>One line per problem that needs an operator's attention but does not stop serving.</summary>
-    public IReadOnlyList<string> Warnings => _network?.Warnings ?? [];
+    public IReadOnlyList<string> Warnings => [.. _network?.Warnings ?? [], .. Disks?.Warnings ?? []];
+
+    private ServerOptions Options => _node.Options;
 
     /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
     /// <exception cref="StartupException">A resource is unusable or cannot be opened.</exception>
@@ -137,20 +135,22 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         IMeterFactory? meters,
         CancellationToken token) => Opening.RunAsync(
         new ServerNode(new NodeContext(options, logs, meters)),
-        (node, opening) => node.OpenComponentsAsync(disk => layer(node.Remember(disk)), opening),
+        (node, opening) => node.OpenComponentsAsync(layer, opening),
         options.DataFolder,
         token);
 
     /// <summary>Compacts every partition now; null while a round is running, or without the data role.</summary>
     public async Task<CompactionRound?> TryCompactAsync(CancellationToken token)
     {
-        if (Storage is null)
+        if (StorageNodes is not [_, ..] nodes)
         {
             return null;
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token, _node.Lifetime.Stopping);
-        return await Storage.Maintenance.TryCompactAsync(stop.Token);
+        CompactionRound?[] rounds =
+            await Task.WhenAll(nodes.Select(node => node.Maintenance.TryCompactAsync(stop.Token).AsTask()));
+        return rounds.Contains(null) ? null : new CompactionRound([.. rounds.SelectMany(round => round!.Stores)]);
     }
 
     /// <summary>
@@ -162,7 +162,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         // A job would take the drain for a fault of the store.
         await Jobs.DisposeAsync();
         await DeliverBucketLogsAsync();
-        await DrainMetadataAsync();
+        await (Disks is { IsAlone: true } ? Task.CompletedTask : DrainMetadataAsync());
         await (_network?.DrainAsync() ?? Task.CompletedTask);
     }
 
@@ -173,31 +173,46 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     public ValueTask DisposeAsync() => _node.Lifetime.DisposeAsync();
 
-    private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
+    private Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
-        MemoryBudget.OfProcess.Report(_options, _node.Logs.CreateLogger("Ambry.Host"));
+        MemoryBudget.OfProcess.Report(Options, _node.Logs.CreateLogger("Ambry.Host"));
         WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
-        FileDisk disk = _folder = LockFolder();
-        Secrets = await NodeSecrets.OpenAsync(_node, disk, token);
+        return Options.DiskSet is null
+            ? OpenFolderAsync(disk => layer(Remember(disk)), token)
+            : OpenSetAsync(layer, token);
+    }
+
+    private async Task OpenFolderAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
+    {
+        FileDisk disk = LockFolder();
+        _folder = disk;
+        bool isAlone = Options.MetadataStore.Place == MetadataPlace.Local;
+        Secrets = await NodeSecrets.OpenAsync(_node, disk, isAlone, disk.FileExists(FenceCopies.FileName), token);
         Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
-        Fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));
+        NodeFence fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));
+        Fence = fence;
         AccessLog = AccessLog.Open(_node);
-        _network = _options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
+        _network = Options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
 
         // Opening a log reserves space. A delete needs the metadata log, so that log is served first on a tight disk.
         // A Raft member opens last instead, because it calls its peers at once and must then listen.
-        bool isMember = _options.MetadataStore.Place == MetadataPlace.Member;
-        await (isMember ? Task.CompletedTask : OpenMetadataAsync(layer(disk), token));
-        if (_options.Has(NodeRole.Data))
+        bool isMember = Options.MetadataStore.Place == MetadataPlace.Member;
+        await (isMember ? Task.CompletedTask : OpenMetadataAsync(layer(disk), fence, token));
+        if (Options.Has(NodeRole.Data))
         {
-            Storage = await new NodeStorage(_node, Maps, Fence, layer).OpenAsync(disk, ReplicationClient(), token);
+            Storage = await new NodeStorage(_node, Maps, fence, layer).OpenAsync(disk, ReplicationClient(), token);
         }
 
-        await (isMember ? OpenMetadataAsync(layer(disk), token) : Task.CompletedTask);
-        await Fence.AdvanceFromAsync(MetadataStore, Storage, token);
+        await (isMember ? OpenMetadataAsync(layer(disk), fence, token) : Task.CompletedTask);
+        await fence.AdvanceFromAsync(MetadataStore, Storage, token);
         _network?.Listen(Storage, MetadataStore.Member, () => Maps.Live.Current.NodeCount);
         FollowSettings();
-        if (MetadataStore.Place == MetadataPlace.Local)
+        await OpenServicesAsync(token);
+    }
+
+    private async Task OpenServicesAsync(CancellationToken token)
+    {
+        if (Seal.IsAlone)
         {
             // A standalone process is ready when it has opened, unless its store has stopped meanwhile.
             await Secrets.WaitForKeysAsync(token).WaitAsync(KeysLimit, _node.Time, token)
@@ -205,18 +220,18 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         await Secrets.WatchAccessFileAsync(MetadataStore, token);
-        if (_options.Has(NodeRole.Gateway))
+        if (Options.Has(NodeRole.Gateway))
         {
             OpenGateway(await NodeKms.OpenVaultAsync(_node, token));
         }
 
         OpenMaintenance();
-        Jobs = _node.Lifetime.Own(new AdminJobs(
-            disk, new JobHost(this, _node.Time), _node.Time, _node.Ids, _node.Logs.CreateLogger("Ambry.Host.Jobs")));
+        ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Jobs");
+        Jobs = _node.Lifetime.Own(new AdminJobs(_folder!, new JobHost(this, _node.Time), _node.Time, Ids, logger));
         await Jobs.LoadAsync(token);
         if (_network is not null)
         {
-            var poller = new ClusterMapPoller(Maps, _network.Client, _options.Node, _node.Ids);
+            var poller = new ClusterMapPoller(Maps, ReplicationClient(), Options.Node, _node.Ids);
             _node.Drive("cluster map", poller.RunOnceAsync, MapInterval);
         }
     }
@@ -230,14 +245,14 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private FileDisk LockFolder()
     {
         // Followers read the log of a Raft member, so it keeps the page cache.
-        bool isDirect = !_options.CachesUploads && _options.MetadataStore.Place == MetadataPlace.Local;
+        bool isDirect = !Options.CachesUploads && Options.MetadataStore.Place == MetadataPlace.Local;
         var disk = _node.Lifetime.Own(
-            new FileDisk(_options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
+            new FileDisk(Options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
         _node.Lifetime.Own(disk.TryLock(LockFile)
-            ?? throw new StartupException($"{_options.DataFolder} is held by another ambry process."));
-        if (_options.IsDev)
+            ?? throw new StartupException($"{Options.DataFolder} is held by another ambry process."));
+        if (Options.IsDev)
         {
-            DevFolder.Prepare(disk, _options);
+            DevFolder.Prepare(disk, Options);
         }
 
         return disk;
@@ -246,25 +261,29 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private async Task<ClusterMapStore> OpenMapsAsync(FileDisk disk, CancellationToken token)
     {
         ILogger logger = _node.Logs.CreateLogger("Ambry.Host.ClusterMap");
-        return _options.IsDev
+        return Options.IsDev
             ? ClusterMapStore.Fixed(disk, await DevLayout.LoadAsync(disk, token), logger)
-            : await ClusterMapStore.OpenAsync(disk, _options.FirstClusterMap, _options.DataCenter, logger, token);
+            : await ClusterMapStore.OpenAsync(disk, Options.FirstClusterMap, Options.DataCenter, logger, token);
     }
 
-    private async Task OpenMetadataAsync(IDisk disk, CancellationToken token)
+    private ProcessMetadataSetup ToMetadataSetup(IMetadataClient? peers) =>
+        new(peers, Options.Durability, Options.S3 is not null, Ids, _node.Time, _node.Logs, _node.Meters)
+        {
+            Workers = Workers,
+        };
+
+    private async Task OpenMetadataAsync(IDisk disk, NodeFence fence, CancellationToken token)
     {
-        var setup = new ProcessMetadataSetup(
-            _network?.Client, _options.Durability, _options.S3 is not null, Ids, _node.Time, _node.Logs, _node.Meters);
         MetadataStore = new ProcessMetadata(
-            _options.MetadataStore, setup with { Check = Fence.Metadata, Workers = Workers });
-        await Fence.BeforeMetadataAsync(Storage, token);
+            Options.MetadataStore, ToMetadataSetup(_network?.Client) with { Check = fence.Metadata });
+        await fence.BeforeMetadataAsync(Storage, token);
         try
         {
-            await MetadataStore.OpenOwnAsync(_node.Lifetime, disk, _options.Node, token);
+            await MetadataStore.OpenOwnAsync(_node.Lifetime, disk, Options.Node, token);
         }
         catch (Exception damage) when (damage is MetadataLostException or CorruptRecordException)
         {
-            throw Fence.Metadata.Refuse(damage.Message);
+            throw fence.Metadata.Refuse(damage.Message);
         }
 
         await Secrets.CheckRingAsync(MetadataStore, Fence, token);
@@ -274,7 +293,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private void FollowSettings()
     {
         Secrets.Follow(MetadataStore);
-        if (_options.MetadataStore.Place is MetadataPlace.Member or MetadataPlace.Client)
+        if (Options.MetadataStore.Place is MetadataPlace.Member or MetadataPlace.Client)
         {
             MetadataStore.Follow(
                 SharedClusterMap.SettingName, (settings, _, stop) => ShareMap(settings).RefreshAsync(stop));
@@ -290,7 +309,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private void OpenGateway(VaultTransit? vault)
     {
         Router = CreateRouter();
-        if (_options.S3 is not { } s3)
+        if (Options.S3 is not { } s3)
         {
             return;
         }
@@ -320,7 +339,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         await Secrets.WaitForKeysAsync(token);
         ShardedMetadataStore store = await MetadataStore.StoreAsync(token);
         await Fence.WaitForMarkAsync(token);
-        await (Seal.IsAlone ? Task.CompletedTask : Secrets.RingCheck!.WaitAsync(store.Settings, token));
+        bool isChecked = MetadataStore.Place == MetadataPlace.Local;
+        await (isChecked ? Task.CompletedTask : Secrets.WaitForRingAsync(store.Settings, token));
         return store;
     }
 
@@ -352,22 +372,24 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         ILogger<BlobRouter> logger = _node.Logs.CreateLogger<BlobRouter>();
         var router = new BlobRouter(
-            Maps.Live, BlobClient(), _options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
+            Maps.Live, BlobClient(), Options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
         S3Component.DriveDiscards(_node.Lifetime, router, _node.Time, _node.WorkerLog);
         return router;
     }
 
     private IPeerClient BlobClient() => (_network, Storage) switch
     {
+        _ when _setPeers is not null => _setPeers,
         (null, _) => LocalClient(),
         (_, null) => _network.Client,
         _ => new LocalFirstPeerClient(
             Storage.Id, LocalClient(), _network.Client, _node.Content, NodeContext.PeerContentBytes, _node.Time),
     };
 
-    private IReplicationClient ReplicationClient() => _network is null ? LocalClient() : _network.Client;
+    private IReplicationClient ReplicationClient() =>
+        _setPeers ?? (IReplicationClient?)_network?.Client ?? LocalClient();
 
-    private InProcessPeerClient LocalClient() => new(id => id == _options.Node ? Storage : null);
+    private InProcessPeerClient LocalClient() => new(id => id == Options.Node ? Storage : null);
 
     /// <summary>Leadership that is not transferred in time moves by election.</summary>
     private async Task DrainMetadataAsync()
@@ -388,8 +410,10 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     private string? FaultOfStorage() => Storage switch
     {
+        _ when Disks is { Nodes: [] } => $"no disk serves: {string.Join("; ", Disks.Warnings)}",
+
         // `ambry dev` has one disk, so further faults repeat the first.
-        { Health: { IsReady: false } health } => _options.IsDev ? health.Faults[0] : string.Join("; ", health.Faults),
+        { Health: { IsReady: false } health } => Options.IsDev ? health.Faults[0] : string.Join("; ", health.Faults),
         { Id: var id } when !IsInMap(id) => $"the cluster map has no node {id}",
         _ => null,
     };

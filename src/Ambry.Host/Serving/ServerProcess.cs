@@ -81,7 +81,7 @@ internal sealed class ServerProcess(ServerOptions options)
         using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, logs);
         AdminEndpoint.Serve(admin, dispatcher, access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
-        if (options.IsDev)
+        if (options is { IsDev: true, DiskSet: null })
         {
             DevFolder.CheckFirstStart(options);
         }
@@ -94,13 +94,15 @@ internal sealed class ServerProcess(ServerOptions options)
             view.Monitor = node.StartMonitor(view);
             if (options is { IsDev: true, AdminTokens: [] })
             {
-                AdminTokenSetting generated = await AdminTokenFile.FindAsync(options.DataFolder, stop);
+                AdminTokenSetting generated = await (node.Disks is { } set
+                    ? AdminTokenFile.FindAsync(set, stop)
+                    : AdminTokenFile.FindAsync(options.DataFolder, stop));
                 access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
             }
 
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
-            await using BackgroundLoop? folders = options.Minio is null
+            await using BackgroundLoop? folders = options is { Minio: null } or { DiskSet: not null }
                 ? null
                 : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)

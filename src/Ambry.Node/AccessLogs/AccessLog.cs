@@ -46,10 +46,11 @@ internal sealed class AccessLog(
     public long DroppedCount => _categories.Sum(category => category.Dropped);
 
     /// <summary>The log has disk threads of its own, so that the metadata log never queues behind it.</summary>
-    public static AccessLog Open(NodeContext node)
+    public static AccessLog Open(NodeContext node) => Open(node, node.Lifetime.Own(
+        new FileDisk(node.Options.DataFolder, new FileDiskOptions { ReadThreads = 1, WriteThreads = 1 })));
+
+    public static AccessLog Open(NodeContext node, IDisk disk)
     {
-        var disk = node.Lifetime.Own(
-            new FileDisk(node.Options.DataFolder, new FileDiskOptions { ReadThreads = 1, WriteThreads = 1 }));
         var log = node.Lifetime.Own(new AccessLog(disk, node.Options.AccessLog, node.Ids, node.Time, node.WorkerLog));
         if (node.Meters is { } meters)
         {

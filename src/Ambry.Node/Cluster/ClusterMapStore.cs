@@ -18,7 +18,7 @@ internal sealed class ClusterMapStore : IDisposable
     public const int JsonBytesMax = ClusterLayout.JsonBytesMax;
 
     private readonly SemaphoreSlim _gate = new(1, 1);
-    private readonly IDisk _disk;
+    private readonly Func<ClusterLayout, ReadOnlyMemory<byte>, Task> _write;
     private readonly ILogger _logger;
     private Func<ClusterView, CancellationToken, ValueTask> _follow = static (_, _) => ValueTask.CompletedTask;
     private volatile byte[] _json;
@@ -26,12 +26,19 @@ internal sealed class ClusterMapStore : IDisposable
     private volatile string? _followFault;
     private bool _isFixed;
 
-    private ClusterMapStore(IDisk disk, ClusterView first, ILogger logger)
+    /// <param name="write">Makes a map and its JSON durable.</param>
+    /// <param name="first">Durable already.</param>
+    public ClusterMapStore(Func<ClusterLayout, ReadOnlyMemory<byte>, Task> write, ClusterView first, ILogger logger)
     {
-        _disk = disk;
+        _write = write;
         _logger = logger;
         _json = first.Layout.ToJson();
         Live = new LiveClusterMap(first);
+    }
+
+    private ClusterMapStore(IDisk disk, ClusterView first, ILogger logger)
+        : this((_, json) => disk.WriteAtomicAsync(FileName, json, CancellationToken.None).AsTask(), first, logger)
+    {
     }
 
     public LiveClusterMap Live { get; }
@@ -228,7 +235,8 @@ internal sealed class ClusterMapStore : IDisposable
     private async ValueTask TakeAsync(ClusterView next, CancellationToken token)
     {
         byte[] json = next.Layout.ToJson();
-        await _disk.WriteAtomicAsync(FileName, json, token);
+        token.ThrowIfCancellationRequested();
+        await _write(next.Layout, json);
 
         // The map is committed, so ignore cancellation: a half-applied change is worse than a slow one.
         _json = json;

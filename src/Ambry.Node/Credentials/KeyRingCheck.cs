@@ -23,13 +23,13 @@ internal sealed class KeyRingCheck
     private readonly NodeContext _node;
     private readonly SecretSeal _seal;
     private readonly KeyRingFile _file;
-    private readonly NodeFence _fence;
+    private readonly IProcessFence _fence;
     private readonly ILogger _logger;
     private volatile IReadOnlyList<SealedSecret> _unreadable = [];
     private volatile string? _fault;
     private volatile Count? _counted;
 
-    public KeyRingCheck(NodeContext node, SecretSeal seal, KeyRingFile file, NodeFence fence)
+    public KeyRingCheck(NodeContext node, SecretSeal seal, KeyRingFile file, IProcessFence fence)
     {
         (_node, _seal, _file, _fence) = (node, seal, file, fence);
         _logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
@@ -63,10 +63,16 @@ internal sealed class KeyRingCheck
             throw new StartupException(fault);
         }
 
+        await MakeMissingRingAsync(token);
+    }
+
+    /// <summary>Call it only after the check has passed.</summary>
+    public async Task MakeMissingRingAsync(CancellationToken token)
+    {
         if (_seal.Ring is null)
         {
             _seal.Ring = await _file.ReadOrMakeAsync(token);
-            if (_fence.Metadata is { HadRecords: true, Restored: null } && _unreadable.Count == 0)
+            if (_fence is { HadRecords: true, Restored: null } && _unreadable.Count == 0)
             {
                 Log.KeyRingRenewed(_logger, _file.Origin);
             }
@@ -132,7 +138,7 @@ internal sealed class KeyRingCheck
                 + (more.Length > 0 ? $" and {more.Length} more" : "");
 
             // A restore has asked for the keys already, unless it was told to go on without them.
-            if (!_node.Options.AcceptedLoss.HasFlag(AcceptedLoss.Keys) && (_fence.Metadata.Restored is not { } restore
+            if (!_node.Options.AcceptedLoss.HasFlag(AcceptedLoss.Keys) && (_fence.Restored is not { } restore
                 || (restore.AreKeysChecked && lost.Any(secret => secret.IsBackedUp))))
             {
                 return $"{loss}. Put the key back from a copy, and keep the keys that the ring has. Or start once with "

@@ -10,7 +10,7 @@ namespace Ambry.Node.Credentials;
 /// Loads the key ring from the environment, else the configured file, else a file in the data folder. Immutable.
 /// </summary>
 /// <param name="configured">Null when no file is configured.</param>
-internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string, string?> environment)
+internal sealed class KeyRingFile(ISecretFolder disk, string? configured, Func<string, string?> environment)
 {
     public const string Variable = "AMBRY_KEY_RING";
 
@@ -38,7 +38,7 @@ internal sealed class KeyRingFile(FileDisk disk, string? configured, Func<string
             return Parse(TextFile.Decode(named), configured);
         }
 
-        return await disk.TryReadAllAsync(FileName, FileBytesMax, token) is { } kept
+        return await disk.TryReadSecretAsync(FileName, FileBytesMax, token) is { } kept
             ? Parse(TextFile.Decode(kept), $"{disk.Name}/{FileName}")
             : null;
     }

@@ -10,7 +10,7 @@ namespace Ambry.Node.Credentials;
 /// Reloads the root keys when <see cref="RootCredentials.FileName"/> changes at run time. An invalid file leaves the
 /// current keys active. One caller at a time.
 /// </summary>
-internal sealed class RootKeyFile(FileDisk disk, CredentialCache accounts, ILogger logger)
+internal sealed class RootKeyFile(ISecretFolder disk, CredentialCache accounts, ILogger logger)
 {
     /// <summary>The same interval as for reloading certificates.</summary>
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));

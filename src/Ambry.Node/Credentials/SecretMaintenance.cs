@@ -19,6 +19,7 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10));
 
     private string? _logged;
+    private volatile string? _sealedWith;
 
     /// <summary>Null when root keys come from the environment, or the process serves no S3.</summary>
     public RootKeyFile? RootKeys { get; init; }
@@ -50,6 +51,11 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
                 await Check.RecountAsync(settings, token);
             }
 
+            if (seal.IsAlone && _sealedWith is not null && Settings() is { } replicated)
+            {
+                await SealSetAsync(replicated, token);
+            }
+
             return Alone() is { } metadataStore && await SealAsync(metadataStore, token) ? 1 : 0;
         }
         catch (Exception fault) when (fault is StartupException or IOException)
@@ -62,6 +68,27 @@ internal sealed class SecretMaintenance(SecretSeal seal, KeyRingFile ringFile, I
             }
 
             return 0;
+        }
+    }
+
+    /// <summary>
+    /// Seals the secrets of a disk set with the ring's first key, before its gateway opens. On one machine each new key
+    /// is followed from then on. Several machines switch keys only when an operator confirms that all have the new one.
+    /// </summary>
+    /// <exception cref="IOException">The metadata store does not answer just now.</exception>
+    public async Task SealSetAsync(ISystemSettings settings, CancellationToken token)
+    {
+        if (seal.Ring is not { } ring || ring.FirstId == _sealedWith
+            || (!seal.IsAlone && await SealingRecord.FindAsync(settings, token) is not null))
+        {
+            return;
+        }
+
+        SealReport report = await new SecretSealing(settings, seal).RunAsync(token);
+        _sealedWith = report.Fault is null ? report.KeyId : throw new IOException(report.Fault);
+        if (report.Sealed > 0)
+        {
+            Log.SecretsSealed(logger, report.Sealed, report.KeyId);
         }
     }
 

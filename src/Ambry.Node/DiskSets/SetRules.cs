@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Protocol;
 
@@ -15,6 +16,44 @@ internal static class SetRules
         : entry.Generation != label.Generation
             ? $"is the former disk of node {label.Node}, which was replaced; it lacks later writes, so empty it to use "
                 + "it again"
+        : null;
+
+    /// <summary>Returns the entry that a folder of a running set gets, or why the folder waits.</summary>
+    /// <param name="absent">The nodes without a disk.</param>
+    /// <param name="others">The other folders without a node.</param>
+    public static (RosterEntry? Entry, string? Fault) Admit(
+        FolderFacts facts,
+        SetRoster roster,
+        ClusterLayout layout,
+        IReadOnlyList<RosterEntry> absent,
+        IEnumerable<string> others)
+    {
+        if (facts is { Kind: FolderKind.Labelled, Label: { } label })
+        {
+            return FindStranger(roster, label) is { } strange ? (null, strange)
+                : absent.FirstOrDefault(entry => entry.Node == label.Node) is { } own
+                    ? (own with { Place = facts.Place }, null)
+                : (null, $"is a copy of the disk of node {label.Node}");
+        }
+
+        if (facts.Kind is not (FolderKind.Empty or FolderKind.Unfinished or FolderKind.Remains)
+            || ChooseNode(facts.Folder, absent, others) is not { } replaced)
+        {
+            return (null, facts.State);
+        }
+
+        // A replaced disk can never return, so none is replaced while the store needs one of the lost disks.
+        DataNodeId[] lost = [.. absent.Select(entry => entry.Node)];
+        string? loss = FindMetadataLoss(roster, lost) ?? FindContentLoss(layout, [replaced.Node], lost);
+        string? fault = FindUnmounted(replaced, facts.Place) ?? FindTooSmall(facts)
+            ?? (loss is null ? null : $"{facts.State}, and is not filled because {loss}");
+        return fault is null
+            ? (replaced with { Generation = replaced.Generation + 1, Place = facts.Place }, null)
+            : (null, fault);
+    }
+
+    public static string? FindTooSmall(FolderFacts facts) => facts.TotalBytes < DiskSetLayout.DiskBytesMin
+        ? $"has {facts.TotalBytes / 1_000_000} MB, but a disk of a set needs {DiskSetLayout.DiskBytesMin / 1_000_000} MB"
         : null;
 
     /// <summary>Chooses the node that an empty folder replaces. Returns null if other folders explain all.</summary>

@@ -16,19 +16,26 @@ internal static class SetWrites
             disk => disk.WriteAtomicAsync(DiskLabel.FileName, label.ToBytes(), default).AsTask(), !isFirst);
 
     /// <summary>Checks that the disk writes and syncs. A full disk passes, because it still serves reads.</summary>
-    public static Task ProbeAsync(this SetFolder folder) => folder.WriteAsync(async disk =>
-    {
-        const string Name = ".ambry.probe";
-        try
+    public static Task ProbeAsync(this SetFolder folder) => UnlessFullAsync(folder.WriteAsync(
+        async disk =>
         {
-            using IDiskFile file = disk.Open(Name, create: true);
+            using IDiskFile file = disk.Open(".ambry.probe", create: true);
             await file.WriteAndSyncAsync(0, [new byte[1]], default);
-        }
-        catch (DiskException full) when (full.Fault == DiskFault.Full)
+        },
+        needsLabel: false));
+
+    /// <summary>Gives a disk with data the newest label, map and files. A full one may keep its older ones.</summary>
+    public static async Task RefreshAsync(
+        this SetFolder folder, FolderFacts facts, DiskLabel label, ClusterLayout layout, SharedFiles files)
+    {
+        Task labelling = folder.WriteLabelAsync(label, isFirst: facts.Kind == FolderKind.SingleStore);
+        await (facts.Kind == FolderKind.Labelled ? UnlessFullAsync(labelling) : labelling);
+        await UnlessFullAsync(folder.WriteFilesAsync(files.DueOn(facts)));
+        if (facts.Layout?.Version != layout.Version)
         {
-            return;
+            await UnlessFullAsync(folder.WriteMapAsync(layout.ToJson()));
         }
-    });
+    }
 
     public static Task WriteMapAsync(this SetFolder folder, ReadOnlyMemory<byte> json) =>
         folder.WriteAsync(disk => disk.WriteAtomicAsync(DevLayout.FileName, json, default).AsTask());
@@ -75,6 +82,18 @@ internal static class SetWrites
     {
         await folder.PrepareAsync(facts, label with { State = LabelState.Joining }, layout, files);
         await folder.WriteLabelAsync(label with { State = LabelState.Complete });
+    }
+
+    private static async Task UnlessFullAsync(Task write)
+    {
+        try
+        {
+            await write;
+        }
+        catch (IOException full) when (DiskException.FaultOf(full) == DiskFault.Full)
+        {
+            return;
+        }
     }
 
     /// <summary>Nothing proves that the remains are worthless, so the operator deletes them.</summary>

@@ -35,6 +35,9 @@ internal sealed class SharedFiles
     /// <summary>Returns null if no disk has had the file.</summary>
     public string? Find(string name) => _files.GetValueOrDefault(name)?.Text;
 
+    public SharedFiles With(string name, string text) =>
+        new(_files.SetItem(name, new FileCopy(text, DateTime.MaxValue))) { RingFault = RingFault };
+
     /// <summary>Takes the copies of these disks. A file without a usable copy stays as it is.</summary>
     public SharedFiles Update(IReadOnlyList<FolderFacts> disks)
     {

@@ -36,6 +36,9 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
     /// <summary>Why a rejoining member waits; null unless it found all members empty.</summary>
     public string? Fault => _isRejoining ? _emptyGroup : null;
 
+    /// <summary>Why the open log takes no more records; null when it does.</summary>
+    public string? LogFault => _log?.Fault?.Message;
+
     public long MembershipIndexMin => IsAccepted ? 0 : _expected?.MembershipIndex ?? 0;
 
     /// <summary>Whether the metadata store had records when it opened.</summary>

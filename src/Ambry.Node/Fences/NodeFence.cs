@@ -16,7 +16,7 @@ namespace Ambry.Node.Fences;
 /// Checks a starting node against its <see cref="Fence"/>, and advances the fence once the start has passed. Dispose it
 /// after the metadata store and the storage node, so that it records their final positions. Thread safe.
 /// </summary>
-internal sealed class NodeFence : IAsyncDisposable
+internal sealed class NodeFence : IProcessFence, IAsyncDisposable
 {
     /// <summary>After a crash, a rollback by less goes unnoticed. A write costs two syncs on each disk.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -29,7 +29,7 @@ internal sealed class NodeFence : IAsyncDisposable
     private readonly ClusterMapStore _maps;
     private readonly FenceCopies _copies;
     private readonly ILogger _logger;
-    private volatile ProcessMetadata? _metadata;
+    private volatile IFencedMetadata? _metadata;
     private volatile StorageNode? _storage;
     private volatile IReadOnlyList<string> _lostKeys;
 
@@ -56,7 +56,10 @@ internal sealed class NodeFence : IAsyncDisposable
 
     public ContentCheck Content { get; }
 
-    /// <inheritdoc cref="Fence.LostKeys"/>
+    public RestoreMark? Restored => Metadata.Restored;
+
+    public bool HadRecords => Metadata.HadRecords;
+
     public IReadOnlyList<string> LostKeys
     {
         get => _lostKeys;
@@ -103,7 +106,7 @@ internal sealed class NodeFence : IAsyncDisposable
     }
 
     /// <summary>Ends the start's checks: writes the fence, and keeps it up to date from now on.</summary>
-    public async Task AdvanceFromAsync(ProcessMetadata metadata, StorageNode? storage, CancellationToken token)
+    public async Task AdvanceFromAsync(IFencedMetadata metadata, StorageNode? storage, CancellationToken token)
     {
         _hasRestoreMark = Metadata.Restored is not null;
         (_storage, _metadata) = (storage, metadata);
@@ -116,7 +119,6 @@ internal sealed class NodeFence : IAsyncDisposable
         _node.Drive("fence", RunOnceAsync, Interval);
     }
 
-    /// <summary>Records the present positions. A failure is logged: an older fence only detects less.</summary>
     public async Task AdvanceAsync()
     {
         await _gate.WaitAsync(CancellationToken.None);
@@ -141,7 +143,6 @@ internal sealed class NodeFence : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the metadata store records an accepted loss, before which no scan may run.</summary>
     public async Task WaitForMarkAsync(CancellationToken token)
     {
         while (Metadata.IsRolledBack)
@@ -206,7 +207,7 @@ internal sealed class NodeFence : IAsyncDisposable
             Sequence = _written.Sequence,
             Node = _copies.Node,
             MapVersion = (_storage?.View ?? _maps.Live.Current).Layout.Version,
-            Metadata = Metadata.PositionOf(metadata.MembershipIndex),
+            Metadata = Metadata.PositionOf(metadata.Member?.MembershipIndex ?? 0),
             LostMetadata = Metadata.Lost,
             IsRejoining = Metadata.IsRejoining,
             IsRolledBack = Metadata.IsRolledBack,

@@ -21,7 +21,7 @@ internal sealed class MetadataMaintenance(
     IBlobRouter router,
     IBlobListing listing,
     SecretSeal seal,
-    NodeFence fence)
+    IProcessFence fence)
 {
     private const double PollSecondsMax = 15;
 

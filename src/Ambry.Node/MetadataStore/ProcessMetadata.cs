@@ -5,7 +5,6 @@ using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage;
-using Ambry.Network;
 using Ambry.Node.Fences;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
@@ -17,7 +16,7 @@ namespace Ambry.Node.MetadataStore;
 /// This process's access to the metadata store: a local store, a Raft member or only a client. The client opens in the
 /// background, because the members may start later than this process. Thread safe once opened.
 /// </summary>
-internal sealed class ProcessMetadata
+internal sealed class ProcessMetadata : IFencedMetadata
 {
     /// <summary>Below the data folder.</summary>
     internal const string Folder = "mapping";
@@ -50,11 +49,8 @@ internal sealed class ProcessMetadata
 
     public MetadataPlace Place => _settings.Place;
 
-    /// <summary>Null unless this process is a Raft member.</summary>
+    /// <summary>Null unless this process is a Raft member. The members of a disk set belong to its nodes.</summary>
     public MetadataNode? Member { get; private set; }
-
-    /// <summary>See <see cref="MetadataNode.MembershipIndex"/>; 0 unless this process is a Raft member.</summary>
-    public long MembershipIndex => Member?.MembershipIndex ?? 0;
 
     /// <summary>Null until it is open, and where there is none.</summary>
     public ISystemSettings? Settings => Store?.Settings;
@@ -87,6 +83,8 @@ internal sealed class ProcessMetadata
         }
     }
 
+    private IReadOnlyList<MetadataNode> Members => _setup.Local?.Members ?? (Member is null ? [] : [Member]);
+
     /// <summary>Subscribes a component to the settings with a prefix. Call before <see cref="Drive"/>.</summary>
     public void Follow(string prefix, SettingsRefresh refresh) =>
         _followers.Add((prefix, refresh));
@@ -99,11 +97,11 @@ internal sealed class ProcessMetadata
         {
             case MetadataPlace.Local:
                 _local = lifetime.Own(await LocalMetadataStore.OpenAsync(
-                    disk, Folder, ToOptions(), _setup.Time, _setup.Logs, token));
+                    disk, Folder, ToOptions(_setup.Check), _setup.Time, _setup.Logs, token));
                 _opened.SetResult(_local);
                 break;
             case MetadataPlace.Member:
-                Member = lifetime.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value), token));
+                Member = lifetime.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value, _setup.Check), token));
                 break;
             default:
                 break;
@@ -124,17 +122,35 @@ internal sealed class ProcessMetadata
     }
 
     /// <summary>Whether this process leads a shard; always true for an unreplicated store.</summary>
-    public bool Leads(int shard) => _local is not null || (Member?.Leads(shard) ?? false);
+    public bool Leads(int shard) => _local is not null || Members.Any(member => member.Leads(shard));
 
     /// <summary>Waits until the metadata store is available.</summary>
     public Task<ShardedMetadataStore> StoreAsync(CancellationToken token) => _opened.Task.WaitAsync(token);
 
     /// <summary>Transfers leadership, so that clients do not wait for an election.</summary>
-    public ValueTask DrainAsync(CancellationToken token) => Member?.DrainAsync(token) ?? ValueTask.CompletedTask;
+    public async ValueTask DrainAsync(CancellationToken token) =>
+        await Task.WhenAll(Members.Select(member => member.DrainAsync(token).AsTask()));
+
+    /// <summary>The setup of a Raft member in this process.</summary>
+    public MetadataNodeSetup ToMember(IDisk disk, DataNodeId self, MetadataCheck? check) => new()
+    {
+        Disk = disk,
+        Folder = Folder,
+        Options = ToOptions(check),
+        Self = self,
+        FirstMembers = _settings.Members,
+        MembershipIndexMin = check?.MembershipIndexMin ?? 0,
+        RefuseEmptyGroup = check is { IsRejoining: true } ? check.OnEmptyGroup : null,
+        ElectionTimeout = _settings.ElectionTimeout,
+        Client = _setup.Peers!,
+        Ids = _setup.Ids,
+        Time = _setup.Time,
+        Logs = _setup.Logs,
+    };
 
     private string? FaultOfCluster() => _cluster switch
     {
-        null => "the metadata store has not answered yet",
+        null => _setup.Local?.MemberFault ?? "the metadata store has not answered yet",
         { IsReady: false } => "the metadata store does not answer: shards have no leader, or no member can be reached",
         _ => null,
     };
@@ -175,28 +191,12 @@ internal sealed class ProcessMetadata
         }
     }
 
-    private MetadataOptions ToOptions() => _settings.ToOptions() with
+    private MetadataOptions ToOptions(MetadataCheck? check) => _settings.ToOptions() with
     {
         Durability = _setup.Durability,
         Metrics = _metrics,
         Workers = _setup.Workers,
-        OnLogOpened = _setup.Check is { } check ? check.OnLogOpened : null,
-    };
-
-    private MetadataNodeSetup ToMember(IDisk disk, DataNodeId self) => new()
-    {
-        Disk = disk,
-        Folder = Folder,
-        Options = ToOptions(),
-        Self = self,
-        FirstMembers = _settings.Members,
-        MembershipIndexMin = _setup.Check?.MembershipIndexMin ?? 0,
-        RefuseEmptyGroup = _setup.Check is { IsRejoining: true } check ? check.OnEmptyGroup : null,
-        ElectionTimeout = _settings.ElectionTimeout,
-        Client = _setup.Peers!,
-        Ids = _setup.Ids,
-        Time = _setup.Time,
-        Logs = _setup.Logs,
+        OnLogOpened = check is null ? null : check.OnLogOpened,
     };
 
     private ClusterMetadataSetup ToCluster() => new()
@@ -206,7 +206,7 @@ internal sealed class ProcessMetadata
         Ids = _setup.Ids,
         Time = _setup.Time,
         Logs = _setup.Logs,
-        Options = ToOptions(),
+        Options = ToOptions(_setup.Check),
         Self = Member?.Self,
         Local = Member,
         OpenTimeout = OpenLimit,
@@ -224,7 +224,7 @@ internal sealed class ProcessMetadata
 /// <param name="Peers">Null only for an unreplicated store.</param>
 /// <param name="NeedsStore">Whether this process needs the metadata store to serve clients.</param>
 internal sealed record ProcessMetadataSetup(
-    TcpPeerClient? Peers,
+    IMetadataClient? Peers,
     DurabilityMode Durability,
     bool NeedsStore,
     IIdSource Ids,
@@ -234,6 +234,9 @@ internal sealed record ProcessMetadataSetup(
 {
     /// <summary>Null opens the folder as it is.</summary>
     public MetadataCheck? Check { get; init; }
+
+    /// <summary>Null without a disk set.</summary>
+    public ILocalMembers? Local { get; init; }
 
     public WorkerRegistry Workers { get; init; } = new(Time);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.Configuration;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -10,7 +11,7 @@ internal sealed class NodeNetwork
     private readonly NodeContext _node;
     private readonly PeerIdentity _identity;
     private readonly NetworkServices _services;
-    private PeerListener? _listener;
+    private readonly ConcurrentDictionary<PeerListener, bool> _listeners = new();
 
     private NodeNetwork(NodeContext node, PeerIdentity identity)
     {
@@ -28,7 +29,8 @@ internal sealed class NodeNetwork
 
     public TcpPeerClient Client { get; }
 
-    public IReadOnlyList<string> Warnings => PeerWarnings.Of(_node.Options, _listener?.UnprovenPeers ?? []);
+    public IReadOnlyList<string> Warnings =>
+        PeerWarnings.Of(_node.Options, [.. _listeners.Keys.SelectMany(listener => listener.UnprovenPeers)]);
 
     /// <summary>Answers peers that ask for this process's status report. Null while the process starts.</summary>
     public Func<bool, PeerReport>? Reporter { get; set; }
@@ -45,25 +47,43 @@ internal sealed class NodeNetwork
     /// <exception cref="StartupException">The address cannot be used.</exception>
     public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
     {
-        if (_node.Options.PeerListen is not { } listen)
+        if (_node.Options.PeerListen is { } listen)
         {
-            return;
+            Listen(_node, listen, blobs, metadata, nodeCount);
         }
+    }
 
+    /// <summary>Serves the peers of one disk of a set at the S3 listener's host, until that disk closes.</summary>
+    /// <exception cref="StartupException">The address cannot be used.</exception>
+    public void ListenFor(NodeContext disk, IPeerService blobs, IMetadataService metadata, Func<int> nodeCount) =>
+        Listen(disk, new(disk.Options.S3!.Listen.Host, disk.Options.Node!.Value.Port), blobs, metadata, nodeCount);
+
+    public ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token) =>
+        Client.GetReportAsync(node, hasDetails, token);
+
+    /// <summary>Directs peers to other nodes, and waits until their requests finish or are aborted.</summary>
+    public Task DrainAsync() =>
+        Task.WhenAll(_listeners.Keys.Select(listener => listener.DrainAsync(CancellationToken.None)));
+
+    private void Listen(
+        NodeContext owner, ListenAddress listen, IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
+    {
         PeerListenerOptions options = Timeouts.Apply(new PeerListenerOptions
         {
             Listen = listen.ToEndPoint(),
             Tls = _identity.Tls,
             Secrets = _identity.Secrets,
-            Node = _node.Options.Node,
+            Node = owner.Options.Node,
             MaxBytesInFlight = NodeContext.PeerContentBytes,
             NodeCount = nodeCount,
             Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
         });
-        _listener = _node.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
+        PeerListener listener = owner.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
+        _listeners[listener] = true;
+        owner.Lifetime.Stopping.Register(() => _listeners.TryRemove(listener, out _));
         try
         {
-            _listener.Start();
+            listener.Start();
         }
         catch (System.Net.Sockets.SocketException fault)
         {
@@ -77,10 +97,4 @@ internal sealed class NodeNetwork
             Log.PeersUnproven(_node.Logs.CreateLogger("Ambry.Host.Peers"), $"{listen.Host}:{listen.Port}");
         }
     }
-
-    public ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token) =>
-        Client.GetReportAsync(node, hasDetails, token);
-
-    /// <summary>Directs peers to other nodes, and waits until their requests finish or are aborted.</summary>
-    public Task DrainAsync() => _listener?.DrainAsync(CancellationToken.None) ?? Task.CompletedTask;
 }

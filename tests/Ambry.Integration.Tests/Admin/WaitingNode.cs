@@ -22,7 +22,7 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
 
     public SharedClusterMap? SharedMap => null;
 
-    public NodeFence Fence => throw new NotSupportedException();
+    public IProcessFence Fence => throw new NotSupportedException();
 
     public ProcessMetadata MetadataStore => metadata;
 

@@ -1,0 +1,246 @@
+using System.Text;
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Metadata.Raft;
+using Ambry.Node.Fences;
+using Ambry.Node.MetadataStore;
+using Ambry.Protocol;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>
+/// The disks of a running process: which folder is which node, and the files that every disk holds. Thread safe:
+/// <c>_gate</c> orders the writes and the admission of disks.
+/// </summary>
+internal sealed class RunningSet : ISecretFolder, ILocalMembers
+{
+    private readonly SemaphoreSlim _gate = new(1, 1);
+    private volatile SetRoster _roster;
+    private volatile SharedFiles _files;
+    private volatile ClusterLayout _layout;
+    private volatile AcceptedLoss _accepted;
+
+    private RunningSet(NodeContext node, SetPlan plan, SetSlot[] slots)
+    {
+        (_roster, _files, _layout, Slots) = (plan.Roster, plan.Files, plan.Layout, slots);
+        _accepted = node.Options.AcceptedLoss;
+        IsAlone = plan.Files.Find(SharedFiles.ClusterSecret) is null;
+        Fence = new SetFence(this, node.Time);
+    }
+
+    public IReadOnlyList<SetSlot> Slots { get; }
+
+    public SetRoster Roster => _roster;
+
+    /// <summary>The newest map on the disks.</summary>
+    public ClusterLayout Layout => _layout;
+
+    /// <summary>Whether the whole store is on this machine.</summary>
+    public bool IsAlone { get; }
+
+    public IProcessFence Fence { get; }
+
+    /// <summary>The operator's flag, until the start has ended: it does not cover a later loss.</summary>
+    public AcceptedLoss AcceptedLoss
+    {
+        get => _accepted;
+        set => _accepted = value;
+    }
+
+    /// <summary>What an empty machine needs to join this store now.</summary>
+    public StoreSeed Seed => SetFolders.SeedOf(new SetPlan(_roster, _layout, _files, []));
+
+    public IReadOnlyList<SetNode> Nodes => [.. Slots.Select(slot => slot.Open).OfType<SetNode>()];
+
+    public IReadOnlyList<MetadataNode> Members => [.. Nodes.Select(node => node.Member).OfType<MetadataNode>()];
+
+    public string? MemberFault =>
+        Nodes.Select(node => node.Fence.Metadata.Fault).FirstOrDefault(fault => fault is not null);
+
+    /// <summary>The folder of the access log, the jobs and the history; null while no disk serves.</summary>
+    public string? Home => HomeSlot?.Folder.Path;
+
+    public string Name => Home ?? Slots[0].Folder.Path;
+
+    public IReadOnlyList<FolderReport> Folders =>
+    [
+        .. Slots.Select(slot => new FolderReport(
+            slot.Folder.Path,
+            (slot.Entry ?? _roster.Disks.FirstOrDefault(
+                disk => disk.Place.Folder == slot.Folder.Path && !IsClaimed(disk.Node)))?.Node,
+            slot.Fault ?? (slot.Open is null ? "is opening" : null))),
+    ];
+
+    /// <summary>One line for each disk that is out of service or not named, and for differing key rings.</summary>
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. Folders.Where(folder => folder.Fault is not null).Select(folder => $"{folder.Folder} {folder.Fault}"),
+        .. _roster.Disks.Where(disk => Slots.Count < _roster.Disks.Count && !IsClaimed(disk.Node))
+            .Select(disk => $"the disk of node {disk.Node}, last in {disk.Place.Folder}, is not among the folders"),
+        .. _files.RingFault is { } fault ? [fault] : Array.Empty<string>(),
+    ];
+
+    private SetSlot? HomeSlot => Slots.Where(slot => slot is { Entry: not null, Fault: null })
+        .OrderBy(slot => slot.Entry?.Node != _roster.Home).FirstOrDefault();
+
+    /// <summary>Locks and completes the folders until the process ends. Opens no node.</summary>
+    /// <exception cref="StartupException">The folders are no usable store.</exception>
+    public static async Task<RunningSet> OpenAsync(NodeContext node)
+    {
+        SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.DiskSet!.Folders, node.Time));
+        (SetPlan plan, SetSlot[] slots) = await SetStart.RunAsync(node, folders);
+        return new RunningSet(node, plan, slots);
+    }
+
+    /// <summary>Adds what the folders say to the options of the command line.</summary>
+    public ServerOptions Complete(ServerOptions options) => options with
+    {
+        Node = _roster.Disks[0].Node,
+        MetadataStore = options.MetadataStore with { Place = MetadataPlace.Member, Members = _roster.Members },
+        ClusterSecret = FindText(SharedFiles.ClusterSecret) is { } text ? new(text, null, IsRequired: true) : null,
+    };
+
+    /// <summary>Returns null unless the node is local and serves.</summary>
+    public SetNode? Find(DataNodeId node)
+    {
+        for (int i = 0; i < Slots.Count; i++)
+        {
+            if (Slots[i].Open is { } open && open.Id == node)
+            {
+                return open;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns one of the <see cref="SharedFiles"/>; null if no disk has had it.</summary>
+    public string? FindText(string name) => _files.Find(name);
+
+    public ValueTask<byte[]?> TryReadSecretAsync(string path, int maxBytes, CancellationToken token) =>
+        new(FindText(path) is { } text ? Encoding.UTF8.GetBytes(text) : null);
+
+    public async ValueTask WriteSecretAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken token) =>
+        await LockedAsync(async () =>
+        {
+            await WriteToAllAsync((slot, _) => slot.Folder.WriteFilesAsync([(path, bytes.ToArray())]));
+            _files = _files.With(path, Encoding.UTF8.GetString(bytes.Span));
+        });
+
+    /// <exception cref="IOException">No disk took the map.</exception>
+    public Task WriteMapAsync(ClusterLayout layout, ReadOnlyMemory<byte> json) => LockedAsync(async () =>
+    {
+        await WriteToAllAsync((slot, _) => slot.Folder.WriteMapAsync(json));
+        _layout = layout;
+    });
+
+    /// <summary>Records a change on all disks. A function that returns its argument writes nothing.</summary>
+    /// <exception cref="IOException">No disk took the change.</exception>
+    public Task ChangeRosterAsync(Func<SetRoster, SetRoster> change) => LockedAsync(() => WriteRosterAsync(change));
+
+    /// <summary>Takes over edits of the shared files, restores missing copies, and records a new home.</summary>
+    public Task ShareFilesAsync() => LockedAsync(async () =>
+    {
+        SetFolder[] folders = [.. Slots.Where(slot => slot.Open is not null).Select(slot => slot.Folder)];
+        FolderFacts[] facts = await Task.WhenAll(folders.Select(folder => folder.SurveyAsync(readsMap: false)));
+        (SetFolder Folder, FolderFacts Facts)[] own =
+            [.. folders.Zip(facts).Where(disk => disk.Second.Label?.Roster.StoreId == _roster.StoreId)];
+        _files = _files.Update([.. own.Select(disk => disk.Facts)]);
+        DataNodeId? home = HomeSlot?.Entry?.Node ?? _roster.Home;
+        await WriteRosterAsync(roster => roster.Home == home ? roster : roster with { Home = home });
+        await Task.WhenAll(own.Select(disk => disk.Folder.WriteFilesAsync(_files.DueOn(disk.Facts))));
+    });
+
+    /// <summary>
+    /// Gives a folder without a node the one on its label, or the one that it replaces. Sets either
+    /// <see cref="SetSlot.Entry"/>, or returns why the folder must wait.
+    /// </summary>
+    /// <exception cref="IOException">A disk failed.</exception>
+    /// <exception cref="StartupException">Another process has the folder.</exception>
+    public async Task<string?> AdmitAsync(SetSlot slot, FolderFacts facts)
+    {
+        if (Choose(slot, facts) is (null, var obstacle))
+        {
+            return obstacle;
+        }
+
+        // Outside the gate, because this disk may hang.
+        await slot.Folder.LockAsync();
+        await slot.Folder.ProbeAsync();
+        string? fault = null;
+        await LockedAsync(async () =>
+        {
+            (RosterEntry? entry, fault) = Choose(slot, facts);
+            if (entry is null)
+            {
+                return;
+            }
+
+            await WriteRosterAsync(roster => roster.Find(entry.Node) == entry ? roster : roster.With(entry));
+            var label = new DiskLabel(entry.Node, entry.Generation, LabelState.Complete, _roster);
+            await (facts.Kind == FolderKind.Labelled
+                ? slot.Folder.RefreshAsync(facts, label, _layout, _files)
+                : slot.Folder.FillAsync(facts, label, _layout, _files));
+            (slot.TotalBytes, slot.Entry) = (facts.TotalBytes, entry);
+        });
+        return fault;
+    }
+
+    private bool IsClaimed(DataNodeId node) => Slots.Any(slot => slot.Has(node));
+
+    private (RosterEntry? Entry, string? Fault) Choose(SetSlot slot, FolderFacts facts) => SetRules.Admit(
+        facts,
+        _roster,
+        _layout,
+        [.. _roster.Disks.Where(disk => !IsClaimed(disk.Node))],
+        Slots.Where(other => other != slot && other.Entry is null).Select(other => other.Folder.Path));
+
+    private async Task LockedAsync(Func<Task> work)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    private async Task WriteRosterAsync(Func<SetRoster, SetRoster> change)
+    {
+        SetRoster next = change(_roster);
+        if (ReferenceEquals(next, _roster))
+        {
+            return;
+        }
+
+        next = next with { Sequence = next.Sequence + 1 };
+        if (Slots.Any(slot => slot is { Entry: not null, Fault: null }))
+        {
+            await WriteToAllAsync((slot, entry) =>
+                slot.Folder.WriteLabelAsync(new DiskLabel(entry.Node, entry.Generation, LabelState.Complete, next)));
+        }
+
+        _roster = next;
+    }
+
+    /// <summary>A disk that misses a write gets it when it is admitted again, or at the next start.</summary>
+    private async Task WriteToAllAsync(Func<SetSlot, RosterEntry, Task> write)
+    {
+        Task[] writes =
+        [
+            .. from slot in Slots
+               let entry = slot.Entry
+               where entry is not null && slot.Fault is null
+               select write(slot, entry),
+        ];
+        await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!Array.Exists(writes, done => done.IsCompletedSuccessfully))
+        {
+            await (writes is [var first, ..] ? first : throw new IOException("no disk of the set serves"));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Configuration;
+using Ambry.Metadata;
+using Ambry.Node.Cluster;
+using Ambry.Node.Workers;
+using Ambry.Protocol;
+
+namespace Ambry.Node.DiskSets;
+
+/// <summary>
+/// Puts new disks, their sizes and a new parity into the cluster map, adds the metadata replicas that the roster asks
+/// for, and records the members in the roster. Every step can be repeated, so the next start resumes an interrupted one.
+/// </summary>
+/// <param name="sharedMap">Returns null until the metadata store is available.</param>
+internal sealed class SetGrowth(RunningSet set, SetServices services, Func<SharedClusterMap?> sharedMap)
+{
+    /// <summary>The machine of a set that has no other.</summary>
+    public const string OwnMachine = "localhost";
+
+    private readonly TaskCompletionSource _mapped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private (DataNodeId Node, long Bytes)[] _known = [];
+
+    /// <summary>Completes once the map has this start's disks.</summary>
+    public Task Mapped => _mapped.Task;
+
+    public static SetDisk DiskOf(DataNodeId node, long bytes, ServerOptions options) =>
+        new(node, OwnMachine, bytes) { AdminPort = options.Admin.Port };
+
+    /// <summary>Returns the same layout if nothing changes. Disks that an operator has yet to place are left out.</summary>
+    public static ClusterLayoutResult Plan(
+        ClusterLayout layout,
+        SetRoster roster,
+        IEnumerable<(DataNodeId Node, long Bytes)> disks,
+        ServerOptions options,
+        bool isAlone)
+    {
+        Dictionary<DataNodeId, DataNodeLayout> known = layout.HardwareLayout.Datacenters[0].DataNodes
+            .Where(node => node.TakesReplicas && roster.Find(new(node.Hostname, node.Port)) is not null)
+            .ToDictionary(node => new DataNodeId(node.Hostname, node.Port));
+        SetDisk[] listed =
+        [
+            .. from disk in disks
+               where known.ContainsKey(disk.Node) || (known.Count > 0 && roster.Find(disk.Node)!.IsAdded)
+               let sibling = known.GetValueOrDefault(disk.Node) ?? known.Values.First()
+               select isAlone
+                   ? DiskOf(disk.Node, disk.Bytes, options)
+                   : new SetDisk(disk.Node, sibling.MachineId, disk.Bytes) { AdminPort = sibling.AdminPort },
+        ];
+        return listed.Length == 0
+            ? new ClusterLayoutResult(layout, [])
+            : DiskSetLayout.Grow(layout, listed, options.DiskSet!.Parity);
+    }
+
+    public void Drive()
+    {
+        services.Process.Drive("set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)));
+        services.Process.Drive("set members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
+    }
+
+    /// <summary>The nodes that every shard has; null while a shard has no leader.</summary>
+    private static DataNodeId[]? MembersOf(MetadataOverview overview)
+    {
+        MetadataShardStatus[] led =
+            [.. overview.Nodes.SelectMany(node => node.Shards).Where(shard => shard.Role == MetadataRole.Leader)];
+        return led.Length == 0 || overview.LeaderlessShards.Count > 0
+            ? null
+            : [.. led[0].Members.Where(node => Array.TrueForAll(led, shard => shard.Members.Contains(node)))];
+    }
+
+    /// <summary>Edits once for each change of the local disks, so that machines with different flags do not alternate.</summary>
+    private async ValueTask<int> EditMapAsync(CancellationToken token)
+    {
+        (DataNodeId Node, long Bytes)[] disks =
+            [.. from slot in set.Slots let open = slot.Open where open is not null select (open.Id, slot.TotalBytes)];
+        if (sharedMap() is not { } shared || !disks.Except(_known).Any())
+        {
+            return 0;
+        }
+
+        await shared.RefreshAsync(token);
+        ClusterLayout layout = services.Maps.Live.Current.Layout;
+        ClusterLayoutResult planned = Plan(layout, set.Roster, disks, services.Process.Options, set.IsAlone);
+        ClusterLayout next = planned.Layout
+            ?? throw new IOException($"the disks do not fit the cluster map: {string.Join("; ", planned.Faults)}");
+        MapAnswer? answer = next == layout ? null : await shared.OfferAsync(next.ToJson(), layout.Version, token);
+        if (answer is { Result: not (MapResult.Taken or MapResult.Known) })
+        {
+            return answer.Result == MapResult.Outdated
+                ? 0
+                : throw new IOException($"the cluster map was not changed: {string.Join("; ", answer.Faults)}");
+        }
+
+        DataNodeId[] mapped =
+            [.. next.HardwareLayout.Datacenters[0].DataNodes.Select(node => new DataNodeId(node.Hostname, node.Port))];
+        await set.ChangeRosterAsync(roster => roster.Disks.Where(disk => disk.IsAdded && mapped.Contains(disk.Node))
+            .Aggregate(roster, (changed, disk) => changed.With(disk with { IsAdded = false })));
+        _known = disks;
+        _mapped.TrySetResult();
+        return 1;
+    }
+
+    private async ValueTask<int> ChangeMembersAsync(CancellationToken token)
+    {
+        if (services.Metadata.Cluster is not { } store
+            || MembersOf(await store.StatusAsync(token)) is not { Length: > 0 } members)
+        {
+            return 0;
+        }
+
+        await set.ChangeRosterAsync(roster =>
+            roster.Shards == store.ShardCount && members.ToHashSet().SetEquals(roster.Members)
+                ? roster
+                : roster with
+                {
+                    Shards = store.ShardCount,
+                    Members = members,
+                    Joining = [.. roster.Joining.Except(members)],
+                });
+        if (!set.IsAlone || set.Roster.Joining.Select(set.Find).OfType<SetNode>().FirstOrDefault() is not { } node)
+        {
+            return 0;
+        }
+
+        MetadataChange done = await store.AddMemberAsync(node.Id, progress: null, token);
+        return done.Failure is { } failure
+            ? throw new IOException($"the metadata replica {node.Id} was not added: {failure}")
+            : 1;
+    }
+}

@@ -1,0 +1,13 @@
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node;
+
+internal static partial class Log
+{
+    [LoggerMessage(8690, LogLevel.Error, "A disk is out of service: {Folder} {Fault}")]
+    public static partial void DiskOutOfService(ILogger logger, string folder, string fault);
+
+    [LoggerMessage(8691, LogLevel.Warning, "{Folder} is {When} the disk of node {Node}, and catches up.")]
+    public static partial void DiskAdmitted(ILogger logger, string folder, string when, DataNodeId node);
+}
