@@ -66,7 +66,8 @@ public static class ClusterLayoutRules
         }
 
         foreach (PartitionEntry partition in layout.PartitionLayout.Partitions.Where(partition =>
-            partition.Conversion is { Code: var code } && (datacenters.Count > 1 || (partition.Coding ?? code) != code)))
+            partition.Conversion is { Code: var code }
+                && (datacenters.Count > 1 || (partition.Coding ?? code) != code)))
         {
             faults.Add(
                 $"layout.partitionLayout.partitions[{partition.Id}].conversion",

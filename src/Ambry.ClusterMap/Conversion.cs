@@ -2,6 +2,6 @@ using Ambry.Protocol;
 
 namespace Ambry.ClusterMap;
 
-/// <summary>A partition's conversion to a code, from the request to its end. It has begun once the code is set.</summary>
+/// <summary>A partition's conversion to a code, from the request to its end.</summary>
 /// <param name="Reopens">Whether the conversion sealed the partition, and so opens it again.</param>
 public sealed record Conversion(ErasureCode Code, bool Reopens);

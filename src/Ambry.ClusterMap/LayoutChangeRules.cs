@@ -15,7 +15,8 @@ public static class LayoutChangeRules
         var before = from.PartitionLayout.Partitions.ToDictionary(partition => partition.Id);
         foreach (PartitionEntry partition in to.PartitionLayout.Partitions)
         {
-            if (before.TryGetValue(partition.Id, out PartitionEntry? old) && (old.Coding ?? partition.Coding) is not null)
+            if (before.TryGetValue(partition.Id, out PartitionEntry? old)
+                && (old.Coding ?? partition.Coding) is not null)
             {
                 Check(old, partition, faults);
             }

@@ -49,7 +49,8 @@ internal readonly struct LayoutNode(JsonElement element, string path, LayoutFaul
     /// <summary>False when it is absent.</summary>
     public bool Flag(string name)
     {
-        if (TryMember(name, out JsonElement member) && member.ValueKind is not (JsonValueKind.True or JsonValueKind.False))
+        if (TryMember(name, out JsonElement member)
+            && member.ValueKind is not (JsonValueKind.True or JsonValueKind.False))
         {
             Refuse(name, "must be true or false");
         }

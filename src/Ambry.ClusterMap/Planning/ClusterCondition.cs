@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ambry.Protocol;
 
 namespace Ambry.ClusterMap.Planning;
@@ -19,9 +20,6 @@ public sealed class ClusterCondition
         }
     }
 
-    /// <summary>Whether <see cref="Following"/> left out a node.</summary>
-    internal bool HasOmitted { get; private init; }
-
     /// <summary>Null if the node did not answer.</summary>
     public NodeCondition? Find(DataNodeId node) => _nodes.GetValueOrDefault(node.ToString());
 
@@ -31,10 +29,13 @@ public sealed class ClusterCondition
 
     /// <summary>Leaves out nodes with an older map, whose reports may describe an earlier replica.</summary>
     internal ClusterCondition Following(ClusterLayout layout) =>
-        new(_nodes.Values.Where(node => node.MapVersion >= layout.Version))
-        {
-            HasOmitted = _nodes.Values.Any(node => node.MapVersion < layout.Version),
-        };
+        new(_nodes.Values.Where(node => node.MapVersion >= layout.Version));
+
+    /// <summary>Waits for a replica; the wait needs an operator if the replica reports a problem.</summary>
+    internal LayoutStep WaitFor(DataNodeId node, uint partition, string state) =>
+        Find(node, partition)?.Problem is { } problem
+            ? LayoutStep.Blocked($"waits for the replica on {node} to be {state}: {problem}")
+            : LayoutStep.Wait($"waits for the replica on {node} to be {state}");
 
     internal ReplicaCondition? Find(PartitionEntry partition, ReplicaEntry replica) =>
         Find(ClusterPlanner.NodeOf(replica), partition.Id);
@@ -51,4 +52,21 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
 /// <param name="InSync">Whether it serves, has caught up with its peers and has no gaps.</param>
 /// <param name="Drained">Whether it is leaving and its peers have all its data.</param>
 /// <param name="Sealed">Whether it is too full for new blobs.</param>
-public sealed record ReplicaCondition(uint Partition, bool InSync, bool Drained, bool Sealed, long UsedBytes);
+public sealed record ReplicaCondition(uint Partition, bool InSync, bool Drained, bool Sealed, long UsedBytes)
+{
+    /// <summary>Whether it is new or empty, and copies from its peers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CatchingUp { get; init; }
+
+    /// <summary>Whether it serves, but still pulls the records that it missed while its node was down.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Lags { get; init; }
+
+    /// <summary>How far a conversion's last full replica is compared with the fragments, from 0 to 1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double ComparedShare { get; init; }
+
+    /// <summary>The gap or the failed comparison that holds it up; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
+}

@@ -107,6 +107,15 @@ public static class ClusterPlanner
             });
     }
 
+    /// <summary>Sets the state of all nodes on the machine of <paramref name="node"/>.</summary>
+    public static ClusterLayoutResult SetMachineState(ClusterLayout layout, DataNodeId node, HardwareState state) =>
+        FindNode(layout, node) is { MachineId: { Length: > 0 } machine }
+            ? WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters.Select(d => d with
+            {
+                DataNodes = [.. d.DataNodes.Select(n => n.MachineId == machine ? n with { HardwareState = state } : n)],
+            })])
+            : SetHardwareState(layout, node, mountPath: null, state);
+
     /// <summary>Seals partitions (<see cref="PartitionState.ReadOnly"/>) or opens them again.</summary>
     public static ClusterLayoutResult SetPartitionState(
         ClusterLayout layout, IReadOnlyCollection<PartitionId> partitions, PartitionState state) =>

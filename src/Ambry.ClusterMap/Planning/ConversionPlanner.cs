@@ -6,7 +6,7 @@ namespace Ambry.ClusterMap.Planning;
 /// Converts replicated partitions to coded ones in place. Pure and deterministic. The map holds the whole state, so any
 /// process can continue a conversion. A partition is sealed and gets fragments on free nodes; its full replicas are
 /// drained and removed one by one, and the freed nodes take the missing fragments. A full replica begins to leave only
-/// while all replicas are in sync, and only if the partition then survives every single failure that it survived before.
+/// while all replicas are in sync, and only if the partition still survives each single failure that it did before.
 /// </summary>
 public static class ConversionPlanner
 {
@@ -24,30 +24,34 @@ public static class ConversionPlanner
             return ClusterPlanner.Failed("a cluster with several data centres cannot have coded partitions");
         }
 
-        var ids = partitions.Select(partition => partition.Value).ToHashSet();
+        // Repeating a request changes nothing.
+        PartitionId[] wanted = [.. partitions.Except(layout.PartitionLayout.Partitions
+            .Where(p => (p.Coding ?? p.Conversion?.Code) == code && (p.Conversion is not null || IsCoded(p)))
+            .Select(p => new PartitionId(p.Id)))];
+        var ids = wanted.Select(partition => partition.Value).ToHashSet();
         var faults = new List<string>();
 
         // Each trial starts from the result of the one before, as the conversions themselves do.
         ClusterLayout after = layout;
         foreach (PartitionEntry partition in layout.PartitionLayout.Partitions.Where(p => ids.Contains(p.Id)))
         {
-            if (partition.Conversion?.Code != code && FindFault(ref after, partition, code) is { } fault)
+            if (FindFault(ref after, partition, code) is { } fault)
             {
                 faults.Add($"partition {partition.Id}: {fault}");
             }
         }
 
-        return faults.Count > 0
-            ? new ClusterLayoutResult(null, faults)
-            : ClusterPlanner.WithPartitions(layout, partitions, p => p with
-            {
-                Conversion = p.Conversion ?? new Conversion(code, Reopens: false),
-            });
+        return faults.Count > 0 ? new ClusterLayoutResult(null, faults)
+            : wanted.Length == 0 ? new ClusterLayoutResult(layout, [])
+            : ClusterPlanner.WithPartitions(layout, wanted, p => p with { Conversion = new(code, Reopens: false) });
+
+        static bool IsCoded(PartitionEntry partition) => partition.Replicas.All(r => r.Fragment is not null);
     }
 
     /// <summary>Withdraws the conversions that have not begun.</summary>
     public static ClusterLayoutResult CancelQueued(ClusterLayout layout) => ClusterPlanner.WithPartitions(
-        layout, [.. layout.PartitionLayout.Partitions.Select(p => p.Coding is null ? p with { Conversion = null } : p)]);
+        layout,
+        [.. layout.PartitionLayout.Partitions.Select(p => p.Coding is null ? p with { Conversion = null } : p)]);
 
     /// <summary>
     /// The next step of any conversion. One partition converts at a time. Single copies in a disk set begin at once,
@@ -62,9 +66,7 @@ public static class ConversionPlanner
             .Where((partition, index) => partition.Coding is not null
                 || (index == 0 && !isAnyBegun)
                 || (layout.HardwareLayout.DiskSet is not null && partition.Replicas.Count == 1))
-            .Select(partition => Next(layout, partition, current) is var step
-                ? step with { Text = $"partition {partition.Id}: {step.Text}" }
-                : step));
+            .Select(partition => Next(layout, partition, current).About(partition.Id)));
     }
 
     private static LayoutStep Next(ClusterLayout layout, PartitionEntry partition, ClusterCondition condition)
@@ -78,12 +80,13 @@ public static class ConversionPlanner
             replica => replica is { Fragment: null, ReplicaState: ReplicaState.Inactive });
         if (partition.Replicas.Where(replica => replica != leaving && !IsInSync(replica)).ToList() is [_, ..] behind)
         {
-            return LayoutStep.Wait($"waits for {NamesOf(behind)} to be in sync");
+            return LayoutStep.FirstOf(
+                behind.Select(replica => condition.WaitFor(ClusterPlanner.NodeOf(replica), partition.Id, "in sync")));
         }
 
         if (leaving is not null && condition.Find(partition, leaving) is not { Drained: true })
         {
-            return LayoutStep.Wait($"waits for the full replica on {NamesOf([leaving])} to be drained");
+            return condition.WaitFor(ClusterPlanner.NodeOf(leaving), partition.Id, "drained");
         }
 
         ClusterLayout trial = layout;

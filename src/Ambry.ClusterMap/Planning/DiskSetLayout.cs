@@ -17,6 +17,8 @@ public static class DiskSetLayout
     /// <summary>The first segments, the headroom and the metadata log take half of this.</summary>
     public const long DiskBytesMin = 400_000_000;
 
+    private const string NoDiskSet = "the cluster is no disk set; it grows by add-node and add-partitions";
+
     private const long SegmentBytesMin = 8L << 20;
     private const long SegmentBytesMax = 1L << 30;
 
@@ -87,7 +89,7 @@ public static class DiskSetLayout
     /// </summary>
     public static ClusterLayoutResult Admit(ClusterLayout layout, IReadOnlyList<SetDisk> disks)
     {
-        if ((layout.HardwareLayout.DiskSet is null ? "the cluster is no disk set" : FindFault(layout, disks)) is { } fault)
+        if ((layout.HardwareLayout.DiskSet is null ? NoDiskSet : FindFault(layout, disks)) is { } fault)
         {
             return ClusterPlanner.Failed(fault);
         }
@@ -102,10 +104,29 @@ public static class DiskSetLayout
                 layout, [datacenter with { DataNodes = [.. datacenter.DataNodes, .. joining] }]);
     }
 
+    /// <summary>Grows a disk set by admitted nodes. Returns the same layout if they are in use already.</summary>
+    /// <param name="nodes">Null or empty for all that wait.</param>
+    public static ClusterLayoutResult Use(
+        ClusterLayout layout, IReadOnlyCollection<DataNodeId>? nodes, ClusterCondition condition)
+    {
+        SetDisk[] joining = [.. layout.HardwareLayout.Datacenters[0].DataNodes
+            .Where(node => node.IsJoining && (nodes is not { Count: > 0 } || nodes.Contains(ClusterPlanner.IdOf(node))))
+            .Select(node => new SetDisk(ClusterPlanner.IdOf(node), node.MachineId, node.Disks[0].CapacityInBytes)
+            {
+                AdminPort = node.AdminPort,
+            })];
+        string? fault = layout.HardwareLayout.DiskSet is null ? NoDiskSet
+            : joining.Length == 0 && nodes is not { Count: > 0 } ? "no disk waits to be added; start its machine"
+            : joining.FirstOrDefault(disk => condition.Find(disk.Node) is null) is { } silent
+                ? $"node {silent.Node}: does not answer"
+            : null;
+        return fault is null ? Grow(layout, joining, parity: null) : ClusterPlanner.Failed(fault);
+    }
+
     private static int DefaultParity(int disks) => disks <= DisksMin ? 1 : 2;
 
     private static DataNodeLayout NewNode(DataNodeId id) => new(
-        id.Host, id.Port, string.Empty, HardwareState.Available, [new DiskLayout(MountPath, 0, HardwareState.Available)]);
+        id.Host, id.Port, string.Empty, HardwareState.Available, [new(MountPath, 0, HardwareState.Available)]);
 
     private static ClusterLayoutResult WithNewPartitions(ClusterLayout layout, bool hasNewParity)
     {

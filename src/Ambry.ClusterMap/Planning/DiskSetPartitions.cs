@@ -85,7 +85,7 @@ internal sealed class DiskSetPartitions
         return _added;
     }
 
-    /// <summary>The partitions that give every disk the room of one replica in both kinds, as far as it has it.</summary>
+    /// <summary>The partitions that give every disk with space one replica's room of both kinds.</summary>
     public IReadOnlyList<PartitionEntry> AddRoom()
     {
         foreach (ErasureCode? code in new[] { null, Code }.Distinct())

@@ -8,7 +8,7 @@ internal static class DiskSetPlanner
     /// <summary>More would take too much of the disks' bandwidth from the clients.</summary>
     private const int MovesAtOnce = 4;
 
-    /// <summary>Adds partitions where room runs out, and seals those on a full disk if others take their writes.</summary>
+    /// <summary>Adds partitions where room runs out, and seals those on a full disk if others stay open.</summary>
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {
         IReadOnlyList<PartitionEntry> all = layout.PartitionLayout.Partitions;
@@ -23,13 +23,14 @@ internal static class DiskSetPlanner
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(
             layout with { PartitionLayout = layout.PartitionLayout with { Partitions = closed } }, condition).AddRoom();
         HashSet<bool> openKinds = [.. closed.Concat(added).Where(IsOpen).Select(p => p.Coding is null)];
-        PartitionEntry[] next = [.. all.Zip(closed, (old, shut) => openKinds.Contains(old.Coding is null) ? shut : old)];
+        PartitionEntry[] next =
+            [.. all.Zip(closed, (old, shut) => openKinds.Contains(old.Coding is null) ? shut : old)];
         int sealedCount = all.Count(IsOpen) - next.Count(IsOpen);
         return added.Count + sealedCount == 0
             ? LayoutStep.None
             : LayoutStep.Of(
                 ClusterPlanner.WithPartitions(layout, [.. next, .. added]),
-                $"added {added.Count} partitions" + (sealedCount > 0 ? $", and sealed {sealedCount} on full disks" : ""));
+                $"added {added.Count} partitions, and sealed {sealedCount} on full disks");
     }
 
     /// <summary>
@@ -39,7 +40,8 @@ internal static class DiskSetPlanner
     public static LayoutStep Protect(ClusterLayout layout)
     {
         PartitionId[] single = [.. layout.PartitionLayout.Partitions
-            .Where(p => p is { Conversion: null, Replicas: [{ ReplicaState: ReplicaState.Standby or ReplicaState.Leader }] })
+            .Where(p => p.Conversion is null
+                && p.Replicas is [{ ReplicaState: ReplicaState.Standby or ReplicaState.Leader }])
             .Select(p => new PartitionId(p.Id))];
         if (single.Length == 0)
         {
@@ -82,7 +84,7 @@ internal static class DiskSetPlanner
             .Take(free)];
         return moves.Length == 0
             ? LayoutStep.None
-            : LayoutStep.Of(ReplicaMoves.Begin(layout, moves), $"began to move {moves.Length} replicas to other machines");
+            : LayoutStep.Of(ReplicaMoves.Begin(layout, moves), $"began to spread {moves.Length} replicas");
     }
 
     private static bool IsOpen(PartitionEntry partition) => partition.PartitionState != PartitionState.ReadOnly;

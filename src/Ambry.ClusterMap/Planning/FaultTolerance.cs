@@ -63,8 +63,12 @@ public sealed record FaultTolerance(
         // The target of a move stands for its source only once it is in sync.
         ReplicaEntry[] planned = [.. partition.Replicas.Where(replica => replica.Replaces is null
             && (replica.ReplicaState != ReplicaState.Inactive || partition.Conversion is null))];
-        (int Disks, int Machines) now = Count(inSync);
-        bool isSingle = now.Disks == 0 && inSync.Any(replica => replica.Fragment is null);
+
+        // After a restart of all nodes every replica lags for a moment, although together they have everything.
+        (int Disks, int Machines) current = Count([.. inSync.Where(r => !condition.Find(partition, r)!.Lags)]);
+        (int Disks, int Machines) serving = Count(inSync);
+        (int Disks, int Machines) now = current.Disks < 0 && serving.Disks >= 0 ? (0, 0) : current;
+        bool isSingle = serving.Disks == 0 && inSync.Any(replica => replica.Fragment is null);
         return new Part($"partition {partition.Id}", now, Count(planned), isSingle);
 
         (int, int) Count(ReplicaEntry[] replicas) => (

@@ -16,10 +16,10 @@ public static class LayoutPlanner
     /// <param name="members">The members of the metadata store.</param>
     public static LayoutStep Next(
         ClusterLayout layout, ClusterCondition condition, IReadOnlyCollection<DataNodeId> members) =>
-        LayoutStep.FirstOf(Steps(layout, condition.Following(layout), members));
+        LayoutStep.FirstOf(Steps(layout, condition, members));
 
     /// <summary>The moves that the servers finish: all in a disk set, else those from a replaced node.</summary>
-    public static IReadOnlyList<ReplicaMove> MovesOf(ClusterLayout layout)
+    private static IReadOnlyList<ReplicaMove> MovesOf(ClusterLayout layout)
     {
         HashSet<DataNodeId> replaced = [.. ReplacementPlanner.InProgress(layout).Select(ClusterPlanner.IdOf)];
         return [.. ReplicaMoves.InProgress(layout)
@@ -27,17 +27,18 @@ public static class LayoutPlanner
     }
 
     private static IEnumerable<LayoutStep> Steps(
-        ClusterLayout layout, ClusterCondition condition, IReadOnlyCollection<DataNodeId> members)
+        ClusterLayout layout, ClusterCondition reported, IReadOnlyCollection<DataNodeId> members)
     {
+        ClusterCondition condition = reported.Following(layout);
         bool isDiskSet = layout.HardwareLayout.DiskSet is not null;
-        yield return ReplacementPlanner.Next(layout, condition, members);
+        yield return ReplacementPlanner.Next(layout, reported, members);
         yield return AdvanceMoves(layout, condition);
         yield return isDiskSet ? DiskSetPlanner.Protect(layout) : LayoutStep.None;
         yield return ConversionPlanner.Next(layout, condition);
         yield return isDiskSet ? DiskSetPlanner.Spread(layout, condition) : LayoutStep.None;
 
-        // A node that is one map behind would look like a lost disk, and the new partitions would be too narrow.
-        yield return isDiskSet && !condition.HasOmitted ? DiskSetPlanner.KeepRoom(layout, condition) : LayoutStep.None;
+        // Free space does not depend on the map, so reports from before the last edit count too.
+        yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
     }
 
     private static LayoutStep AdvanceMoves(ClusterLayout layout, ClusterCondition condition)
@@ -47,7 +48,7 @@ public static class LayoutPlanner
             .Where(node => node.HardwareState == HardwareState.Unavailable).Select(ClusterPlanner.IdOf)];
         HashSet<(uint, DataNodeId)> leaving = [.. layout.PartitionLayout.Partitions.SelectMany(p => p.Replicas
             .Where(r => r.ReplicaState == ReplicaState.Inactive).Select(r => (p.Id, ClusterPlanner.NodeOf(r))))];
-        ReplicaMove[] copied = [.. moves.Where(move => condition.Find(move.To, move.Partition.Value) is { InSync: true })];
+        ReplicaMove[] copied = [.. moves.Where(m => condition.Find(m.To, m.Partition.Value) is { InSync: true })];
         if (copied.Where(IsDrained).ToList() is [_, ..] done)
         {
             return LayoutStep.Of(ReplicaMoves.Finish(layout, done), $"finished {done.Count} moves");
@@ -58,11 +59,12 @@ public static class LayoutPlanner
             return LayoutStep.Of(ReplicaMoves.MarkLeaving(layout, ready), $"began to drain {ready.Count} replicas");
         }
 
-        return moves.Except(copied).FirstOrDefault() is { } first
-                ? LayoutStep.Wait($"partition {first.Partition}: waits for {first.To} to be in sync")
-            : copied is [var draining, ..]
-                ? LayoutStep.Wait($"partition {draining.Partition}: waits for {draining.From} to be drained")
-            : LayoutStep.None;
+        return LayoutStep.FirstOf([
+            .. moves.Except(copied).Select(move => WaitFor(move.To, move.Partition.Value, "in sync")),
+            .. copied.Select(move => WaitFor(move.From, move.Partition.Value, "drained")),
+        ]);
+
+        LayoutStep WaitFor(DataNodeId node, uint id, string state) => condition.WaitFor(node, id, state).About(id);
 
         bool IsDrained(ReplicaMove move) => lost.Contains(move.From)
             || (leaving.Contains((move.Partition.Value, move.From))

@@ -10,6 +10,8 @@ public sealed record LayoutStep(ClusterLayout? Layout, string Text)
     /// <summary>Whether the wait ends only when an operator acts.</summary>
     public bool IsBlocked { get; init; }
 
+    internal LayoutStep About(uint partition) => this with { Text = $"partition {partition}: {Text}" };
+
     internal static LayoutStep Wait(string reason) => new(null, reason);
 
     internal static LayoutStep Blocked(string reason) => new(null, reason) { IsBlocked = true };

@@ -24,7 +24,8 @@ public static class ReplacementPlanner
             return ClusterPlanner.Failed(fault);
         }
 
-        var successorOf = old.Index().ToDictionary(each => each.Item, each => successors[each.Index % successors.Count]);
+        var successorOf =
+            old.Index().ToDictionary(each => each.Item, each => successors[each.Index % successors.Count]);
         ClusterLayoutResult result = ClusterPlanner.WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters
             .Select(datacenter => datacenter with { DataNodes = [.. datacenter.DataNodes.Select(Change)] })]);
         return result.Layout is { } next && PlanMoves(next).Faults is [_, ..] faults
@@ -94,13 +95,13 @@ public static class ReplacementPlanner
             .. layout.PartitionLayout.Partitions
                 .Where(p => p.Replicas.Any(r => lost.Contains(ClusterPlanner.NodeOf(r))) && domains.Tolerated(
                     p.Coding, p.Replicas.Where(r => condition.Find(p, r) is { InSync: true }), FailureDomain.Node) < 0)
-                .Select(p => $"partition {p.Id}: the replicas that are in sync cannot restore it; bring back a disk first"),
+                .Select(p => $"partition {p.Id}: the replicas in sync cannot restore it; bring back a disk first"),
         ];
         return old.Count == 0 || successors.Count == 0 ? "a replacement needs an old and a new node"
             : faults.FirstOrDefault();
     }
 
-    /// <summary>A replica whose partition the successor has already, or has no room for, goes to the best other node.</summary>
+    /// <summary>A replica that the successor cannot take goes to the best other node.</summary>
     private static MovePlan PlanMoves(ClusterLayout layout)
     {
         var successorOf = InProgress(layout).ToDictionary(ClusterPlanner.IdOf, node => node.ReplacedBy!.Value);

@@ -47,14 +47,15 @@ public sealed class CodedPlacementTests
     [InlineData(true)]
     public void A_replaced_machine_hands_over_every_replica_and_leaves_the_map(bool isLost)
     {
-        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), Disks(2, 2, 2, 2)));
+        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), DisksOf(2, 2, 2, 2)));
         DataNodeId[] silent = isLost ? FirstMachine : [];
 
         List<ClusterLayout> maps = Run(
             Good(ReplacementPlanner.Request(layout, FirstMachine, NewMachine, Healthy(layout, silent))), silent);
 
         maps.ShouldAllBe(map => isLost || ToleranceOf(map).Machines == 1);
-        maps[^1].HardwareLayout.Datacenters[0].DataNodes.Select(n => n.MachineId).Distinct().ShouldBe(["m1", "m2", "m3"]);
+        maps[^1].HardwareLayout.Datacenters[0].DataNodes.Select(n => n.MachineId).Distinct()
+            .ShouldBe(["m1", "m2", "m3"]);
         ToleranceOf(maps[^1], silent).Machines.ShouldBe(1);
         ShouldHaveEveryFragment(maps[^1]);
     }
@@ -62,7 +63,7 @@ public sealed class CodedPlacementTests
     [Fact]
     public void A_machine_is_not_given_up_while_the_others_cannot_restore_it()
     {
-        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), Disks(2, 2, 2, 2)));
+        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), DisksOf(2, 2, 2, 2)));
 
         ReplacementPlanner.Request(layout, FirstMachine, NewMachine, Healthy(layout, [.. FirstMachine, new("m1", 1)]))
             .Faults.ShouldHaveSingleItem().ShouldContain("bring back a disk first");

@@ -69,8 +69,10 @@ public sealed class ConversionPlannerTests
                 NodeCondition[] others = [.. reports.Where(other => other != node)];
                 string because = $"{node.Node} before version {next.Version}";
                 ConversionPlanner.Next(map, new(others)).Layout.ShouldBeNull(because);
-                ConversionPlanner.Next(map, new([.. others, node with { Replicas = behind }])).Layout.ShouldBeNull(because);
-                ConversionPlanner.Next(map, new([.. others, node with { MapVersion = 0 }])).Layout.ShouldBeNull(because);
+                ConversionPlanner.Next(map, new([.. others, node with { Replicas = behind }]))
+                    .Layout.ShouldBeNull(because);
+                ConversionPlanner.Next(map, new([.. others, node with { MapVersion = 0 }]))
+                    .Layout.ShouldBeNull(because);
             }
         }
     }
@@ -82,7 +84,8 @@ public sealed class ConversionPlannerTests
         PartitionEntry coded = layout.PartitionLayout.Partitions[^1];
         ReplicaEntry[] swapped = [.. coded.Replicas.Select(r => r with { Fragment = r.Fragment ^ 1 })];
 
-        Check(coded with { Coding = new ErasureCode(3, 1) }).ShouldHaveSingleItem().ShouldContain("2+2 and cannot change");
+        Check(coded with { Coding = new ErasureCode(3, 1) }).ShouldHaveSingleItem()
+            .ShouldContain("2+2 and cannot change");
         Check(coded with { Replicas = swapped }).Count.ShouldBe(4);
         Check(coded with { PartitionState = PartitionState.ReadOnly }).ShouldBeEmpty();
 

@@ -42,10 +42,10 @@ public sealed class DiskSetLayoutTests
     {
         ClusterLayout layout = Set(perMachine);
 
-        int[] parity = [.. Disks(perMachine).Select(disk => layout.PartitionLayout.Partitions.Count(
+        int[] parity = [.. DisksOf(perMachine).Select(disk => layout.PartitionLayout.Partitions.Count(
             p => p.Replicas.Any(r => NodeOf(r) == disk.Node && r.Fragment >= p.Coding?.Data)))];
         (parity.Max() - parity.Min()).ShouldBeLessThanOrEqualTo(1);
-        DiskSetLayout.Grow(layout, Disks(perMachine), parity: null).Layout.ShouldBeSameAs(layout);
+        DiskSetLayout.Grow(layout, DisksOf(perMachine), parity: null).Layout.ShouldBeSameAs(layout);
         Run(layout).Count.ShouldBeLessThanOrEqualTo(2);
     }
 
@@ -55,14 +55,15 @@ public sealed class DiskSetLayoutTests
     [InlineData(8, 5, "it must be 1 to 4")]
     [InlineData(8, 0, "it must be 1 to 4")]
     public void An_impossible_set_is_refused(int disks, int? parity, string fault) =>
-        DiskSetLayout.Create(Disks(disks), parity).Faults.ShouldHaveSingleItem().ShouldContain(fault);
+        DiskSetLayout.Create(DisksOf(disks), parity).Faults.ShouldHaveSingleItem().ShouldContain(fault);
 
     [Theory]
     [InlineData(1_000_000_000)]
     [InlineData(20 * Terabyte)]
     public void Segments_and_headroom_take_a_small_part_of_a_disk(long bytes)
     {
-        ClusterLayout layout = Good(DiskSetLayout.Create([.. Disks(4).Select(d => d with { CapacityBytes = bytes })], null));
+        ClusterLayout layout =
+            Good(DiskSetLayout.Create([.. DisksOf(4).Select(d => d with { CapacityBytes = bytes })], null));
 
         int replicas = Reports(layout).Max(node => node.Replicas.Count);
         (((2 * replicas) + 3) * DiskSetLayout.SegmentBytesFor(bytes)).ShouldBeLessThan(bytes / 6);
@@ -112,7 +113,7 @@ public sealed class DiskSetLayoutTests
     [InlineData("3+2", 2, 2, 2)]
     public void A_grown_single_store_protects_its_data_by_itself(string? code, params int[] perMachine)
     {
-        ClusterLayout grown = Good(DiskSetLayout.Grow(SingleStore(), Disks(perMachine), parity: null));
+        ClusterLayout grown = Good(DiskSetLayout.Grow(SingleStore(), DisksOf(perMachine), parity: null));
         ToleranceOf(grown).State.ShouldBe(FaultTolerance.Unprotected);
         new ClusterView(grown, new DataCenterId(1)).WritablePartitions.ShouldAllBe(p => p.Id.Value >= 4);
 
@@ -125,10 +126,10 @@ public sealed class DiskSetLayoutTests
     [Fact]
     public void Four_disks_grown_to_three_machines_come_to_survive_a_machine()
     {
-        ClusterLayout admitted = Good(DiskSetLayout.Admit(Set(4), Disks(4, 2, 2)));
+        ClusterLayout admitted = Good(DiskSetLayout.Admit(Set(4), DisksOf(4, 2, 2)));
         Run(admitted).Count.ShouldBe(1);
 
-        ClusterLayout last = Run(Good(DiskSetLayout.Grow(admitted, Disks(4, 2, 2), parity: null)))[^1];
+        ClusterLayout last = Run(Good(DiskSetLayout.Grow(admitted, DisksOf(4, 2, 2), parity: null)))[^1];
 
         ToleranceOf(last).Machines.ShouldBe(1);
         last.PartitionLayout.Partitions.ShouldContain(p => p.Coding == new ErasureCode(4, 2));

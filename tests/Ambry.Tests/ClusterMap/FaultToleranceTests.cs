@@ -28,7 +28,7 @@ public sealed class FaultToleranceTests
     public void The_figures_equal_those_of_trying_every_loss()
     {
         ClusterLayout layout = Set(3, 2, 2);
-        DataNodeId[] nodes = [.. Disks(3, 2, 2).Select(disk => disk.Node)];
+        DataNodeId[] nodes = [.. DisksOf(3, 2, 2).Select(disk => disk.Node)];
         DataNodeId[][] losses = [.. Enumerable.Range(0, 1 << nodes.Length)
             .Select(bits => nodes.Where((_, index) => ((bits >> index) & 1) == 1).ToArray())];
 

@@ -11,17 +11,17 @@ internal static class PlannedCluster
     public const long Terabyte = 1_000_000_000_000;
 
     /// <summary>Machines m0, m1 and so on with so many disks each, numbered by port from 1.</summary>
-    public static SetDisk[] Disks(params int[] perMachine) => [.. perMachine.SelectMany((count, machine) =>
+    public static SetDisk[] DisksOf(params int[] perMachine) => [.. perMachine.SelectMany((count, machine) =>
         Enumerable.Range(1, count).Select(port => new SetDisk(new($"m{machine}", port), $"m{machine}", Terabyte)))];
 
     public static ClusterLayout Set(params int[] perMachine) =>
-        Clusters.Good(DiskSetLayout.Create(Disks(perMachine), parity: null));
+        Clusters.Good(DiskSetLayout.Create(DisksOf(perMachine), parity: null));
 
     /// <summary>A cluster that an operator plans, with two replicated partitions.</summary>
     public static ClusterLayout Replicated(int replicas, params int[] perMachine) => Clusters.Create(
         2,
         replicas,
-        new DatacenterLayout("dc", 1, [.. Disks(perMachine).Select(disk =>
+        new DatacenterLayout("dc", 1, [.. DisksOf(perMachine).Select(disk =>
             Clusters.Node(disk.Node.Host, "", Clusters.Disk("/d", 8)) with
             {
                 Port = disk.Node.Port,

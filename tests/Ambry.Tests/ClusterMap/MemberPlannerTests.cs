@@ -1,0 +1,60 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Protocol;
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.ClusterMap.Clusters;
+using static Ambry.Tests.ClusterMap.PlannedCluster;
+
+namespace Ambry.Tests.ClusterMap;
+
+public sealed class MemberPlannerTests
+{
+    private static readonly DataNodeId[] Three = [new("m0", 1), new("m1", 1), new("m2", 1)];
+
+    [Fact]
+    public void Members_leave_one_machine_only_after_the_others_have_theirs() =>
+        Changes(Set(4, 2, 2), [new("m0", 1), new("m0", 2), new("m0", 3)]).ShouldBe("+m1:1 +m2:1 -m0:2 -m0:3");
+
+    [Fact]
+    public void Five_machines_get_five_members_and_one_machine_is_left_alone()
+    {
+        Changes(Set(1, 1, 1, 1), Three).ShouldBe("");
+        Changes(Set(1, 1, 1, 1, 1, 1), Three).ShouldBe("+m3:1 +m4:1");
+        Changes(Set(6), [new("m0", 1)]).ShouldBe("");
+    }
+
+    [Fact]
+    public void The_successor_joins_before_a_replaced_member_leaves()
+    {
+        ClusterLayout set = Good(DiskSetLayout.Admit(Set(1, 1, 1), DisksOf(1, 1, 1, 1)));
+
+        foreach (ClusterLayout layout in new[] { set, Replicated(3, 1, 1, 1, 1) })
+        {
+            Changes(layout, Three).ShouldBe("");
+            Changes(Good(ReplacementPlanner.Request(layout, [Three[1]], [new("m3", 1)], Healthy(layout))), Three)
+                .ShouldBe("+m3:1 -m1:1");
+        }
+    }
+
+    [Fact]
+    public void An_addition_that_reached_only_some_shards_is_repeated()
+    {
+        ClusterLayout layout = Set(1, 1, 1);
+
+        MemberPlanner.Next(layout, Healthy(layout), [new(Three, Three), new(Three[..2], Three[..2])])
+            .ShouldBe(new MemberChange(Three[2], Joins: true));
+    }
+
+    private static string Changes(ClusterLayout layout, DataNodeId[] members)
+    {
+        List<string> changes = [];
+        while (changes.Count < 9 && MemberPlanner.Next(layout, Healthy(layout), [new(members, members)]) is { } change)
+        {
+            members = change.Joins ? [.. members, change.Node] : [.. members.Except([change.Node])];
+            changes.Add($"{(change.Joins ? '+' : '-')}{change.Node}");
+        }
+
+        return string.Join(' ', changes);
+    }
+}
