@@ -1,0 +1,24 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Metadata;
+using Ambry.Node.Cluster;
+
+namespace Ambry.Node.Layout;
+
+/// <summary>The cluster as <see cref="LayoutWorker"/> reads and changes it. Thread safe.</summary>
+internal interface ILayoutCluster
+{
+    ClusterLayout Layout { get; }
+
+    /// <summary>Whether this process leads the system shard and can edit the map, as the calls require.</summary>
+    bool Leads { get; }
+
+    IMetadataAdmin Members { get; }
+
+    Task<ClusterCondition> ReadConditionAsync(CancellationToken token);
+
+    /// <exception cref="IOException">The members of a shard are not known.</exception>
+    Task<IReadOnlyList<VotingGroup>> ReadGroupsAsync(CancellationToken token);
+
+    ValueTask<MapAnswer> OfferAsync(ClusterLayout next, long editedFrom, CancellationToken token);
+}
