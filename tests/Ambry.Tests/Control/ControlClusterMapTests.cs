@@ -59,7 +59,7 @@ public sealed class ControlClusterMapTests : IDisposable
             ambryctl: 9 faults:
               'MAP' is there already; --force writes over it.
               node 'a': must begin with DC/HOST:PORT or DC/RACK/HOST:PORT.
-              node 'dc1/h:1': 'admin=0' is neither admin=PORT (once) nor disk=MOUNT:SIZE.
+              node 'dc1/h:1': 'admin=0' is neither admin=PORT (once), machine=NAME (once) nor disk=MOUNT:SIZE.
               node 'dc1/h:70000': 'h:70000' is not HOST:PORT.
               node 'dc1/h:70000': '/d' is not MOUNT:SIZE.
               node 'dc1/rack/h:2': has no disk=MOUNT:SIZE.

@@ -9,7 +9,8 @@ namespace Ambry.Control.Cluster;
 /// </summary>
 internal static class ClusterArguments
 {
-    public const string NodeSyntax = "DC/[RACK/]HOST:PORT[,admin=PORT],disk=MOUNT:SIZE[,disk=MOUNT:SIZE...]";
+    public const string NodeSyntax =
+        "DC/[RACK/]HOST:PORT[,admin=PORT][,machine=NAME],disk=MOUNT:SIZE[,disk=MOUNT:SIZE...]";
 
     private static readonly (string Suffix, int Shift)[] Units =
     [
@@ -74,6 +75,7 @@ internal static class ClusterArguments
 
         DataNodeId? id = Node(path[^1], what, faults);
         int? admin = null;
+        string machine = "";
         var disks = new List<DiskLayout>();
         foreach (string part in parts.Skip(1))
         {
@@ -86,9 +88,13 @@ internal static class ClusterArguments
             {
                 admin = port;
             }
+            else if (part.StartsWith("machine=", StringComparison.Ordinal) && machine.Length == 0 && value.Length > 0)
+            {
+                machine = value;
+            }
             else
             {
-                faults.Add($"{what}: '{part}' is neither admin=PORT (once) nor disk=MOUNT:SIZE.");
+                faults.Add($"{what}: '{part}' is neither admin=PORT (once), machine=NAME (once) nor disk=MOUNT:SIZE.");
             }
         }
 
@@ -102,6 +108,7 @@ internal static class ClusterArguments
                 known.Host, known.Port, path.Length == 3 ? path[1] : string.Empty, HardwareState.Available, disks)
             {
                 AdminPort = admin ?? 0,
+                MachineId = machine,
             })
             : null;
     }

@@ -60,6 +60,11 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
     public async Task<bool> WriteAsync(ClusterLayout from, ClusterLayout to, CancellationToken token)
     {
         byte[] map = to.ToJson();
+        if (from.HardwareLayout.DiskSet is not null)
+        {
+            return await WriteToEntryAsync(from, to, token);
+        }
+
         var notTaken = new ConcurrentDictionary<DataNodeId, string>();
         List<DataNodeId> nodes = [.. AdminsOf(to).Keys.Union(AdminsOf(from).Keys)];
         Dictionary<DataNodeId, DataNodeId> admins = AdminsOf(from).Concat(AdminsOf(to))
@@ -108,7 +113,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxAtOnce, CancellationToken = token };
         await Parallel.ForEachAsync(nodes.Distinct(), options, async (node, stop) =>
             answers[node] = admins.TryGetValue(node, out DataNodeId admin)
-                ? await AskAsync(admin, stop)
+                ? OwnOf(node, await AskAsync(admin, stop), layout)
                 : new NodeAnswer(null, "has no adminPort in the map"));
         return answers;
     }
@@ -142,6 +147,27 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         return result.Layout
             ?? throw new IOException($"what {entry} answers is no cluster map: {Faults.Text(result.Faults)}");
     }
+
+    /// <summary>The metadata store passes the map of a disk set on, and other admin listeners may be private.</summary>
+    private async Task<bool> WriteToEntryAsync(ClusterLayout from, ClusterLayout to, CancellationToken token)
+    {
+        AdminAnswer answer = await client.PutMapAsync(entry, to.ToJson(), from.Version, token);
+        if (!answer.IsSuccess)
+        {
+            await io.Error.WriteLineAsync($"ambryctl: {entry} did not take the map: {answer.Problem}");
+            return false;
+        }
+
+        io.Result.Set("version", to.Version);
+        await io.Output.WriteLineAsync($"map: {EditText.Summary(to)}");
+        return true;
+    }
+
+    /// <summary>A listener that several nodes share reports one of them, which must not pass for another.</summary>
+    private static NodeAnswer OwnOf(DataNodeId node, NodeAnswer answer, ClusterLayout layout) =>
+        layout.HardwareLayout.DiskSet is not null && answer.Status is { } status && status.Node != node.ToString()
+            ? new NodeAnswer(null, $"shares its admin listener with {status.Node}; see `ambryctl status --node`")
+            : answer;
 
     private async Task<NodeAnswer> AskAsync(DataNodeId admin, CancellationToken token)
     {

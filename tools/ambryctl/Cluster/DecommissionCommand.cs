@@ -55,6 +55,11 @@ internal static class DecommissionCommand
         faults.ThrowIfAny();
         DataNodeId node = word!.Value;
         ClusterLayout layout = await source.ReadAsync(token);
+        if (layout.HardwareLayout.DiskSet is not null)
+        {
+            throw new UsageException("a disk leaves a disk set by `ambryctl cluster replace OLD NEW`.");
+        }
+
         if (isPlan)
         {
             MovePlan plan = MovePlanner.Decommission(layout, node);

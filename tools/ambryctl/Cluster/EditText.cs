@@ -70,7 +70,8 @@ internal static class EditText
             x => $"{x.Node.Hostname}:{x.Node.Port}",
             x => $"{x.Datacenter.Name}{(x.Node.RackId.Length > 0 ? "/" : "")}{x.Node.RackId} "
                 + ShowText.Word(x.Node.HardwareState)
-                + (x.Node.AdminPort > 0 ? $" admin {x.Node.AdminPort}" : ""));
+                + (x.Node.AdminPort > 0 ? $" admin {x.Node.AdminPort}" : "")
+                + (x.Node.MachineId.Length > 0 ? $" machine {x.Node.MachineId}" : ""));
 
     private static Dictionary<string, string> Disks(ClusterLayout layout) => layout.HardwareLayout.Datacenters
         .SelectMany(d => d.DataNodes).SelectMany(n => n.Disks.Select(disk => (Node: n, Disk: disk)))
@@ -81,12 +82,14 @@ internal static class EditText
     private static Dictionary<string, string> Partitions(ClusterLayout layout) => layout.PartitionLayout.Partitions
         .ToDictionary(
             p => $"{new PartitionId(p.Id)}",
-            p => $"{p.PartitionClass} {ShowText.Word(p.PartitionState)} {Formats.Bytes(p.ReplicaCapacityInBytes)}");
+            p => $"{p.PartitionClass} {ShowText.Word(p.PartitionState)} {Formats.Bytes(p.ReplicaCapacityInBytes)}"
+                + (p.Coding is { } code ? $" {code}" : ""));
 
     private static Dictionary<string, string> Replicas(ClusterLayout layout) => layout.PartitionLayout.Partitions
         .SelectMany(p => p.Replicas.Select(r => (Partition: p, Replica: r)))
         .ToDictionary(
             x => $"{new PartitionId(x.Partition.Id)} on {x.Replica.Hostname}:{x.Replica.Port} {x.Replica.MountPath}",
             x => ShowText.Word(x.Replica.ReplicaState)
+                + (x.Replica.Fragment is { } number ? $" fragment {number}" : "")
                 + (x.Replica.Replaces is { } replaced ? $" for {replaced}" : ""));
 }

@@ -34,6 +34,11 @@ internal static class EditVerbs
         HelpName = "MOUNT",
     };
 
+    private static readonly Option<bool> WholeMachine = new("--machine")
+    {
+        Description = "All nodes of the node's machine.",
+    };
+
     private static readonly Option<string> EmptyDisk = new("--disk")
     {
         Description = "The disk's mount path in the map.",
@@ -106,6 +111,7 @@ internal static class EditVerbs
             ReadAddPartitions,
             PartitionOptions.Count,
             PartitionOptions.Replicas,
+            PartitionOptions.Coding,
             PartitionOptions.Capacity,
             PartitionOptions.Class),
         EditCommand.Create(
@@ -127,6 +133,7 @@ internal static class EditVerbs
             OnOff,
             ClusterOptions.Node,
             OneDisk,
+            WholeMachine,
             Force),
         EditCommand.Create(
             io, "seal", "Close partitions for new blobs.", SetState(PartitionState.ReadOnly), Partitions),
@@ -215,10 +222,18 @@ internal static class EditVerbs
         DataNodeId? node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
         string? mount = parsed.GetValue(OneDisk);
         bool isForced = parsed.GetValue(Force);
+        bool isMachine = parsed.GetValue(WholeMachine);
+        if (isMachine && mount is not null)
+        {
+            faults.Add("--machine and --disk exclude each other.");
+        }
+
         HardwareState state = parsed.GetValue(OnOff) == "on" ? HardwareState.Unavailable : HardwareState.Available;
         return layout =>
         {
-            ClusterLayoutResult result = ClusterPlanner.SetHardwareState(layout, node!.Value, mount, state);
+            ClusterLayoutResult result = isMachine
+                ? ClusterPlanner.SetMachineState(layout, node!.Value, state)
+                : ClusterPlanner.SetHardwareState(layout, node!.Value, mount, state);
             if (result.Layout is not { } changed || isForced)
             {
                 return result;

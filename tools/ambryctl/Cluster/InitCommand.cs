@@ -30,7 +30,7 @@ internal static class InitCommand
     {
         Description =
             $"A data node, {ClusterArguments.NodeSyntax}; give it once for each. The admin port is that of its "
-            + "admin listener, at the same host.",
+            + "admin listener, at the same host. Nodes that fail together name the same machine.",
         HelpName = "NODE",
         Required = true,
     };
@@ -54,6 +54,7 @@ internal static class InitCommand
         {
             Out, Force, Name, Nodes, Datacenters,
             PartitionOptions.Count, PartitionOptions.Replicas, PartitionOptions.Capacity, PartitionOptions.Class,
+            PartitionOptions.Coding,
         };
         command.SetAction((parsed, token) => RunAsync(parsed, io, token));
         return command;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Ambry.ClusterMap.Planning;
+using Ambry.Protocol;
 
 namespace Ambry.Control.Cluster;
 
@@ -21,6 +22,12 @@ internal static class PartitionOptions
         HelpName = "N",
     };
 
+    public static readonly Option<string> Coding = new("--coding")
+    {
+        Description = "Make coded partitions instead: K data and M parity fragments on K+M nodes, such as 4+2.",
+        HelpName = "K+M",
+    };
+
     public static readonly Option<string> Capacity = new("--partition-capacity")
     {
         Description = "The fixed capacity of each replica.",
@@ -36,12 +43,40 @@ internal static class PartitionOptions
     };
 
     /// <summary>Returns null after recording an error.</summary>
-    public static PartitionRequest? Read(ParseResult parsed, int? replicasThere, Faults faults) =>
-        ClusterArguments.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
+    public static PartitionRequest? Read(ParseResult parsed, int? replicasThere, Faults faults)
+    {
+        ErasureCode? code = ReadCode(parsed.GetValue(Coding), faults);
+        if (code is not null && parsed.GetValue(Replicas) is not null)
+        {
+            faults.Add("--coding and --replicas exclude each other.");
+        }
+
+        return ClusterArguments.Size(parsed.GetValue(Capacity)!, "--partition-capacity", faults) is { } bytes
             ? new PartitionRequest(
                 parsed.GetValue(Count),
                 parsed.GetValue(Replicas) ?? replicasThere ?? DefaultReplicas,
                 bytes,
                 parsed.GetValue(Class)!)
+            {
+                Coding = code,
+            }
             : null;
+    }
+
+    /// <summary>Returns null without a text, or after recording an error.</summary>
+    public static ErasureCode? ReadCode(string? text, Faults faults)
+    {
+        if (text is not null && ErasureCode.TryParse(text, out ErasureCode code))
+        {
+            return code;
+        }
+
+        if (text is not null)
+        {
+            faults.Add($"--coding: '{text}' is not K+M, with K from {ErasureCode.DataMin} to {ErasureCode.DataMax} "
+                + $"and M from {ErasureCode.ParityMin} to {ErasureCode.ParityMax}.");
+        }
+
+        return null;
+    }
 }

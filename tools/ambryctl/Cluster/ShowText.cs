@@ -75,9 +75,11 @@ internal static class ShowText
                 table.Add(
                     $"{datacenter.Name} ({datacenter.Id})",
                     node.RackId.Length > 0 ? node.RackId : "-",
-                    $"{ClusterNodes.IdOf(node)}",
+                    $"{ClusterNodes.IdOf(node)}{(node.MachineId.Length > 0 ? $" on {node.MachineId}" : "")}",
                     node.AdminPort > 0 ? Formats.Number(node.AdminPort) : "-",
-                    Word(node.HardwareState),
+                    Word(node.HardwareState)
+                        + (node.IsJoining ? ", waits to be added" : "")
+                        + (node.ReplacedBy is { } successor ? $", replaced by {successor}" : ""),
                     Formats.Number(replicas.GetValueOrDefault(ClusterNodes.IdOf(node))));
             }
         }
@@ -104,7 +106,7 @@ internal static class ShowText
                     Formats.Bytes(disk.CapacityInBytes),
                     Formats.Number(sizes.Count),
                     $"{Formats.Bytes(used)} ({Percent(used, disk.CapacityInBytes)})",
-                    Formats.Bytes(disk.CapacityInBytes - used));
+                    layout.HardwareLayout.DiskSet is null ? Formats.Bytes(disk.CapacityInBytes - used) : "shared");
             }
         }
 
@@ -119,9 +121,10 @@ internal static class ShowText
             table.Add(
                 $"{new PartitionId(partition.Id)}",
                 partition.PartitionClass,
-                Word(partition.PartitionState),
+                Word(partition.PartitionState) + (partition.Conversion is { } to ? $", converts to {to.Code}" : ""),
                 Formats.Bytes(partition.ReplicaCapacityInBytes),
-                string.Join(", ", partition.Replicas.Select(Describe)));
+                (partition.Coding is { } code ? $"{code}: " : "")
+                    + string.Join(", ", partition.Replicas.Select(Describe)));
         }
 
         await table.PrintAsync(output);
@@ -135,6 +138,7 @@ internal static class ShowText
     /// <summary>Shows the state only when it is not the usual one.</summary>
     private static string Describe(ReplicaEntry replica) =>
         $"{replica.Hostname}:{replica.Port}{replica.MountPath}"
+        + (replica.Fragment is { } number ? $" #{number}" : "")
         + (replica.ReplicaState is ReplicaState.Standby or ReplicaState.Leader ? "" : $" {Word(replica.ReplicaState)}")
         + (replica.Replaces is { } old ? $" for {old}" : "");
 
