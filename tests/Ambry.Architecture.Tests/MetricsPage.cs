@@ -101,6 +101,10 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
         ReadinessMetrics.Watch(collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)), () => null);
+        ToleranceMetrics.Watch(
+            collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)),
+            () => new("protected", 1, 1, 1, 1, ""),
+            () => false);
         var workers = new WorkerRegistry(TimeProvider.System);
         workers.Add("reclaim", () => 0).BeginRun().Dispose();
         WorkerMetrics.Watch(collected._meters, workers, TimeProvider.System);

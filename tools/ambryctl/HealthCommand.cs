@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using System.Text;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
@@ -16,6 +17,7 @@ internal static class HealthCommand
 
     /// <summary>A response is one line.</summary>
     private const int AnswerBytesMax = 1024 * 1024;
+    private const int StatusBytesMax = 64 * 1024 * 1024;
 
     private static readonly Option<int> Wait = new("--wait")
     {
@@ -24,12 +26,17 @@ internal static class HealthCommand
         DefaultValueFactory = _ => 0,
     };
 
+    private static readonly Option<string> Survives = new Option<string>("--survives")
+    {
+        Description = "Also require that one more disk, or machine, may fail. This needs the right to read.",
+    }.AcceptOnlyFromAmong("disk", "machine");
+
     [TopLevelVerb]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("health", "Check whether a node is ready; exit 0 when it is, 1 when not.")
         {
-            AdminUrl.Admin, ClusterOptions.Token, Wait,
+            AdminUrl.Admin, ClusterOptions.Token, Wait, Survives,
         };
         command.SetAction((parsed, token) => RunAsync(parsed, TimeSpan.FromSeconds(parsed.GetValue(Wait)), io, token));
         return command;
@@ -38,11 +45,18 @@ internal static class HealthCommand
     private static async Task<int> RunAsync(
         ParseResult parsed, TimeSpan wait, ControlStreams io, CancellationToken token)
     {
-        using HttpClient http = AdminUrl.Client(parsed, RequestLimit, AnswerBytesMax);
+        using HttpClient http = parsed.GetValue(Survives) is null
+            ? AdminUrl.Client(parsed, RequestLimit, AnswerBytesMax)
+            : AdminUrl.Client(parsed, 3 * RequestLimit, StatusBytesMax);
         long start = io.Time.GetTimestamp();
         while (true)
         {
             var (ready, line) = await AskAsync(http, token);
+            if (ready && parsed.GetValue(Survives) is { } domain)
+            {
+                (ready, line) = await AskToleranceAsync(http, domain, token);
+            }
+
             if (ready || io.Time.GetElapsedTime(start) >= wait)
             {
                 io.Result.Set("status", line.ToString());
@@ -54,11 +68,26 @@ internal static class HealthCommand
         }
     }
 
-    private static async Task<(bool Ready, PlainText Line)> AskAsync(HttpClient http, CancellationToken token)
+    private static async Task<(bool Ready, PlainText Line)> AskToleranceAsync(
+        HttpClient http, string domain, CancellationToken token)
+    {
+        (bool isAnswered, string text) = await GetAsync(http, StatusApi.Get.Template, token);
+        return !isAnswered ? (false, text)
+            : AdminJson.TryRead(Encoding.UTF8.GetBytes(text), typeof(StatusSummary))
+                is StatusSummary { Tolerance: { } tolerance }
+                ? ((domain == "disk" ? tolerance.Disks : tolerance.Machines) > 0, tolerance.Text)
+            : (false, "the server is of a release that does not report its fault tolerance");
+    }
+
+    private static async Task<(bool Ready, PlainText Line)> AskAsync(HttpClient http, CancellationToken token) =>
+        await GetAsync(http, HealthApi.Ready.Template, token);
+
+    private static async Task<(bool IsSuccess, string Text)> GetAsync(
+        HttpClient http, string path, CancellationToken token)
     {
         try
         {
-            using var answer = await http.GetAsync(new Uri(HealthApi.Ready.Template, UriKind.Relative), token);
+            using var answer = await http.GetAsync(new Uri(path, UriKind.Relative), token);
             return (answer.IsSuccessStatusCode, (await answer.Content.ReadAsStringAsync(token)).Trim());
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
@@ -67,7 +96,7 @@ internal static class HealthCommand
         }
         catch (TaskCanceledException) when (!token.IsCancellationRequested)
         {
-            return (false, $"no answer from {http.BaseAddress} within {RequestLimit.TotalSeconds:F0} s");
+            return (false, $"no answer from {http.BaseAddress} within {http.Timeout.TotalSeconds:F0} s");
         }
     }
 }

@@ -73,6 +73,17 @@ internal static class StoreStatusCommand
             StatusSummary.Attention => "The store needs attention.\n",
             _ => "The store is failing.\n",
         });
+        if (summary.Tolerance is { } tolerance)
+        {
+            await output.WriteLineAsync($"{tolerance.Text}\n");
+        }
+
+        if (summary.Progress is { } progress)
+        {
+            string step = progress.Step.Length > 0 ? $"; {progress.Step}" : "";
+            await output.WriteLineAsync($"In progress: {ProgressWatch.Describe(progress)}{step}.\n");
+        }
+
         foreach (StatusFinding finding in summary.Findings)
         {
             await output.WriteLineAsync($"{finding.Severity}: {finding.Node ?? "store"}: {finding.Problem}");

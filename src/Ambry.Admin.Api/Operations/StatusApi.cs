@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Ambry.Access;
+using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
 
@@ -49,6 +50,12 @@ public sealed record StatusSummary(
     public const string Well = "well";
     public const string Attention = "attention";
     public const string Failing = "failing";
+
+    /// <summary>How many more disks or machines may fail. Null from earlier releases.</summary>
+    public FaultTolerance? Tolerance { get; init; }
+
+    /// <summary>Null unless replicas are being converted, moved or refilled.</summary>
+    public LayoutProgress? Progress { get; init; }
 }
 
 /// <param name="Severity">attention or failing.</param>
@@ -74,6 +81,9 @@ public sealed record NodeSummary(
     public const string Starting = "starting";
     public const string Unreachable = "unreachable";
     public const string Unknown = "unknown";
+
+    /// <summary>Null if the cluster map names none.</summary>
+    public string? Machine { get; init; }
 }
 
 /// <summary>A process's report about itself. Peers of different releases exchange it.</summary>
@@ -88,7 +98,14 @@ public sealed record ProcessReport(
     ReplicaTotals Replicas,
     IReadOnlyList<StatusFinding> Findings,
     BackupAge? Backup = null,
-    ProcessDetails? Details = null);
+    ProcessDetails? Details = null)
+{
+    /// <summary>The data nodes of the process. Only peers get it, and earlier releases do not send it.</summary>
+    public IReadOnlyList<DataNodeReport>? DataNodes { get; init; }
+}
+
+/// <summary>One data node's share of its process's report.</summary>
+public sealed record DataNodeReport(NodeCondition Condition, IReadOnlyList<DiskStatus> Disks, ReplicaTotals Replicas);
 
 /// <param name="WritableBytes">The room in replicas that are not sealed.</param>
 /// <param name="NotServing">The partitions whose replica serves no reads.</param>
@@ -112,7 +129,11 @@ public sealed record ReplicaSummary(
     long CapacityBytes,
     long LagBytes,
     int Gaps,
-    string? Fault);
+    string? Fault)
+{
+    /// <summary>Null unless the process has several data nodes.</summary>
+    public string? Node { get; init; }
+}
 
 /// <param name="Name">As the summary lists it.</param>
 public sealed record NodeStatusRequest(string? Name = null);

@@ -22,16 +22,18 @@ internal static class NodeReports
             };
         }
 
+        return Of(storage) with { Fault = open.Fault, Warnings = open.Warnings };
+    }
+
+    /// <summary>Reads the map's version first, so the replicas are never older than it.</summary>
+    public static NodeStatus Of(Server.StorageNode storage)
+    {
         ILookup<uint, ReplicaLag> lags = (storage.Replication?.Lags ?? []).ToLookup(lag => lag.Partition.Value);
         return new NodeStatus(
             storage.Id.ToString(),
             storage.View.Layout.Version,
             [.. storage.Disks.Select(ToStatus)],
-            [.. storage.Replicas.OrderBy(r => r.Partition.Value).Select(r => ToStatus(r, lags[r.Partition.Value]))])
-        {
-            Fault = open.Fault,
-            Warnings = open.Warnings,
-        };
+            [.. storage.Replicas.OrderBy(r => r.Partition.Value).Select(r => ToStatus(r, lags[r.Partition.Value]))]);
     }
 
     private static DiskStatus ToStatus(Server.DiskStatus disk) => new(

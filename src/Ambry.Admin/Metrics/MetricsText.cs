@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
+using Ambry.ClusterMap.Planning;
 
 namespace Ambry.Admin.Metrics;
 
@@ -44,6 +45,10 @@ internal sealed class MetricsText : IDisposable
 
     /// <param name="cause">Returns null while the process is ready.</param>
     public void WatchReadiness(Func<string?> cause) => ReadinessMetrics.Watch(_process, cause);
+
+    /// <inheritdoc cref="ToleranceMetrics.Watch"/>
+    public void WatchTolerance(Func<FaultTolerance?> latest, Func<bool> isDiskSet) =>
+        ToleranceMetrics.Watch(_process, latest, isDiskSet);
 
     /// <summary>Returns the series of an instrument that is not observable, by its Prometheus name.</summary>
     public IReadOnlyList<MetricSeries> SeriesOf(string name)

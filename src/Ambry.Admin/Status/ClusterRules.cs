@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using static Ambry.Admin.Status.Findings;
 
 namespace Ambry.Admin.Status;
@@ -9,7 +10,7 @@ internal static class ClusterRules
 {
     /// <summary>As in tools/monitoring/alerts.yml, like the next.</summary>
     private const double WritableShareMin = 0.15;
-    private const int EntriesBehindMax = 10_000;
+    public const int EntriesBehindMax = 10_000;
 
     /// <summary>Returns the findings, the worst first.</summary>
     /// <param name="nodes">This process comes first.</param>
@@ -23,23 +24,63 @@ internal static class ClusterRules
         StatusFinding[] all =
         [
             .. nodes.SelectMany((node, index) => (node.Report?.Findings ?? [])
-                .Prepend(CheckNode(node, isSelf: index == 0))
+                .Prepend(CheckNode(node, isSelf: index == 0, isDiskSet: layout?.HardwareLayout.DiskSet is not null))
                 .OfType<StatusFinding>()
                 .Where(finding => !missing.Contains(finding.Peer))
                 .Select(finding => finding with { Node = node.Name })),
             .. layout is null ? [] : CheckPartitions(nodes, layout).Concat(CheckMaintenance(layout)),
             .. metadata is null ? [] : CheckMetadata(metadata).Where(finding => !missing.Contains(finding.Node)),
-            .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()]),
+            .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()], layout),
         ];
         return [.. all.OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(CountMax)];
     }
 
-    private static StatusFinding? CheckNode(NodeSummary node, bool isSelf)
+    /// <summary>A single store and a cluster that an operator plans may have one copy on purpose.</summary>
+    public static IEnumerable<StatusFinding> CheckLayout(
+        ClusterLayout layout, FaultTolerance tolerance, LayoutProgress? progress)
+    {
+        if (layout.HardwareLayout.DiskSet is not null && tolerance.State == FaultTolerance.Unprotected)
+        {
+            yield return Attention(
+                "unprotected",
+                $"The loss of one disk would lose {tolerance.Limit}",
+                "Bring back the missing disks. The server protects the data of a grown store by itself.",
+                "status.md#fault-tolerance");
+        }
+
+        if (progress is { IsBlocked: true })
+        {
+            yield return Attention(
+                "changeBlocked",
+                $"A change of the cluster map cannot go on: {progress.Step}",
+                "Remove the cause; the change then continues by itself.",
+                "troubleshooting.md#a-cluster-change-is-stuck");
+        }
+
+        foreach (string name in layout.HardwareLayout.Datacenters.SelectMany(datacenter => datacenter.DataNodes)
+            .Where(node => node.IsJoining)
+            .Select(node => node.MachineId.Length > 0 ? node.MachineId : $"{node.Hostname}:{node.Port}").Distinct())
+        {
+            yield return Attention(
+                "joining",
+                $"New disks of {name} wait to be used",
+                $"Run `ambryctl cluster add {name}`, or `ambryctl cluster replace OLD {name}`.",
+                "resize.md#grow-a-disk-set");
+        }
+    }
+
+    private static StatusFinding? CheckNode(NodeSummary node, bool isSelf, bool isDiskSet)
     {
         const string Remedy = "Remove the cause, and check with `ambryctl health`. The log has the details.";
         const string Page = "troubleshooting.md#the-server-is-not-ready";
         return node switch
         {
+            { State: NodeSummary.Unreachable } when isDiskSet => Attention(
+                "nodeUnreachable",
+                "The disk or its machine does not answer",
+                "Start the machine, or mount the disk or an empty one in its place. For a machine with another name, "
+                    + "run `ambryctl cluster replace OLD NEW`.",
+                "resize.md#replace-a-node-or-machine"),
             { State: NodeSummary.Unreachable } => Attention(
                 "nodeUnreachable",
                 "The node does not answer",
@@ -75,13 +116,26 @@ internal static class ClusterRules
             yield return Failing("partitionDown", $"No replica serves {Name("partition", lost)}", Remedy, Page);
         }
 
-        if (partitions.Where(p => p.Replicas.Count > 2 && CountServing(p) == 1).ToList() is [_, ..] alone)
+        if (partitions.Where(LacksFragments).Select(p => p.Id).ToList() is [_, ..] unreadable)
+        {
+            string names = Name("partition", unreadable);
+            yield return Failing("partitionDown", $"Too few fragments serve {names}", Remedy, Page);
+        }
+
+        if (partitions.Where(p => p is { Coding: null, Replicas.Count: > 2 } && CountServing(p) == 1).ToList()
+            is [_, ..] alone)
         {
             string names = Name("partition", alone.Select(partition => partition.Id));
             yield return Failing("lastReplica", $"Only one replica still serves {names}", Remedy, Page);
         }
 
-        int CountServing(PartitionEntry partition) => partition.Replicas.Count(replica =>
+        int CountServing(PartitionEntry partition) => Serving(partition).Count();
+
+        bool LacksFragments(PartitionEntry partition) => partition.Coding is { } code
+            && Serving(partition).DistinctBy(r => r.Fragment).Sum(r => r.Fragment is null ? code.Data : 1) is var count
+            && count > 0 && count < code.Data;
+
+        IEnumerable<ReplicaEntry> Serving(PartitionEntry partition) => partition.Replicas.Where(replica =>
             notServing.GetValueOrDefault($"{replica.Hostname}:{replica.Port}")?.Contains(partition.Id) == false);
     }
 
@@ -90,7 +144,7 @@ internal static class ClusterRules
         let name = $"{node.Hostname}:{node.Port}"
         let isWhole = node.HardwareState == HardwareState.Unavailable
         let disk = node.Disks.FirstOrDefault(each => each.HardwareState == HardwareState.Unavailable)?.MountPath
-        where isWhole || disk is not null
+        where node.ReplacedBy is null && (isWhole || disk is not null)
         let finding = Attention(
             "maintenance",
             $"The {(isWhole ? "node" : $"disk {disk}")} is in maintenance and gets no requests",
@@ -126,10 +180,11 @@ internal static class ClusterRules
         }
     }
 
-    private static IEnumerable<StatusFinding> CheckTotals(ProcessReport[] reports)
+    private static IEnumerable<StatusFinding> CheckTotals(ProcessReport[] reports, ClusterLayout? layout)
     {
         double capacity = reports.Sum(report => (double)report.Replicas.CapacityBytes);
-        if (reports.Sum(report => (double)report.Replicas.WritableBytes) < capacity * WritableShareMin)
+        if (layout?.HardwareLayout.DiskSet is null
+            && reports.Sum(report => (double)report.Replicas.WritableBytes) < capacity * WritableShareMin)
         {
             yield return Attention(
                 "partitionSpace",

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Ambry.Admin.Api;
 using Ambry.Admin.Handlers;
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
 using Ambry.Node.Peers;
@@ -22,9 +23,20 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>A silent node keeps its last figures, so that an outage does not look like deleted data.</summary>
     private readonly ConcurrentDictionary<DataNodeId, StoreCapacity> _capacities = new();
 
-    private string OwnName => network is not null && self is { } id ? id.ToString() : "this process";
+    private volatile FaultTolerance? _tolerance;
 
-    private ClusterLayout? Layout => network is null ? null : view.Node.Maps.Live.Current.Layout;
+    /// <summary>The result of the last survey; null before the first.</summary>
+    public FaultTolerance? Tolerance => _tolerance;
+
+    private string OwnName => Layout is not null && (OwnNodes.Cast<DataNodeId?>().FirstOrDefault() ?? self) is { } id
+        ? id.ToString()
+        : "this process";
+
+    private IEnumerable<DataNodeId> OwnNodes => view.Node.StorageNodes.Select(node => node.Id);
+
+    /// <summary>Null for a single store.</summary>
+    private ClusterLayout? Layout => view.Node.Maps.Live.Current.Layout is var layout
+        && (network is not null || layout.HardwareLayout.DiskSet is not null) ? layout : null;
 
     public static NodeSummary ToSummary(string name, PeerReport answer) => answer.Error switch
     {
@@ -37,12 +49,20 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
 
     public async Task<StatusSummary> SummarizeAsync(CancellationToken token)
     {
-        Task<NodeSummary[]> asking = AskDataNodesAsync(token);
+        ClusterLayout layout = view.Node.Maps.Live.Current.Layout;
+        Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         var own = new NodeSummary(OwnName, NodeSummary.Up, reporter.Describe(hasDetails: false));
-        NodeSummary[] nodes = [.. (await asking).Concat(members).Prepend(own).DistinctBy(n => n.Name).Select(Locate)];
-        List<StatusFinding> findings = ClusterRules.Check(nodes, Layout, metadata);
+        NodeSummary[] answers =
+            [own, .. OwnNodes.Skip(1).Select(id => own with { Name = $"{id}" }), .. await asking, .. members];
+        ClusterCondition condition = ClusterConditions.Of(answers, layout);
+        IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(metadata);
+        FaultTolerance tolerance = _tolerance = FaultTolerance.Of(layout, condition, groups);
+        LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups);
+        NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
+        List<StatusFinding> findings =
+            [.. ClusterRules.Check(nodes, Layout, metadata), .. ClusterRules.CheckLayout(layout, tolerance, progress)];
         if (metadata is null && view.Node.MetadataStore.Store is not null)
         {
             findings.Add(Findings.Attention(
@@ -59,20 +79,45 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         ];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(
-            verdict, view.Time.GetUtcNow(), findings, [.. notes.OfType<string>()], ReadCapacity(), nodes, metadata);
+            verdict, view.Time.GetUtcNow(), findings, [.. notes.OfType<string>()], ReadCapacity(), nodes, metadata)
+        {
+            Tolerance = tolerance,
+            Progress = progress,
+        };
+    }
+
+    /// <summary>Keeps <see cref="Tolerance"/> and the capacities of the other nodes current.</summary>
+    public async ValueTask<int> RefreshToleranceAsync(CancellationToken token)
+    {
+        Task<ClusterCondition> asking = ReadConditionAsync(token);
+        IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(await TryAskMetadataAsync(token));
+        _tolerance = FaultTolerance.Of(view.Node.Maps.Live.Current.Layout, await asking, groups);
+        return 1;
+    }
+
+    /// <summary>Asks the data nodes for the state of their replicas.</summary>
+    public async Task<ClusterCondition> ReadConditionAsync(CancellationToken token)
+    {
+        NodeSummary[] others = await AskAllAsync(DataNodes(), token);
+        return ClusterConditions.Of(others, view.Node.Maps.Live.Current.Layout, reporter.ReadConditions());
     }
 
     /// <exception cref="AdminException">The node is unknown, or sends no report.</exception>
     public async Task<ProcessReport> DescribeAsync(string? name, CancellationToken token)
     {
-        if (name is null || name == OwnName)
+        if (name is null)
         {
-            return reporter.Describe(hasDetails: true);
+            return reporter.Describe(hasDetails: true) with { DataNodes = null };
+        }
+
+        if (name == OwnName || OwnNodes.Any(id => id.ToString() == name))
+        {
+            return ShareOf(new NodeSummary(name, NodeSummary.Up, reporter.Describe(hasDetails: true))).Report!;
         }
 
         DataNodeId node = Find(DataNodes()) ?? Find(MembersOf(await TryAskMetadataAsync(token)))
             ?? throw new AdminException(AdminError.NotFound("the cluster has no such node"));
-        NodeSummary answer = await AskAsync(node, hasDetails: true, token);
+        NodeSummary answer = ShareOf(await AskAsync(node, hasDetails: true, token));
         return answer.Report
             ?? throw new AdminException(AdminError.Unavailable($"{node} sent no report; its state is {answer.State}"));
 
@@ -80,14 +125,41 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             known.Cast<DataNodeId?>().FirstOrDefault(each => each.ToString() == name);
     }
 
-    public Task<NodeSummary[]> AskDataNodesAsync(CancellationToken token) => AskAllAsync(DataNodes(), token);
-
     /// <summary>Returns this process's present figures, plus the last ones of the other data nodes.</summary>
     public StoreCapacity ReadCapacity() => DataNodes()
         .Select(node => _capacities.GetValueOrDefault(node))
         .OfType<StoreCapacity>()
         .Aggregate(reporter.ReadCapacity(), (sum, node) => new StoreCapacity(
             sum.TotalBytes + node.TotalBytes, sum.UsedBytes + node.UsedBytes, sum.StoredBytes + node.StoredBytes));
+
+    /// <summary>
+    /// Cuts the report of a process with several data nodes down to the named one. The first node also gets the
+    /// findings about the process.
+    /// </summary>
+    private static NodeSummary ShareOf(NodeSummary node)
+    {
+        if (node.Report is not { DataNodes: { Count: > 1 } all } report
+            || all.FirstOrDefault(each => each.Condition.Node == node.Name) is not { } share)
+        {
+            return node with { Report = node.Report is null ? null : node.Report with { DataNodes = null } };
+        }
+
+        bool isFirst = ReferenceEquals(share, all[0]);
+        return node with
+        {
+            Report = report with
+            {
+                Fault = isFirst ? report.Fault : null,
+                Disks = share.Disks,
+                Replicas = share.Replicas,
+                Findings = [.. report.Findings.Where(f => f.Node == node.Name || (f.Node is null && isFirst))],
+                Details = report.Details is { } details
+                    ? details with { Replicas = [.. details.Replicas.Where(replica => replica.Node == node.Name)] }
+                    : null,
+                DataNodes = null,
+            },
+        };
+    }
 
     private static IEnumerable<DataNodeId> MembersOf(MetadataReport? metadata) => (metadata?.Members ?? [])
         .Select(member => PeerRoutes.TryNode(member.Node, out DataNodeId node) ? node : (DataNodeId?)null)
@@ -99,17 +171,33 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     private NodeSummary Locate(NodeSummary summary) => (Layout?.HardwareLayout.Datacenters ?? [])
         .SelectMany(datacenter => datacenter.DataNodes
             .Where(node => $"{node.Hostname}:{node.Port}" == summary.Name)
-            .Select(node => summary with { DataCenter = datacenter.Name, Rack = node.RackId }))
+            .Select(node => summary with
+            {
+                DataCenter = datacenter.Name,
+                Rack = node.RackId,
+                Machine = node.MachineId.Length > 0 ? node.MachineId : null,
+            }))
         .FirstOrDefault(summary);
 
     private Task<NodeSummary[]> AskAllAsync(IEnumerable<DataNodeId> nodes, CancellationToken token) =>
-        Task.WhenAll(nodes.Where(node => node != self).Select(node => AskAsync(node, hasDetails: false, token)));
+        Task.WhenAll(nodes.Except(OwnNodes).Where(node => node.ToString() != OwnName)
+            .Select(node => AskAsync(node, hasDetails: false, token)));
 
     private async Task<NodeSummary> AskAsync(DataNodeId node, bool hasDetails, CancellationToken token)
     {
-        PeerReport? answer = await TryInTimeAsync(limit => network!.GetReportAsync(node, hasDetails, limit), token);
+        PeerReport? answer = network is null
+            ? null
+            : await TryInTimeAsync(limit => network.GetReportAsync(node, hasDetails, limit), token);
         NodeSummary summary = ToSummary(node.ToString(), answer ?? new PeerReport(PeerError.Unreachable));
-        if (summary.Report is { } report)
+
+        // A process answers for all its addresses, also for that of a disk that it could not open.
+        if (summary.Report?.DataNodes is [_, ..] open && open.All(each => each.Condition.Node != summary.Name)
+            && Layout?.HardwareLayout.DiskSet is not null)
+        {
+            return new NodeSummary(summary.Name, NodeSummary.Unreachable, null);
+        }
+
+        if (ShareOf(summary).Report is { } report)
         {
             _capacities[node] = ProcessReporter.CapacityOf(
                 report.Disks.Select(disk => (disk.CapacityBytes, disk.FreeBytes)), report.Replicas.UsedBytes);

@@ -2,9 +2,12 @@ using System.Reflection;
 using System.Text.Json;
 using Ambry.Admin.Api;
 using Ambry.Admin.Handlers;
+using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Protocol;
+using StorageNode = Ambry.Server.StorageNode;
 
 namespace Ambry.Admin.Status;
 
@@ -13,6 +16,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
 {
     /// <summary>Keeps a report far below the size of a frame.</summary>
     private const int ReplicasMax = 1000;
+    private const int ConditionsMax = 10_000;
 
     private volatile HistoryRings? _rings;
     private volatile Rise _corruption = new(0, null);
@@ -27,8 +31,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             (sum, disk) => new(sum.TotalBytes + disk.Total, sum.UsedBytes + disk.Total - disk.Free, storedBytes));
 
     public StoreCapacity ReadCapacity() => CapacityOf(
-        view.Node.Storage?.Disks.Select(disk => (disk.TotalBytes, disk.FreeBytes)) ?? [],
-        view.Node.Storage?.Replicas.Sum(replica => replica.UsedBytes) ?? 0);
+        view.Node.StorageNodes.SelectMany(node => node.Disks).Select(disk => (disk.TotalBytes, disk.FreeBytes)),
+        view.Node.StorageNodes.SelectMany(node => node.Replicas).Sum(replica => replica.UsedBytes));
 
     /// <summary>Notes when the counters of faults last rose.</summary>
     public void Observe(HistoryRings rings)
@@ -42,19 +46,24 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         _rings = rings;
     }
 
+    public IEnumerable<NodeCondition> ReadConditions() =>
+        view.Node.StorageNodes.Select(storage => ConditionOf(storage, NodeReports.Of(storage)));
+
+    /// <summary>With several data nodes, their findings and replicas name the node.</summary>
     public ProcessReport Describe(bool hasDetails)
     {
-        ProcessFacts facts = ReadFacts();
-        ReplicaSummary[] replicas = [.. facts.Status.Replicas.Select(ToSummary)];
-        var totals = new ReplicaTotals(
-            replicas.Length,
-            replicas.Sum(replica => replica.UsedBytes),
-            replicas.Sum(replica => replica.CapacityBytes),
-            replicas.Where(replica => !replica.Sealed).Sum(r => Math.Max(0, r.CapacityBytes - r.UsedBytes)),
-            [.. replicas.Where(r => r.State is ProcessRules.Down or ProcessRules.CatchingUp).Select(r => r.Partition)]);
+        (StorageNode Storage, NodeStatus Status)[] nodes =
+            [.. view.Node.StorageNodes.Select(storage => (storage, NodeReports.Of(storage)))];
+        bool hasSeveral = nodes.Length > 1;
+        ProcessFacts facts = ReadFacts(nodes is [var only] ? only.Status : new NodeStatus("", 0, [], []));
+        ReplicaSummary[] replicas = [.. nodes.SelectMany(
+            node => node.Status.Replicas,
+            (node, replica) => ToSummary(replica) with { Node = hasSeveral ? node.Status.Node : null })];
         IEnumerable<ReplicaSummary> listed = replicas
             .OrderBy(replica => replica is { State: ProcessRules.Serving, Gaps: 0 })
             .Take(ReplicasMax);
+        IEnumerable<StatusFinding> findings = nodes.Where(_ => hasSeveral).SelectMany(
+            node => ProcessRules.CheckNode(node.Status), (node, finding) => finding with { Node = node.Status.Node });
         return new ProcessReport(
             [.. Enum.GetValues<NodeRole>().Where(options.Has).Select(NameOf)],
             ReadVersion(),
@@ -62,12 +71,28 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             (view.Readiness.Reason ?? facts.Status.Fault ?? view.Node.WriteFault) is { } fault
                 ? Findings.Clip(fault)
                 : null,
-            facts.Status.Disks,
-            totals,
-            [.. ProcessRules.Check(facts).Take(Findings.CountMax)],
+            [.. nodes.SelectMany(node => node.Status.Disks)],
+            TotalsOf(replicas),
+            [.. ProcessRules.Check(facts).Concat(findings).Take(Findings.CountMax)],
             ReadBackupAge(),
-            hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null);
+            hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null)
+        {
+            DataNodes = replicas.Length > ConditionsMax ? null : [.. nodes.Select(node => new DataNodeReport(
+                ConditionOf(node.Storage, node.Status),
+                node.Status.Disks,
+                TotalsOf([.. node.Status.Replicas.Select(ToSummary)])))],
+        };
     }
+
+    private static NodeCondition ConditionOf(StorageNode storage, NodeStatus status) =>
+        ClusterConditions.Of(status, partition => storage.Replication?.AwaitedBy(new PartitionId(partition)) ?? []);
+
+    private static ReplicaTotals TotalsOf(ReplicaSummary[] replicas) => new(
+        replicas.Length,
+        replicas.Sum(replica => replica.UsedBytes),
+        replicas.Sum(replica => replica.CapacityBytes),
+        replicas.Where(replica => !replica.Sealed).Sum(r => Math.Max(0, r.CapacityBytes - r.UsedBytes)),
+        [.. replicas.Where(r => r.State is ProcessRules.Down or ProcessRules.CatchingUp).Select(r => r.Partition)]);
 
     private static string NameOf(NodeRole role) => JsonNamingPolicy.CamelCase.ConvertName(role.ToString());
 
@@ -91,14 +116,14 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         replica.Gaps.Count,
         replica.Fault is null ? null : Findings.Clip(replica.Fault));
 
-    private ProcessFacts ReadFacts()
+    private ProcessFacts ReadFacts(NodeStatus status)
     {
         INodeComponents node = view.Node;
         DateTimeOffset now = view.Time.GetUtcNow();
 
         // `ambry dev` keeps its metadata on its one disk, which has its own finding.
         bool hasOwnFolder = !options.IsDev && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
-        return new ProcessFacts(now, NodeReports.Of(node))
+        return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
             Workers = node.Workers.ToReports(),
             Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],

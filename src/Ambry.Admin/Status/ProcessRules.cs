@@ -34,9 +34,7 @@ internal static class ProcessRules
     [
         .. CheckCounters(facts),
         .. CheckCertificates(facts),
-        .. facts.Status.Disks.Select(CheckDisk).OfType<StatusFinding>(),
-        .. CheckReplicas(facts.Status.Replicas),
-        .. CheckPeers(facts.Status.Replicas),
+        .. CheckNode(facts.Status),
         .. CheckJobs(facts),
         .. facts.Workers.Where(worker => worker.IsFailing).Select(worker => Attention(
             "worker",
@@ -48,6 +46,14 @@ internal static class ProcessRules
             $"The node warns that {warning}",
             "Give every process the cluster secret, and require it.",
             "peer-authentication.md")),
+    ];
+
+    /// <summary>The findings about one data node's disks and replicas.</summary>
+    public static IEnumerable<StatusFinding> CheckNode(NodeStatus status) =>
+    [
+        .. status.Disks.Select(CheckDisk).OfType<StatusFinding>(),
+        .. CheckReplicas(status.Replicas),
+        .. CheckPeers(status.Replicas),
     ];
 
     private static StatusFinding? CheckDisk(DiskStatus disk) => disk.State switch

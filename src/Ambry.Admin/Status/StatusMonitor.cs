@@ -1,6 +1,8 @@
 using Ambry.Admin.Api;
+using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node;
+using Ambry.Node.Layout;
 using Ambry.Node.Peers;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
@@ -15,6 +17,9 @@ internal sealed class StatusMonitor
 {
     /// <summary>Once a minute: capacity changes slowly, and a kill loses little of the history.</summary>
     private const int RunsBetweenWrites = 60 / HistoryRings.StepSeconds;
+
+    /// <summary>The usual interval of scrapes.</summary>
+    private static readonly LoopInterval ToleranceInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(15));
 
     private readonly ProcessView _view;
     private readonly ProcessReporter _reporter;
@@ -42,6 +47,20 @@ internal sealed class StatusMonitor
 
         // The first run falls into the start of the process, and has nothing to record.
         node.Drive("history", token => monitor._runs++ == 0 ? default : monitor.SampleAsync(token), interval);
+        if (node.Options.Has(NodeRole.Gateway))
+        {
+            view.Metrics.WatchTolerance(
+                () => monitor.Survey.Tolerance,
+                () => view.Node.Maps.Live.Current.Layout.HardwareLayout.DiskSet is not null);
+            node.Drive("tolerance", monitor.Survey.RefreshToleranceAsync, ToleranceInterval);
+        }
+
+        if (view.Node.MetadataStore.Place == MetadataPlace.Member)
+        {
+            var cluster = new LayoutCluster(view.Node, monitor.Survey);
+            new LayoutWorker(cluster, node.Logs.CreateLogger("Ambry.Host.ClusterMap")).Drive(node);
+        }
+
         return monitor;
     }
 
@@ -51,7 +70,7 @@ internal sealed class StatusMonitor
     private async ValueTask<int> SampleAsync(CancellationToken token)
     {
         HistoryRings rings = await History.OpenAsync(token);
-        HistorySample totals = _view.Metrics.ReadTotals(hasDisks: _view.Node.Storage is not null) with
+        HistorySample totals = _view.Metrics.ReadTotals(hasDisks: _view.Node.StorageNodes.Count > 0) with
         {
             Milliseconds = (long)_view.Uptime.TotalMilliseconds,
             Capacity = _view.Node.ServesS3 ? Survey.ReadCapacity() : _reporter.ReadCapacity(),
@@ -62,7 +81,6 @@ internal sealed class StatusMonitor
         if (_runs % RunsBetweenWrites == 0)
         {
             await History.WriteAsync();
-            await (_view.Node.ServesS3 ? Survey.AskDataNodesAsync(token) : Task.CompletedTask);
         }
 
         return 1;

@@ -21,6 +21,19 @@ function banner({ verdict, checkedAt, findings, unchecked }) {
     );
 }
 
+const TOLERANCES = { protected: "success", degraded: "warning", unprotected: "secondary", unavailable: "danger" };
+
+function protection({ tolerance, progress }) {
+    if (!tolerance) return null;
+    const work = progress && `In progress: ${bytes(progress.bytesLeft)} left to copy. ${progress.step}`;
+    return h(
+        `.card.mb-4.p-3.border-${TOLERANCES[tolerance.state]}`,
+        h("h2.h6.text-body-secondary.mb-1", "How many more disks or machines may fail"),
+        h(".fs-5", tolerance.text),
+        work && h(".small.text-body-secondary", work),
+    );
+}
+
 const tile = (label, value, about) =>
     h(
         ".col-6.col-xl-3",
@@ -57,7 +70,7 @@ export function overviewPage(signal, { last }) {
             const status = await admin("GET /status", {}, { signal });
             if (announcement.textContent !== `Status: ${status.verdict}`)
                 announcement.textContent = `Status: ${status.verdict}`;
-            return [banner(status), findingsCard(status.findings), tiles(status)];
+            return [banner(status), protection(status), findingsCard(status.findings), tiles(status)];
         },
         { every: REFRESH, signal },
     );
