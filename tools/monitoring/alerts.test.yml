@@ -326,3 +326,61 @@ tests:
           - exp_labels: { severity: warning, job: ambry, instance: a, worker: compaction /d0 }
             exp_annotations:
               summary: "The worker 'compaction /d0' of a keeps failing."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_tolerance{job="ambry",instance="a",domain="disk"}
+        values: 1+0x19 0+0x70
+      - series: ambry_tolerance_planned{job="ambry",instance="a",domain="disk"}
+        values: 2+0x90
+      - series: ambry_tolerance{job="ambry-single",instance="b",domain="disk"}
+        values: 0+0x90
+      - series: ambry_tolerance_planned{job="ambry-single",instance="b",domain="disk"}
+        values: 0+0x90
+      - series: ambry_disk_set{job="ambry-single",instance="b"}
+        values: 0+0x90
+      - series: ambry_tolerance{job="ambry-grown",instance="c",domain="disk"}
+        values: 0+0x40 1+0x50
+      - series: ambry_tolerance_planned{job="ambry-grown",instance="c",domain="disk"}
+        values: 0+0x40 1+0x50
+      - series: ambry_disk_set{job="ambry-grown",instance="c"}
+        values: 1+0x90
+      - series: ambry_tolerance{job="ambry-cut",instance="d",domain="disk"}
+        values: -1+0x90
+      - series: ambry_tolerance{job="ambry-cut",instance="e",domain="disk"}
+        values: 1+0x90
+      - series: ambry_tolerance_planned{job="ambry-cut",instance="e",domain="disk"}
+        values: 1+0x90
+    alert_rule_test:
+      - { alertname: AmbryToleranceReduced, eval_time: 14m, exp_alerts: [] }
+      - alertname: AmbryToleranceReduced
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, domain: disk }
+            exp_annotations:
+              summary: "ambry survives fewer disk failures than its layout allows."
+      - alertname: AmbryNoDiskMayFail
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry-grown }
+            exp_annotations:
+              summary: "The next disk failure makes a part of ambry-grown unavailable."
+      - alertname: AmbryNoDiskMayFail
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry }
+            exp_annotations:
+              summary: "The next disk failure makes a part of ambry unavailable."
+
+  - interval: 1m
+    input_series:
+      - series: ambry_server_partition_capacity_bytes{job="ambry",instance="a"}
+        values: 100+0x90
+      - series: ambry_server_partition_used_bytes{job="ambry",instance="a"}
+        values: 90+0x90
+      - series: ambry_server_partition_sealed{job="ambry",instance="a"}
+        values: 0+0x90
+      - series: ambry_disk_set{job="ambry",instance="a"}
+        values: 1+0x90
+    alert_rule_test:
+      - { alertname: AmbryPartitionsAlmostFull, eval_time: 60m, exp_alerts: [] }

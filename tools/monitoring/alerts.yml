@@ -74,6 +74,25 @@ groups:
         annotations:
           summary: "Disk {{ $labels.mount }} of {{ $labels.instance }} is {{ $labels.state }}."
 
+      # A gateway that is cut off sees every disk as lost, so the best view counts.
+      - alert: AmbryToleranceReduced
+        expr: max by (job, domain) (ambry_tolerance) < max by (job, domain) (ambry_tolerance_planned)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} survives fewer {{ $labels.domain }} failures than its layout allows."
+
+      - alert: AmbryNoDiskMayFail
+        expr: |
+          max by (job) (ambry_tolerance{domain="disk"}) < 1
+          and (max by (job) (ambry_tolerance_planned{domain="disk"}) > 0 or max by (job) (ambry_disk_set) == 1)
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The next disk failure makes a part of {{ $labels.job }} unavailable."
+
       - alert: AmbryDiskAlmostFull
         expr: ambry_server_disk_free_bytes / ambry_server_disk_size_bytes < 0.1
         for: 15m
@@ -88,6 +107,7 @@ groups:
             (ambry_server_partition_capacity_bytes - ambry_server_partition_used_bytes)
             * (1 - ambry_server_partition_sealed)
           ) / sum by (job) (ambry_server_partition_capacity_bytes) < 0.15
+          unless on (job) ambry_disk_set == 1
         for: 30m
         labels:
           severity: warning
