@@ -17,7 +17,7 @@ internal static class ClusterCommand
             DecommissionCommand.Create(io), RebalanceCommand.Create(io), GiveUpCommand.Create(io),
             RemovePartitionsCommand.Create(io),
         };
-        foreach (Command verb in EditVerbs.Create(io))
+        foreach (Command verb in EditVerbs.Create(io).Concat(LayoutVerbs.Create(io)))
         {
             command.Subcommands.Add(verb);
         }
