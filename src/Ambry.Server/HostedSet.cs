@@ -28,7 +28,8 @@ internal sealed record HostedSet(
                 used.Add(disk);
             }
 
-            bool stays = Replicas.TryGetValue(place.Partition, out HostedReplica? replica) && replica.Host == disk;
+            bool stays = Replicas.TryGetValue(place.Partition, out HostedReplica? replica) && replica.Host == disk
+                && replica.Place.Fragment == place.Fragment;
             if (!stays)
             {
                 replica = opener.Host(place, disk);

@@ -18,7 +18,7 @@ internal static partial class Log
     public static partial void RetentionShortened(ILogger logger, string mountPath, TimeSpan retention, TimeSpan usual);
 
     [LoggerMessage(4590, LogLevel.Warning,
-        "The replica of coded partition {Partition} on {MountPath} was rolled back. It keeps its content until enough "
-        + "peers are in sync to rebuild it")]
+        "The replica of coded partition {Partition} on {MountPath} was rolled back, or is a full copy from before "
+        + "a conversion. It keeps its content until enough peers are in sync to rebuild it")]
     public static partial void CodedReplicaOutrun(ILogger logger, PartitionId partition, string mountPath);
 }

@@ -149,7 +149,8 @@ internal sealed class ReplicationRequests(
             return PeerError.PartitionUnknown;
         }
 
-        return !replica.IsRunning || node.IsStopped ? PeerError.ReplicaUnavailable
+        return !replica.IsRunning || node.IsStopped || replica.Store!.Fragment != replica.Place.Fragment
+                ? PeerError.ReplicaUnavailable
             : replica.IsDisabled(operation) ? PeerError.TemporarilyDisabled
             : replication is null ? PeerError.ReplicaUnavailable
             : PeerError.None;

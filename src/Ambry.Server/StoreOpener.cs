@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Store;
+using Ambry.Store.Inspection;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
@@ -116,10 +117,17 @@ internal sealed class StoreOpener(
                 _options.DurabilityMode,
                 isLeaving: place.State == ReplicaState.Inactive,
                 token);
+            bool isOutdated = await HasOutdatedFullCopyAsync(disk.Disk!, replica, token);
+            BlobStoreOptions options = OptionsOf(isOutdated ? place with { Fragment = null } : place);
             BlobStore store = await BlobStore.OpenAsync(
-                OptionsOf(place), disk.Disk!, replica.Folder, setup.Time, _logger, token);
+                options, disk.Disk!, replica.Folder, setup.Time, _logger, token);
             isBehind |= await check.IsRolledBackAsync(store, token);
-            replica.OnOpened(store, isBehind);
+            replica.OnOpened(store, isBehind || isOutdated);
+            if (isOutdated)
+            {
+                replica.OnOutrun(store);
+            }
+
             await SettleAsync(replica, token);
             if (isBehind)
             {
@@ -184,6 +192,16 @@ internal sealed class StoreOpener(
 
         replica.BeginsAnew = false;
     }
+
+    /// <summary>
+    /// Whether the node missed the maps of a conversion that removed its full replica. That store opens like a
+    /// rolled-back one, and so stays until its peers could rebuild the fragment.
+    /// </summary>
+    private async ValueTask<bool> HasOutdatedFullCopyAsync(
+        IDisk disk, HostedReplica replica, CancellationToken token) =>
+        replica.Place.Fragment is not null && replication is not null
+        && new ReplicaFlags(disk, replica.Folder).HasStore
+        && await InspectedDescriptor.ReadAsync(disk, replica.Folder, token) is { Fragment: null };
 
     private async Task OpenHoldingAsync(HostedDisk disk, CancellationToken token)
     {

@@ -20,6 +20,7 @@ internal sealed class NodesWorld : IAsyncDisposable
     private readonly SequentialIds _ids = new(seed: 5);
     private readonly List<Place> _places = [];
     private long _version = 1;
+    private int _fragmentReads;
 
     public NodesWorld(int nodes = 3, int partitions = 2)
     {
@@ -44,10 +45,19 @@ internal sealed class NodesWorld : IAsyncDisposable
 
     public StorageNodeOptions Options { get; set; } = new();
 
+    /// <summary>The code of every partition; null for none.</summary>
+    public ErasureCode? Coding { get; set; }
+
+    /// <summary>The requests for fragments that nodes have sent.</summary>
+    public int FragmentReads => _fragmentReads;
+
     /// <summary>Nodes that nobody reaches.</summary>
     public HashSet<DataNodeId> Cut { get; } = [];
 
     public StorageNode this[int node] => _nodes[IdOf(node)];
+
+    /// <summary>Null while the node is down.</summary>
+    public StorageNode? Find(DataNodeId id) => _nodes.GetValueOrDefault(id);
 
     public static DataNodeId IdOf(int node) => new("localhost", 7000 + node);
 
@@ -64,10 +74,10 @@ internal sealed class NodesWorld : IAsyncDisposable
     /// <summary>Changes the layout: a replica is where and what this says.</summary>
     public void Put(
         uint partition, int node, ReplicaState state = ReplicaState.Standby, string mount = "/d0",
-        int? replaces = null)
+        int? replaces = null, int? fragment = null)
     {
         _places.RemoveAll(p => p.Partition == partition && p.Node == node);
-        _places.Add(new Place(partition, node, mount, state, replaces));
+        _places.Add(new Place(partition, node, mount, state, replaces, fragment));
     }
 
     public void Remove(uint partition, int node) =>
@@ -91,7 +101,11 @@ internal sealed class NodesWorld : IAsyncDisposable
                     IdOf(p.Node).Host, IdOf(p.Node).Port, p.Mount, p.State)
                 {
                     Replaces = p.Replaces is { } old ? IdOf(old) : null,
-                })]))];
+                    Fragment = p.Fragment,
+                })])
+            {
+                Coding = Coding,
+            })];
         return new ClusterView(
             new ClusterLayout(
                 new HardwareLayout("c", 1, [new DatacenterLayout("d", Local.Value, machines)]),
@@ -103,7 +117,8 @@ internal sealed class NodesWorld : IAsyncDisposable
     {
         var setup = new StorageNodeSetup(ToView(), IdOf(node), Options, _ids, Time, Logger)
         {
-            Replication = new InProcessPeerClient(id => Cut.Contains(id) ? null : _nodes.GetValueOrDefault(id)),
+            Replication = new CountingClient(
+                this, new InProcessPeerClient(id => Cut.Contains(id) ? null : _nodes.GetValueOrDefault(id))),
         };
         _nodes[IdOf(node)] = await StorageNode.OpenAsync(setup, mount => Open(node, mount), default);
     }
@@ -208,7 +223,34 @@ internal sealed class NodesWorld : IAsyncDisposable
         }
     }
 
-    private sealed record Place(uint Partition, int Node, string Mount, ReplicaState State, int? Replaces);
+    private sealed record Place(
+        uint Partition, int Node, string Mount, ReplicaState State, int? Replaces, int? Fragment);
+
+    private sealed class CountingClient(NodesWorld world, IReplicationClient client) : IReplicationClient
+    {
+        public ValueTask<GetBlobResponse> GetFragmentAsync(
+            DataNodeId node, GetBlobRequest request, CancellationToken token)
+        {
+            Interlocked.Increment(ref world._fragmentReads);
+            return client.GetFragmentAsync(node, request, token);
+        }
+
+        public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
+            DataNodeId node, ChangedPartitionsRequest request, CancellationToken token) =>
+            client.GetChangedPartitionsAsync(node, request, token);
+
+        public ValueTask<ReplicaMetadataResponse> GetReplicaMetadataAsync(
+            DataNodeId node, ReplicaMetadataRequest request, CancellationToken token) =>
+            client.GetReplicaMetadataAsync(node, request, token);
+
+        public ValueTask<FetchBlobsResponse> FetchBlobsAsync(
+            DataNodeId node, FetchBlobsRequest request, CancellationToken token) =>
+            client.FetchBlobsAsync(node, request, token);
+
+        public ValueTask<ClusterMapResponse> GetClusterMapAsync(
+            DataNodeId node, long knownVersion, CancellationToken token) =>
+            client.GetClusterMapAsync(node, knownVersion, token);
+    }
 
     private SimDisk Open(int node, string mount) => mount == DefectiveMount
         ? throw new InvalidOperationException("A defect.")
