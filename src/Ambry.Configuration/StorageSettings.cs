@@ -25,12 +25,20 @@ internal readonly record struct StorageSettings(
         "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
 
     public static readonly SettingsKey<long> ScrubRateKey = SettingsKeys.Bytes(
-        "scrubRate", "1MiB", "0", null, "Bytes a second of stored data that are verified; 0 verifies none.");
+        "scrubRate",
+        "1MiB",
+        "0",
+        null,
+        "Bytes a second of stored data that are verified; 0 verifies none. Unless it is set, the rate rises so that a "
+        + "disk is verified within 30 days.");
 
     public static readonly SettingsKey<bool> HardDeleteKey = SettingsKeys.Switch(
         "hardDelete", false, "Whether deleted content is overwritten with zeros once its retention is over.");
 
     public TimeSpan DeletedRetentionMin { get; init; } = RetentionMinKey.Absent;
+
+    /// <summary>Whether the operator has set the scrub rate, which then does not rise.</summary>
+    public bool IsScrubRateFixed { get; init; }
 
     public static StorageSettings Read(SettingsReader settings) => new(
         settings.Get(RetentionKey),
@@ -39,6 +47,7 @@ internal readonly record struct StorageSettings(
         settings.Get(HardDeleteKey))
     {
         DeletedRetentionMin = settings.Get(RetentionMinKey),
+        IsScrubRateFixed = settings.IsGiven(ScrubRateKey.Name),
     };
 
     public MaintenanceOptions ToMaintenance()
@@ -55,6 +64,9 @@ internal readonly record struct StorageSettings(
                 BytesPerSecondMin = Math.Min(CompactionBytesPerSecond, defaults.BytesPerSecondMin),
             },
             ScrubBytesPerSecond = ScrubBytesPerSecond,
+
+            // Of 30 days, five remain for the time that the reads themselves take and for the index files.
+            ScrubPassTime = IsScrubRateFixed ? null : TimeSpan.FromDays(25),
             HardDelete = HardDelete,
         };
     }

@@ -25,6 +25,9 @@ public sealed class MaintenanceOptions
     /// <summary>1 MiB/s: 1 % of a hard disk's sequential rate, or 84 GiB a day. 0 disables the scrubber.</summary>
     public long ScrubBytesPerSecond { get; set; } = 1 << 20;
 
+    /// <summary>The rate rises as far as needed to verify a disk's data in this time; null keeps it fixed.</summary>
+    public TimeSpan? ScrubPassTime { get; set; }
+
     /// <summary>
     /// The minimum time between the starts of two passes over a store. Without it a small store is read constantly.
     /// </summary>
@@ -54,6 +57,7 @@ public sealed class MaintenanceOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(DeletedRetentionMin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfNegative(ScrubBytesPerSecond);
         ArgumentOutOfRangeException.ThrowIfNegative(HardDeleteBytesPerSecond);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ScrubPassTime ?? TimeSpan.MaxValue, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(ScrubInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(HardDeleteInterval, TimeSpan.Zero);
     }

@@ -13,6 +13,8 @@ public sealed class ScrubWorker
     // One second at the default rate, which bounds how long a compaction waits for the store.
     private const long StepBytes = 1 << 20;
 
+    private readonly HostedDisk _disk;
+    private readonly MaintenanceOptions _options;
     private readonly StoreRotation _stores;
     private readonly CompactionThrottle _throttle;
     private readonly ILogger _logger;
@@ -28,7 +30,7 @@ public sealed class ScrubWorker
         MountPath = disk.MountPath;
         _stores = new StoreRotation(disk, options.ScrubInterval, time);
         _throttle = new CompactionThrottle(ThrottleOptions.Fixed(options.ScrubBytesPerSecond), latency: null, time);
-        (_logger, _repair) = (logger, repair);
+        (_disk, _options, _logger, _repair) = (disk, options, logger, repair);
     }
 
     public string MountPath { get; }
@@ -66,8 +68,20 @@ public sealed class ScrubWorker
             _stores.EndPass();
         }
 
-        await _throttle.SpendAsync(step.Bytes, token);
+        await _throttle.SpendAsync((long)(step.Bytes / SpeedUp()), token);
         return Math.Max(1, step.Records);
+    }
+
+    /// <summary>By how much the rate must exceed the configured one to finish a pass over the disk in time.</summary>
+    private double SpeedUp()
+    {
+        if (_options.ScrubPassTime is not { } limit)
+        {
+            return 1;
+        }
+
+        long stored = _disk.Replicas.Sum(replica => replica.Store?.UsedBytes ?? 0);
+        return Math.Max(1, stored / limit.TotalSeconds / _options.ScrubBytesPerSecond);
     }
 
     /// <summary>Asks peers for the blobs whose content was found damaged just now.</summary>

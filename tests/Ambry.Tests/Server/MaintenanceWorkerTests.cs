@@ -186,6 +186,18 @@ public class MaintenanceWorkerTests
     }
 
     [Fact]
+    public async Task The_scrubber_speeds_up_to_finish_its_disk_in_time()
+    {
+        await using StorageNode node = await OpenAsync(OneDisk(), scrubPassTime: TimeSpan.FromSeconds(2));
+        await FillAsync(node);
+        DateTimeOffset began = _time.GetUtcNow();
+
+        (await ScrubAllAsync(node.Maintenance.Scrub.ShouldHaveSingleItem())).ShouldBe(2 * Blobs);
+
+        (_time.GetUtcNow() - began).ShouldBeInRange(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(7));
+    }
+
+    [Fact]
     public async Task Hard_delete_is_off_and_erases_what_is_due_when_it_is_on()
     {
         await using (StorageNode off = await OpenAsync(OneDisk()))
@@ -355,7 +367,8 @@ public class MaintenanceWorkerTests
         TimeSpan? retention = null,
         long compactionRate = 0,
         bool hardDelete = false,
-        ICompactionPolicy? policy = null)
+        ICompactionPolicy? policy = null,
+        TimeSpan? scrubPassTime = null)
     {
         var options = new StorageNodeOptions
         {
@@ -368,6 +381,7 @@ public class MaintenanceWorkerTests
                 CompactionPolicy = policy ?? new StatsBasedPolicy(),
                 CompactionRate = ThrottleOptions.Fixed(compactionRate),
                 ScrubBytesPerSecond = 64 * 1024,
+                ScrubPassTime = scrubPassTime,
                 HardDelete = hardDelete,
                 HardDeleteBytesPerSecond = 1 << 20,
             },
