@@ -131,6 +131,11 @@ public sealed class BlobRouter : IBlobRouter
         return result;
     }
 
+    public ValueTask<FragmentSurvey?> SurveyFragmentsAsync(BlobId id, CancellationToken token) =>
+        _services.Map.Current.FindPartition(id.Partition) is { ServesFragments: true } partition
+            ? FragmentSurvey.RunAsync(_services, partition.Serving, id, token)
+            : default;
+
     public async ValueTask<BlobPartsResult> GetPartsAsync(BlobId id, ReadScope scope, CancellationToken token)
     {
         long startedAt = _services.Time.GetTimestamp();

@@ -24,11 +24,15 @@ public sealed class ClusterBlobListing(LiveClusterMap map, IReplicationClient no
                 .. found.Replicas
                     .Where(replica => ReplicaEligibility.Allows(replica.State, ReplicaOperation.Get))
                     .OrderBy(replica => ReplicaEligibility.MayVoteNotFound(replica.State) ? 0 : 1)
+                    .ThenBy(replica => replica.Fragment is null ? 0 : 1)
                     .ThenBy(replica => replica.DataCenter == view.LocalDataCenter ? 0 : 1)
                     .Select(replica => replica.Node),
             ]
             : [];
     }
+
+    public int ReplicasNeededFor(PartitionId partition) =>
+        map.Current.FindPartition(partition) is { Coding: { } code, IsConverting: false } ? code.Data : 1;
 
     public async ValueTask<BlobListPage> ReadAsync(
         BlobListPosition after, int maxRecords, CancellationToken token)
@@ -44,12 +48,15 @@ public sealed class ClusterBlobListing(LiveClusterMap map, IReplicationClient no
             return new BlobListPage(RouterError.Unavailable, [], after, 0);
         }
 
+        int shares = map.Current.FindPartition(after.Partition)?.Replicas
+            .FirstOrDefault(replica => replica.Node == after.Node)?.Fragment?.Code.Data ?? 1;
         return new BlobListPage(
-            RouterError.None, Summarise(changes.Entries), after with { Token = changes.Next }, changes.LastLsn);
+            RouterError.None, Summarise(changes.Entries, shares), after with { Token = changes.Next }, changes.LastLsn);
     }
 
     /// <summary>The blobs that are live after the records of one page.</summary>
-    private static List<BlobListItem> Summarise(IReadOnlyList<StoreEntry> entries)
+    /// <param name="shares">How many records of such a size make up a blob.</param>
+    private static List<BlobListItem> Summarise(IReadOnlyList<StoreEntry> entries, int shares)
     {
         var places = new Dictionary<BlobId, int>();
         var blobs = new List<BlobListItem>();
@@ -60,7 +67,7 @@ public sealed class ClusterBlobListing(LiveClusterMap map, IReplicationClient no
             {
                 case StoreRecordKind.Put when !isListed:
                     places[entry.Id] = blobs.Count;
-                    blobs.Add(new BlobListItem(entry.Id, entry.OperationTime, entry.SizeBytes, entry.ExpiresAt));
+                    blobs.Add(new(entry.Id, entry.OperationTime, entry.SizeBytes * shares, entry.ExpiresAt));
                     break;
                 case StoreRecordKind.TtlUpdate or StoreRecordKind.Undelete or StoreRecordKind.Put when isListed:
                     blobs[place] = blobs[place] with { ExpiresAt = entry.ExpiresAt };

@@ -14,6 +14,9 @@ public interface IBlobListing
     /// <summary>The replicas that are readable now, with local in-sync ones first.</summary>
     IReadOnlyList<DataNodeId> ReplicasOf(PartitionId partition);
 
+    /// <summary>The fewest replicas that can supply a blob: k if the partition has only fragments, else 1.</summary>
+    int ReplicasNeededFor(PartitionId partition);
+
     /// <summary>
     /// Lists a replica's blobs after a position, in its log order. A blob that exists throughout a scan appears at
     /// least once, and may repeat after a repair, move or undelete. A replica that was replaced meanwhile is read from
@@ -38,7 +41,8 @@ public readonly record struct BlobListPosition(PartitionId Partition, DataNodeId
 public sealed record BlobListPage(
     RouterError Error, IReadOnlyList<BlobListItem> Blobs, BlobListPosition Next, long LastLsn);
 
-/// <param name="SizeBytes">The size of the blob's own content; for a composite, of its part list.</param>
+/// <param name="SizeBytes">The size of the blob's own content; for a composite, of its part list. A fragment
+/// replica rounds it up to a multiple of k.</param>
 /// <param name="ExpiresAt">Null for never.</param>
 public readonly record struct BlobListItem(
     BlobId Id, DateTimeOffset CreatedAt, int SizeBytes, DateTimeOffset? ExpiresAt);

@@ -39,6 +39,9 @@ public interface IBlobRouter
     /// <summary>Returns the properties, also of a deleted or expired blob if the scope includes those.</summary>
     ValueTask<BlobPropertiesResult> GetPropertiesAsync(BlobId id, ReadScope scope, CancellationToken token);
 
+    /// <summary>Asks all fragment replicas about a blob. Null if its partition serves whole blobs.</summary>
+    ValueTask<FragmentSurvey?> SurveyFragmentsAsync(BlobId id, CancellationToken token);
+
     /// <summary>
     /// Returns the parts of a composite or shared part in order, without expanding nested lists. Returns BadRequest for
     /// any other kind of blob.

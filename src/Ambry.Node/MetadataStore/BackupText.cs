@@ -19,7 +19,8 @@ internal static class BackupText
 
         if (found.Unlisted.Count > 0)
         {
-            yield return $"no replica answered for {found.Unlisted.Count} partitions, such as {found.Unlisted[0]}";
+            yield return
+                $"too few replicas answered for {found.Unlisted.Count} partitions, such as {found.Unlisted[0]}";
         }
 
         if (found.PartlyListed.Count > 0)

@@ -52,6 +52,8 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
 
     public IReadOnlyList<DataNodeId> ReplicasOf(PartitionId partition) => _own.ReplicasOf(partition);
 
+    public int ReplicasNeededFor(PartitionId partition) => _own.ReplicasNeededFor(partition);
+
     /// <summary>Whether no other node can have the partition, so that starting one would not help.</summary>
     public bool IsOnlyHere(PartitionId partition) => ReplicasOf(partition).All(node => node == _node.Options.Node);
 

@@ -1,3 +1,4 @@
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -25,7 +26,8 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
                 listed += await TryListAsync(BlobListPosition.Start(partition, node), blobs, token) ? 1 : 0;
             }
 
-            (listed == 0 ? unlisted : listed < replicas.Count ? partlyListed : null)?.Add(partition);
+            bool isReadable = listed >= listing.ReplicasNeededFor(partition);
+            (!isReadable ? unlisted : listed < replicas.Count ? partlyListed : null)?.Add(partition);
         }
 
         List<StoredBackup> backups = [];
@@ -54,7 +56,7 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
     /// <summary>Returns the label of a live chunk; null with the error otherwise.</summary>
     public async ValueTask<(RouterError Error, BackupLabel? Label)> LabelOfAsync(BlobId chunk, CancellationToken token)
     {
-        var read = await router.GetPropertiesAsync(chunk, token);
+        var read = await router.GetPropertiesOfAnyFragmentAsync(chunk, token);
         return (read.Error, read.Error == RouterError.None ? BackupLabel.TryDecode(read.UserMetadata) : null);
     }
 
@@ -89,7 +91,7 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
 /// <param name="Backups">The complete backups, newest first.</param>
 /// <param name="Unreadable">The root blobs whose labels cannot be read.</param>
 /// <param name="Chunks">The chunks of all backups, including some deleted ones.</param>
-/// <param name="Unlisted">The partitions of which no replica answered.</param>
+/// <param name="Unlisted">The partitions of which too few replicas answered to read a blob.</param>
 /// <param name="PartlyListed">The partitions of which only some replicas answered.</param>
 public sealed record FoundBackups(
     IReadOnlyList<StoredBackup> Backups,

@@ -44,7 +44,7 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
     {
         await blobs.SpendAsync(1, token);
         BlobsAsked++;
-        var read = await router.GetPropertiesAsync(blob, token);
+        var read = await router.GetPropertiesOfReadableAsync(blob, token);
         return read.Properties is not { } properties ? new CheckedBlob(FaultOf(read.Error, missing), blob)
             : properties.SizeBytes != sizeBytes ? new CheckedBlob(MetadataFaultKind.SizeDiffers, blob)
             : CheckedBlob.Sound;

@@ -35,7 +35,7 @@ internal sealed class GarbagePolicy(
             return Result(blob, GarbageScanResult.Young);
         }
 
-        var read = await router.GetPropertiesAsync(blob.Id, token);
+        var read = await router.GetPropertiesOfAnyFragmentAsync(blob.Id, token);
         if (read.Properties is not { } properties)
         {
             return Result(

@@ -25,6 +25,9 @@ public sealed class GarbageScan
     private readonly ILogger _logger;
     private readonly ObjectsMetrics _metrics;
 
+    // Counts the runs. It begins at the clock, so that a process that often restarts varies its choice too.
+    private uint _turn;
+
     /// <param name="metrics">Null for none.</param>
     public GarbageScan(
         IBlobListing listing,
@@ -41,6 +44,7 @@ public sealed class GarbageScan
         _time = time;
         _logger = logger;
         _metrics = metrics ?? ObjectsMetrics.None;
+        _turn = (uint)time.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
     /// <summary>
@@ -67,9 +71,12 @@ public sealed class GarbageScan
             new RateLimit(_time, options.BlobsPerSecond),
             new RateLimit(_time, options.BytesPerSecond));
         progress.Begin(options.IsDryRun);
+
+        // A dry run shows what the next run would delete.
+        uint turn = options.IsDryRun ? _turn : _turn++;
         foreach (var partition in _listing.Partitions)
         {
-            if (!progress.IsDone(partition) && !await TryWalkAsync(run, partition, token))
+            if (!progress.IsDone(partition) && !await TryWalkAsync(run, partition, turn, token))
             {
                 Log.PartitionSkipped(_logger, partition);
                 progress.Skip(partition);
@@ -115,9 +122,16 @@ public sealed class GarbageScan
         rule.Check(await RunAsync(rule.Rehearsal, new GarbageScanProgress(), token));
     }
 
-    private async ValueTask<bool> TryWalkAsync(Run run, PartitionId partition, CancellationToken token)
+    private async ValueTask<bool> TryWalkAsync(Run run, PartitionId partition, uint turn, CancellationToken token)
     {
         var replicas = _listing.ReplicasOf(partition);
+        if (replicas.Count > 0 && _listing.ReplicasNeededFor(partition) > 1)
+        {
+            // The fragments of an unfinished write are not replicated, so each replica may have others.
+            int first = (int)(turn % replicas.Count);
+            replicas = [.. replicas.Skip(first), .. replicas.Take(first)];
+        }
+
         var begun = run.Progress.PositionOf(partition);
         var starts = replicas
             .OrderBy(node => node == begun?.Node ? 0 : 1)

@@ -171,7 +171,7 @@ public sealed class MetadataRebuilder
         }
 
         await run.RateLimit.SpendAsync(1, token);
-        var read = await _router.GetPropertiesAsync(blob.Id, token);
+        var read = await _router.GetPropertiesOfReadableAsync(blob.Id, token);
         if (read.Error != RouterError.None)
         {
             if (read.Error != RouterError.NotFound)

@@ -112,6 +112,8 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
         }
     }
 
+    public ValueTask<FragmentSurvey?> SurveyFragmentsAsync(BlobId id, CancellationToken token) => default;
+
     public ValueTask<BlobPartsResult> GetPartsAsync(BlobId id, ReadScope scope, CancellationToken token)
     {
         lock (_gate)

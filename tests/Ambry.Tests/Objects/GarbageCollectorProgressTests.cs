@@ -329,6 +329,8 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
             BlobId id, ReadScope scope, CancellationToken token) =>
             throw new NotSupportedException();
 
+        public ValueTask<FragmentSurvey?> SurveyFragmentsAsync(BlobId id, CancellationToken token) => default;
+
         public ValueTask<BlobPartsResult> GetPartsAsync(BlobId id, ReadScope scope, CancellationToken token) =>
             new(new BlobPartsResult(RouterError.None, []));
 
