@@ -174,6 +174,26 @@ public sealed class ControlVerifyClusterTests : IAsyncDisposable
         comparison.LastLsn.ShouldBe([40L, 39L, 40L]);
     }
 
+    [Theory]
+    [InlineData(3, 0, "equal, 2 live blobs on 3 replicas\n")]
+    [InlineData(2, 1, "fragment 2 MISSING")]
+    [InlineData(1, 0, "equal, 1 live blob on 3 replicas; 1 unfinished write\n")]
+    public async Task Fragments_differ_in_their_checksums_but_none_may_be_missing(int stored, int exit, string shown)
+    {
+        await using var cluster = new FakeCluster(3, partitions: 1, code: new ErasureCode(2, 1));
+        foreach (var replica in cluster.Map.PartitionLayout.Partitions[0].Replicas)
+        {
+            uint number = (uint)replica.Fragment!.Value;
+            RecordLine[] records = [Put(1, 1) with { Crc = number }, Put(2, 2) with { Crc = number }];
+            cluster[replica.Port - 6001].Records[0] = [.. records.Take(number < stored ? 2 : 1)];
+        }
+
+        ControlRun run = await cluster.RunAsync("verify cluster --admin {admin} --settle 0");
+
+        run.Output.ShouldContain(shown);
+        run.ExitCode.ShouldBe(exit);
+    }
+
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     private Task<ControlRun> RunAsync(string words = "") =>

@@ -12,7 +12,7 @@ internal sealed class FakeCluster : IAsyncDisposable
     private readonly FakeNode?[] _nodes;
 
     /// <param name="spares">Of the nodes, that many at the end hold no replica.</param>
-    public FakeCluster(int nodes, int partitions = 2, int spares = 0, string? token = null)
+    public FakeCluster(int nodes, int partitions = 2, int spares = 0, string? token = null, ErasureCode? code = null)
     {
         _nodes = [.. Enumerable.Range(0, nodes).Select(i => new FakeNode
         {
@@ -31,7 +31,7 @@ internal sealed class FakeCluster : IAsyncDisposable
         ClusterLayout map = ClusterPlanner.Create(
             "c1",
             [new DatacenterLayout("dc1", 1, machines[..(nodes - spares)])],
-            new PartitionRequest(partitions, Math.Min(3, nodes - spares), 1L << 36)).Layout!;
+            new PartitionRequest(partitions, Math.Min(3, nodes - spares), 1L << 36) { Coding = code }).Layout!;
         foreach (DataNodeLayout spare in machines[(nodes - spares)..])
         {
             map = ClusterPlanner.AddNode(map, "dc1", spare, null).Layout!;

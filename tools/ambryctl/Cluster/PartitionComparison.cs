@@ -19,6 +19,18 @@ internal sealed class PartitionComparison(
 
     private readonly long[] _lastLsn = new long[admins.Count];
 
+    /// <summary>The fragment of each replica, null for a full one. Null if the partition is not coded.</summary>
+    public IReadOnlyList<FragmentId?>? Fragments { get; init; }
+
+    /// <summary>
+    /// Whether all fragments have replicas that are in sync. Those have no gap for a blob, so one with fewer than k
+    /// fragments was never acknowledged.
+    /// </summary>
+    public bool IsSettled { get; init; }
+
+    /// <summary>The blobs with too few fragments that unfinished writes have left. They do not count as live.</summary>
+    public long Unfinished { get; private set; }
+
     /// <summary>The newest record of each replica when it was last read.</summary>
     public IReadOnlyList<long> LastLsn => _lastLsn;
 
@@ -51,14 +63,16 @@ internal sealed class PartitionComparison(
         await CollectAsync(states, ids.Contains, int.MaxValue, token);
         Different = [];
         DifferentCount = 0;
+        long unfinished = Unfinished;
         Collect(states, now);
+        LiveBlobs -= Unfinished - unfinished;
     }
 
     private async Task<bool> TryCompareAsync(DateTimeOffset now, uint passes, CancellationToken token)
     {
         Different = [];
         DifferentCount = 0;
-        LiveBlobs = 0;
+        (LiveBlobs, Unfinished) = (0, 0);
         for (uint pass = 0; pass < passes; pass++)
         {
             Dictionary<BlobId, BlobState[]> states = [];
@@ -118,27 +132,48 @@ internal sealed class PartitionComparison(
         long live = 0;
         foreach ((BlobId id, BlobState[] each) in states)
         {
-            BlobState first = each[0].SeenAt(nowMs);
-            bool isSame = true;
-            bool isLive = false;
-            foreach (BlobState state in each)
+            BlobState[] seen = Array.ConvertAll(each, state => state.SeenAt(nowMs));
+            if (IsUnfinished(seen))
             {
-                BlobState seen = state.SeenAt(nowMs);
-                isSame &= seen == first && !seen.IsDamaged;
-                isLive |= seen.IsLive;
+                Unfinished++;
+                continue;
             }
 
-            live += isLive ? 1 : 0;
-            if (!isSame)
+            live += seen.Any(state => state.IsLive) ? 1 : 0;
+            if (seen.Any(state => state.IsDamaged) || !AreEqual(seen))
             {
                 DifferentCount++;
                 if (Different.Count < MaxKept)
                 {
-                    Different.Add(id, [.. each.Select(state => state.SeenAt(nowMs))]);
+                    Different.Add(id, seen);
                 }
             }
         }
 
         return live;
+    }
+
+    private bool IsUnfinished(BlobState[] seen)
+    {
+        FragmentId?[] held = IsSettled ? [.. Fragments!.Where((_, i) => seen[i].IsLive).Distinct()] : [];
+        return held is [{ Code.Data: var needed }, ..] && held.Length < needed && !held.Contains(null);
+    }
+
+    /// <summary>Only replicas of the same fragment have the same content.</summary>
+    private bool AreEqual(BlobState[] seen)
+    {
+        for (int i = 1; i < seen.Length; i++)
+        {
+            for (int j = 0; j < i; j++)
+            {
+                bool isSameContent = Fragments?[i] == Fragments?[j];
+                if (seen[j] != (isSameContent ? seen[i] : seen[i] with { Size = seen[j].Size, Crc = seen[j].Crc }))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
     }
 }

@@ -24,7 +24,8 @@ internal static class VerifyClusterCommand
 
     private static readonly Option<bool> Content = new("--content")
     {
-        Description = "Have every node read and check the content of every live blob too.",
+        Description = "Have every node read and check the content of every live blob too, and compute parity "
+            + "fragments again.",
     };
 
     private static readonly Option<int> Settle = new("--settle")
@@ -138,8 +139,8 @@ internal static class VerifyClusterCommand
             IReadOnlyList<Replica> replicas = _view.FindPartition(id)!.Replicas;
 
             // Leaving replicas accept no more writes, and out-of-service ones may be far behind.
-            DataNodeId[] places = [.. replicas
-                .Where(r => ReplicaEligibility.MayVoteNotFound(r.State)).Select(r => r.Node)];
+            Replica[] serving = [.. replicas.Where(r => ReplicaEligibility.MayVoteNotFound(r.State))];
+            DataNodeId[] places = [.. serving.Select(r => r.Node)];
             DataNodeId[] silent = [.. places.Where(node => !_admins.ContainsKey(node))];
             if (silent.Length > 0)
             {
@@ -147,7 +148,11 @@ internal static class VerifyClusterCommand
             }
 
             var comparison = new PartitionComparison(
-                nodes.Client, id, [.. places.Select(node => _admins[node])], WithContent, PartitionComparison.MaxIds);
+                nodes.Client, id, [.. places.Select(node => _admins[node])], WithContent, PartitionComparison.MaxIds)
+            {
+                Fragments = partition.Coding is null ? null : [.. serving.Select(r => r.Fragment)],
+                IsSettled = partition.Coding is { } code && await IsSettledAsync(code, serving, token),
+            };
             await comparison.CompareAsync(io.Time.GetUtcNow(), token);
             long start = io.Time.GetTimestamp();
             while (comparison.MayLookAgain && io.Time.GetElapsedTime(start) < Settle)
@@ -162,6 +167,19 @@ internal static class VerifyClusterCommand
             await PrintAsync(id, places, [.. replicas.Select(r => r.Node).Except(places)], comparison, answers);
         }
 
+        private async Task<bool> IsSettledAsync(ErasureCode code, Replica[] serving, CancellationToken token)
+        {
+            IReadOnlyDictionary<DataNodeId, NodeAnswer> answers =
+                await nodes.AskAsync([.. serving.Select(r => r.Node)], layout, token);
+            return serving.Select(r => r.Fragment).OfType<FragmentId>().Distinct().Count() == code.Width
+                && serving.All(place => answers[place.Node].Status?.Replicas
+                    .Any(r => r.Partition == place.Partition.Value && r.Level) == true);
+        }
+
+        private static string Describe(DataNodeId node, FragmentId? fragment, BlobState state) => fragment is null
+            ? $"{node}: {state}"
+            : $"{node}: fragment {fragment.Value.Number} {(state.IsLive ? $"of {state}" : "MISSING")}";
+
         private async Task PrintAsync(
             PartitionId id,
             DataNodeId[] places,
@@ -174,6 +192,7 @@ internal static class VerifyClusterCommand
                 Id = id.Value,
                 comparison.LiveBlobs,
                 Different = comparison.DifferentCount,
+                comparison.Unfinished,
                 Examples = comparison.Different.Take(MaxShown).Select(pair => pair.Key.ToString()).ToList(),
                 Skipped = skipped.Select(node => node.ToString()),
             });
@@ -183,7 +202,8 @@ internal static class VerifyClusterCommand
             await io.Output.WriteLineAsync(
                 $"partition {id}: {outcome} {Formats.Count(comparison.LiveBlobs, "live blob")} on "
                 + $"{Formats.Count(places.Length, "replica")}"
-                + (skipped.Length > 0 ? $", without {string.Join(", ", skipped)}" : ""));
+                + (skipped.Length > 0 ? $", without {string.Join(", ", skipped)}" : "")
+                + (comparison.Unfinished > 0 ? $"; {Formats.Count(comparison.Unfinished, "unfinished write")}" : ""));
             for (int i = 0; i < places.Length; i++)
             {
                 string lag = LagOf(answers[places[i]].Status?.Replicas.FirstOrDefault(r => r.Partition == id.Value));
@@ -196,8 +216,8 @@ internal static class VerifyClusterCommand
             foreach ((BlobId blob, BlobState[] states) in comparison.Different
                 .OrderBy(pair => pair.Key.ToString(), StringComparer.Ordinal).Take(MaxShown))
             {
-                string each = string.Join("; ", states.Select((state, i) => $"{places[i]}: {state}"));
-                await io.Output.WriteLineAsync($"  {blob}  {each}");
+                var each = states.Select((state, i) => Describe(places[i], comparison.Fragments?[i], state));
+                await io.Output.WriteLineAsync($"  {blob}  {string.Join("; ", each)}");
             }
 
             if (comparison.DifferentCount > MaxShown)
