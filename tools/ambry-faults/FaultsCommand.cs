@@ -9,6 +9,7 @@ using Ambry.Faults.Targets;
 using Ambry.Faults.Upgrade;
 using Ambry.Host;
 using Ambry.Host.Serving;
+using Ambry.Protocol;
 
 namespace Ambry.Faults;
 
@@ -67,6 +68,12 @@ internal static class FaultsCommand
         DefaultValueFactory = _ => 3,
     };
 
+    private static readonly Option<string?> Code = new("--code")
+    {
+        Description = "Gives a new cluster coded partitions too, such as 2+2, and by default a data node per fragment.",
+        HelpName = "K+M",
+    };
+
     private static readonly Option<int> MetadataNodes = new("--metadata-nodes")
     {
         Description = "Of a new cluster.",
@@ -89,7 +96,7 @@ internal static class FaultsCommand
             + "and that all that clients saw has one order.")
         {
             server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeWithSecret, Dir, DataNodes, MetadataNodes,
-            LiveBytes,
+            LiveBytes, Code,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -173,8 +180,25 @@ internal static class FaultsCommand
         return await new UpgradeRun(cluster, options, Console.Out, TimeProvider.System).RunAsync(token);
     }
 
-    private static LocalShape ToShape(ParseResult line) =>
-        new(Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax));
+    private static LocalShape ToShape(ParseResult line)
+    {
+        var shape = new LocalShape(
+            Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax));
+        if (line.GetValue(Code) is not { } text)
+        {
+            return shape;
+        }
+
+        if (!ErasureCode.TryParse(text, out ErasureCode code) || code.Width > LocalShape.NodesMax)
+        {
+            throw new UsageFault($"--code takes a code such as 2+2, with at most {LocalShape.NodesMax} fragments.");
+        }
+
+        int nodes = line.GetResult(DataNodes) is { Implicit: false } ? shape.DataNodes : code.Width;
+        return nodes >= code.Width
+            ? shape with { DataNodes = nodes, Code = code }
+            : throw new UsageFault($"--code {code} needs at least {code.Width} data nodes.");
+    }
 
     private static void CheckUpgrade(ParseResult line)
     {
@@ -193,7 +217,7 @@ internal static class FaultsCommand
             throw new UsageFault($"--upgrade-from takes an `ambry` executable; there is no file {old}.");
         }
 
-        Option[] others = [Cluster, Kinds, Length];
+        Option[] others = [Cluster, Kinds, Length, Code];
         if (others.FirstOrDefault(option => line.GetResult(option) is { Implicit: false }) is { } other)
         {
             throw new UsageFault($"--upgrade-from cannot be combined with {other.Name}.");
@@ -205,6 +229,11 @@ internal static class FaultsCommand
         if (line.GetValue(Cluster) is not { } path)
         {
             return await LocalCluster.StartAsync(folder, ToShape(line), token);
+        }
+
+        if (line.GetValue(Code) is not null)
+        {
+            throw new UsageFault("--code applies only to a new cluster, not to --cluster.");
         }
 
         ClusterFile file;

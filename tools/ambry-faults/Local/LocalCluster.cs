@@ -67,6 +67,11 @@ internal sealed class LocalCluster : IFaultTarget
             }
 
             await settings.WriteMapAsync(token);
+            if (shape.Code is { } code)
+            {
+                await settings.AddCodedPartitionsAsync(code, token);
+            }
+
             cluster._nodes.ForEach(node => node.Start(cluster._environment));
             cluster._restarting = cluster.RestartAsync();
             return cluster;

@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Control;
 using Ambry.Faults.Targets;
+using Ambry.Protocol;
 
 namespace Ambry.Faults.Local;
 
@@ -25,6 +28,19 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
         {
             throw new FaultException($"The cluster map cannot be made: {output}");
         }
+    }
+
+    /// <summary>Adds as many coded partitions to the map as it has replicated ones.</summary>
+    /// <exception cref="FaultException">They do not fit the nodes.</exception>
+    public async Task AddCodedPartitionsAsync(ErasureCode code, CancellationToken token)
+    {
+        var request = new PartitionRequest(Partitions, code.Width, (long)PartitionMebibytes << 20) { Coding = code };
+        ClusterLayoutResult map = ClusterLayout.Parse(await File.ReadAllBytesAsync(MapFile, token));
+        map = map.Layout is null ? map : ClusterPlanner.AddPartitions(map.Layout, request);
+        await File.WriteAllBytesAsync(
+            MapFile,
+            map.Layout?.ToJson() ?? throw new FaultException($"No coded partitions: {string.Join("; ", map.Faults)}"),
+            token);
     }
 
     private string[] ToMapArguments()

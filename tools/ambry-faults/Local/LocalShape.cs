@@ -1,7 +1,12 @@
+using Ambry.Protocol;
+
 namespace Ambry.Faults.Local;
 
 /// <summary>How many processes of each role a cluster on this machine has.</summary>
 internal sealed record LocalShape(int DataNodes, int MetadataNodes)
 {
     public const int NodesMax = 9;
+
+    /// <summary>The code of the partitions beside the replicated ones; null for none.</summary>
+    public ErasureCode? Code { get; init; }
 }

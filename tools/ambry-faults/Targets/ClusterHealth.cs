@@ -120,6 +120,11 @@ internal sealed class ClusterHealth : IDisposable
                 return $"partition {replica.Partition} is {replica.State} {replica.Fault}".TrimEnd();
             }
 
+            if (replica.Gaps is [var gap, ..])
+            {
+                return $"partition {replica.Partition} lacks blob {gap.Blob} of {gap.Source}: {gap.Reason}";
+            }
+
             if (isIdle && replica.Peers.FirstOrDefault(peer => peer.LagBytes > 0) is { } behind)
             {
                 return $"partition {replica.Partition} is {behind.LagBytes} bytes behind {behind.Peer}";
