@@ -73,6 +73,34 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     public void A_replica_that_testifies_before_it_is_level_is_found_out() =>
         FindPlanted(PlantedFaults.VoteWhileBehind);
 
+    [Fact]
+    public void Every_fragment_of_an_acknowledged_blob_comes_back_whatever_fails()
+    {
+        List<ClusterSimulationResult> results = RunCoded(seeds: 12, changesMap: false);
+        results.Sum(r => r.CodedBlobs).ShouldBeGreaterThan(results.Count * 5);
+        results.Sum(r => r.Wipes).ShouldBeGreaterThan(results.Count / 2);
+    }
+
+    [Fact]
+    public void It_holds_while_partitions_are_converted_and_machines_are_lost()
+    {
+        List<ClusterSimulationResult> results = RunCoded(seeds: 8, changesMap: true);
+        results.Sum(r => r.Conversions).ShouldBePositive();
+        results.Sum(r => r.LostMachines).ShouldBePositive();
+    }
+
+    [Fact]
+    public void A_quorum_of_one_spare_fragment_is_found_out() =>
+        FindPlanted(options => PlantedFaults.AcknowledgeAtOneSpareFragment(options with { IsCoded = true }));
+
+    [Fact]
+    public void A_repair_that_takes_silence_for_absence_is_found_out() =>
+        FindPlanted(options => PlantedFaults.SkipDespiteSilence(options with { IsCoded = true }));
+
+    [Fact]
+    public void Swapped_fragments_are_found_out() =>
+        FindPlanted(options => PlantedFaults.SwapFragments(options with { IsCoded = true }));
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
@@ -81,6 +109,14 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
         var first = ClusterSimulation.Run(new ClusterSimulationOptions(seed));
         ClusterSimulation.Run(new ClusterSimulationOptions(seed)).ShouldBe(first);
         ClusterSimulation.Run(new ClusterSimulationOptions(seed + 1000)).TraceHash.ShouldNotBe(first.TraceHash);
+    }
+
+    private static List<ClusterSimulationResult> RunCoded(int seeds, bool changesMap)
+    {
+        var run = new SeedRun<ClusterSimulationResult>(
+            seed => ClusterSimulation.Run(new(seed) { IsCoded = true, ChangesMap = changesMap }));
+        run.Run(1, seeds, Jobs);
+        return run.Fault is { } fault ? throw fault.Fault : [.. run.Results.Select(pair => pair.Result)];
     }
 
     private void FindPlanted(Func<ClusterSimulationOptions, ClusterSimulationOptions> plant)

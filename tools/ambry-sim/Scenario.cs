@@ -10,9 +10,14 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
 {
     public const string Cluster = "cluster";
     public const string Maps = "maps";
+    public const string Coded = "coded";
+    public const string Conversion = "conversion";
     public const string Objects = "objects";
     public const string OneReplica = "one-replica";
     public const string HastyVote = "hasty-witness";
+    public const string OneSpareFragment = "one-spare-fragment";
+    public const string SkipDespiteSilence = "skip-despite-silence";
+    public const string SwappedFragments = "swapped-fragments";
 
     /// <summary>The arguments that run one seed again.</summary>
     public string ArgumentsOf(int seed)
@@ -30,11 +35,19 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
             return ObjectSimulation.Run(new SimulationOptions(seed)).ToString();
         }
 
-        var options = new ClusterSimulationOptions(seed) { Write = Write, ChangesMap = Name == Maps };
+        var options = new ClusterSimulationOptions(seed)
+        {
+            Write = Write,
+            ChangesMap = Name is Maps or Conversion,
+            IsCoded = Name is Coded or Conversion,
+        };
         options = Plant switch
         {
             OneReplica => PlantedFaults.AcknowledgeAtOneReplica(options),
             HastyVote => PlantedFaults.VoteWhileBehind(options),
+            OneSpareFragment => PlantedFaults.AcknowledgeAtOneSpareFragment(options),
+            SkipDespiteSilence => PlantedFaults.SkipDespiteSilence(options),
+            SwappedFragments => PlantedFaults.SwapFragments(options),
             _ => options,
         };
         return ClusterSimulation.Run(options).ToString();

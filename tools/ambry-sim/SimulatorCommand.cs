@@ -16,11 +16,12 @@ internal static class SimulatorCommand
         };
         var scenario = new Option<string>("--scenario")
         {
-            Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, or the "
-                + "object store of one process.",
+            Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, both "
+                + "with coded partitions, or the object store of one process.",
             DefaultValueFactory = _ => Scenario.Cluster,
         };
-        scenario.AcceptOnlyFromAmong(Scenario.Cluster, Scenario.Maps, Scenario.Objects);
+        scenario.AcceptOnlyFromAmong(
+            Scenario.Cluster, Scenario.Maps, Scenario.Coded, Scenario.Conversion, Scenario.Objects);
         var jobs = new Option<int>("--jobs")
         {
             Description = "Threads, each with a seed of its own.",
@@ -28,9 +29,14 @@ internal static class SimulatorCommand
         };
         var plant = new Option<string?>("--plant")
         {
-            Description = "A fault to put into the cluster: one-replica or hasty-witness.",
+            Description = "A fault to put into the cluster. The last three need the scenario coded.",
         };
-        plant.AcceptOnlyFromAmong(Scenario.OneReplica, Scenario.HastyVote);
+        plant.AcceptOnlyFromAmong(
+            Scenario.OneReplica,
+            Scenario.HastyVote,
+            Scenario.OneSpareFragment,
+            Scenario.SkipDespiteSilence,
+            Scenario.SwappedFragments);
         var trace = new Option<bool>("--trace")
         {
             Description = "Writes every event of a cluster's run; for one seed.",

@@ -120,13 +120,14 @@ internal sealed partial class ClusterFaults
         }
 
         string folder = $"partitions/{blob.Id.Partition}/log";
-        foreach (string name in node.Disk.ListFiles(folder))
+        byte[] stored = StoredOn(node, blob);
+        foreach (string name in stored.Length > 16 ? node.Disk.ListFiles(folder) : [])
         {
             string path = $"{folder}/{name}";
-            int at = node.Disk.Contents(path).AsSpan().IndexOf(blob.Content);
+            int at = node.Disk.Contents(path).AsSpan().IndexOf(stored);
             if (at >= 0)
             {
-                int byteAt = at + _random.Next(blob.Content.Length);
+                int byteAt = at + _random.Next(stored.Length);
                 world.Trace.Add($"rot {SimPeerClient.Short(blob.Id)} of {node.Site.Name} at {byteAt} of {path}");
                 node.Disk.FlipBit(path, byteAt, _random.Next(8));
                 (_rotten, _rottenStart) = (node, node.Starts);
@@ -144,7 +145,8 @@ internal sealed partial class ClusterFaults
             return;
         }
 
-        if (world.Options.ChangesMap && node.Starts == _rottenStart && _random.Next(4) > 0)
+        bool isRepaired = world.Options.ChangesMap || world.Options.IsCoded;
+        if (isRepaired && node.Starts == _rottenStart && _random.Next(4) > 0)
         {
             world.HasRot = true;
         }

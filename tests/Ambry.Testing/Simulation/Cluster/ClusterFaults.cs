@@ -54,6 +54,14 @@ internal sealed partial class ClusterFaults(ClusterWorld world, ClusterModel mod
     private void Break()
     {
         SimNode node = world.Nodes[_random.Next(world.Nodes.Count)];
+        if (!world.Options.IsCoded || !TryBreakCoded(node))
+        {
+            Break(node);
+        }
+    }
+
+    private void Break(SimNode node)
+    {
         switch (_random.Next(world.Options.ChangesMap ? 21 : 19))
         {
             case 0:

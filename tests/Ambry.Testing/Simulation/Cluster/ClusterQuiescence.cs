@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Replication;
+using Ambry.Router;
 using Ambry.Server;
 
 namespace Ambry.Testing.Simulation.Cluster;
@@ -21,6 +22,9 @@ internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, 
     private static readonly TimeSpan ReleaseWithin = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The blobs and chunks whose fragments the last check found complete.</summary>
+    public int CodedBlobs { get; private set; }
 
     /// <summary>Waits until the replicas are level; from then on nothing may fail.</summary>
     public async Task BecomeLevelAsync()
@@ -72,9 +76,16 @@ internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, 
     private async Task CheckReplicasAsync()
     {
         var contents = new Dictionary<PartitionId, ReplicaContents>();
+        var coded = new Dictionary<PartitionId, FragmentContents>();
         foreach (PartitionEntry partition in world.Layout.PartitionLayout.Partitions)
         {
             var id = new PartitionId(partition.Id);
+            if (partition.Coding is not null)
+            {
+                coded[id] = await FragmentContents.ReadAsync(world, partition);
+                continue;
+            }
+
             foreach (ReplicaEntry replica in partition.Replicas)
             {
                 SimNode node = world.Find(new DataNodeId(replica.Hostname, replica.Port));
@@ -94,14 +105,50 @@ internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, 
 
         foreach (SimBlob blob in model.Blobs.Where(blob => !blob.IsPart))
         {
-            Settle(blob, contents[blob.Id.Partition]);
+            if (!coded.TryGetValue(blob.Id.Partition, out FragmentContents? fragments))
+            {
+                Settle(blob, contents[blob.Id.Partition].Find(blob.Id));
+            }
+            else if (blob.Fate != BlobFate.Open || !fragments.IsUnfinished(blob.Id))
+            {
+                fragments.DemandEqual(blob.Id);
+                Settle(blob, fragments.Find(blob.Id));
+            }
+        }
+
+        CodedBlobs = 0;
+        foreach (SimBlob blob in model.Blobs.Where(blob => coded.Count > 0 && IsSurelyLive(blob)))
+        {
+            await CheckFragmentsAsync(blob.Id, coded);
         }
     }
 
-    private void Settle(SimBlob blob, ReplicaContents contents)
+    private bool IsSurelyLive(SimBlob blob) => blob is { IsPart: false, Fate: BlobFate.Live }
+        && !(blob.EarliestExpiry <= world.Time.GetUtcNow() + TimeSpan.FromHours(1));
+
+    /// <summary>Every fragment of a live blob and of its chunks must be there, not only enough to read it.</summary>
+    private async Task CheckFragmentsAsync(BlobId id, Dictionary<PartitionId, FragmentContents> coded)
+    {
+        if (coded.TryGetValue(id.Partition, out FragmentContents? fragments))
+        {
+            fragments.DemandEqual(id);
+            CodedBlobs++;
+        }
+
+        if (id.Kind == BlobKind.Composite)
+        {
+            BlobPartsResult list = await world.Gateways[0].Router.GetPartsAsync(id, ReadScope.Live, default);
+            ClusterModel.Demand(list.Error == RouterError.None, $"the parts of {id} are {list.Error}");
+            foreach (BlobPart part in list.Parts)
+            {
+                await CheckFragmentsAsync(part.Id, coded);
+            }
+        }
+    }
+
+    private void Settle(SimBlob blob, ReplicaBlob? record)
     {
         DateTimeOffset now = world.Time.GetUtcNow();
-        ReplicaBlob? record = contents.Find(blob.Id);
         bool isLive = record is { IsDeleted: false };
         string what = $"operation {blob.Operation}, {SimPeerClient.Short(blob.Id)} ({blob.Id})";
         DateTimeOffset? ends = blob.IsExpiryOpen ? blob.EarliestExpiry : blob.ExpiresAt;

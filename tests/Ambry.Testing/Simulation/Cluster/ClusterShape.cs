@@ -1,6 +1,7 @@
 using System.Globalization;
 using Ambry.ClusterMap;
 using Ambry.Log;
+using Ambry.Protocol;
 
 namespace Ambry.Testing.Simulation.Cluster;
 
@@ -26,6 +27,11 @@ internal sealed class ClusterShape
     public ClusterLayout Layout { get; }
 
     public DurabilityMode Durability { get; }
+
+    /// <summary>The code of the coded partitions and of conversions; null if there are none.</summary>
+    public ErasureCode? Code { get; private init; }
+
+    public int NodesPerMachine { get; private init; } = 1;
 
     public IReadOnlyList<DatacenterLayout> DataCenters => Layout.HardwareLayout.Datacenters;
 
@@ -53,6 +59,65 @@ internal sealed class ClusterShape
         return new ClusterShape(layout, random.Next(5) == 0 ? DurabilityMode.Interval : DurabilityMode.Group);
     }
 
+    /// <summary>
+    /// One data centre without racks: 2+1 on three machines, 2+2 on four, or 4+2 on three machines of two nodes or on
+    /// six. It has coded partitions and replicated ones.
+    /// </summary>
+    /// <param name="converts">Adds a replicated partition, and the spare machine that a conversion needs.</param>
+    public static ClusterShape OfCoded(Random random, bool converts)
+    {
+        (ErasureCode code, int perMachine) = random.Next(6) switch
+        {
+            0 => (new ErasureCode(2, 1), 1),
+            1 or 2 => (new ErasureCode(2, 2), 1),
+            3 or 4 => (new ErasureCode(4, 2), 2),
+            _ => (new ErasureCode(4, 2), 1),
+        };
+        int machines = code.Width / perMachine;
+        machines += converts && machines == 3 ? 1 : 0;
+        DataNodeLayout[][] all =
+            [.. Enumerable.Range(0, machines).Select(number => MachineOf("dc1", number * perMachine, perMachine))];
+        var partitions = new List<PartitionEntry>();
+        for (int left = converts ? 1 : 1 + random.Next(2); left > 0; left--)
+        {
+            DataNodeLayout[] nodes = [.. Shuffled(all).Take(code.Width / perMachine).SelectMany(machine => machine)];
+            Add(Shuffled(nodes).Select((node, number) => PlaceOn(node) with { Fragment = number }), code);
+        }
+
+        for (int left = converts ? 2 : 1; left > 0; left--)
+        {
+            Add(Shuffled(all).Take(ReplicasPerDataCenter).Select(machine => PlaceOn(Shuffled(machine)[0])), null);
+        }
+
+        DatacenterLayout center = new("dc1", 1, [.. all.SelectMany(machine => machine)]);
+        var layout = new ClusterLayout(
+            new HardwareLayout("simulated", 1, [center]), new PartitionLayout("simulated", 1, partitions));
+        return new ClusterShape(layout, DurabilityMode.Group) { Code = code, NodesPerMachine = perMachine };
+
+        T[] Shuffled<T>(T[] items)
+        {
+            T[] order = [.. items];
+            random.Shuffle(order);
+            return order;
+        }
+
+        void Add(IEnumerable<ReplicaEntry> replicas, ErasureCode? coding) => partitions.Add(
+            new((uint)partitions.Count, "default", PartitionState.ReadWrite, ReplicaBytes, [.. replicas])
+            {
+                Coding = coding,
+            });
+    }
+
+    /// <summary>The nodes of one more machine, in no rack.</summary>
+    public static DataNodeLayout[] MachineOf(string center, int firstNumber, int nodes) =>
+    [
+        .. Enumerable.Range(firstNumber, nodes).Select(number => NodeOf(center, number) with
+        {
+            RackId = "",
+            MachineId = string.Create(CultureInfo.InvariantCulture, $"{center}m{firstNumber}"),
+        }),
+    ];
+
     /// <summary>One more of a data centre's nodes.</summary>
     public static DataNodeLayout NodeOf(string center, int number) => new(
         string.Create(CultureInfo.InvariantCulture, $"{center}n{number}"),
@@ -60,6 +125,8 @@ internal sealed class ClusterShape
         string.Create(CultureInfo.InvariantCulture, $"rack{number % 3}"),
         HardwareState.Available,
         [new DiskLayout(MountPath, 16 * ReplicaBytes, HardwareState.Available)]);
+
+    private static ReplicaEntry PlaceOn(DataNodeLayout node) => new(node.Hostname, node.Port, MountPath);
 
     private static PartitionEntry PartitionOf(uint id, List<DatacenterLayout> centers, Random random)
     {
@@ -69,7 +136,7 @@ internal sealed class ClusterShape
             DataNodeLayout[] order = [.. center.DataNodes];
             random.Shuffle(order);
             replicas.AddRange(order.DistinctBy(node => node.RackId).Take(ReplicasPerDataCenter)
-                .Select(node => new ReplicaEntry(node.Hostname, node.Port, MountPath)));
+                .Select(PlaceOn));
         }
 
         return new PartitionEntry(id, "default", PartitionState.ReadWrite, ReplicaBytes, replicas);

@@ -38,8 +38,8 @@ public sealed class ClusterSimulation
         {
             throw new SimulationFault(
                 $"Seed {options.Seed} fails: {fault.Message} Run it again with "
-                    + $"ClusterSimulation.Run({options.ToCode()}), or with tools/ambry-sim --scenario cluster "
-                    + $"--seeds {options.Seed}-{options.Seed} --trace.\n"
+                    + $"ClusterSimulation.Run({options.ToCode()}), or with tools/ambry-sim --scenario "
+                    + $"{options.Scenario} --seeds {options.Seed}-{options.Seed} --trace.\n"
                     + $"{simulation?._world.Trace.ToText()}\n{fault}");
         }
 
@@ -79,7 +79,12 @@ public sealed class ClusterSimulation
         _maps.End();
         await _world.StopAsync();
         _world.ThrowIfDefect();
-        return Result();
+        return Result() with
+        {
+            CodedBlobs = quiescence.CodedBlobs,
+            Conversions = _maps.Conversions,
+            LostMachines = _maps.LostMachines,
+        };
     }
 
     private ClusterSimulationResult Result()

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -18,6 +19,9 @@ public sealed record ClusterSimulationOptions(int Seed)
     /// <summary>An operator adds nodes and partitions, moves replicas and takes nodes away meanwhile.</summary>
     public bool ChangesMap { get; init; }
 
+    /// <summary>Whether partitions are coded. With <see cref="ChangesMap"/> the operator also converts them.</summary>
+    public bool IsCoded { get; init; }
+
     /// <summary>Told every event of the run; null when nobody reads it.</summary>
     public Action<string>? Write { get; init; }
 
@@ -27,11 +31,30 @@ public sealed record ClusterSimulationOptions(int Seed)
     /// <summary>Plants a fault between every node and the network.</summary>
     public Func<DataNodeId, IPeerService, IPeerService>? Service { get; init; }
 
+    /// <summary>Plants a fault in the map that every gateway starts with.</summary>
+    public Func<ClusterLayout, ClusterLayout>? GatewayMap { get; init; }
+
+    /// <summary>Plants a fault between every gateway and the network.</summary>
+    public Func<IPeerClient, IPeerClient>? GatewayClient { get; init; }
+
+    /// <summary>Plants a fault between the replication of every node and the network.</summary>
+    public Func<IReplicationClient, IReplicationClient>? NodeClient { get; init; }
+
+    /// <summary>The name of the scenario in tools/ambry-sim.</summary>
+    public string Scenario => (IsCoded, ChangesMap) switch
+    {
+        (false, false) => "cluster",
+        (false, true) => "maps",
+        (true, false) => "coded",
+        (true, true) => "conversion",
+    };
+
     /// <summary>The expression that makes these options.</summary>
     public string ToCode() => string.Create(
         CultureInfo.InvariantCulture,
         $"new ClusterSimulationOptions({Seed}) {{ Clients = {Clients}, Operations = {Operations}, "
-            + $"Epochs = {Epochs}, ChangesMap = {(ChangesMap ? "true" : "false")} }}");
+            + $"Epochs = {Epochs}, ChangesMap = {(ChangesMap ? "true" : "false")}, "
+            + $"IsCoded = {(IsCoded ? "true" : "false")} }}");
 }
 
 /// <param name="TraceHash">Over every message, answer, fault and choice of the run: equal for equal seeds.</param>
@@ -48,4 +71,13 @@ public sealed record ClusterSimulationResult(
     int Wipes,
     int MapChanges,
     long Steps,
-    TimeSpan Elapsed);
+    TimeSpan Elapsed)
+{
+    /// <summary>The acknowledged blobs and chunks that were found complete in fragments at the end.</summary>
+    public int CodedBlobs { get; init; }
+
+    public int Conversions { get; init; }
+
+    /// <summary>Machines that never came back, and whose replicas were made anew elsewhere.</summary>
+    public int LostMachines { get; init; }
+}

@@ -24,7 +24,7 @@ internal sealed class ClusterWorld
         Trace = new ClusterTrace(Time, options.Write);
         Network = new SimNetwork(Time, Random, Trace);
         Ids = new SequentialIds(Random.Next());
-        Shape = ClusterShape.Of(Random);
+        Shape = options.IsCoded ? ClusterShape.OfCoded(Random, options.ChangesMap) : ClusterShape.Of(Random);
         Layout = Shape.Layout;
         foreach (DatacenterLayout center in Shape.DataCenters)
         {
@@ -69,6 +69,10 @@ internal sealed class ClusterWorld
 
     public SimNode Find(DataNodeId id) => Nodes.First(node => node.Id == id);
 
+    /// <summary>The nodes that fail together with one, itself included.</summary>
+    public SimNode[] MachineOf(SimNode node) =>
+        [.. Nodes.Where(other => other == node || (node.MachineId.Length > 0 && other.MachineId == node.MachineId))];
+
     /// <summary>A machine of the layout that is not on yet.</summary>
     public SimNode Add(DatacenterLayout center, DataNodeLayout layout)
     {
@@ -77,7 +81,10 @@ internal sealed class ClusterWorld
             this,
             new DataNodeId(layout.Hostname, layout.Port),
             new SimSite(layout.Hostname, dataCenter),
-            new ClusterView(Layout, dataCenter));
+            new ClusterView(Layout, dataCenter))
+        {
+            MachineId = layout.MachineId,
+        };
         _nodes.Add(node);
         Network.Add(node.Id, node.Site);
         return node;
@@ -107,8 +114,10 @@ internal sealed class ClusterWorld
             for (int i = 0; i <= Random.Next(2); i++)
             {
                 var site = new SimSite($"{center.Name}g{i}", new DataCenterId(center.Id));
-                var map = new LiveClusterMap(new ClusterView(Shape.Layout, site.DataCenter));
-                gateways.Add(new SimGateway(site, map, new SimPeerClient(Network, site), this));
+                ClusterLayout layout = Options.GatewayMap?.Invoke(Shape.Layout) ?? Shape.Layout;
+                var map = new LiveClusterMap(new ClusterView(layout, site.DataCenter));
+                IPeerClient peers = new SimPeerClient(Network, site);
+                gateways.Add(new SimGateway(site, map, Options.GatewayClient?.Invoke(peers) ?? peers, this));
             }
         }
 

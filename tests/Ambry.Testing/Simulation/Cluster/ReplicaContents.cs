@@ -71,6 +71,8 @@ internal sealed class ReplicaContents
 
     public ReplicaBlob? Find(BlobId id) => _blobs.GetValueOrDefault(id);
 
+    public IEnumerable<BlobId> Ids => _blobs.Keys;
+
     /// <summary>The first blob in which two level replicas differ; null when there is none.</summary>
     public string? FindDifference(ReplicaContents other, DateTimeOffset now)
     {
@@ -93,7 +95,7 @@ internal sealed class ReplicaContents
     private static bool AreEqual(ReplicaBlob? here, ReplicaBlob? there, DateTimeOffset now) =>
         IsGone(here, now) ? IsGone(there, now) : here == there;
 
-    private static bool IsGone(ReplicaBlob? record, DateTimeOffset now) =>
+    public static bool IsGone(ReplicaBlob? record, DateTimeOffset now) =>
         record is null or { IsDeleted: true } || record.ExpiresAt <= now;
 
     private static string Tell(ReplicaBlob? record) => record?.ToString() ?? "missing";

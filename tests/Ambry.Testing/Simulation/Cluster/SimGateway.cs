@@ -20,6 +20,7 @@ internal sealed class SimGateway
         {
             ChunkSizeBytes = ChunkBytes,
             ChunksInFlight = 3,
+            CodeFromBytes = ChunkBytes / 8,
             MemoryBudgetBytes = 4L << 20,
             BackgroundDeleteBackoff = TimeSpan.FromSeconds(1),
         };

@@ -23,6 +23,9 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
 
     public SimSite Site => site;
 
+    /// <summary>Empty for a node that is a machine of its own.</summary>
+    public string MachineId { get; init; } = "";
+
     public SimDisk Disk { get; private set; } = new();
 
     /// <summary>Null while the process is down.</summary>
@@ -61,6 +64,7 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
         var token = _life.Token;
         var timed = new TimedDisk(Disk, site, world.Time, world.Random);
         _timed = timed;
+        IReplicationClient client = new SimPeerClient(world.Network, site);
         var setup = new StorageNodeSetup(
             View,
             id,
@@ -69,7 +73,7 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
             world.Time,
             new TraceLogger<StorageNode>(world.Trace, site.Name))
         {
-            Replication = new SimPeerClient(world.Network, site),
+            Replication = world.Options.NodeClient?.Invoke(client) ?? client,
             ReplicationOptions = new ReplicationOptions { WorkersWithin = 2, WorkersBetween = 1 },
         };
         world.Trace.Add($"start {site.Name}");

@@ -10,7 +10,7 @@ namespace Ambry.Testing.Simulation.Cluster;
 /// makes partitions, empties a node and takes it away. Brings each change to its end by what the nodes say of
 /// themselves. For one thread only.
 /// </summary>
-internal sealed class SimOperator(ClusterWorld world)
+internal sealed partial class SimOperator(ClusterWorld world)
 {
     private const int MovesMax = 2;
 
@@ -32,8 +32,8 @@ internal sealed class SimOperator(ClusterWorld world)
     public int Changes { get; private set; }
 
     /// <summary>What is begun and not at its end; null when there is nothing.</summary>
-    public string? Unfinished => ReplicaMoves.InProgress(world.Layout) is [var move, ..]
-        ? $"{move} is {StageOf(move)}"
+    public string? Unfinished => world.Options.IsCoded ? UnfinishedCoded
+        : ReplicaMoves.InProgress(world.Layout) is [var move, ..] ? $"{move} is {StageOf(move)}"
         : _leaving is { } node ? $"{node.Id} is not gone" : null;
 
     /// <summary>Looks now and then how far the nodes are, and takes the next step.</summary>
@@ -58,6 +58,12 @@ internal sealed class SimOperator(ClusterWorld world)
         }
 
         Changes++;
+        if (world.Options.IsCoded)
+        {
+            BeginCoded();
+            return;
+        }
+
         IReadOnlyList<DatacenterLayout> centers = world.Layout.HardwareLayout.Datacenters;
         DatacenterLayout center = centers[_random.Next(centers.Count)];
         if (center.DataNodes.Count < 4 || _random.Next(2) == 0)
@@ -107,6 +113,12 @@ internal sealed class SimOperator(ClusterWorld world)
 
     private void Advance()
     {
+        if (world.Options.IsCoded)
+        {
+            AdvanceCoded();
+            return;
+        }
+
         ILookup<Stage, ReplicaMove> stages = ReplicaMoves.InProgress(world.Layout).ToLookup(StageOf);
         if (stages.Contains(Stage.Drained))
         {

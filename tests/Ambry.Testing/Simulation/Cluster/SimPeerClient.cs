@@ -25,7 +25,10 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
         byte[] content = request.Content.ToArray();
 
         // Like the real network, the copy drops IsOnlyCopy, because this one may deliver a request twice.
-        PutBlobRequest copy = new(request.Id, request.Properties, request.UserMetadata.ToArray(), content);
+        PutBlobRequest copy = new(request.Id, request.Properties, request.UserMetadata.ToArray(), content)
+        {
+            Fragment = request.Fragment,
+        };
         PeerError error = await ChangeAsync(
             node, "put", request.Id, content.Length, service => service.PutAsync(copy, CancellationToken.None), token);
         SimModel.Demand(
@@ -47,6 +50,9 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
         };
         return network.SendAsync(from, network.Find(node), call, token);
     }
+
+    public ValueTask<GetBlobResponse> GetFragmentAsync(
+        DataNodeId node, GetBlobRequest request, CancellationToken token) => GetAsync(node, request, token);
 
     public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
         ChangeAsync(
