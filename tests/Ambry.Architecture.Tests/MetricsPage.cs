@@ -18,6 +18,7 @@ using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Replication;
+using Ambry.Replication.Fragments;
 using Ambry.Router;
 using Ambry.Server;
 using Ambry.Store;
@@ -177,6 +178,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.DeleteQueued();
         metrics.DeletesDone(1);
         metrics.DeleteGivenUp();
+        metrics.Decoded(1);
         metrics.Watch(
             new ByteBudget(1, 1, TimeSpan.Zero, TimeProvider.System),
             new UploadShares(new RouterOptions(), TimeProvider.System),
@@ -208,6 +210,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Fetched(PeerLink.Within, 1);
         metrics.Failed(PeerLink.Within, PeerError.Unreachable);
         metrics.Corrupt(PeerLink.Within);
+        metrics.Rebuilt(RebuildMethod.Decoded);
+        metrics.Skipped();
     }
 
     private static void Measure(ServerMetrics metrics)
