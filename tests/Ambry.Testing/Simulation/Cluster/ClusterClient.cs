@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Testing.Simulation.Cluster;
@@ -238,6 +239,7 @@ internal sealed class ClusterClient(ClusterWorld world, ClusterModel model, SimG
     {
         bool isAwaited = world.Network.IsChanging(blob.Id);
         blob.Touch(world.Time.GetUtcNow());
+        world.Network.UndeleteMisses.RemoveWhere(miss => miss.Blob == blob.Id);
         RouterError error = await gateway.Router.UndeleteAsync(blob.Id, CancellationToken.None);
         model.Trace.Add($"end undelete {name}: {error}");
         if (error == RouterError.None)
@@ -247,6 +249,13 @@ internal sealed class ClusterClient(ClusterWorld world, ClusterModel model, SimG
         }
 
         blob.LeaveUndeleteOpen();
+
+        // Neither repair nor a conversion promises the fragments of a deleted blob.
+        if (error is RouterError.Unavailable or RouterError.NotFound && world.Layout.PartitionLayout.Partitions.Any(
+            p => p.Coding is not null && world.Network.UndeleteMisses.Contains((blob.Id, new PartitionId(p.Id)))))
+        {
+            return;
+        }
 
         // A data centre that has not heard of the deletion, or of the blob, cannot undelete it yet.
         bool isTooEarly = error == RouterError.Unavailable && !blob.WasCertain;

@@ -58,6 +58,9 @@ internal sealed class SimNetwork(SimTime time, Random random, ClusterTrace trace
         }
     }
 
+    /// <summary>The blobs whose undelete met a replica without the content, and that replica's partition.</summary>
+    public HashSet<(BlobId Blob, PartitionId Partition)> UndeleteMisses { get; } = [];
+
     /// <summary>
     /// Whether a request that deletes or undeletes the blob, or a part of it, may still be carried out somewhere.
     /// </summary>

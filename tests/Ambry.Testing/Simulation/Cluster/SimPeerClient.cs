@@ -62,9 +62,18 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
         ChangeAsync(
             node, "ttl", request.Id, 0, service => service.UpdateTtlAsync(request, CancellationToken.None), token);
 
-    public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
-        ChangeAsync(
+    public async ValueTask<PeerError> UndeleteAsync(
+        DataNodeId node, UndeleteBlobRequest request, CancellationToken token)
+    {
+        PeerError error = await ChangeAsync(
             node, "undelete", request.Id, 0, service => service.UndeleteAsync(request, CancellationToken.None), token);
+        if (error == PeerError.NotFound)
+        {
+            network.UndeleteMisses.Add((Owner.Value ?? request.Id, request.Id.Partition));
+        }
+
+        return error;
+    }
 
     public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
         DataNodeId node, ChangedPartitionsRequest request, CancellationToken token)
