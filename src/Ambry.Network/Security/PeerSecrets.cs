@@ -18,6 +18,9 @@ public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isReq
     /// <summary>The secret with which this process authenticates.</summary>
     internal ClusterSecret Own => _known.Own;
 
+    /// <summary>The same instance until the secrets are replaced.</summary>
+    internal IReadOnlyList<ClusterSecret> All => _known.All;
+
     public void Replace(IReadOnlyList<ClusterSecret> secrets) => _known = new Known(secrets);
 
     /// <summary>Returns the secret that matches a proof, or null.</summary>
@@ -35,6 +38,8 @@ public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isReq
 
     private sealed class Known(IReadOnlyList<ClusterSecret> secrets)
     {
+        public IReadOnlyList<ClusterSecret> All { get; } = secrets;
+
         public ClusterSecret Own { get; } = secrets[0];
 
         /// <summary>The accepted secrets, including the gateway secret derived from each.</summary>

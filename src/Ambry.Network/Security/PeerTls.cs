@@ -15,6 +15,9 @@ public sealed record PeerTls
     /// </summary>
     public required string AuthorityPath { get; init; }
 
+    /// <summary>Replaces the three files; null to read them.</summary>
+    internal SecretCertificates? Derived { get; init; }
+
     /// <summary>The certificate deny list; null for none.</summary>
     public RefusedCertificates? Refused { get; init; }
 

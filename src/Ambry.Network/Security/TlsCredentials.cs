@@ -144,6 +144,11 @@ internal sealed class TlsCredentials
 
         public static Loaded Read(PeerTls options)
         {
+            if (options.Derived?.Read() is var (own, derived))
+            {
+                return new Loaded(own, derived);
+            }
+
             X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(options.CertificatePath, options.KeyPath);
 
             // During a CA rotation both are trusted.

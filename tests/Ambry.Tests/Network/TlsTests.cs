@@ -94,6 +94,23 @@ public sealed class TlsTests : IDisposable
             () => new TcpPeerClient(new TcpPeerClientOptions { Tls = tls }, NetworkKit.Services()));
     }
 
+    [Theory]
+    [InlineData("a", "a", PeerError.None)]
+    [InlineData("ab", "ba", PeerError.None)]
+    [InlineData("a", "b", PeerError.Unreachable)]
+    [InlineData("a", "ba", PeerError.Unreachable)]
+    public async Task Derived_certificates_are_accepted_by_those_that_list_their_secret(
+        string node, string client, PeerError expected)
+    {
+        await using var kit = Kit(Derive(node));
+
+        (await Client(kit, Derive(client)).PutAsync(kit.Node, NetworkKit.Blob(1, 10), default).InTimeAsync())
+            .ShouldBe(expected);
+
+        static PeerTls Derive(string letters) => new SecretCertificates(new PeerSecrets(
+            ClusterSecret.Read(string.Join('\n', letters.Select(letter => new string(letter, 32))), out _), true)).ToTls();
+    }
+
     private static NetworkKit Kit(PeerTls tls) => new(options => options with { Tls = tls });
 
     private static TcpPeerClient Client(NetworkKit kit, PeerTls tls) =>
