@@ -1,0 +1,68 @@
+using System.Net;
+using System.Net.NetworkInformation;
+
+namespace Ambry.Configuration;
+
+/// <summary>
+/// Finds this process in a <see cref="ClusterLine"/> as MinIO does: its URL has the port of the S3 listener, and a host
+/// that resolves to an address of this machine. The other hosts need not resolve yet. Immutable.
+/// </summary>
+/// <param name="resolve">Returns no addresses for an unknown host.</param>
+/// <param name="isLocal">Whether an address belongs to this machine.</param>
+internal sealed class OwnMachine(
+    Func<string, CancellationToken, Task<IPAddress[]>> resolve, Func<IPAddress, bool> isLocal)
+{
+    /// <summary>A name server that is down must not delay a machine whose own name is in the hosts file.</summary>
+    private static readonly TimeSpan ResolveLimit = TimeSpan.FromSeconds(5);
+
+    public static OwnMachine OfSystem { get; } = new(ResolveAsync, IsLocal);
+
+    /// <returns>The machine, or else the hosts that must resolve before it can be found.</returns>
+    /// <exception cref="StartupException">No URL can be this process, or several can.</exception>
+    public async Task<(LineMachine? Self, string[] Unresolved)> FindAsync(
+        ClusterLine line, ListenAddress listen, CancellationToken token)
+    {
+        (LineMachine Machine, IPAddress[] Addresses)[] hosts = await Task.WhenAll(line.Machines
+            .Where(machine => machine.Port == listen.Port)
+            .Select(async machine => (machine, await resolve(machine.Host, token))));
+        var local = Array.FindAll(hosts, host => host.Addresses.Any(isLocal));
+        if (listen.Host is not ("*" or "0.0.0.0" or "[::]"))
+        {
+            // Debian resolves a machine's own name to 127.0.1.1, whatever address the others know it by.
+            var bound = Array.FindAll(local, host => host.Addresses.Contains(listen.ToEndPoint().Address));
+            local = bound.Length > 0 || listen.IsLoopback ? bound : local;
+        }
+
+        string[] unresolved = [.. hosts.Where(host => host.Addresses is []).Select(host => host.Machine.Host)];
+        return local switch
+        {
+            [var only] => (only.Machine, []),
+            [] when unresolved.Length > 0 => (null, unresolved),
+            [] => throw new StartupException(
+                $"none of the URLs is this process, which listens at {listen.Host}:{listen.Port}. One needs that port "
+                + "and a host with an address of this machine; --address sets the port."),
+            _ => throw new StartupException(
+                $"{string.Join(" and ", local.Select(host => host.Machine.Name))} are all this machine. Give each "
+                + "process a port of its own, or an address with --address HOST:PORT."),
+        };
+    }
+
+    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
+    {
+        try
+        {
+            return IPAddress.TryParse(host, out IPAddress? literal)
+                ? [literal]
+                : await Dns.GetHostAddressesAsync(host, token).WaitAsync(ResolveLimit, TimeProvider.System, token);
+        }
+        catch (Exception fault) when (fault is System.ComponentModel.Win32Exception or TimeoutException)
+        {
+            // Containers get their names when they start. The caller reports the host and asks again.
+            return [];
+        }
+    }
+
+    private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
+        || NetworkInterface.GetAllNetworkInterfaces()
+            .Any(card => card.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
+}
