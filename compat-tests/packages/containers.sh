@@ -47,7 +47,10 @@ render() { helm template store "$(package 'ambry-*.tgz')" --values "$COMPAT_HERE
 
 values() {
   helm lint --strict "$(package 'ambry-*.tgz')" --values "$COMPAT_HERE/packages/values.yaml"
-  refuses mode render --set mode=distributed
+  refuses mode render --set mode=gateway
+  refuses "need mode distributed" render --set replicas=3
+  refuses "3 or more" render --set mode=distributed,replicas=2
+  refuses certSecret render --set tls.enabled=true
   refuses consoleIngress render --set consoleIngress.enabled=true
   render --set existingSecret=mine >"$dir/existing.yaml"
   grep -q 'name: "mine", key: rootPassword' "$dir/existing.yaml"

@@ -64,3 +64,4 @@ serves() {
 . "$COMPAT_HERE/packages/programs.sh"
 . "$COMPAT_HERE/packages/minio.sh"
 . "$COMPAT_HERE/packages/containers.sh"
+. "$COMPAT_HERE/packages/kubernetes.sh"

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: ambry
-description: Ambry.S3, an S3-compatible object store, as one server on one volume
+description: Ambry.S3, an S3-compatible object store, as one server or as a cluster
 type: application
 # tools/package sets both versions.
 version: 0.0.0

@@ -6,8 +6,24 @@ image:
 imagePullSecrets: []
 fullnameOverride: ""
 
+# standalone: one server on one volume. distributed: a cluster. An installed release cannot change its mode.
 mode: standalone
-replicas: 1
+replicas: null         # 1, or 3 in a cluster; a cluster may grow
+
+# Only for a cluster.
+drivesPerNode: 1       # volumes of each pod, each of persistence.size
+clusterDomain: cluster.local
+antiAffinity: required # one pod per Kubernetes node: required, preferred or none; affinity.podAntiAffinity overrides it
+podDisruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+# HTTPS for clients. A cluster then also encrypts the traffic between its pods, with certificates of its own.
+tls:
+  enabled: false
+  certSecret: ""
+  publicCrt: public.crt   # tls.crt and tls.key in a secret from cert-manager
+  privateKey: private.key
 
 # Without a password the chart generates one and keeps it over upgrades. "helm template" and Argo CD cannot read the
 # kept one, so set existingSecret there: a secret with the keys rootUser and rootPassword.
@@ -33,7 +49,7 @@ policies: []
 #   policy: readwrite             # readonly, writeonly, consoleAdmin, or a name from policies
 users: []
 
-# Any key of docs/configuration.md for a single server. The chart sets dataDir and accessFile, and expects port 9000.
+# Any key of docs/configuration.md that `ambry server DIR` takes. The chart sets the folders and accessFile, and expects port 9000.
 #   s3: {oldUrlLifeMax: 0s, requestLog: true}
 #   router: {memory: 512MiB}
 config: {}
@@ -41,7 +57,7 @@ config: {}
 environment: {}
 extraArgs: []
 
-# For a certificate, a private authority or a Vault token, which config then names.
+# For a private authority or a Vault token, which config then names.
 extraVolumes: []
 extraVolumeMounts: []
 

@@ -16,6 +16,58 @@ labels:
   app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
+{{- define "ambry.scheme" -}}
+{{- if (.Values.tls).enabled }}https{{ else }}http{{ end -}}
+{{- end }}
+
+{{/* The number of pods. It also refuses the values that do not fit the mode. */}}
+{{- define "ambry.replicas" -}}
+{{- $isCluster := eq .Values.mode "distributed" -}}
+{{- $count := ternary (ternary 3 1 $isCluster) .Values.replicas (kindIs "invalid" .Values.replicas) | int -}}
+{{- if and $isCluster (lt $count 3) }}{{ fail "mode distributed needs replicas of 3 or more" }}{{ end -}}
+{{- if and $isCluster .Values.persistence.existingClaim }}{{ fail "mode distributed takes no existingClaim" }}{{ end -}}
+{{- if and (not $isCluster) (gt (max $count .Values.drivesPerNode) 1) -}}
+{{- fail "replicas or drivesPerNode above 1 need mode distributed" -}}
+{{- end -}}
+{{- $count -}}
+{{- end }}
+
+{{/* The names of a pod's volumes, separated by spaces. Each is mounted at /NAME. */}}
+{{- define "ambry.volumes" -}}
+{{- if eq .Values.mode "distributed" -}}
+{{- range until (int .Values.drivesPerNode) }}{{ if . }} {{ end }}data{{ . }}{{ end -}}
+{{- else -}}
+data
+{{- end -}}
+{{- end }}
+
+{{/* The argument of "ambry server": the folder, or the URLs of all pods' folders. */}}
+{{- define "ambry.drives" -}}
+{{- if eq .Values.mode "distributed" -}}
+{{- $name := include "ambry.name" . -}}
+{{- $pods := printf "%s-{0...%d}" $name (sub (include "ambry.replicas" .) 1) -}}
+{{- $last := sub .Values.drivesPerNode 1 -}}
+{{- $folders := ternary "0" (printf "{0...%d}" $last) (eq $last 0) -}}
+{{- include "ambry.scheme" . }}://{{ $pods }}.{{ $name }}-svc.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}/data{{ $folders -}}
+{{- else -}}
+/data
+{{- end -}}
+{{- end }}
+
+{{/* The cluster takes each pod for a machine, so two pods on one node would fail together. */}}
+{{- define "ambry.affinity" -}}
+{{- $own := dict -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "ambry.selector" . | fromYaml)) -}}
+{{- if or (ne .Values.mode "distributed") (hasKey .Values.affinity "podAntiAffinity") -}}
+{{- else if eq .Values.antiAffinity "required" -}}
+{{- $_ := set $own "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term)) -}}
+{{- else if eq .Values.antiAffinity "preferred" -}}
+{{- $weighted := dict "weight" 100 "podAffinityTerm" $term -}}
+{{- $_ := set $own "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list $weighted)) -}}
+{{- end -}}
+{{- merge $own .Values.affinity | toJson -}}
+{{- end }}
+
 {{/* The image and the "restricted" pod security standard, for every container. */}}
 {{- define "ambry.container" -}}
 image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}

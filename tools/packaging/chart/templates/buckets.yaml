@@ -1,7 +1,7 @@
 {{- /* The server creates the buckets. This job turns versioning and object lock on, and never off. */}}
 {{- $buckets := list }}
 {{- range .Values.buckets }}{{ if or .versioning .objectlocking }}{{ $buckets = append $buckets . }}{{ end }}{{ end }}
-{{- if and $buckets .Values.replicas }}
+{{- if and $buckets (include "ambry.replicas" . | int) }}
 {{- $variables := .Values.environment }}
 apiVersion: batch/v1
 kind: Job
@@ -21,15 +21,18 @@ spec:
           {{- include "ambry.container" . | nindent 10 }}
           env:
             {{- include "ambry.rootKeys" . | nindent 12 }}
-            - {name: ENDPOINT, value: "http://{{ include "ambry.name" . }}:{{ .Values.service.port }}"}
+            - {name: ENDPOINT, value: "{{ include "ambry.scheme" . }}://{{ include "ambry.name" . }}:{{ .Values.service.port }}"}
             - name: REGION
               value: {{ coalesce $variables.MINIO_SITE_REGION $variables.MINIO_REGION $variables.MINIO_REGION_NAME "us-east-1" | quote }}
           args:
             - sh
             - -ec
             - |
+              {{- if (.Values.tls).enabled }}
+              # The certificate need not name the service. The requests are signed and carry no secret.
+              {{- end }}
               send() {
-                curl --silent --show-error --retry 60 --retry-delay 5 --retry-connrefused \
+                curl {{ if (.Values.tls).enabled }}--insecure {{ end }}--silent --show-error --retry 60 --retry-delay 5 --retry-connrefused \
                   --aws-sigv4 "aws:amz:$REGION:s3" --user "$MINIO_ROOT_USER:$MINIO_ROOT_PASSWORD" \
                   --header 'x-amz-content-sha256: UNSIGNED-PAYLOAD' "$@"
               }

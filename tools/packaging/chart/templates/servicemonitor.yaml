@@ -9,5 +9,12 @@ spec:
     matchLabels:
       {{- include "ambry.selector" . | nindent 6 }}
   endpoints:
-    - {port: s3, path: /minio/v2/metrics/cluster, interval: {{ quote .Values.metrics.serviceMonitor.interval }}}
+    - port: s3
+      path: /minio/v2/metrics/cluster
+      interval: {{ quote .Values.metrics.serviceMonitor.interval }}
+      {{- if (.Values.tls).enabled }}
+      scheme: https
+      # Prometheus dials the pods' addresses, which no certificate names. The metrics are public.
+      tlsConfig: {insecureSkipVerify: true}
+      {{- end }}
 {{- end }}

@@ -1,14 +1,26 @@
 {{- $name := include "ambry.name" . -}}
 {{- $storage := .Values.persistence -}}
-{{- $args := list "server" "/data" "--access-file" "/etc/ambry/access.json" -}}
+{{- $isCluster := eq .Values.mode "distributed" -}}
+{{- $volumes := include "ambry.volumes" . | splitList " " -}}
+{{- $probe := ternary "port: s3, scheme: HTTPS" "port: s3" (eq (include "ambry.scheme" .) "https") -}}
+{{- $args := list "server" (include "ambry.drives" .) "--access-file" "/etc/ambry/access.json" -}}
+{{- if (.Values.tls).enabled }}{{ $args = concat $args (list "--certs-dir" "/etc/ambry-tls") }}{{ end -}}
 {{- if .Values.config }}{{ $args = concat $args (list "--config" "/etc/ambry/ambry.json") }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "ambry.metadata" . | nindent 2 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ include "ambry.replicas" . }}
+  {{- if $isCluster }}
+  serviceName: {{ $name }}-svc
+  # No pod of a new cluster is ready before all have started.
+  podManagementPolicy: Parallel
+  # An updated pod copies the writes that it missed before the next one stops.
+  minReadySeconds: 30
+  {{- else }}
   serviceName: {{ $name }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "ambry.selector" . | nindent 6 }}
@@ -32,7 +44,7 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      affinity: {{ toJson .Values.affinity }}
+      affinity: {{ include "ambry.affinity" . }}
       containers:
         - name: ambry
           {{- include "ambry.container" . | nindent 10 }}
@@ -57,12 +69,17 @@ spec:
           ports:
             - {name: s3, containerPort: 9000}
           # A start after a crash may rebuild an index.
-          startupProbe: {httpGet: {path: /minio/health/live, port: s3}, periodSeconds: 2, failureThreshold: 900}
-          livenessProbe: {httpGet: {path: /minio/health/live, port: s3}, timeoutSeconds: 5, failureThreshold: 6}
-          readinessProbe: {httpGet: {path: /minio/health/ready, port: s3}, timeoutSeconds: 5}
+          startupProbe: {httpGet: {path: /minio/health/live, {{ $probe }}}, periodSeconds: 2, failureThreshold: 900}
+          livenessProbe: {httpGet: {path: /minio/health/live, {{ $probe }}}, timeoutSeconds: 5, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /minio/health/ready, {{ $probe }}}, timeoutSeconds: 5}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
-            - {name: data, mountPath: /data}
+            {{- range $volumes }}
+            - {name: {{ . }}, mountPath: /{{ . }}}
+            {{- end }}
+            {{- if (.Values.tls).enabled }}
+            - {name: tls, mountPath: /etc/ambry-tls, readOnly: true}
+            {{- end }}
             - {name: access, mountPath: /etc/ambry, readOnly: true}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
@@ -75,15 +92,27 @@ spec:
               {{- if .Values.config }}
               - {key: ambry.json, path: ambry.json}
               {{- end }}
+        {{- if (.Values.tls).enabled }}
+        - name: tls
+          secret:
+            secretName: {{ required "tls.enabled needs tls.certSecret" .Values.tls.certSecret | quote }}
+            items:
+              - {key: {{ quote .Values.tls.publicCrt }}, path: public.crt}
+              - {key: {{ quote .Values.tls.privateKey }}, path: private.key}
+        {{- end }}
         {{- if not $storage.enabled }}
-        - {name: data, emptyDir: {}}
+        {{- range $volumes }}
+        - {name: {{ . }}, emptyDir: {}}
+        {{- end }}
         {{- else if $storage.existingClaim }}
         - {name: data, persistentVolumeClaim: {claimName: {{ quote $storage.existingClaim }}}}
         {{- end }}
   {{- if and $storage.enabled (not $storage.existingClaim) }}
   # Kubernetes refuses any change of this template, so it keeps the first size. claim.yaml has the current one.
   volumeClaimTemplates:
-    - metadata: {name: data}
+    {{- range $volumes }}
+    - metadata: {name: {{ . }}}
       spec:
-        {{- include "ambry.claim" (dict "storage" $storage "size" (include "ambry.firstSize" .)) | nindent 8 }}
+        {{- include "ambry.claim" (dict "storage" $storage "size" (include "ambry.firstSize" $)) | nindent 8 }}
+    {{- end }}
   {{- end }}

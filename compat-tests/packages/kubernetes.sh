@@ -1,0 +1,110 @@
+# Part of the suite "packages": the chart's cluster against a real control plane. No kubelet runs, so the pods are
+# admitted, placed and evicted, and never start. The network has only the loopback.
+# shellcheck shell=bash disable=SC2154 # packages.sh sets dir.
+k8s=$dir/kubernetes
+export KUBECONFIG=$k8s/config
+
+start_control_plane() {
+  mkdir -p "$k8s"
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
+    -keyout "$k8s/key.pem" -out "$k8s/cert.pem" 2>/dev/null
+  echo 'the-token,admin,admin,system:masters' >"$k8s/tokens"
+  {
+    kubectl config set-cluster test --server https://127.0.0.1:6443 --certificate-authority "$k8s/cert.pem"
+    kubectl config set-credentials test --token the-token
+    kubectl config set-context test --cluster test --user test --namespace store
+    kubectl config use-context test
+  } >/dev/null
+  etcd --data-dir "$k8s/etcd" --unsafe-no-fsync >"$k8s/etcd.log" 2>&1 &
+  control_plane=($!)
+  kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address 127.0.0.1 --advertise-address 192.0.2.1 \
+    --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/24 --token-auth-file "$k8s/tokens" \
+    --tls-cert-file "$k8s/cert.pem" --tls-private-key-file "$k8s/key.pem" --service-account-issuer test \
+    --service-account-key-file "$k8s/cert.pem" --service-account-signing-key-file "$k8s/key.pem" \
+    --disable-admission-plugins TaintNodesByCondition >"$k8s/api.log" 2>&1 &
+  control_plane+=($!)
+  eventually kubectl get --raw /readyz
+  kube-controller-manager --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false \
+    --controllers statefulset,disruption,serviceaccount >"$k8s/controllers.log" 2>&1 &
+  control_plane+=($!)
+  kube-scheduler --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false >"$k8s/scheduler.log" 2>&1 &
+  control_plane+=($!)
+}
+
+# The test's values name a ServiceMonitor, which only Prometheus' operator defines.
+install() {
+  helm upgrade --install "$1" "$(package 'ambry-*.tgz')" --values "$COMPAT_HERE/packages/values.yaml" --no-hooks \
+    --set metrics.serviceMonitor.enabled=false "${@:2}"
+}
+
+cluster=(--set "mode=distributed,drivesPerNode=2,tls.enabled=true,tls.certSecret=tls")
+has() { same "$(kubectl get "${@:3}" -o "jsonpath=$2")" "$1"; }
+count() { same "$(kubectl get "${@:2}" -o name | wc -l)" "$1"; }
+
+admitted() {
+  kubectl create namespace store
+  kubectl label namespace store pod-security.kubernetes.io/enforce=restricted
+  eventually kubectl get serviceaccount default
+  install single
+  install big "${cluster[@]}"
+  render "${cluster[@]}" --show-only templates/buckets.yaml | kubectl create --dry-run=server --validate=strict -f -
+  eventually count 4 pods
+  count 7 persistentvolumeclaims
+  has "big-ambry-2.big-ambry-svc" '{.spec.hostname}.{.spec.subdomain}' pod big-ambry-2
+  has "None true" '{.spec.clusterIP} {.spec.publishNotReadyAddresses}' service big-ambry-svc
+  has 'https://big-ambry-{0...2}.big-ambry-svc.store.svc.cluster.local/data{0...1}' '{.spec.containers[0].args[1]}' pod big-ambry-0
+}
+
+grows() {
+  install big "${cluster[@]}" --set replicas=4
+  eventually kubectl get pod big-ambry-3
+  count 9 persistentvolumeclaims
+  refuses Forbidden install single "${cluster[@]}"
+}
+
+add_node() {
+  kubectl create -f - <<END
+{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "$1", "labels": {"kubernetes.io/hostname": "$1"}},
+ "status": {"allocatable": {"cpu": "8", "memory": "64Gi", "pods": "50"}}}
+END
+}
+
+small=(pods -l app.kubernetes.io/instance=small)
+is_kept_apart() { kubectl get "${small[@]}" -o json | grep -q "match pod anti-affinity rules"; }
+
+spreads() {
+  add_node one
+  add_node two
+  install small --set mode=distributed,persistence.enabled=false
+  eventually is_kept_apart
+  eventually count 1 "${small[@]}" --field-selector spec.nodeName=
+  add_node three
+  eventually count 1 "${small[@]}" --field-selector spec.nodeName=three
+}
+
+evict() {
+  echo "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}" |
+    kubectl create --raw "/api/v1/namespaces/store/pods/$1/eviction" -f -
+}
+
+budget() {
+  local pod
+  for pod in 0 1 2; do
+    kubectl patch pod "small-ambry-$pod" --subresource status \
+      -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
+  done
+  eventually has 1 '{.status.disruptionsAllowed}' poddisruptionbudget small-ambry
+  evict small-ambry-0
+  refuses "disruption budget" evict small-ambry-1
+}
+
+for program in etcd kubectl kube-apiserver kube-controller-manager kube-scheduler; do
+  need $program "micromamba install -c conda-forge etcd kubernetes-client kubernetes-server"
+done
+start_control_plane
+check "Kubernetes admits the chart in both modes, with restricted pods" admitted
+check "a cluster takes more pods, and a release keeps its mode" grows
+check "the scheduler puts each pod of a cluster on a node of its own" spreads
+check "the disruption budget lets one pod go at a time" budget
+kill -KILL "${control_plane[@]}"
+wait "${control_plane[@]}" 2>/dev/null || true
