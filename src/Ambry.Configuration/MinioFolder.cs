@@ -14,13 +14,6 @@ internal static class MinioFolder
     public static async Task<string[]> ChooseAsync(string[] drives)
     {
         string[] folders = [.. drives.SelectMany(Ellipsis.Expand)];
-        if (Array.Exists(folders, folder => folder.Contains("://", StringComparison.Ordinal)))
-        {
-            throw new StartupException(
-                "several servers are not supported in this form: name folders, or set up a cluster as "
-                + $"docs/operations/cluster.md describes. MinIO's drives cannot be opened. {HowToMove}");
-        }
-
         await CheckAsync(folders);
         return folders.Length == 2
             ? throw new StartupException(

@@ -22,10 +22,13 @@ internal sealed class MinioSetup(
     /// <summary>MinIO's default, which many compose files repeat.</summary>
     private const string PublicPassword = "minioadmin";
 
+    /// <summary>Null unless the drives are URLs, which are read once the S3 port is known.</summary>
+    private (string[] Patterns, SettingsOrigin Origin)? _urls;
+
     /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
     public async Task ReadAsync(CancellationToken token)
     {
-        if (await ReadFolderAsync() is null)
+        if (await ReadFolderAsync() is null && _urls is null)
         {
             settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}.");
             return;
@@ -41,6 +44,7 @@ internal sealed class MinioSetup(
         settings.SetDefault(ModeSettings.Buckets, DefaultBuckets.Parse(buckets, settings.Warnings));
         IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);
         settings.SetDefault(ModeSettings.Variables, withKeys.GetValueOrDefault);
+        await ReadUrlsAsync(token);
         ReadOrigins(withKeys);
         ReadBrowser();
         await ReadConsoleAsync(token);
@@ -69,12 +73,36 @@ internal sealed class MinioSetup(
 
     private async Task ReadDrivesAsync(string[] drives, SettingsOrigin origin)
     {
+        if (Array.Exists(drives, ClusterLine.IsUrl))
+        {
+            _urls = (drives, origin);
+            return;
+        }
+
         string[] folders = await MinioFolder.ChooseAsync(drives);
         settings.Set(ServerSettings.DataDir, folders[0], origin);
         if (folders.Length > 1 && settings.OriginOf(ServerSettings.DataDir.Name) == origin)
         {
             UseDiskSet(folders);
         }
+    }
+
+    private async Task ReadUrlsAsync(CancellationToken token)
+    {
+        if (_urls is not var (patterns, origin))
+        {
+            return;
+        }
+
+        LineOptions line = await LineSetup.ReadAsync(settings, patterns, token);
+        settings.Set(ServerSettings.DataDir, line.Self.Folders[0], origin);
+        if (settings.OriginOf(ServerSettings.DataDir.Name) != origin)
+        {
+            throw new StartupException($"{settings.NameOf(ServerSettings.DataDir)} does not go with URLs.");
+        }
+
+        settings.SetDefault(ModeSettings.Line, line);
+        UseDiskSet(line.Self.Folders);
     }
 
     private void UseDiskSet(IEnumerable<string> folders)

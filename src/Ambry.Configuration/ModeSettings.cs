@@ -27,6 +27,8 @@ internal static class ModeSettings
     public static readonly SettingsKey<IReadOnlyList<string>> Folders =
         SettingsKeys.Unlisted<IReadOnlyList<string>>("folders", null);
 
+    public static readonly SettingsKey<LineOptions> Line = SettingsKeys.Unlisted<LineOptions>("line", null);
+
     public static readonly SettingsKey<int> MetadataSegment =
         SettingsKeys.Unlisted("metadataSegment", MetadataSettings.SegmentBytesDefault);
 

@@ -21,6 +21,9 @@ internal sealed record ServerOptions
     /// <summary>Null unless the process hosts one node per folder. <see cref="DataFolder"/> is then the first.</summary>
     public DiskSetOptions? DiskSet { get; init; }
 
+    /// <summary>Null unless URLs make the process a machine of a cluster. It then has a disk set.</summary>
+    public LineOptions? Line { get; init; }
+
     /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
     public required Func<string, string?> Variables { get; init; }
 

@@ -199,6 +199,7 @@ internal static class ServerSettings
             IsDev = !isCluster,
             Minio = settings.Get(ModeSettings.Minio),
             DiskSet = DiskSetOptions.Read(settings),
+            Line = settings.Get(ModeSettings.Line),
             Variables = settings.Get(ModeSettings.Variables)!,
             AcceptedLoss = settings.Get(ModeSettings.Loss),
             NameOf = settings.NameOf,

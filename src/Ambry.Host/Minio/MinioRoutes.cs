@@ -21,6 +21,9 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 
     private string? Reason => process.Readiness.Reason;
 
+    private string MaintenanceRefusal =>
+        options.Line is null ? "this is the only server" : "ask 'ambryctl health --survives machine'";
+
     public static bool Claims(HttpRequest request) =>
         AsksForEvents(request) || request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
 
@@ -85,7 +88,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
         {
             "/health/live" => AdminServer.WriteAsync(context, StatusCodes.Status200OK, "live"),
             "/health/cluster" or "/health/cluster/read" when request.Query["maintenance"] == "true" =>
-                AdminServer.WriteAsync(context, StatusCodes.Status412PreconditionFailed, "this is the only server"),
+                AdminServer.WriteAsync(context, StatusCodes.Status412PreconditionFailed, MaintenanceRefusal),
 
             // A full disk must not take the only server out of a load balancer: deletions make room.
             "/health/ready" or "/health/cluster/read" => AnswerHealthAsync(context, Reason ?? node.Fault),

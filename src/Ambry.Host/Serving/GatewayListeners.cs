@@ -36,7 +36,8 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     {
         if (options.S3 is { } s3)
         {
-            await StartupBuckets.CreateAsync(s3, node, token);
+            // A cluster's metadata store may need this listener first, so its machines create the buckets later.
+            await (options.Line is null ? StartupBuckets.CreateAsync(s3, node, token) : Task.CompletedTask);
             RequestDelegate gateway = node.Gateway!.InvokeAsync;
             RequestDelegate answer = Middleware?.Before(gateway) ?? gateway;
 

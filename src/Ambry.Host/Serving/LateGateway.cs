@@ -66,7 +66,7 @@ internal sealed class LateGateway : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static Task RefuseAsync(HttpContext context)
+    internal static Task RefuseAsync(HttpContext context)
     {
         context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = "application/xml";

@@ -1,10 +1,12 @@
 using System.Diagnostics.Metrics;
 using Ambry.Admin;
 using Ambry.Admin.Metrics;
+using Ambry.Admin.Minio;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
+using Ambry.Host.Formation;
 using Ambry.Host.Minio;
 using Ambry.Host.Telemetry;
 using Ambry.Node.Workers;
@@ -88,28 +90,22 @@ internal sealed class ServerProcess(ServerOptions options)
 
         bool drained;
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
-        await using (ServerNode node = await ServerNode.OpenAsync(options, Layer, logs, meters, stop))
+        var machine = await ClusterMachine.TryStartAsync(options, s3Certificate, ToLevel(options.LogLevel), logs, stop);
+        ServerOptions complete = machine?.Options ?? options;
+        await using (ServerNode node = await ServerNode.OpenAsync(complete, Layer, logs, meters, stop))
         {
             view.Opened = node;
             view.Monitor = node.StartMonitor(view);
-            if (options is { IsDev: true, AdminTokens: [] })
-            {
-                AdminTokenSetting generated = await (node.Disks is { } set
-                    ? AdminTokenFile.FindAsync(set, stop)
-                    : AdminTokenFile.FindAsync(options.DataFolder, stop));
-                access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
-            }
-
+            await UseGeneratedTokenAsync(access, node, stop);
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
-            await using BackgroundLoop? folders = options is { Minio: null } or { DiskSet: not null }
-                ? null
+            await using BackgroundLoop? upkeep = options is { Minio: null } or { DiskSet: not null }
+                ? machine?.Run(node)
                 : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ProcessRuntime.ServesInline,
-                Middleware = options.Minio is null ? null : new(
-                    MinioRoutes.Claims, new MinioRoutes(options, node, view, new(view, dispatcher, logs)).InvokeAsync),
+                Middleware = FindMiddleware(node, view, new(view, dispatcher, logs), machine),
             };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
             console?.Use(() => ConsoleComponent.FindBackend(options, node));
@@ -126,6 +122,29 @@ internal sealed class ServerProcess(ServerOptions options)
         Log.Stopped(logger);
         await HttpServers.DrainAsync(admin, AdminDrainLimit);
         return drained;
+    }
+
+    private async Task UseGeneratedTokenAsync(AdminAccess access, ServerNode node, CancellationToken stop)
+    {
+        if (options is { IsDev: true, AdminTokens: [] })
+        {
+            AdminTokenSetting generated = await (node.Disks is { } set
+                ? AdminTokenFile.FindAsync(set, stop)
+                : AdminTokenFile.FindAsync(options.DataFolder, stop));
+            access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
+        }
+    }
+
+    private GatewayMiddleware? FindMiddleware(
+        ServerNode node, ProcessView view, MinioAdminEndpoint admin, ClusterMachine? machine)
+    {
+        if (options.Minio is null)
+        {
+            return null;
+        }
+
+        var minio = new GatewayMiddleware(MinioRoutes.Claims, new MinioRoutes(options, node, view, admin).InvokeAsync);
+        return machine?.Route.Before(minio) ?? minio;
     }
 
     /// <summary>MinIO gives the other users of its machine no rights, so `ambry server DIR` gives none.</summary>

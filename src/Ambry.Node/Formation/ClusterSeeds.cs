@@ -8,8 +8,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Node.Formation;
 
-/// <summary>Creates the seed of a new cluster, and finds a machine's part in a seed. Pure, except for the ids and keys.
-/// </summary>
+/// <summary>Creates the seed of a new cluster, and finds a machine's part in a seed. Stateless.</summary>
 internal static class ClusterSeeds
 {
     /// <param name="makesRing">False when the configuration supplies the key ring.</param>

@@ -26,7 +26,8 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
             : null;
         if (options.PeerTls is not { } files)
         {
-            return new PeerIdentity(null, secrets);
+            bool derives = options.Line is { Line.IsSecure: true } && secrets is not null;
+            return new PeerIdentity(derives ? new SecretCertificates(secrets!).ToTls() : null, secrets);
         }
 
         var tls = new PeerTls

@@ -232,6 +232,22 @@ public sealed class MinioSetupTests : IDisposable
     public void A_wrong_command_line_is_a_usage_error(string line, string error) =>
         CommandLine.Parse(["server", .. line.Split(' ')]).Error.ShouldNotBeNull().ShouldContain(error);
 
+    [Fact]
+    public async Task Urls_give_this_machine_its_own_folders_and_need_root_keys()
+    {
+        string[] line = ["http://127.0.0.1:{9100...9102}/data{1...2}", "--address", ":9101"];
+        _environment.Clear();
+        (await RefusalAsync(line)).ShouldContain("needs the same root keys");
+
+        (_environment["MINIO_ROOT_USER"], _environment["MINIO_ROOT_PASSWORD"]) = ("admin", "password");
+        ServerOptions options = await ReadAsync(line);
+
+        options.Line!.Self.Name.ShouldBe("127.0.0.1:9101");
+        options.DiskSet!.Folders.ShouldBe(["/data1", "/data2"]);
+        (await RefusalAsync("https://127.0.0.1:{9000...9002}/data")).ShouldContain("needs a certificate");
+        (await RefusalAsync("http://127.0.0.1/data")).ShouldContain("at least 3 machines");
+    }
+
     private async Task<ServerOptions> ReadAsync(params string[] arguments)
     {
         (ParseResult parsed, string? error) = CommandLine.Parse(["server", .. arguments]);

@@ -1,0 +1,95 @@
+using System.Net.Http.Headers;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text.Json;
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Network;
+using Ambry.Node.Formation;
+
+namespace Ambry.Host.Formation;
+
+/// <summary>Asks the machines of a line at their URLs. Thread safe.</summary>
+internal sealed class FormationClient : IDisposable
+{
+    /// <summary>A machine that is off delays each round by this.</summary>
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterLine _line;
+    private readonly RootKeyExchange _exchange;
+    private readonly HttpClient _http;
+
+    public FormationClient(ClusterLine line, RootKeyExchange exchange)
+    {
+        (_line, _exchange) = (line, exchange);
+        SocketsHttpHandler handler = OutboundConnections.CreateHandler(
+            new OutboundGuard(line.Machines.Select(line.OriginOf), "the command line"), ConnectLimit);
+
+        // The exchange authenticates and encrypts by itself, so the certificate need not name the machine.
+#pragma warning disable CA5359
+        handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+#pragma warning restore CA5359
+        _http = new HttpClient(handler)
+        {
+            Timeout = AnswerLimit,
+            MaxResponseContentBufferSize = 2L * ClusterLayout.JsonBytesMax,
+        };
+    }
+
+    /// <inheritdoc cref="AskMachine"/>
+    public async Task<FormationReply> AskAsync(LineMachine machine, FormationRequest request, CancellationToken token)
+    {
+        try
+        {
+            byte[] reply = await ExchangeClient.CallAsync(
+                _exchange,
+                JsonSerializer.SerializeToUtf8Bytes(request, FormationJson.Default.FormationRequest),
+                message => SendAsync(machine, message, token));
+            return JsonSerializer.Deserialize(reply, FormationJson.Default.FormationReply) ?? throw new JsonException();
+        }
+        catch (JsonException fault)
+        {
+            throw new IOException("sent a reply that this release cannot read", fault);
+        }
+        catch (HttpRequestException fault)
+        {
+            throw new IOException(Explain(fault), fault);
+        }
+        catch (OperationCanceledException fault) when (!token.IsCancellationRequested)
+        {
+            throw new IOException("does not answer in time", fault);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private string Explain(HttpRequestException fault) => fault switch
+    {
+        { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } =>
+            "refuses the connection: it has not started",
+        {
+            InnerException: SocketException
+            {
+                SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData,
+            },
+        } => "has a name that does not resolve yet",
+        { InnerException: AuthenticationException } => "does not answer with TLS: its URLs may have http",
+        { HttpRequestError: HttpRequestError.ResponseEnded } when !_line.IsSecure =>
+            "closes the connection: it is restarting, or its URLs have https",
+        _ => $"cannot be reached ({fault.GetBaseException().Message.TrimEnd('.')})",
+    };
+
+    private async Task<ExchangeMessage> SendAsync(LineMachine machine, byte[] message, CancellationToken token)
+    {
+        using var content = new ByteArrayContent(message);
+        content.Headers.ContentType = new MediaTypeHeaderValue(FormationRoute.ContentType);
+        using HttpResponseMessage response =
+            await _http.PostAsync(_line.OriginOf(machine) + FormationRoute.Path, content, token);
+        return response.Content.Headers.ContentType?.MediaType == FormationRoute.ContentType
+            ? new ExchangeMessage(response.StatusCode, await response.Content.ReadAsByteArrayAsync(token))
+            : throw new IOException(
+                $"is another server, or was started without URLs (HTTP status {(int)response.StatusCode})");
+    }
+}

@@ -1,0 +1,162 @@
+using System.Text;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Configuration;
+using Ambry.Node.Credentials;
+using Ambry.Node.DiskSets;
+using Ambry.Node.Formation;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Formation;
+
+/// <summary>Makes a machine's folders a part of the cluster, before its nodes open. Used once.</summary>
+internal sealed class MachineFolders(ServerOptions options, MachineFormation formation, ILogger logger) : IDisposable
+{
+    private static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Machines that start together find each other sooner, and log nothing.</summary>
+    private static readonly TimeSpan FirstLogAfter = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
+
+    private readonly LineOptions _line = options.Line!;
+    private readonly SetFolders _folders = new(options.DiskSet!.Folders, TimeProvider.System);
+
+    private bool MakesRing => options is { KeyRing: null, Encryption.RingCommand: [] }
+        && string.IsNullOrEmpty(options.Variables(KeyRingFile.Variable));
+
+    /// <summary>Returns null if all folders are empty. A disk set of one machine gets a cluster secret.</summary>
+    /// <exception cref="StartupException">The folders cannot serve as this machine.</exception>
+    public async Task<MachinePlace?> FindAsync()
+    {
+        FolderFacts[] facts = await _folders.SurveyAsync();
+        if (Array.Find(facts, folder => folder.Kind == FolderKind.SingleStore) is { } single)
+        {
+            throw new StartupException(
+                $"{single.Folder} {single.State}. Start it once with three folders or more and without URLs; then it "
+                + "can grow into a cluster. Nothing was changed.");
+        }
+
+        if (SetPlan.Make(facts, options.AcceptedLoss, Guid.Empty) is not { } plan)
+        {
+            return null;
+        }
+
+        DataNodeLayout[] all = ClusterSeeds.AllNodes(plan.Layout);
+        if (all.Where(node => plan.Roster.Nodes.Contains(ClusterSeeds.IdOf(node))).Select(node => node.MachineId)
+            .FirstOrDefault(name => name != _line.Self.Name && LineMachine.FromName(name) is not null) is { } other)
+        {
+            throw new StartupException(
+                $"the folders belong to the machine {other}, but the URLs make this one {_line.Self.Name}. Start it "
+                + "under its name, or with empty folders. Nothing was changed.");
+        }
+
+        if (plan.Files.Find(SharedFiles.ClusterSecret) is null)
+        {
+            await AddSecretAsync(plan, all);
+        }
+
+        return new MachinePlace(
+            plan.Layout,
+            [
+                .. plan.Folders
+                    .Where(folder => folder.Node is { } node && plan.Roster.Find(node) is { IsAdded: false })
+                    .Select(folder => new SetDisk(folder.Node!.Value, _line.Self.Name, folder.Facts.TotalBytes)),
+            ]);
+    }
+
+    /// <summary>Waits until the cluster is created or found, and writes its seed to the empty folders.</summary>
+    /// <exception cref="StartupException">The cluster cannot be created, or a folder cannot be written.</exception>
+    public async Task<MachinePlace> FormAsync(AskMachine ask, CancellationToken token)
+    {
+        FolderFacts[] facts = await _folders.SurveyAsync();
+        foreach (FolderFacts folder in facts)
+        {
+            if ((folder.IsBlank ? SetRules.FindTooSmall(folder) : folder.State) is { } fault)
+            {
+                throw new StartupException($"{folder.Folder} {fault}.");
+            }
+        }
+
+        (int? parity, int shards) = (options.DiskSet!.Parity, options.MetadataStore.Shards);
+        int[] ports = NodePorts.Choose(_line, [], facts.Length);
+        formation.BeginEmpty(
+            [
+                parity is null ? "the default parity" : $"parity {parity}",
+                $"{shards} metadata shards",
+                MakesRing ? "no configured key ring" : "a configured key ring",
+            ],
+            [.. ports.Zip(facts, (port, disk) => new OfferedDisk(port, disk.TotalBytes))]);
+        FormationStep step = await WaitAsync(
+            () => formation.StepAsync(ask, all => ClusterSeeds.Create(all, parity, shards, MakesRing), token), token);
+        StoreSeed seed = ClusterSeeds.ToStore(step.Seed!);
+        DataNodeId[] nodes = ClusterSeeds.NodesOf(_line, seed.Layout);
+        await _folders.WriteSeedAsync(seed, nodes);
+        if (step.Source is { } source)
+        {
+            Log.ClusterJoined(logger, seed.StoreId, source.Name, string.Join(", ", nodes));
+        }
+        else
+        {
+            Log.ClusterCreated(logger, _line.Line.Machines.Count, seed.StoreId);
+        }
+
+        return new MachinePlace(
+            seed.Layout, [.. nodes.Zip(facts, (node, disk) => new SetDisk(node, _line.Self.Name, disk.TotalBytes))]);
+    }
+
+    /// <summary>Releases the folders' locks.</summary>
+    public void Dispose() => _folders.Dispose();
+
+    private async Task<FormationStep> WaitAsync(Func<Task<FormationStep>> takeStep, CancellationToken token)
+    {
+        TimeProvider time = TimeProvider.System;
+        (long loggedAt, string? logged) = (time.GetTimestamp(), null);
+        while (true)
+        {
+            FormationStep step = await takeStep();
+            if (step.Seed is not null)
+            {
+                return step;
+            }
+
+            string waits = string.Join("; ", step.Waits);
+            if (time.GetElapsedTime(loggedAt) >= (waits == logged ? LogInterval : FirstLogAfter))
+            {
+                (loggedAt, logged) = (time.GetTimestamp(), waits);
+                Log.WaitsForMachines(logger, waits);
+            }
+
+            await Task.Delay(AskPause, time, token);
+        }
+    }
+
+    private async Task AddSecretAsync(SetPlan plan, DataNodeLayout[] all)
+    {
+        if (Array.Exists(all, node => LineMachine.FromName(node.MachineId) is not null))
+        {
+            throw new StartupException(
+                $"no folder has the file {SharedFiles.ClusterSecret}. Copy it from a folder of another machine.");
+        }
+
+        byte[] secret = Encoding.UTF8.GetBytes(ClusterSeeds.NewSecretText());
+        SetFolder[] kept =
+        [
+            .. _folders.All.Where(
+                (_, i) => plan.Folders[i] is { Step: FolderStep.Keep, Facts.Kind: FolderKind.Labelled }),
+        ];
+        try
+        {
+            await Task.WhenAll(kept.Select(folder => folder.LockAsync()));
+            await Task.WhenAll(kept.Select(folder => folder.WriteFilesAsync([(SharedFiles.ClusterSecret, secret)])));
+        }
+        catch (IOException fault)
+        {
+            throw new StartupException($"the cluster secret cannot be written: {fault.Message}", fault);
+        }
+    }
+}
+
+/// <summary>What a machine's folders say at its start.</summary>
+internal sealed record MachinePlace(ClusterLayout Layout, IReadOnlyList<SetDisk> Disks);
