@@ -114,6 +114,7 @@ start("a public address with a path", variables=f"{KEYS} MINIO_SERVER_URL=http:/
 start("an unknown way to guard metrics", variables=f"{KEYS} MINIO_PROMETHEUS_AUTH_TYPE=none")
 start("features without effect", variables=f"{KEYS} {KMS} MINIO_BROWSER=off MINIO_COMPRESSION_ENABLE=on MINIO_API_REQUESTS_MAX=100 "
       "MINIO_SCANNER_SPEED=slowest MINIO_CI_CD=1 MINIO_STORAGE_CLASS_STANDARD=EC:0")
+start("several drives", "server data{1...4}", f"{KEYS} MINIO_CI_CD=1")
 start("wrong default buckets", variables=f"{KEYS} MINIO_DEFAULT_BUCKETS=Not_A_Name")
 start("certificates at home", before=CERTIFICATE.format(".minio/certs"), url=SECURE)
 start("certificates by a flag before the verb", "-S tls server data", before=CERTIFICATE.format("tls"), url=SECURE)
@@ -124,7 +125,7 @@ start("no keys", variables="", keys=("minioadmin",) * 2, row="Default keys", giv
 start("default buckets", variables=f"{KEYS} MINIO_DEFAULT_BUCKETS=first", row="Bitnami's variables", gives="first")
 start("a folder with a name of the store", before="mkdir -p data/mapping", row="Buckets", gives="with ['made']")
 start("a folder with files", before="mkdir -p data/old; touch data/old/file", row="Buckets", gives="with ['made']")
-start("several drives", "server data{1...4}", f"{KEYS} MINIO_CI_CD=1", row="Drives", gives="exits")
+start("two drives", "server data{1...2}", f"{KEYS} MINIO_CI_CD=1", row="Drives", gives="exits")
 start("a small disk", before="mkdir data; mount -t tmpfs -o size=300m none data", row="Drives", gives="exits")
 start("half a certificate", before=CERTIFICATE.format(".minio/certs") + "; rm .minio/certs/private.key", row="Protections", gives="exits")
 start("automatic encryption", variables=f"{KEYS} {KMS} MINIO_KMS_AUTO_ENCRYPTION=on", row="Protections", gives="exits")

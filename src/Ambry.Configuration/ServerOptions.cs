@@ -18,7 +18,7 @@ internal sealed record ServerOptions
     /// <summary>Null unless this is `ambry server DIR`, which is `ambry dev` with MinIO's settings.</summary>
     public MinioOptions? Minio { get; init; }
 
-    /// <summary>Null unless the process hosts one node per folder. <see cref="DataFolder"/> is then the first.</summary>
+    /// <summary>Null unless the process hosts one node per folder. <see cref="DataFolder"/> is the first.</summary>
     public DiskSetOptions? DiskSet { get; init; }
 
     /// <summary>Null unless URLs make the process a machine of a cluster. It then has a disk set.</summary>

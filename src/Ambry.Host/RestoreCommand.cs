@@ -12,6 +12,7 @@ using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Credentials;
+using Ambry.Node.DiskSets;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Restore;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -27,9 +28,10 @@ internal static class RestoreCommand
     private const int Failed = 1;
     private const string LockFile = "lock";
 
-    private static readonly Option<string> Data = new("--data")
+    private static readonly Option<string[]> Data = new("--data")
     {
-        Description = "The data folder of the process that is to have the metadata store; it must not have one.",
+        Description = "The data folder of the process that is to have the metadata store; it must not have one. "
+            + "For a disk set, all its folders: as a range like /data{1...4}, or by repeating the option.",
         HelpName = "DIR",
     };
 
@@ -105,8 +107,14 @@ internal static class RestoreCommand
     {
         // Check the arguments first: a wrong name must not leave a new folder behind.
         using Stream? file = parsed.GetValue(BackupFile) is { } path ? File.OpenRead(Path.GetFullPath(path)) : null;
-        ServerOptions options = await ReadOptionsAsync(parsed, token);
-        string data = options.DataFolder;
+        string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
+            folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
+        ServerOptions options = await ReadOptionsAsync(parsed, folders.FirstOrDefault(), token);
+        using SetRestore? set = folders.Length > 1
+            ? new SetRestore([.. folders.Select(MinioFolder.ToFullPath)], TimeProvider.System)
+            : null;
+        await (set?.OpenAsync() ?? Task.CompletedTask);
+        string data = set?.Target.Facts.Folder ?? options.DataFolder;
         if (file is null && options.IsDev && !DevFolder.HoldsStore(data))
         {
             throw new IOException(
@@ -114,8 +122,7 @@ internal static class RestoreCommand
         }
 
         using var disk = new FileDisk(data);
-        using IDisposable held = disk.TryLock(LockFile)
-            ?? throw new IOException($"{data} is held by an ambry process: stop it first.");
+        using IDisposable? held = set is null ? Lock(disk) : null;
         RestoreSummary done;
         if (file is not null)
         {
@@ -123,7 +130,9 @@ internal static class RestoreCommand
         }
         else
         {
-            await using OfflineBlobs blobs = await OfflineBlobs.OpenAsync(options, disk, token);
+            await using OfflineBlobs blobs = await (set is null
+                ? OfflineBlobs.OpenAsync(options, disk, token)
+                : OfflineBlobs.OpenAsync(options, set.Plan, token));
             var stored = new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"));
             if (parsed.GetValue(List))
             {
@@ -137,8 +146,16 @@ internal static class RestoreCommand
             $"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
             + "Let no clients in before 'ambryctl mapping verify' has ended.";
 
-        Task<RestoreSummary> ToFolderAsync(Stream source) => RestoreAsync(parsed, options, disk, source, token);
+        async Task<RestoreSummary> ToFolderAsync(Stream source)
+        {
+            await (set?.BeginAsync() ?? Task.CompletedTask);
+            return await RestoreAsync(parsed, options, disk, source, token);
+        }
     }
+
+    private static IDisposable Lock(FileDisk disk) => disk.FileExists(DiskLabel.FileName)
+        ? throw new IOException($"{disk.Name} is one disk of a set: name all its folders.")
+        : disk.TryLock(LockFile) ?? throw new IOException($"{disk.Name} is held by an ambry process: stop it first.");
 
     private static async Task<RestoreSummary> RestoreAsync(
         ParseResult parsed, ServerOptions options, FileDisk disk, Stream source, CancellationToken token)
@@ -171,10 +188,9 @@ internal static class RestoreCommand
         return done;
     }
 
-    private static async Task<ServerOptions> ReadOptionsAsync(ParseResult parsed, CancellationToken token)
+    private static async Task<ServerOptions> ReadOptionsAsync(ParseResult parsed, string? data, CancellationToken token)
     {
         // A restore has no admin listener, so a token for ambryctl need not be valid here.
-        string? data = parsed.GetValue(Data);
         SettingsReader settings = await SettingsLayers.ReadAsync(
             data is null ? ServerMode.Cluster : ServerMode.Dev,
             parsed.GetValue(Config),

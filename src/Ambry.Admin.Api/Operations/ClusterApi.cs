@@ -31,12 +31,15 @@ public static class ClusterApi
         Timeout = TimeSpan.FromMinutes(5),
     };
 
-    public static readonly AdminOperation<NoRequest, NodeStatus> GetStatus = new(
+    public static readonly AdminOperation<NodeRequest, NodeStatus> GetStatus = new(
         "GET /cluster/status",
         "ambry:GetClusterStatus",
         OperatorRight.Read,
         "Returns the state of this node's disks and replicas, with their lag and gaps.");
 }
+
+/// <param name="Node">One node of a disk set, as HOST:PORT. Without it, the answer covers all its local disks.</param>
+public sealed record NodeRequest(string? Node = null);
 
 /// <param name="EditedFrom">Keeps two operators from overwriting each other's edits.</param>
 public sealed record PutMapRequest([property: JsonPropertyName(PutMapRequest.Header)] string? EditedFrom, byte[] Map)
@@ -49,6 +52,7 @@ public sealed record PutMapRequest([property: JsonPropertyName(PutMapRequest.Hea
 public sealed record MapVerdict(string Verdict, long Version, long Offered, IReadOnlyList<string> Faults);
 
 [JsonSerializable(typeof(PutMapRequest))]
+[JsonSerializable(typeof(NodeRequest))]
 [JsonSerializable(typeof(MapVerdict))]
 [JsonSerializable(typeof(NodeStatus))]
 internal sealed partial class ClusterJson : JsonSerializerContext;

@@ -76,21 +76,29 @@ public static class ReplicaApi
     };
 }
 
-public sealed record ReplicaRequest(uint Partition);
+/// <param name="Node">The node, as HOST:PORT, in a process with several.</param>
+public sealed record ReplicaRequest(uint Partition, string? Node = null);
 
 /// <param name="DataCenter">Null for all.</param>
 public sealed record ReplicationRequest([property: JsonPropertyName("dc")] byte? DataCenter);
 
 /// <param name="Operation">One of <see cref="RequestSwitches.Operations"/>.</param>
-public sealed record SwitchRequest(uint Partition, string Operation);
+/// <param name="Node">The node, as HOST:PORT, in a process with several.</param>
+public sealed record SwitchRequest(
+    uint Partition,
+    string Operation,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Node = null);
 
 public sealed record RequestSwitches(IReadOnlyList<string> Operations, IReadOnlyList<SwitchRequest> Disabled);
 
 /// <param name="After">The LSN after which the page begins.</param>
 /// <param name="Content">verify also reads and checks the content.</param>
-public sealed record ListBlobsRequest(uint Partition, long After = 0, int Max = 1000, string? Content = null);
+/// <param name="Node">The node, as HOST:PORT, in a process with several.</param>
+public sealed record ListBlobsRequest(
+    uint Partition, long After = 0, int Max = 1000, string? Content = null, string? Node = null);
 
-public sealed record GiveUpRequest(string Blob);
+/// <param name="Node">The node, as HOST:PORT, in a process with several.</param>
+public sealed record GiveUpRequest(string Blob, string? Node = null);
 
 [JsonSerializable(typeof(ReplicaRequest))]
 [JsonSerializable(typeof(ReplicationRequest))]

@@ -34,7 +34,8 @@ internal static class ClusterHandlers
     });
 
     public static readonly AdminHandler GetStatus = AdminHandler.Immediate(
-        ClusterApi.GetStatus, (call, _) => NodeReports.Of(call.Process.Node));
+        ClusterApi.GetStatus, (call, request) => NodeReports.Of(
+            call.Process.Node, request.Node is null ? null : StorageHandlers.StorageOf(call, request.Node)));
 
     private static AdminResult<MapVerdict> ToResult(MapAnswer answer)
     {

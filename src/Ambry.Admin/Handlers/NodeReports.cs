@@ -10,19 +10,14 @@ namespace Ambry.Admin.Handlers;
 /// <summary>Describes the state of a node and its replicas.</summary>
 internal static class NodeReports
 {
-    public static NodeStatus Of(INodeComponents open)
+    /// <param name="chosen">Null for the process's only node, or for all disks of its set.</param>
+    public static NodeStatus Of(INodeComponents open, Server.StorageNode? chosen = null)
     {
         long version = open.Maps.Live.Current.Layout.Version;
-        if (open.Storage is not { } storage)
-        {
-            return new NodeStatus("no data node", version, [], [])
-            {
-                Fault = open.Fault,
-                Warnings = open.Warnings,
-            };
-        }
-
-        return Of(storage) with { Fault = open.Fault, Warnings = open.Warnings };
+        NodeStatus status = (chosen ?? open.Storage) is { } storage ? Of(storage)
+            : open.Folders.Count > 0 ? OfSet(open, version)
+            : new NodeStatus("no data node", version, [], []);
+        return status with { Fault = open.Fault, Warnings = open.Warnings };
     }
 
     /// <summary>Reads the map's version first, so the replicas are never older than it.</summary>
@@ -34,6 +29,26 @@ internal static class NodeReports
             storage.View.Layout.Version,
             [.. storage.Disks.Select(ToStatus)],
             [.. storage.Replicas.OrderBy(r => r.Partition.Value).Select(r => ToStatus(r, lags[r.Partition.Value]))]);
+    }
+
+    /// <summary>All nodes have the same mount path, so their folders take its place.</summary>
+    private static NodeStatus OfSet(INodeComponents open, long version)
+    {
+        (string Folder, NodeStatus? Status)[] disks =
+        [
+            .. from folder in open.Folders
+               let storage = open.StorageNodes.FirstOrDefault(node => node.Id == folder.Node)
+               select (folder.Folder, storage is null ? null : Of(storage)),
+        ];
+        return new NodeStatus(
+            "disk set",
+            version,
+            [.. disks.Select(disk => disk.Status?.Disks is [var own, ..]
+                ? own with { MountPath = disk.Folder }
+                : new DiskStatus(disk.Folder, disk.Status is null ? "failed" : "healthy", 0, 0))],
+            [.. disks.SelectMany(
+                disk => disk.Status?.Replicas ?? [],
+                (disk, replica) => replica with { MountPath = disk.Folder })]);
     }
 
     private static DiskStatus ToStatus(Server.DiskStatus disk) => new(

@@ -13,10 +13,10 @@ internal static class ReplicaHandlers
     private static readonly TextLine Done = new("done");
 
     public static readonly AdminHandler Stop = AdminHandler.Of(ReplicaApi.Stop, async (call, request) =>
-        ToResult(await StorageOf(call).StopReplicaAsync(new PartitionId(request.Partition), call.Token)));
+        ToResult(await StorageOf(call, request.Node).StopReplicaAsync(new(request.Partition), call.Token)));
 
     public static readonly AdminHandler Start = AdminHandler.Of(ReplicaApi.Start, async (call, request) =>
-        ToResult(await StorageOf(call).StartReplicaAsync(new PartitionId(request.Partition), call.Token)));
+        ToResult(await StorageOf(call, request.Node).StartReplicaAsync(new(request.Partition), call.Token)));
 
     public static readonly AdminHandler PauseReplication = AdminHandler.Immediate(
         ReplicaApi.PauseReplication, (call, request) => Switch(call, request, (engine, from) => engine.Pause(from)));
@@ -28,21 +28,23 @@ internal static class ReplicaHandlers
         new RequestSwitches(
             Array.ConvertAll(Enum.GetValues<PeerOperation>(), ToName),
             [
-                .. from replica in StorageOf(call).Replicas
+                .. from node in NodesOf(call)
+                   let name = call.Process.Node.Storage is null ? node.Id.ToString() : null
+                   from replica in node.Replicas
                    orderby replica.Partition.Value
                    from operation in replica.Disabled
-                   select new SwitchRequest(replica.Partition.Value, ToName(operation)),
+                   select new SwitchRequest(replica.Partition.Value, ToName(operation), name),
             ]));
 
     public static readonly AdminHandler DisableRequests = AdminHandler.Immediate(
-        ReplicaApi.DisableRequests, (call, request) => Switch(request, StorageOf(call).DisableRequests));
+        ReplicaApi.DisableRequests, (call, request) => Switch(request, StorageOf(call, request.Node).DisableRequests));
 
     public static readonly AdminHandler EnableRequests = AdminHandler.Immediate(
-        ReplicaApi.EnableRequests, (call, request) => Switch(request, StorageOf(call).EnableRequests));
+        ReplicaApi.EnableRequests, (call, request) => Switch(request, StorageOf(call, request.Node).EnableRequests));
 
     public static readonly AdminHandler ListBlobs = AdminHandler.Of(ReplicaApi.ListBlobs, async (call, request) =>
     {
-        StorageNode node = StorageOf(call);
+        StorageNode node = StorageOf(call, request.Node);
         if (request is not { Max: >= 1 and <= StorageNode.MaxPageRecords, Content: null or "" or "verify" })
         {
             return ReplicaApi.ListBlobs.Malformed;
@@ -55,7 +57,7 @@ internal static class ReplicaHandlers
 
     public static readonly AdminHandler GiveUp = AdminHandler.Of(ReplicaApi.GiveUp, async (call, request) =>
     {
-        StorageNode node = StorageOf(call);
+        StorageNode node = StorageOf(call, request.Node);
         if (!BlobId.TryParse(request.Blob, out BlobId id))
         {
             return AdminError.Invalid("that is not the id of a blob");
@@ -72,8 +74,9 @@ internal static class ReplicaHandlers
     private static AdminResult<TextLine> Switch(
         AdminContext call, ReplicationRequest request, Action<ReplicationEngine, DataCenterId?> change)
     {
-        StorageNode node = StorageOf(call);
-        if (node.Replication is not { } engine)
+        IReadOnlyList<StorageNode> nodes = NodesOf(call);
+        StorageNode node = nodes[0];
+        if (node.Replication is null)
         {
             return AdminError.NotFound("this node has no replication peers");
         }
@@ -83,7 +86,11 @@ internal static class ReplicaHandlers
             return AdminError.NotFound("there is no such data centre");
         }
 
-        change(engine, request.DataCenter is { } id ? new DataCenterId(id) : null);
+        foreach (StorageNode each in nodes)
+        {
+            change(each.Replication!, request.DataCenter is { } id ? new DataCenterId(id) : null);
+        }
+
         return Done;
     }
 

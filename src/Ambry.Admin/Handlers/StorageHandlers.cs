@@ -24,7 +24,7 @@ internal static class StorageHandlers
     /// <summary>A relative path is a folder of the process and is created when missing.</summary>
     public static readonly AdminHandler CheckDisk = AdminHandler.Immediate(StorageApi.CheckDisk, (call, request) =>
     {
-        _ = StorageOf(call);
+        _ = NodesOf(call);
         return request.Path.Length == 0 ? AdminError.Invalid("which one? ?path=PATH")
             : !Path.IsPathRooted(request.Path) || Directory.Exists(request.Path) ? new TextLine("there")
             : AdminError.Conflict($"{request.Path} is no folder on this node: mount the disk first");
@@ -32,7 +32,12 @@ internal static class StorageHandlers
 
     public static readonly AdminHandler ReplaceDisk = AdminHandler.Of(StorageApi.ReplaceDisk, async (call, request) =>
     {
-        (StorageNode storage, string path) = (StorageOf(call), request.Path);
+        if (call.Process.Node.Folders.Count > 0)
+        {
+            return AdminError.Conflict("a disk set needs no command: it fills an empty disk in a failed one's place");
+        }
+
+        (StorageNode storage, string path) = (StorageOf(call, name: null), request.Path);
         try
         {
             DiskReplacement outcome = await storage.ReplaceDiskAsync(path, call.Token);
@@ -54,9 +59,23 @@ internal static class StorageHandlers
         }
     });
 
-    public static StorageNode StorageOf(AdminContext call) => call.Process.Node.Storage
-        ?? throw new AdminException(
-            AdminError.NotFound("no data node here: it is starting, or this process has another role"));
+    /// <summary>The open nodes of the process; at least one.</summary>
+    public static IReadOnlyList<StorageNode> NodesOf(AdminContext call) =>
+        call.Process.Node.StorageNodes is [_, ..] nodes
+            ? nodes
+            : throw new AdminException(
+                AdminError.NotFound("no data node here: it is starting, or this process has another role"));
+
+    /// <param name="name">HOST:PORT. Only a process with one data folder may leave it out.</param>
+    public static StorageNode StorageOf(AdminContext call, string? name)
+    {
+        IReadOnlyList<StorageNode> nodes = NodesOf(call);
+        string open = string.Join(", ", nodes.Select(node => node.Id));
+        return (name is null ? call.Process.Node.Storage : nodes.FirstOrDefault(node => node.Id.ToString() == name))
+            ?? throw new AdminException(name is null
+                ? AdminError.Invalid($"this process has several nodes: add node= with one of {open}")
+                : AdminError.NotFound($"that node does not serve here; these do: {open}"));
+    }
 
     private static CompactionReport ToReport(CompactionRound round) => new(
         round.Cycles,

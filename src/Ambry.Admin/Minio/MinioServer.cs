@@ -19,7 +19,7 @@ internal static class MinioServer
     private static async Task<object?> DescribeAsync(MinioCall call)
     {
         call.Authorize();
-        NodeStatus node = Require(await call.RunAsync(ClusterApi.GetStatus, new NoRequest()));
+        NodeStatus node = Require(await call.RunAsync(ClusterApi.GetStatus, new NodeRequest()));
         UsageList? usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
         if (usage is null && (await call.RunAsync(QuotaApi.CountUsage, new NoRequest())).Status == AdminStatus.Ok)
         {

@@ -12,7 +12,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
 {
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
-    /// <summary>The storage node probes a failed disk again within this time, so a short stall closes nothing.</summary>
+    /// <summary>A failed disk is probed again within this time, so a short stall closes nothing.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7);
 
     private static readonly TimeSpan RetryPauseMin = TimeSpan.FromSeconds(2);
@@ -87,13 +87,13 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
 
     private string? FindFault(SetNode node, FolderFacts facts)
     {
-        if (facts.Kind != FolderKind.Labelled || facts.Label!.Node != node.Id
-            || SetRules.FindStranger(set.Roster, facts.Label) is not null)
+        if (facts.Fault is null && (facts.Kind != FolderKind.Labelled || facts.Label!.Node != node.Id
+            || SetRules.FindStranger(set.Roster, facts.Label) is not null))
         {
-            return facts.Fault ?? $"no longer holds the disk of node {node.Id}";
+            return $"no longer holds the disk of node {node.Id}";
         }
 
-        string? fault = node.Fault;
+        string? fault = node.Fault ?? facts.Fault;
         _failingSince = fault is null ? null : _failingSince ?? _time.GetTimestamp();
         return _failingSince is { } since && _time.GetElapsedTime(since) >= Grace ? fault : null;
     }

@@ -54,7 +54,7 @@ internal enum FolderKind
     /// <summary>Its label is not complete, so it has never served.</summary>
     Unfinished,
 
-    /// <summary>It has neither label nor map, and only files that a server writes, as after a wipe under load.</summary>
+    /// <summary>It has neither label nor map, and only files that a server writes, as after a wipe.</summary>
     Remains,
 
     /// <summary>The data folder of a server with one folder.</summary>

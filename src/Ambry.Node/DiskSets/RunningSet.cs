@@ -16,10 +16,11 @@ namespace Ambry.Node.DiskSets;
 internal sealed class RunningSet : ISecretFolder, ILocalMembers
 {
     private readonly SemaphoreSlim _gate = new(1, 1);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly AcceptedLoss _accepted;
     private volatile SetRoster _roster;
     private volatile SharedFiles _files;
     private volatile ClusterLayout _layout;
-    private volatile AcceptedLoss _accepted;
 
     private RunningSet(NodeContext node, SetPlan plan, SetSlot[] slots)
     {
@@ -42,11 +43,10 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
     public IProcessFence Fence { get; }
 
     /// <summary>The operator's flag, until the start has ended: it does not cover a later loss.</summary>
-    public AcceptedLoss AcceptedLoss
-    {
-        get => _accepted;
-        set => _accepted = value;
-    }
+    public AcceptedLoss AcceptedLoss => Started.IsCompleted ? AcceptedLoss.None : _accepted;
+
+    /// <summary>Completes when the start has opened the nodes that it waits for.</summary>
+    public Task Started => _started.Task;
 
     /// <summary>What an empty machine needs to join this store now.</summary>
     public StoreSeed Seed => SetFolders.SeedOf(new SetPlan(_roster, _layout, _files, []));
@@ -100,6 +100,8 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
         MetadataStore = options.MetadataStore with { Place = MetadataPlace.Member, Members = _roster.Members },
         ClusterSecret = FindText(SharedFiles.ClusterSecret) is { } text ? new(text, null, IsRequired: true) : null,
     };
+
+    public void OnStarted() => _started.SetResult();
 
     /// <summary>Returns null unless the node is local and serves.</summary>
     public SetNode? Find(DataNodeId node)

@@ -40,8 +40,8 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
 
         // Another process may have been here before the locks.
         FolderFacts[] facts = RequireBlank(await SurveyAsync());
-        var roster = new SetRoster(
-            seed.StoreId, 1, seed.Shards, seed.Members, [.. nodes.Select((n, i) => new RosterEntry(n, 1, facts[i].Place))]);
+        RosterEntry[] disks = [.. nodes.Select((node, i) => new RosterEntry(node, 1, facts[i].Place))];
+        var roster = new SetRoster(seed.StoreId, 1, seed.Shards, seed.Members, disks);
         DiskLabel LabelOf(int i, LabelState state) => new(nodes[i], 1, state, roster);
         LabelState first = seed.Exists ? LabelState.Joining : LabelState.Creating;
         await ForEachAsync(i => All[i].PrepareAsync(facts[i], LabelOf(i, first), seed.Layout, SharedFiles.Of(seed)));

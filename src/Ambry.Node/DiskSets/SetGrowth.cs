@@ -10,7 +10,7 @@ namespace Ambry.Node.DiskSets;
 
 /// <summary>
 /// Puts new disks, their sizes and a new parity into the cluster map, adds the metadata replicas that the roster asks
-/// for, and records the members in the roster. Every step can be repeated, so the next start resumes an interrupted one.
+/// for, and records the members in the roster. Every step can be repeated, so the next start resumes the work.
 /// </summary>
 /// <param name="sharedMap">Returns null until the metadata store is available.</param>
 internal sealed class SetGrowth(RunningSet set, SetServices services, Func<SharedClusterMap?> sharedMap)
@@ -27,7 +27,7 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
     public static SetDisk DiskOf(DataNodeId node, long bytes, ServerOptions options) =>
         new(node, OwnMachine, bytes) { AdminPort = options.Admin.Port };
 
-    /// <summary>Returns the same layout if nothing changes. Disks that an operator has yet to place are left out.</summary>
+    /// <summary>Returns the same layout if nothing changes. Leaves out disks that wait for an operator.</summary>
     public static ClusterLayoutResult Plan(
         ClusterLayout layout,
         SetRoster roster,
@@ -68,7 +68,7 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
             : [.. led[0].Members.Where(node => Array.TrueForAll(led, shard => shard.Members.Contains(node)))];
     }
 
-    /// <summary>Edits once for each change of the local disks, so that machines with different flags do not alternate.</summary>
+    /// <summary>Edits only when the local disks change, so machines with different flags do not alternate.</summary>
     private async ValueTask<int> EditMapAsync(CancellationToken token)
     {
         (DataNodeId Node, long Bytes)[] disks =

@@ -43,6 +43,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
     private StorageLoops _loops = null!;
     private volatile FileDisk? _content;
     private ClusterView? _followed;
+    private bool _hasFailedToApply;
 
     private SetNode(RunningSet set, SetServices services, NodeContext node)
     {
@@ -114,6 +115,8 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
     /// <summary>Applies the newest cluster map. Returns 1 if it was new to this node.</summary>
     public async ValueTask<int> FollowAsync(CancellationToken token)
     {
+        // The first run starts the workers, which would otherwise find their local peers closed and back off.
+        await _set.Started.WaitAsync(token);
         await _following.WaitAsync(token);
         try
         {
@@ -125,8 +128,14 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
 
             try
             {
-                await Storage.ApplyAsync(view, CancellationToken.None);
-                await Fence.AdvanceAsync();
+                if (view != Storage.View || _hasFailedToApply)
+                {
+                    _hasFailedToApply = true;
+                    await Storage.ApplyAsync(view, CancellationToken.None);
+                    _hasFailedToApply = false;
+                    await Fence.AdvanceAsync();
+                }
+
                 _followed = view;
                 return 1;
             }
@@ -180,7 +189,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
     private async Task OpenStorageAsync(CancellationToken token)
     {
         ServerOptions options = _node.Options;
-        ClusterView first = _followed = _services.Maps.Live.Current;
+        ClusterView first = _services.Maps.Live.Current;
         Fence.Content.Begin(first, Fence.Metadata);
         var storage = new StorageNodeOptions
         {
@@ -204,7 +213,6 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
         Fence.Content.End(Storage);
         _loops = new StorageLoops(Storage, _node.Lifetime.Workers, _node.Time, _node.WorkerLog, Closing);
         _node.Lifetime.Own(new LoopsCloser(this));
-        await _loops.FollowAsync();
         Client = new LocalFirstPeerClient(
             Id,
             new InProcessPeerClient(_ => Storage),

@@ -87,7 +87,8 @@ internal sealed record SetPlan(
         }
 
         DataNodeId node = ModeSettings.SingleNode;
-        bool isOwn = single.Layout?.HardwareLayout is { ClusterName: "embedded", Datacenters: [{ DataNodes: [var only] }] }
+        bool isOwn = single.Layout?.HardwareLayout
+                is { ClusterName: "embedded", Datacenters: [{ DataNodes: [var only] }] }
             && only.Hostname == node.Host && only.Port == node.Port;
         return isOwn
             ? new SetRoster(storeId, 0, 0, [node], [new RosterEntry(node, 1, single.Place)])
@@ -129,7 +130,7 @@ internal sealed record SetPlan(
             }
 
             absent.Remove(entry);
-            string? fault = SetRules.FindUnmounted(entry, plan.Facts.Place);
+            string? fault = SetRules.FindUnmounted(entry, plan.Facts.Place) ?? SetRules.FindTooSmall(plan.Facts);
             plans[plans.IndexOf(plan)] = fault is null
                 ? new FolderPlan(plan.Facts, FolderStep.Fill, entry.Node)
                 : plan with { Fault = fault };
@@ -150,11 +151,12 @@ internal sealed record SetPlan(
         }
 
         FolderPlan[] added = [.. plans.Where(plan => plan.Node is null)];
+        string states = string.Join("; ", added.Select(plan => $"{plan.Facts.Folder} {plan.Fault}"));
         if (plans.Count - added.Length < roster.Disks.Count || !Array.TrueForAll(added, plan => plan.Facts.IsBlank))
         {
             throw new StartupException(
                 $"the store has {roster.Disks.Count} disks here, and more can be added only if these work and the new "
-                + $"folders are empty: {string.Join("; ", added.Select(plan => $"{plan.Facts.Folder} {plan.Fault}"))}.");
+                + $"folders are empty: {states}.");
         }
 
         if (SetRules.FindOnRoot(added.Select(plan => plan.Facts.Place), plans.Select(p => p.Facts.Place)) is { } fault)
@@ -191,8 +193,9 @@ internal sealed record SetPlan(
         if (Array.Find(losses, row => row.Loss is not null && !accepted.HasFlag(row.Part)) is (var part, { } loss))
         {
             throw new StartupException(
-                $"{loss}: {states}. Nothing was changed. Mount the disks again. If they are gone for good, see "
-                + $"docs/operations/disk-sets.md before you start once with {AcceptLossFlag.For(part)}.");
+                $"{loss}: {states}. Nothing was changed. Mount the disks again. If they are gone for good, "
+                + (part == AcceptedLoss.Metadata ? "restore a backup" : $"start once with {AcceptLossFlag.For(part)}")
+                + "; see docs/operations/disk-sets.md.");
         }
 
         if (Files.RingFault is { } fault)

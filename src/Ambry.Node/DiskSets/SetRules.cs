@@ -53,7 +53,8 @@ internal static class SetRules
     }
 
     public static string? FindTooSmall(FolderFacts facts) => facts.TotalBytes < DiskSetLayout.DiskBytesMin
-        ? $"has {facts.TotalBytes / 1_000_000} MB, but a disk of a set needs {DiskSetLayout.DiskBytesMin / 1_000_000} MB"
+        ? $"has {facts.TotalBytes / 1_000_000} MB, but a disk of a set needs "
+            + $"{DiskSetLayout.DiskBytesMin / 1_000_000} MB"
         : null;
 
     /// <summary>Chooses the node that an empty folder replaces. Returns null if other folders explain all.</summary>
@@ -68,8 +69,8 @@ internal static class SetRules
 
     /// <summary>Why an empty folder is taken for the mount point of an unmounted disk; null when it is not.</summary>
     public static string? FindUnmounted(RosterEntry replaced, FolderPlace place) =>
-        (replaced.Place, place) is ({ IsOnRoot: false }, { IsOnRoot: true }) or ({ IsMounted: true }, { IsMounted: false })
-            ? $"is empty, and no disk is mounted there, unlike before; nothing is written until the disk of node "
+        (place.IsOnRoot && !replaced.Place.IsOnRoot) || (replaced.Place.IsMounted && !place.IsMounted)
+            ? "is empty, and no disk is mounted there, unlike before; nothing is written until the disk of node "
                 + $"{replaced.Node} or a new one is mounted"
             : null;
 

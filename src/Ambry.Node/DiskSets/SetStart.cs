@@ -51,7 +51,8 @@ internal static class SetStart
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the store cannot be created: {string.Join("; ", made.Faults)}.");
         DataNodeId[] members = nodes[..SetRules.MembersFor(nodes.Length)];
-        await folders.WriteSeedAsync(new StoreSeed(id, layout, members, options.MetadataStore.Shards, null, null), nodes);
+        var seed = new StoreSeed(id, layout, members, options.MetadataStore.Shards, KeyRing: null, ClusterSecret: null);
+        await folders.WriteSeedAsync(seed, nodes);
     }
 
     private static void RequireSize(IEnumerable<FolderFacts> folders)

@@ -33,7 +33,7 @@ internal sealed class SetSupervision(RunningSet set, SetServices services) : IAs
             throw new StartupException($"{string.Join("; ", set.Warnings)}.");
         }
 
-        set.AcceptedLoss = AcceptedLoss.None;
+        set.OnStarted();
         services.Maps.Use((_, stop) => FollowAsync(stop));
         foreach ((DiskSupervisor disk, SetSlot slot) in _disks.Zip(set.Slots))
         {

@@ -52,6 +52,9 @@ internal sealed class ProcessMetadata : IFencedMetadata
     /// <summary>Null unless this process is a Raft member. The members of a disk set belong to its nodes.</summary>
     public MetadataNode? Member { get; private set; }
 
+    /// <summary>See <see cref="MetadataNode.MembershipIndex"/>; 0 without a <see cref="Member"/>.</summary>
+    public long MembershipIndex => Member?.MembershipIndex ?? 0;
+
     /// <summary>Null until it is open, and where there is none.</summary>
     public ISystemSettings? Settings => Store?.Settings;
 

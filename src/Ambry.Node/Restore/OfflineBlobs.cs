@@ -3,6 +3,7 @@ using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Cluster;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
@@ -35,27 +36,20 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
     public IReadOnlyList<PartitionId> Partitions => _own.Partitions;
 
     /// <exception cref="StartupException">The cluster map, a disk or a credential is unusable.</exception>
-    public static async Task<OfflineBlobs> OpenAsync(ServerOptions options, FileDisk folder, CancellationToken token)
-    {
-        var blobs = new OfflineBlobs(options);
-        try
-        {
-            await blobs.OpenAsync(folder, token);
-            return blobs;
-        }
-        catch
-        {
-            await blobs.DisposeAsync();
-            throw;
-        }
-    }
+    public static Task<OfflineBlobs> OpenAsync(ServerOptions options, FileDisk folder, CancellationToken token) =>
+        OpenAsync(options, blobs => blobs.OpenAsync(folder, token));
+
+    /// <summary>Opens the disks of a set that have data.</summary>
+    public static Task<OfflineBlobs> OpenAsync(ServerOptions options, SetPlan plan, CancellationToken token) =>
+        OpenAsync(options, blobs => blobs.OpenSetAsync(plan, token));
 
     public IReadOnlyList<DataNodeId> ReplicasOf(PartitionId partition) => _own.ReplicasOf(partition);
 
     public int ReplicasNeededFor(PartitionId partition) => _own.ReplicasNeededFor(partition);
 
     /// <summary>Whether no other node can have the partition, so that starting one would not help.</summary>
-    public bool IsOnlyHere(PartitionId partition) => ReplicasOf(partition).All(node => node == _node.Options.Node);
+    public bool IsOnlyHere(PartitionId partition) =>
+        _node.Options.IsDev || ReplicasOf(partition).All(node => node == _node.Options.Node);
 
     public ValueTask<BlobListPage> ReadAsync(BlobListPosition after, int maxRecords, CancellationToken token) =>
         (after.Node == _node.Options.Node ? _own : _others).ReadAsync(after, maxRecords, token);
@@ -64,6 +58,21 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
     {
         await _node.Lifetime.DisposeAsync();
         await _services.DisposeAsync();
+    }
+
+    private static async Task<OfflineBlobs> OpenAsync(ServerOptions options, Func<OfflineBlobs, Task> open)
+    {
+        var blobs = new OfflineBlobs(options);
+        try
+        {
+            await open(blobs);
+            return blobs;
+        }
+        catch
+        {
+            await blobs.DisposeAsync();
+            throw;
+        }
     }
 
     private static IEnumerable<DataNodeId> NodesOf(ClusterMapStore maps) =>
@@ -75,6 +84,24 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
         StorageNode storage, Dictionary<PartitionId, RecordedPosition> recorded) => storage.Replicas
         .Where(replica => replica.IsServing && replica.LastLsn < recorded.GetValueOrDefault(replica.Partition).Lsn)
         .Select(replica => $"partition {replica.Partition} is an older copy, and may lack the newest backup");
+
+    private async Task OpenSetAsync(SetPlan plan, CancellationToken token)
+    {
+        var maps = new LiveClusterMap(new ClusterView(plan.Layout, _node.Options.DataCenter));
+        Dictionary<DataNodeId, StorageNode> nodes = [];
+        var local = new InProcessPeerClient(nodes.GetValueOrDefault);
+        foreach (FolderPlan disk in plan.Folders.Where(folder => folder.Step == FolderStep.Keep))
+        {
+            ServerOptions own = _node.Options with { DataFolder = disk.Facts.Folder, Node = disk.Node };
+            StorageNode storage = _node.Lifetime.Own(await OpenStorageAsync(own, null, maps.Current, local, [], token));
+            nodes[storage.Id] = storage;
+            Faults = [.. Faults, .. storage.Health.Faults.Select(fault => $"{own.DataFolder}: {fault}")];
+        }
+
+        Router = new BlobRouter(
+            maps, local, new RouterOptions(), _node.Ids, _node.Time, NullLogger<BlobRouter>.Instance);
+        _own = _others = new ClusterBlobListing(maps, local);
+    }
 
     private async Task OpenAsync(FileDisk folder, CancellationToken token)
     {
@@ -103,7 +130,8 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
             ClusterView view = maps.Live.Current;
             Fence? fence = await new FenceCopies(options, folder, NullLogger.Instance).ReadAsync(view, token);
             var onlyCopies = (fence?.Replicas ?? []).Where(entry => entry.Value.IsOnlyCopy).ToDictionary();
-            storage = _node.Lifetime.Own(await OpenStorageAsync(folder, view, peers, onlyCopies, token));
+            MountRegister? mounts = options.IsDev ? null : await MountRegister.OpenAsync(folder, _node.Ids, token);
+            storage = _node.Lifetime.Own(await OpenStorageAsync(options, mounts, view, peers, onlyCopies, token));
             Faults = [.. storage.Health.Faults, .. DescribeOlderCopies(storage, onlyCopies)];
         }
 
@@ -119,13 +147,13 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
 
     /// <summary>Nothing drives the node's workers, so it only answers reads.</summary>
     private async Task<StorageNode> OpenStorageAsync(
-        FileDisk folder,
+        ServerOptions options,
+        MountRegister? mounts,
         ClusterView view,
         IReplicationClient peers,
         Dictionary<PartitionId, RecordedPosition> onlyCopies,
         CancellationToken token)
     {
-        ServerOptions options = _node.Options;
         var storage = new StorageNodeOptions
         {
             DurabilityMode = options.Durability,
@@ -135,7 +163,7 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
         };
         var setup = new StorageNodeSetup(view, options.Node!.Value, storage, _node.Ids, _node.Time, NullLogger.Instance)
         {
-            Mounts = options.IsDev ? null : await MountRegister.OpenAsync(folder, _node.Ids, token),
+            Mounts = mounts,
             Replication = peers,
 
             // A missing replica must not be created empty, but an older copy still has backups to offer.

@@ -100,5 +100,6 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
-    private bool IsInSync() => Node.WriteFault is null && Node.Storage!.Replicas.All(replica => replica.IsInSync);
+    private bool IsInSync() =>
+        Node.WriteFault is null && Node.StorageNodes.SelectMany(node => node.Replicas).All(replica => replica.IsInSync);
 }

@@ -208,11 +208,36 @@ public sealed class MinioSetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("data1 data2")]
-    [InlineData("data{1...4}")]
-    [InlineData("http://minio1/data")]
-    public async Task Several_drives_are_refused_with_the_way_to_move(string drives) =>
-        (await RefusalAsync(drives.Split(' '))).ShouldMatch("^several drives.*mc mirror");
+    [InlineData("data{1...3}", "data1 data2 data3")]
+    [InlineData("a b{09...10}", "a b09 b10")]
+    [InlineData("r{1...2}/d{a...b}", "r1/da r1/db r2/da r2/db")]
+    public async Task Ranges_and_lists_name_the_folders_of_a_disk_set(string drives, string folders)
+    {
+        string[] expected = [.. folders.Split(' ').Select(folder => Path.GetFullPath(folder))];
+        (await ReadAsync(drives.Split(' '))).DiskSet!.Folders.ShouldBe(expected);
+
+        _environment["MINIO_VOLUMES"] = drives;
+        (await ReadAsync()).DiskSet!.Folders.ShouldBe(expected);
+    }
+
+    [Fact]
+    public async Task The_parity_flag_overrides_the_storage_class()
+    {
+        _environment["MINIO_STORAGE_CLASS_STANDARD"] = "EC:3";
+
+        (await ReadAsync("data{1...8}")).DiskSet!.Parity.ShouldBe(3);
+        (await ReadAsync("data{1...8}", "--parity", "1")).DiskSet!.Parity.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("data1 data2", "two folders are not supported")]
+    [InlineData("data{1..4}", "three dots")]
+    [InlineData("data{4...1}", "ends before it starts")]
+    [InlineData("a b a", "is named twice")]
+    [InlineData("a b a/c", "lies inside")]
+    [InlineData("data{1...4} --durability interval", "cannot be interval")]
+    public async Task Unusable_drives_are_refused(string drives, string cause) =>
+        (await RefusalAsync(drives.Split(' '))).ShouldContain(cause);
 
     [Fact]
     public async Task Minios_own_data_is_refused_and_left_alone()

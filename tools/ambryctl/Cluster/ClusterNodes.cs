@@ -37,7 +37,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         ClusterLayout newest = await ReadAnyAsync(token);
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxAtOnce, CancellationToken = token };
         var others = new ConcurrentDictionary<DataNodeId, ClusterLayout>();
-        IEnumerable<DataNodeId> rest = AdminsOf(newest).Values.Where(admin => admin != entry);
+        IEnumerable<DataNodeId> rest = AdminsOf(newest).Values.Distinct().Where(admin => admin != entry);
         await Parallel.ForEachAsync(rest, options, async (admin, stop) =>
         {
             AdminAnswer answer = await client.SendAsync(admin, ClusterApi.GetMap, new(), OthersLimit, stop);
@@ -113,7 +113,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxAtOnce, CancellationToken = token };
         await Parallel.ForEachAsync(nodes.Distinct(), options, async (node, stop) =>
             answers[node] = admins.TryGetValue(node, out DataNodeId admin)
-                ? OwnOf(node, await AskAsync(admin, stop), layout)
+                ? await AskAsync(admin, NameOf(node, layout), stop)
                 : new NodeAnswer(null, "has no adminPort in the map"));
         return answers;
     }
@@ -123,6 +123,10 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         .SelectMany(d => d.DataNodes)
         .Where(n => n.AdminPort > 0)
         .ToDictionary(IdOf, n => new DataNodeId(n.Hostname, n.AdminPort));
+
+    /// <summary>Names a node in a request to an admin listener that the nodes of a disk set share; else null.</summary>
+    public static string? NameOf(DataNodeId node, ClusterLayout layout) =>
+        layout.HardwareLayout.DiskSet is null ? null : node.ToString();
 
     public static DataNodeId IdOf(DataNodeLayout node) => new(node.Hostname, node.Port);
 
@@ -163,15 +167,9 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         return true;
     }
 
-    /// <summary>A listener that several nodes share reports one of them, which must not pass for another.</summary>
-    private static NodeAnswer OwnOf(DataNodeId node, NodeAnswer answer, ClusterLayout layout) =>
-        layout.HardwareLayout.DiskSet is not null && answer.Status is { } status && status.Node != node.ToString()
-            ? new NodeAnswer(null, $"shares its admin listener with {status.Node}; see `ambryctl status --node`")
-            : answer;
-
-    private async Task<NodeAnswer> AskAsync(DataNodeId admin, CancellationToken token)
+    private async Task<NodeAnswer> AskAsync(DataNodeId admin, string? node, CancellationToken token)
     {
-        AdminAnswer answer = await client.SendAsync(admin, ClusterApi.GetStatus, new(), token);
+        AdminAnswer answer = await client.SendAsync(admin, ClusterApi.GetStatus, new(node), token);
         if (!answer.IsSuccess)
         {
             return new NodeAnswer(null, answer.Problem);

@@ -63,7 +63,7 @@ internal static class GiveUpCommand
         foreach (string blob in blobs)
         {
             DataNodeId[] missing = [.. answers.Where(pair => IsMissing(pair.Value.Status, blob)).Select(p => p.Key)];
-            isDone &= await GiveUpAsync(io, nodes.Client, blob, missing, admins, token);
+            isDone &= await GiveUpAsync(io, nodes.Client, blob, missing, layout, token);
         }
 
         return isDone ? 0 : ControlLine.Failed;
@@ -77,7 +77,7 @@ internal static class GiveUpCommand
         AdminClient client,
         string blob,
         DataNodeId[] missing,
-        Dictionary<DataNodeId, DataNodeId> admins,
+        ClusterLayout layout,
         CancellationToken token)
     {
         if (missing.Length == 0)
@@ -89,7 +89,9 @@ internal static class GiveUpCommand
         bool isDone = true;
         foreach (DataNodeId node in missing)
         {
-            AdminAnswer answer = await client.SendAsync(admins[node], ReplicaApi.GiveUp, new(blob), token);
+            var request = new GiveUpRequest(blob, ClusterNodes.NameOf(node, layout));
+            AdminAnswer answer =
+                await client.SendAsync(ClusterNodes.AdminsOf(layout)[node], ReplicaApi.GiveUp, request, token);
             io.Result.Append("replicas", new { Blob = blob, Node = node.ToString(), Ok = answer.IsSuccess });
             isDone &= answer.IsSuccess;
             await (answer.IsSuccess

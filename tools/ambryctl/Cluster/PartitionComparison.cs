@@ -19,6 +19,9 @@ internal sealed class PartitionComparison(
 
     private readonly long[] _lastLsn = new long[admins.Count];
 
+    /// <summary>For each replica, the result of <see cref="ClusterNodes.NameOf"/>.</summary>
+    public IReadOnlyList<string?>? Names { get; init; }
+
     /// <summary>The fragment of each replica, null for a full one. Null if the partition is not coded.</summary>
     public IReadOnlyList<FragmentId?>? Fragments { get; init; }
 
@@ -93,7 +96,10 @@ internal sealed class PartitionComparison(
     {
         for (int replica = 0; replica < admins.Count; replica++)
         {
-            var records = new ReplicaRecords(client, admins[replica], partition, withContent);
+            var records = new ReplicaRecords(client, admins[replica], partition, withContent)
+            {
+                Node = Names?[replica],
+            };
             await foreach (RecordLine line in records.ReadAsync(token))
             {
                 if (!BlobId.TryParse(line.Id, out BlobId id))

@@ -13,6 +13,9 @@ internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, Parti
     /// <summary>At most 1 GiB of chunks: seconds on a normal disk, minutes on a throttled one.</summary>
     private const int PageRecordsWithContent = 256;
 
+    /// <inheritdoc cref="ListBlobsRequest.Node"/>
+    public string? Node { get; init; }
+
     /// <summary>The newest record of the replica, as of the last page that was read.</summary>
     public long LastLsn { get; private set; }
 
@@ -43,7 +46,7 @@ internal sealed class ReplicaRecords(AdminClient client, DataNodeId admin, Parti
     private async Task<(List<RecordLine> Lines, RecordsEnd End)> ReadPageAsync(long after, CancellationToken token)
     {
         int max = withContent ? PageRecordsWithContent : ReplicaApi.PageRecordsMax;
-        var request = new ListBlobsRequest(partition.Value, after, max, withContent ? "verify" : null);
+        var request = new ListBlobsRequest(partition.Value, after, max, withContent ? "verify" : null, Node);
         AdminAnswer answer = await client.SendAsync(admin, ReplicaApi.ListBlobs, request, token);
         if (!answer.IsSuccess)
         {

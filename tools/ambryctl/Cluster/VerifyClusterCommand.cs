@@ -150,6 +150,7 @@ internal static class VerifyClusterCommand
             var comparison = new PartitionComparison(
                 nodes.Client, id, [.. places.Select(node => _admins[node])], WithContent, PartitionComparison.MaxIds)
             {
+                Names = [.. places.Select(node => ClusterNodes.NameOf(node, layout))],
                 Fragments = partition.Coding is null ? null : [.. serving.Select(r => r.Fragment)],
                 IsSettled = partition.Coding is { } code && await IsSettledAsync(code, serving, token),
             };

@@ -1,0 +1,139 @@
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Host.Dev;
+using Ambry.Identity.Secrets;
+using Ambry.Node;
+using Ambry.Node.Cluster;
+using Ambry.Node.DiskSets;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.Integration.Tests.DiskSets;
+
+/// <summary>What a start does with the folders, before any node opens.</summary>
+public sealed class SetFolderTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("ambry-folders-").FullName;
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Fact]
+    public async Task The_order_of_the_folders_does_not_matter()
+    {
+        await StartAsync(1, 2, 3);
+
+        (await StartAsync(3, 1, 2)).Folders.Select(folder => folder.Node!.Value.Port).ShouldBe([6669, 6667, 6668]);
+    }
+
+    [Fact]
+    public async Task A_missing_key_ring_is_copied_and_a_different_one_is_refused()
+    {
+        await StartAsync(1, 2, 3);
+        await File.WriteAllTextAsync(PathOf(2, "keys"), KeyRing.NewKey());
+
+        await StartAsync(1, 2, 3);
+        (await File.ReadAllTextAsync(PathOf(3, "keys"))).ShouldBe(await File.ReadAllTextAsync(PathOf(2, "keys")));
+
+        await File.WriteAllTextAsync(PathOf(3, "keys"), KeyRing.NewKey());
+        (await RefuseAsync(1, 2, 3)).ShouldContain("the copies of the key ring ('keys') differ");
+    }
+
+    [Fact]
+    public async Task Foreign_files_stop_a_new_set_and_only_take_one_disk_from_an_existing_one()
+    {
+        Directory.CreateDirectory(PathOf(4, "photos"));
+        (await RefuseAsync(1, 2, 4)).ShouldContain("it holds 'photos'");
+        Directory.Exists(PathOf(1)).ShouldBeFalse();
+
+        await StartAsync(1, 2, 3);
+        (await StartAsync(1, 2, 4)).Warnings.ShouldContain($"{PathOf(4)} is not empty: it holds 'photos'");
+        Directory.GetFileSystemEntries(PathOf(4)).Length.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task A_disk_of_another_store_is_refused()
+    {
+        await StartAsync(1, 2, 3);
+        await StartAsync(4, 5, 6);
+
+        (await RefuseAsync(1, 2, 6)).ShouldStartWith($"{PathOf(6)} is a disk of the store");
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_growth_that_ended_before_a_new_disk_had_its_label_goes_on(int firstEmpty)
+    {
+        using (var disk = new FileDisk(PathOf(1)))
+        {
+            await DevLayout.LoadAsync(disk, default);
+        }
+
+        await StartAsync(1, 2, 3);
+        for (int number = firstEmpty; number <= 3; number++)
+        {
+            Directory.Delete(PathOf(number), recursive: true);
+            Directory.CreateDirectory(PathOf(number));
+        }
+
+        RunningSet set = await StartAsync(1, 2, 3);
+
+        set.Slots.ShouldAllBe(slot => slot.Entry != null);
+        set.Roster.Members.ShouldBe([DevLayout.Node]);
+        set.Roster.Joining.Count.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_growth_that_the_map_cannot_take_leaves_the_single_store_as_it_was()
+    {
+        using (var disk = new FileDisk(PathOf(1)))
+        {
+            await DevLayout.LoadAsync(disk, default);
+        }
+
+        (await Should.ThrowAsync<StartupException>(() => StartAsync([1, 2, 3], parity: 2))).Message
+            .ShouldContain("parity 2 is impossible");
+        File.Exists(PathOf(1, DiskLabel.FileName)).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(true, 1, 1L << 30, null)]
+    [InlineData(false, 1, 1L << 30, "no disk is mounted there")]
+    [InlineData(true, 2, 1L << 30, "is not filled because 2 of the 3 disks")]
+    [InlineData(true, 1, 1L << 20, "a disk of a set needs 400 MB")]
+    public async Task A_running_set_fills_an_empty_folder_only_when_that_is_safe(
+        bool isMounted, int lost, long bytes, string? fault)
+    {
+        RunningSet set = await StartAsync(1, 2, 3);
+        RosterEntry[] absent =
+            [.. set.Roster.Disks.Take(lost).Select(disk => disk with { Place = disk.Place with { IsMounted = true } })];
+        var facts = new FolderFacts(absent[0].Place with { IsMounted = isMounted }, FolderKind.Empty)
+        {
+            TotalBytes = bytes,
+        };
+
+        (RosterEntry? entry, string? found) = SetRules.Admit(facts, set.Roster, set.Layout, absent, []);
+
+        (entry?.Generation).ShouldBe(fault is null ? 2 : null);
+        (found ?? "none").ShouldContain(fault ?? "none");
+    }
+
+    private string PathOf(int disk, string name = "") => Path.Combine($"{_root}/d{disk}", name);
+
+    private async Task<string> RefuseAsync(params int[] disks) =>
+        (await Should.ThrowAsync<StartupException>(() => StartAsync(disks))).Message;
+
+    private Task<RunningSet> StartAsync(params int[] disks) => StartAsync(disks, parity: null);
+
+    private async Task<RunningSet> StartAsync(int[] disks, int? parity)
+    {
+        ServerOptions options = DevDefaults.For(PathOf(disks[0])) with
+        {
+            DiskSet = new DiskSetOptions([.. disks.Select(disk => PathOf(disk))], parity),
+        };
+        var node = new NodeContext(options, NullLoggerFactory.Instance, meters: null);
+        await using (node.Lifetime)
+        {
+            return await RunningSet.OpenAsync(node);
+        }
+    }
+}
