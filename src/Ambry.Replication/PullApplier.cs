@@ -198,7 +198,7 @@ internal sealed class PullApplier(
             case PeerError.Corrupt or PeerError.NotLevel:
                 return TryPassOver(entry, PeerError.Corrupt);
             case PeerError.Unreadable:
-                return TryPassOver(entry, PeerError.DiskUnavailable);
+                return TryPassOver(entry, MayHaveHadFragment(entry.Id) ? PeerError.Corrupt : PeerError.DiskUnavailable);
             case PeerError.AlreadyExists:
                 return TryPassOver(entry, PeerError.AlreadyExists);
             case PeerError.TooLarge or PeerError.BadRequest:
@@ -208,6 +208,11 @@ internal sealed class PullApplier(
                 return true;
         }
     }
+
+    /// <summary>A gap outlasts a refill. Only its error then keeps the filler from counting this replica's vote.
+    /// </summary>
+    private bool MayHaveHadFragment(BlobId id) => services.Find(id.Partition) is { Coded: not null } sync
+        && (sync.Local.IsBehind || binding.Gaps.Items.Any(gap => gap.Id == id && gap.Error == PeerError.Corrupt));
 
     private void CloseGaps(in StoreEntry entry)
     {

@@ -13,16 +13,17 @@ internal static class CodedNodes
 
     private static readonly byte[] Metadata = [1, 2, 3];
 
-    /// <summary>Four nodes that are in sync, of which node n has fragment n.</summary>
-    public static async Task<NodesWorld> StartAsync()
+    /// <summary>Nodes that are in sync, of which node n has fragment n.</summary>
+    public static async Task<NodesWorld> StartAsync(int parity = 2)
     {
-        var world = new NodesWorld(nodes: 0, partitions: 0) { Coding = Code };
-        for (int node = 0; node < Code.Width; node++)
+        ErasureCode code = Code with { Parity = parity };
+        var world = new NodesWorld(nodes: 0, partitions: 0) { Coding = code };
+        for (int node = 0; node < code.Width; node++)
         {
             world.Put(0, node, fragment: node);
         }
 
-        await world.StartAllAsync(Code.Width);
+        await world.StartAllAsync(code.Width);
         await world.RunAsync(rounds: 5);
         return world;
     }
@@ -36,8 +37,7 @@ internal static class CodedNodes
     }
 
     public static PutBlobRequest Fragment(PutBlobRequest whole, int fragment) =>
-        new EncodedBlob(Code, whole.Content, new byte[EncodedBlob.ScratchBytes(Code, whole.Content.Length)])
-            .ToRequest(whole, fragment);
+        Fragment(whole, new FragmentId(Code, fragment));
 
     public static async Task PutFragmentsAsync(this NodesWorld world, int number, params int[] nodes)
     {
@@ -85,6 +85,10 @@ internal static class CodedNodes
 
     private static PutBlobRequest RequestOf(this NodesWorld world, int node, int number) =>
         world[node].View.ReplicasOf(NodesWorld.IdOf(node)).Single() is Replica { Fragment: { } fragment }
-            ? Fragment(Whole(number), fragment.Number)
+            ? Fragment(Whole(number), fragment)
             : Whole(number);
+
+    private static PutBlobRequest Fragment(PutBlobRequest whole, FragmentId id) =>
+        new EncodedBlob(id.Code, whole.Content, new byte[EncodedBlob.ScratchBytes(id.Code, whole.Content.Length)])
+            .ToRequest(whole, id.Number);
 }
