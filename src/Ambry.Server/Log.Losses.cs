@@ -19,6 +19,7 @@ internal static partial class Log
 
     [LoggerMessage(4590, LogLevel.Warning,
         "The replica of coded partition {Partition} on {MountPath} was rolled back, or is a full copy from before "
-        + "a conversion. It keeps its content until enough peers are in sync to rebuild it")]
+        + "a conversion. It keeps its content until enough peers are in sync to rebuild it. If they "
+        + "wait for this replica themselves, take it offline until they are in sync")]
     public static partial void CodedReplicaOutrun(ILogger logger, PartitionId partition, string mountPath);
 }

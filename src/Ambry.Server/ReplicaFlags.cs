@@ -13,6 +13,7 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public const string Bootstrap = "bootstrap_in_progress";
     public const string CleanStop = "clean_stop";
     public const string Dropped = "dropped";
+    public const string RolledBack = "rolled_back";
     public const string Settled = "settled";
 
     public bool HasBootstrap => disk.FileExists(PathOf(Bootstrap));
@@ -20,6 +21,8 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public bool HasCleanStop => disk.FileExists(PathOf(CleanStop));
 
     public bool HasDropped => disk.FileExists(PathOf(Dropped));
+
+    public bool HasRolledBack => disk.FileExists(PathOf(RolledBack));
 
     public bool HasSettled => disk.FileExists(PathOf(Settled));
 

@@ -97,7 +97,7 @@ public sealed class ReplicaLifeCycleWorker
     {
         if (replica.IsOutrun)
         {
-            return MayRenew(replica) && await RenewAsync(replica, token);
+            return await MayRenewAsync(replica, token) && await RenewAsync(replica, token);
         }
 
         switch (replica.State)
@@ -115,20 +115,51 @@ public sealed class ReplicaLifeCycleWorker
     /// In a coded partition no single peer has the replica's data. Its old content stays, and is read, until the peers
     /// could rebuild it.
     /// </summary>
-    private bool MayRenew(HostedReplica replica)
+    private async ValueTask<bool> MayRenewAsync(HostedReplica replica, CancellationToken token)
     {
         if (_opener.View.FindPartition(replica.Partition)?.Coding is null)
         {
             return true;
         }
 
-        if (_outrunAt.TryAdd(replica, _time.GetUtcNow()))
+        if (!_outrunAt.ContainsKey(replica))
         {
+            if (!await TryMarkRolledBackAsync(replica, token))
+            {
+                return false;
+            }
+
+            _outrunAt[replica] = _time.GetUtcNow();
             Log.CodedReplicaOutrun(_logger, replica.Partition, _disk.MountPath);
         }
 
         return _replication?.CanBeRefilled(replica.Partition, _outrunAt[replica] + RollbacksDetectedAfter) == true
             && _outrunAt.Remove(replica);
+    }
+
+    /// <summary>The store goes on taking records, so after a restart no peer could reveal the rollback.</summary>
+    private async ValueTask<bool> TryMarkRolledBackAsync(HostedReplica replica, CancellationToken token)
+    {
+        await _disk.EnterAsync();
+        try
+        {
+            if (!replica.IsOutrun || replica.IsRemoved || _disk.Disk is not { } disk)
+            {
+                return false;
+            }
+
+            await new ReplicaFlags(disk, replica.Folder).SetAsync(ReplicaFlags.RolledBack, token);
+            return true;
+        }
+        catch (IOException e)
+        {
+            MaintenanceFaults.Report(replica, e, _logger);
+            return false;
+        }
+        finally
+        {
+            _disk.Exit();
+        }
     }
 
     /// <summary>Updates the marker file first. A crash must not leave a replica behind but unmarked.</summary>

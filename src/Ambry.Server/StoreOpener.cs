@@ -122,8 +122,9 @@ internal sealed class StoreOpener(
             BlobStore store = await BlobStore.OpenAsync(
                 options, disk.Disk!, replica.Folder, setup.Time, _logger, token);
             isBehind |= await check.IsRolledBackAsync(store, token);
-            replica.OnOpened(store, isBehind || isOutdated);
-            if (isOutdated)
+            bool isOutrun = isOutdated || new ReplicaFlags(disk.Disk!, replica.Folder).HasRolledBack;
+            replica.OnOpened(store, isBehind || isOutrun);
+            if (isOutrun)
             {
                 replica.OnOutrun(store);
             }

@@ -87,6 +87,48 @@ public class FragmentRepairTests
     }
 
     [Fact]
+    public async Task A_gap_that_a_refill_left_stays_open_while_the_peer_with_the_fragment_is_silent()
+    {
+        await using NodesWorld world = await CodedNodes.StartAsync(parity: 1);
+        await world.PutFragmentsAsync(1, 0, 1, 2);
+        world[2].DisableRequests(new PartitionId(0), PeerOperation.Get);
+        await world.WipeAsync(0);
+
+        await world.RunAsync(rounds: 700);
+        (await world.ReadStoredAsync(0, 1)).ShouldBe(PeerError.NotLevel);
+
+        world[2].EnableRequests(new PartitionId(0), PeerOperation.Get);
+        await world.RunAsync(rounds: 700);
+        (await world.ReadStoredAsync(0, 1)).ShouldBe(PeerError.None);
+    }
+
+    [Fact]
+    public async Task A_rollback_is_remembered_over_a_restart_while_the_replica_waits_for_its_peers()
+    {
+        await using NodesWorld world = await CodedNodes.StartAsync();
+        SimDisk image = world.DiskOf(0, "/d0").Copy();
+        await world.PutFragmentsAsync(1, 0, 1, 2, 3);
+        await world.RunAsync();
+        world.Crash(0);
+        world.Crash(2);
+        world.Crash(3);
+        world.Disks[(0, "/d0")] = image;
+        await world.StartAsync(0);
+        await world.RunAsync(rounds: 40);
+
+        world.Crash(1);
+        await world.StopAsync(0);
+        await world.StartAsync(0);
+        await world.RunAsync(rounds: 90);
+
+        (await world.ReadStoredAsync(0, 1)).ShouldBe(PeerError.NotLevel);
+        await world.StartAsync(1);
+        await world.StartAsync(2);
+        await world.RunAsync(rounds: 90);
+        (await world.ReadStoredAsync(0, 1)).ShouldBe(PeerError.None);
+    }
+
+    [Fact]
     public async Task An_unfinished_write_does_not_hold_up_a_refill_or_replication_beside_a_dead_peer()
     {
         await using NodesWorld world = await CodedNodes.StartAsync();
