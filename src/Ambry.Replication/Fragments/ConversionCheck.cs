@@ -122,13 +122,24 @@ internal sealed class ConversionCheck(ReplicationServices services, Partition pa
                 return (true, await FragmentVerifier.FindProblemAsync(services, _holders, id, full, token));
             case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
                 return (false, null);
-            default:
-                if (full.Error is PeerError.Corrupt or PeerError.Unreadable)
+            case PeerError.Corrupt or PeerError.Unreadable:
+                if (await IsGivenUpAsync(id, token))
                 {
-                    onDamaged(id);
+                    return (false, null);
                 }
 
-                return (true, $"the full copy of blob {id} is {full.Error}");
+                onDamaged(id);
+                break;
         }
+
+        return (true, $"the full copy of blob {id} is {full.Error}");
+    }
+
+    /// <summary>A fragment replica calls such a blob absent only after an operator has closed its gap.</summary>
+    private async Task<bool> IsGivenUpAsync(BlobId id, CancellationToken token)
+    {
+        using var fragments = new FragmentSet(services, id);
+        await fragments.ReadAsync(_holders, token);
+        return _holders.All(peer => fragments.ErrorOf(peer.Node) == PeerError.NotFound);
     }
 }

@@ -67,6 +67,23 @@ public class ConversionRepairTests
     }
 
     [Fact]
+    public async Task A_damaged_blob_holds_the_conversion_until_it_is_given_up()
+    {
+        await using NodesWorld world = await ConvertingAsync(damaged: 3);
+        await world.RunAsync(rounds: 400);
+        await DrainAsync(world);
+        world.StatusOf(Full, 0).IsDrained.ShouldBeFalse();
+
+        for (int node = 0; node < Full; node++)
+        {
+            await world[node].GiveUpAsync(NodesWorld.Blob(0, 3), default);
+        }
+
+        await world.RunAsync(rounds: 90);
+        world.StatusOf(Full, 0).IsDrained.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task A_wiped_fragment_replica_takes_the_result_back_until_it_is_compared_too()
     {
         await using NodesWorld world = await ConvertingAsync();
@@ -139,7 +156,7 @@ public class ConversionRepairTests
         world.StatusOf(0, 0).IsInSync.ShouldBeFalse();
     }
 
-    private static async Task<NodesWorld> ConvertingAsync()
+    private static async Task<NodesWorld> ConvertingAsync(int? damaged = null)
     {
         var world = new NodesWorld(nodes: 0, partitions: 0);
         world.Put(0, Full);
@@ -147,6 +164,11 @@ public class ConversionRepairTests
         for (int number = 0; number < Blobs; number++)
         {
             await world.PutFragmentsAsync(number, Full);
+        }
+
+        if (damaged is { } blob)
+        {
+            world.Damage(Full, blob);
         }
 
         world.Coding = CodedNodes.Code;
