@@ -8,7 +8,8 @@ namespace Ambry.Replication.Fragments;
 /// The fragments of one blob that peers have sent, each checked against the first one's header. Owns their memory. One
 /// caller at a time.
 /// </summary>
-internal sealed class FragmentSet(ReplicationServices services, BlobId id) : IDisposable
+/// <param name="bytesMax">A bound on a fragment's length, if the caller knows one.</param>
+internal sealed class FragmentSet(ReplicationServices services, BlobId id, int bytesMax = int.MaxValue) : IDisposable
 {
     private readonly List<GetBlobResponse> _responses = [];
     private readonly List<FragmentBytes> _fragments = [];
@@ -90,7 +91,8 @@ internal sealed class FragmentSet(ReplicationServices services, BlobId id) : IDi
 
     /// <summary>The peer admits a request by its length, and assumes a whole blob without one.</summary>
     private int LengthOf(Replica peer) =>
-        Header?.FragmentBytes ?? peer.Fragment!.Value.Code.FragmentBytes(BlobLimits.MaxContentBytes);
+        Header?.FragmentBytes
+        ?? Math.Min(bytesMax, peer.Fragment!.Value.Code.FragmentBytes(BlobLimits.MaxContentBytes));
 
     private PeerError Add(Replica peer, GetBlobResponse response)
     {

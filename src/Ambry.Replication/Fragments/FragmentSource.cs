@@ -153,7 +153,8 @@ internal sealed class FragmentSource(
 
     private async Task DecodeAsync(WantedBlob blob, Replica[] holders, CancellationToken token)
     {
-        using var fragments = new FragmentSet(services, blob.Id);
+        using var fragments = new FragmentSet(
+            services, blob.Id, blob.Record is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : int.MaxValue);
         while (!IsEnough(fragments) && !IsDroppedBySource(fragments) && Choose(holders, fragments) is [_, ..] next)
         {
             await fragments.ReadAsync(next, token);
