@@ -1,7 +1,9 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Status;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
+using Ambry.Metadata;
 using Ambry.Node.Cluster;
 using Ambry.Protocol;
 
@@ -35,9 +37,13 @@ internal static class LayoutHandlers
     public static readonly AdminHandler Replace = AdminHandler.Of(LayoutApi.Replace, async (call, request) =>
     {
         ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
-        return await EditAsync(call, request.DryRun, layout =>
-            Unknown(layout, [request.Old, request.New])
-            ?? ReplacementPlanner.Request(layout, IdsOf(layout, request.Old), IdsOf(layout, request.New), condition));
+        DataNodeId[] members = call.Process.Node.MetadataStore?.Store is IMetadataAdmin admin
+            ? [.. ClusterConditions.GroupsOf(MetadataReports.Of(await admin.StatusAsync(call.Token)))
+                .SelectMany(group => group.Members).Distinct()]
+            : [];
+        return await EditAsync(call, request.DryRun, layout => Unknown(layout, [request.Old, request.New])
+            ?? ReplacementPlanner.Request(
+                layout, IdsOf(layout, request.Old), IdsOf(layout, request.New), condition, members));
     });
 
     public static readonly AdminHandler Add = AdminHandler.Of(LayoutApi.Add, async (call, request) =>

@@ -94,6 +94,12 @@ public static class ClusterPlanner
     public static ClusterLayoutResult SetHardwareState(
         ClusterLayout layout, DataNodeId node, string? mountPath, HardwareState state)
     {
+        // The state of such a node says whether its data is given up.
+        if (FindNode(layout, node) is { ReplacedBy: not null })
+        {
+            return Failed($"node {node}: is being replaced; if it has died or returned, repeat the replacement");
+        }
+
         if (mountPath is null)
         {
             return WithNode(layout, node, n => n with { HardwareState = state });
@@ -107,12 +113,13 @@ public static class ClusterPlanner
             });
     }
 
-    /// <summary>Sets the state of all nodes on the machine of <paramref name="node"/>.</summary>
+    /// <summary>Sets the state of the nodes on the machine of <paramref name="node"/>, except replaced ones.</summary>
     public static ClusterLayoutResult SetMachineState(ClusterLayout layout, DataNodeId node, HardwareState state) =>
         FindNode(layout, node) is { MachineId: { Length: > 0 } machine }
             ? WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters.Select(d => d with
             {
-                DataNodes = [.. d.DataNodes.Select(n => n.MachineId == machine ? n with { HardwareState = state } : n)],
+                DataNodes = [.. d.DataNodes.Select(
+                    n => n.MachineId == machine && n.ReplacedBy is null ? n with { HardwareState = state } : n)],
             })])
             : SetHardwareState(layout, node, mountPath: null, state);
 
@@ -255,6 +262,9 @@ public static class ClusterPlanner
             lost.AddRange(after.Partitions
                 .Where(p => LacksFragments(p) && before.FindPartition(p.Id) is { } old && !LacksFragments(old))
                 .Select(p => $"partition {p.Id}: too few fragments of {p.Coding} would remain to read it"));
+            lost.AddRange(after.Partitions
+                .Where(p => p.IsConverting && p.ServesFragments && before.FindPartition(p.Id)?.ServesFragments == false)
+                .Select(p => $"partition {p.Id}: its conversion still reads from the last full replica"));
             lost.AddRange(before.WritablePartitions
                 .Where(p => !writable.Contains(p.Id) && (p.Coding is null || !hasFallback))
                 .Select(p => after.FindPartition(p.Id))

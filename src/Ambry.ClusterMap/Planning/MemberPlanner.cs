@@ -34,6 +34,19 @@ public static class MemberPlanner
         bool IsComplete(DataNodeId node) => groups.All(group => group.Members.Contains(node));
     }
 
+    /// <summary>Says why a replacement would leave fewer members; null if it would not.</summary>
+    internal static string? FindLoss(
+        ClusterLayout layout, Dictionary<DataNodeId, DataNodeId> successorOf, IReadOnlyCollection<DataNodeId> members)
+    {
+        // A repeated request finds its successor among the members.
+        HashSet<DataNodeId> taken = [.. members];
+        return IsSpread(layout) ? null : successorOf
+            .Where(pair => members.Contains(pair.Key)
+                && ClusterPlanner.FindNode(layout, pair.Key)?.ReplacedBy != pair.Value && !taken.Add(pair.Value))
+            .Select(pair => $"node {pair.Value}: cannot hold a second metadata replica, that of {pair.Key}")
+            .FirstOrDefault();
+    }
+
     private static bool IsSpread(ClusterLayout layout) =>
         layout.HardwareLayout.DiskSet is not null && new NodeDomains(layout).SpansMachines;
 

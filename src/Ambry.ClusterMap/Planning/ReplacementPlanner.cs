@@ -11,11 +11,13 @@ public static class ReplacementPlanner
     /// <summary>Records a replacement. Old nodes that do not answer are declared lost.</summary>
     /// <param name="old">The nodes of one disk or machine.</param>
     /// <param name="successors">They take over in turn, and must be in the map.</param>
+    /// <param name="members">The members of the metadata store.</param>
     public static ClusterLayoutResult Request(
         ClusterLayout layout,
         IReadOnlyList<DataNodeId> old,
         IReadOnlyList<DataNodeId> successors,
-        ClusterCondition condition)
+        ClusterCondition condition,
+        IReadOnlyCollection<DataNodeId>? members = null)
     {
         HashSet<DataNodeId> lost = [.. old.Where(node => condition.Find(node) is not { } report
             || (report is { FreeBytes: null, Replicas.Count: > 0 } && !report.Replicas.Any(r => r.InSync)))];
@@ -26,6 +28,11 @@ public static class ReplacementPlanner
 
         var successorOf =
             old.Index().ToDictionary(each => each.Item, each => successors[each.Index % successors.Count]);
+        if (MemberPlanner.FindLoss(layout, successorOf, members ?? []) is { } loss)
+        {
+            return ClusterPlanner.Failed(loss);
+        }
+
         ClusterLayoutResult result = ClusterPlanner.WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters
             .Select(datacenter => datacenter with { DataNodes = [.. datacenter.DataNodes.Select(Change)] })]);
         return result.Layout is { } next && PlanMoves(next).Faults is [_, ..] faults
@@ -35,6 +42,8 @@ public static class ReplacementPlanner
         DataNodeLayout Change(DataNodeLayout node) => ClusterPlanner.IdOf(node) switch
         {
             var id when successors.Contains(id) => node with { IsJoining = false },
+            var id when !old.Contains(id) && node.ReplacedBy is { } former
+                && successorOf.TryGetValue(former, out DataNodeId heir) => node with { ReplacedBy = heir },
             var id when successorOf.TryGetValue(id, out DataNodeId successor) => node with
             {
                 ReplacedBy = successor,

@@ -71,6 +71,47 @@ public sealed class CodedPlacementTests
             .Faults.ShouldHaveSingleItem().ShouldContain("m3:1: does not answer");
     }
 
+    [Theory]
+    [InlineData(HardwareState.Unavailable)]
+    [InlineData(HardwareState.Available)]
+    public void Maintenance_neither_declares_a_replaced_node_lost_nor_revives_it(HardwareState state)
+    {
+        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), DisksOf(2, 2, 2, 2)));
+        DataNodeId[] silent = state == HardwareState.Available ? [FirstMachine[0]] : [];
+        layout = Good(ReplacementPlanner.Request(layout, [FirstMachine[0]], NewMachine, Healthy(layout, silent)));
+
+        ClusterPlanner.SetHardwareState(layout, FirstMachine[0], null, state)
+            .Faults.ShouldHaveSingleItem().ShouldContain("is being replaced");
+        ClusterPlanner.FindNode(Good(ClusterPlanner.SetMachineState(layout, FirstMachine[1], state)), FirstMachine[0])!
+            .HardwareState.ShouldNotBe(state);
+    }
+
+    [Fact]
+    public void A_successor_that_dies_hands_its_task_to_its_own_successor()
+    {
+        ClusterLayout layout = Good(DiskSetLayout.Admit(Set(2, 2, 2), DisksOf(2, 2, 2, 2, 2)));
+        layout = Good(ReplacementPlanner.Request(layout, FirstMachine, NewMachine, Healthy(layout)));
+        layout = LayoutPlanner.Next(layout, Healthy(layout), []).Layout!;
+
+        layout = Good(ReplacementPlanner.Request(
+            layout, NewMachine, [new("m4", 1), new("m4", 2)], Healthy(layout, NewMachine)));
+
+        Run(layout, NewMachine)[^1].HardwareLayout.Datacenters[0].DataNodes.Select(n => n.MachineId).Distinct()
+            .ShouldBe(["m1", "m2", "m4"]);
+    }
+
+    [Fact]
+    public void Maintenance_spares_the_last_full_replica_of_a_conversion()
+    {
+        ClusterLayout layout = Run(Good(ConversionPlanner.Request(Replicated(1, 4), [new PartitionId(0)], new(2, 2))))
+            .First(map => map.PartitionLayout.Partitions[0].Coding is not null);
+        ReplicaEntry full = layout.PartitionLayout.Partitions[0].Replicas.Single(r => r.Fragment is null);
+
+        ClusterPlanner.WritesLost(layout, Good(ClusterPlanner.SetHardwareState(
+                layout, new DataNodeId(full.Hostname, full.Port), null, HardwareState.Unavailable)))
+            .ShouldContain("partition 0: its conversion still reads from the last full replica");
+    }
+
     private static ClusterLayout Coded(params int[] perMachine) => Good(ClusterPlanner.AddPartitions(
         Replicated(3, perMachine), new PartitionRequest(4, 3, Unit) { Coding = new ErasureCode(4, 2) }));
 

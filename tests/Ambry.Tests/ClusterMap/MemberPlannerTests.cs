@@ -38,6 +38,18 @@ public sealed class MemberPlannerTests
     }
 
     [Fact]
+    public void A_member_is_not_replaced_by_another_member()
+    {
+        ClusterLayout layout = Replicated(1, 1, 1, 1, 1);
+
+        ReplacementPlanner.Request(layout, [Three[0]], [Three[1]], Healthy(layout), Three)
+            .Faults.ShouldHaveSingleItem().ShouldContain("a second metadata replica");
+        ReplacementPlanner.Request(layout, Three[..2], [new("m3", 1)], Healthy(layout), Three)
+            .Faults.ShouldHaveSingleItem().ShouldContain("a second metadata replica");
+        Good(ReplacementPlanner.Request(layout, [Three[0]], [new("m3", 1)], Healthy(layout), Three));
+    }
+
+    [Fact]
     public void An_addition_that_reached_only_some_shards_is_repeated()
     {
         ClusterLayout layout = Set(1, 1, 1);
