@@ -42,6 +42,9 @@ internal interface INodeComponents
     /// <summary>All disks of this process's disk set; empty without one.</summary>
     IReadOnlyList<FolderReport> Folders => [];
 
+    /// <summary>Those of <see cref="Warnings"/> that are about the disk set.</summary>
+    IReadOnlyList<string> DiskSetWarnings => [];
+
     MetadataMaintenance? Maintenance { get; }
 
     /// <summary>Whether the node has an S3 gateway, which may still be starting.</summary>

@@ -14,6 +14,8 @@ internal sealed record ProcessFacts(DateTimeOffset Now, NodeStatus Status)
 
     public IReadOnlyList<(string Listener, long UnixSeconds)> CertificateEnds { get; init; } = [];
 
+    public IReadOnlyList<string> DiskSetWarnings { get; init; } = [];
+
     public long UnreadableSecrets { get; init; }
 
     public DateTimeOffset? CorruptionAt { get; init; }

@@ -125,6 +125,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         bool hasOwnFolder = !options.IsDev && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
+            DiskSetWarnings = node.DiskSetWarnings,
             Workers = node.Workers.ToReports(),
             Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],
             CertificateEnds =

@@ -41,7 +41,12 @@ internal static class ProcessRules
             $"The last run of the worker '{worker.Name}' failed: {worker.LastError}",
             "Remove the cause; the worker tries again by itself. `ambryctl workers` shows its runs.",
             "jobs.md#workers")),
-        .. facts.Status.Warnings.Select(warning => Attention(
+        .. facts.DiskSetWarnings.Select(warning => Attention(
+            "diskSet",
+            $"The server warns that {warning}",
+            "Mount a missing disk, or an empty one in its place. Shared files must be equal on all disks.",
+            "disk-sets.md#replace-a-disk")),
+        .. facts.Status.Warnings.Except(facts.DiskSetWarnings).Select(warning => Attention(
             "warning",
             $"The node warns that {warning}",
             "Give every process the cluster secret, and require it.",

@@ -122,7 +122,9 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     public string? WriteFault => Router?.WriteFault;
 
     /// <summary>One line per problem that needs an operator's attention but does not stop serving.</summary>
-    public IReadOnlyList<string> Warnings => [.. _network?.Warnings ?? [], .. Disks?.Warnings ?? []];
+    public IReadOnlyList<string> Warnings => [.. _network?.Warnings ?? [], .. DiskSetWarnings];
+
+    public IReadOnlyList<string> DiskSetWarnings => Disks?.Warnings ?? [];
 
     private ServerOptions Options => _node.Options;
 

@@ -38,6 +38,8 @@ public sealed class StatusRulesTests
             .ShouldBe("attention certificate, failing certificate");
         Check(Well with { Workers = [new("w", Now, null, true, 1, "no", Now, null)] }).ShouldBe("attention worker");
         Check(Well with { Status = Well.Status with { Warnings = ["open"] } }).ShouldBe("attention warning");
+        Check(Well with { Status = Well.Status with { Warnings = ["gone"] }, DiskSetWarnings = ["gone"] })
+            .ShouldBe("attention diskSet");
         Check(Well with { UnreadableSecrets = 1, CorruptionAt = Now, FlushFailedAt = Now })
             .ShouldBe("failing secrets, attention corruption, attention metadataDisk");
         Check(Well with { CorruptionAt = Now.AddDays(-2), Recent = [Errors(9, 9)] }).ShouldBe("");
