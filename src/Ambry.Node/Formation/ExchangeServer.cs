@@ -17,7 +17,7 @@ internal sealed class ExchangeServer(
     /// <summary>An exchange costs about a millisecond. A waiting machine begins one a second with each peer.</summary>
     public const int PerSecondMax = 200;
 
-    /// <summary>Leaves room for the peers while one address floods, and suffices for many processes on a host.</summary>
+    /// <summary>Leaves room for the peers while one address floods; enough for many processes on a host.</summary>
     public const int PerAddressAndSecondMax = 50;
 
     /// <summary>An exchange is forgotten after one to two of these.</summary>

@@ -52,7 +52,7 @@ internal static class NodePorts
                 {
                     ports.Add(port <= ushort.MaxValue
                         ? port
-                        : throw new StartupException($"the S3 port {machine.Port} leaves too few ports for the nodes."));
+                        : throw new StartupException($"the S3 port {machine.Port} leaves too few node ports."));
                 }
             }
 
