@@ -232,17 +232,16 @@ internal static class ServerSettings
             Maintenance = MaintenanceSettings.Read(settings),
             AccessLog = AccessLogSettings.Read(settings),
             MetadataStore = metadata,
-            Router = new RouterOptions
-            {
-                MemoryBudgetBytes = settings.Get(RouterMemory),
-                CodeFromBytes = (int)settings.Get(CodeFrom),
-            },
+            Router = ReadRouter(settings),
             DrainLimit = settings.Get(DrainLimit),
             LogLevel = settings.Get(LogLevel),
             RunAs = settings.Get(RunAs),
             AddressFile = settings.GetPath(AddressFile),
         };
     }
+
+    private static RouterOptions ReadRouter(SettingsReader settings) =>
+        new() { MemoryBudgetBytes = settings.Get(RouterMemory), CodeFromBytes = (int)settings.Get(CodeFrom) };
 
     /// <summary>Binds an IP address as given. A host name may resolve to any address.</summary>
     private static ListenAddress ToListen(DataNodeId node) =>

@@ -27,8 +27,7 @@ internal sealed class FormationClient : IDisposable
         SocketsHttpHandler handler = OutboundConnections.CreateHandler(
             new OutboundGuard(line.Machines.Select(line.OriginOf), "the command line"), ConnectLimit);
 
-        // The exchange authenticates and encrypts by itself, so the certificate need not name the machine.
-#pragma warning disable CA5359
+#pragma warning disable CA5359 // The exchange authenticates and encrypts by itself, whatever the certificate names.
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
 #pragma warning restore CA5359
         _http = new HttpClient(handler)

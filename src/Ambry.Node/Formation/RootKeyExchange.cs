@@ -43,7 +43,7 @@ internal sealed class RootKeyExchange
     /// <summary>Begins one side of an exchange, with a new private key.</summary>
     public Side Begin(bool isCaller) => new(_generator, isCaller);
 
-    /// <summary>Null unless the curve has a point with this x. Every point of P-256 generates the whole group.</summary>
+    /// <summary>Null unless the curve has a point with this x. Every point of P-256 generates the group.</summary>
     private static ECParameters? FindPoint(ReadOnlySpan<byte> share)
     {
         var x = new BigInteger(share, isUnsigned: true, isBigEndian: true);

@@ -32,7 +32,8 @@ internal sealed class FormationWorld
     /// <param name="hosts">The hosts in its line; all by default.</param>
     public void Start(string host, params string[] hosts)
     {
-        var line = ClusterLine.Parse([.. (hosts is [] ? [.. Machines.Keys] : hosts).Select(h => $"http://{h}/d")], 9000);
+        IEnumerable<string> named = hosts is [] ? Machines.Keys : hosts;
+        var line = ClusterLine.Parse([.. named.Select(name => $"http://{name}/d")], 9000);
         var process = new MachineFormation(line, line.Machines.Single(machine => machine.Host == host));
         Machines[host].Process = process;
         Machines[host].Life = LiveAsync(host, process);
@@ -60,7 +61,7 @@ internal sealed class FormationWorld
         Action run = _events[index].Run;
         _events.RemoveAt(index);
         run();
-        Machines.Values.Select(machine => machine.Life?.Exception).ShouldAllBe(fault => fault == null);
+        Machines.Values.Select(machine => machine.Life?.Exception).OfType<Exception>().ShouldBeEmpty();
     }
 
     /// <summary>Never completes once the process is killed.</summary>

@@ -1,4 +1,3 @@
-using Ambry.Node.Formation;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Formation;

@@ -108,7 +108,8 @@ public sealed class TlsTests : IDisposable
             .ShouldBe(expected);
 
         static PeerTls Derive(string letters) => new SecretCertificates(new PeerSecrets(
-            ClusterSecret.Read(string.Join('\n', letters.Select(letter => new string(letter, 32))), out _), true)).ToTls();
+            ClusterSecret.Read(string.Join('\n', letters.Select(letter => new string(letter, 32))), out _),
+            true)).ToTls();
     }
 
     private static NetworkKit Kit(PeerTls tls) => new(options => options with { Tls = tls });
