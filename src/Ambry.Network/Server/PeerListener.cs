@@ -96,6 +96,12 @@ public sealed class PeerListener : IAsyncDisposable
     /// <exception cref="SocketException">The address is in use.</exception>
     public void Start()
     {
+        if (_options.Listen.Address.Equals(IPAddress.IPv6Any))
+        {
+            // This stands for all addresses, also those of IPv4.
+            _socket.DualMode = true;
+        }
+
         _socket.Bind(_options.Listen);
         _socket.Listen(Backlog);
         Log.Listening(_services.Logger, LocalEndPoint);
