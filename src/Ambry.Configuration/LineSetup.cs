@@ -21,7 +21,8 @@ internal static class LineSetup
                 : "this machine has a certificate, so the URLs need https.");
         }
 
-        if (string.IsNullOrWhiteSpace(settings.Get(ModeSettings.Variables)!(RootCredentials.AccessKeyVariable)))
+        if (((string[])[RootCredentials.AccessKeyVariable, RootCredentials.SecretKeyVariable])
+            .Select(settings.Get(ModeSettings.Variables)!).Any(string.IsNullOrWhiteSpace))
         {
             throw new StartupException(
                 "a cluster needs the same root keys on every machine: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD.");

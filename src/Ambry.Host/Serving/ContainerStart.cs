@@ -12,6 +12,7 @@ internal static class ContainerStart
     private const int Read = 4;
     private const int ReadWrite = 6;
     private const int ReadWriteSearch = 7;
+    private const int PermissionDenied = 13;
 
     /// <summary>
     /// Changes from root to the configured user. Docker creates a missing volume for root, so the image starts as root
@@ -32,7 +33,8 @@ internal static class ContainerStart
         }
 
         string? unusable = FindUnusable(options)
-            ?? options.Folders.Select(folder => TakeFolder(folder, id)).FirstOrDefault(folder => folder is not null);
+            ?? options.Folders.FirstOrDefault(
+                folder => TakeFolder(folder, id) is not null && NeedsRoot(options, folder, ReadWriteSearch));
         int chosen = unusable is null ? id : 0;
         return SetUsers(chosen, chosen, chosen) != 0
             ? throw new InvalidOperationException($"setresuid failed: {Marshal.GetLastPInvokeErrorMessage()}")
@@ -69,10 +71,14 @@ internal static class ContainerStart
             options.ClusterSecret?.File, options.PeerTls?.Key,
         ];
         return files.FirstOrDefault(file => Path.Exists(file) && Access(file, Read) != 0)
-            ?? options.Folders.FirstOrDefault(folder => ((string[])["lock", "mapping", "disk0"])
+            ?? options.Folders.FirstOrDefault(folder => ((string[])["lock", "mapping", "disk0", "ambry.node"])
                 .Select(name => Path.Combine(folder, name))
-                .Any(part => Path.Exists(part) && Access(part, ReadWrite) != 0));
+                .Any(part => Path.Exists(part) && NeedsRoot(options, part, ReadWrite)));
     }
+
+    /// <summary>A set starts without a failed disk. As root it would write root's files to the other disks.</summary>
+    private static bool NeedsRoot(ServerOptions options, string path, int mode) =>
+        Access(path, mode) != 0 && (options.DiskSet is null || Marshal.GetLastPInvokeError() == PermissionDenied);
 
     /// <summary>Changes only the folder itself, and only if it must. Returns it if it stays unusable.</summary>
     private static string? TakeFolder(string folder, int id)
@@ -102,7 +108,7 @@ internal static class ContainerStart
     [DllImport("libc", EntryPoint = "setresuid", SetLastError = true)]
     private static extern int SetUsers(int real, int effective, int saved);
 
-    [DllImport("libc", EntryPoint = "access")]
+    [DllImport("libc", EntryPoint = "access", SetLastError = true)]
     private static extern int Access([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int mode);
 
     [DllImport("libc", EntryPoint = "chown")]

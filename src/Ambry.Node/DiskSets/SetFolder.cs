@@ -45,7 +45,10 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     {
         try
         {
-            return await RunAsync(() => Task.FromResult(Survey(readsMap)));
+            return await RunAsync(() => Task.FromResult(Survey(readsMap) is var facts
+                && facts.IsBlank && FileSystems.FindUnmounted(path) is { } mountPoint
+                    ? FolderFacts.Unusable(path, $"is empty, and {mountPoint} of /etc/fstab is not mounted")
+                    : facts));
         }
         catch (IOException fault)
         {

@@ -35,14 +35,24 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
     public async Task WriteSeedAsync(StoreSeed seed, IReadOnlyList<DataNodeId> nodes)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(nodes.Count, All.Count);
-        RequireBlank(await SurveyAsync());
+        foreach ((FolderFacts folder, DataNodeId node) in RequireBlank(await SurveyAsync()).Zip(nodes))
+        {
+            if (seed.Exists && SetRules.FindTooSmall(folder, seed.Layout, node) is { } fault)
+            {
+                throw new StartupException($"{folder.Folder} {fault}.");
+            }
+        }
+
         await ForEachAsync(i => All[i].LockAsync());
 
         // Another process may have been here before the locks.
         FolderFacts[] facts = RequireBlank(await SurveyAsync());
-        RosterEntry[] disks = [.. nodes.Select((node, i) => new RosterEntry(node, 1, facts[i].Place))];
+
+        // Nobody here knows the machine's former disks. Seconds give a number that none of them had.
+        int generation = seed.Exists ? (int)(time.GetUtcNow().ToUnixTimeSeconds() % (1 << 30)) + 1 : 1;
+        RosterEntry[] disks = [.. nodes.Select((node, i) => new RosterEntry(node, generation, facts[i].Place))];
         var roster = new SetRoster(seed.StoreId, 1, seed.Shards, seed.Members, disks);
-        DiskLabel LabelOf(int i, LabelState state) => new(nodes[i], 1, state, roster);
+        DiskLabel LabelOf(int i, LabelState state) => new(nodes[i], generation, state, roster);
         LabelState first = seed.Exists ? LabelState.Joining : LabelState.Creating;
         await ForEachAsync(i => All[i].PrepareAsync(facts[i], LabelOf(i, first), seed.Layout, SharedFiles.Of(seed)));
         await ForEachAsync(i => All[i].WriteLabelAsync(LabelOf(i, LabelState.Complete)));

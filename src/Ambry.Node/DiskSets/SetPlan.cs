@@ -40,7 +40,7 @@ internal sealed record SetPlan(
             roster = roster.With(roster.Find(plan.Node!.Value)! with { Place = plan.Facts.Place });
         }
 
-        roster = Add(Replace(roster, plans), plans, isAlone: files.Find(SharedFiles.ClusterSecret) is null);
+        roster = Add(Replace(roster, layout, plans), plans, isAlone: files.Find(SharedFiles.ClusterSecret) is null);
         var made = new SetPlan(roster with { Sequence = roster.Sequence + 1 }, layout, files, plans);
         made.Check(accepted);
         return made;
@@ -109,7 +109,7 @@ internal sealed record SetPlan(
     };
 
     /// <summary>Gives empty folders the names of absent nodes, first those that were last seen in them.</summary>
-    private static SetRoster Replace(SetRoster roster, List<FolderPlan> plans)
+    private static SetRoster Replace(SetRoster roster, ClusterLayout layout, List<FolderPlan> plans)
     {
         List<RosterEntry> absent = [.. roster.Disks.Where(disk => !plans.Exists(plan => plan.Node == disk.Node))];
         FolderPlan[] empty =
@@ -130,7 +130,8 @@ internal sealed record SetPlan(
             }
 
             absent.Remove(entry);
-            string? fault = SetRules.FindUnmounted(entry, plan.Facts.Place) ?? SetRules.FindTooSmall(plan.Facts);
+            string? fault = SetRules.FindUnmounted(entry, plan.Facts.Place)
+                ?? SetRules.FindTooSmall(plan.Facts, layout, entry.Node);
             plans[plans.IndexOf(plan)] = fault is null
                 ? new FolderPlan(plan.Facts, FolderStep.Fill, entry.Node)
                 : plan with { Fault = fault };

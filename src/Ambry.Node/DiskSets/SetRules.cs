@@ -45,7 +45,7 @@ internal static class SetRules
         // A replaced disk can never return, so none is replaced while the store needs one of the lost disks.
         DataNodeId[] lost = [.. absent.Select(entry => entry.Node)];
         string? loss = FindMetadataLoss(roster, lost) ?? FindContentLoss(layout, [replaced.Node], lost);
-        string? fault = FindUnmounted(replaced, facts.Place) ?? FindTooSmall(facts)
+        string? fault = FindUnmounted(replaced, facts.Place) ?? FindTooSmall(facts, layout, replaced.Node)
             ?? (loss is null ? null : $"{facts.State}, and is not filled because {loss}");
         return fault is null
             ? (replaced with { Generation = replaced.Generation + 1, Place = facts.Place }, null)
@@ -56,6 +56,15 @@ internal static class SetRules
         ? $"has {facts.TotalBytes / 1_000_000} MB, but a disk of a set needs "
             + $"{DiskSetLayout.DiskBytesMin / 1_000_000} MB"
         : null;
+
+    /// <summary>In a container, only the size shows that the host's disk behind a volume is not mounted.</summary>
+    public static string? FindTooSmall(FolderFacts facts, ClusterLayout layout, DataNodeId replaced) =>
+        FindTooSmall(facts) ?? (layout.HardwareLayout is { DiskSet: not null, Datacenters: [var datacenter] }
+        && datacenter.DataNodes.Any(node => new DataNodeId(node.Hostname, node.Port) == replaced
+            && facts.TotalBytes < node.Disks[0].CapacityInBytes / 2)
+            ? $"has {facts.TotalBytes / 1_000_000} MB, less than half of the former disk of node {replaced}; nothing "
+                + "is written until that disk or one of a similar size is mounted"
+            : null);
 
     /// <summary>Chooses the node that an empty folder replaces. Returns null if other folders explain all.</summary>
     /// <param name="absent">The nodes without a disk.</param>
@@ -95,7 +104,11 @@ internal static class SetRules
     {
         foreach (PartitionEntry partition in layout.PartitionLayout.Partitions)
         {
-            ReplicaEntry[] left = [.. partition.Replicas.Where(replica => !lost.Contains(NodeOf(replica)))];
+            // The target of a move may still be empty, and so may fragments while a full replica serves.
+            bool servesFull = partition.Replicas.Any(
+                replica => replica is { Fragment: null, ReplicaState: not ReplicaState.Inactive });
+            ReplicaEntry[] left = [.. partition.Replicas.Where(replica => !lost.Contains(NodeOf(replica))
+                && replica.Replaces is null && (replica.Fragment is null || !servesFull))];
             if (partition.Replicas.Any(replica => replaced.Contains(NodeOf(replica)))
                 && !Array.Exists(left, replica => replica.Fragment is null)
                 && left.DistinctBy(replica => replica.Fragment).Count() < (partition.Coding?.Data ?? 1))

@@ -62,6 +62,8 @@ internal sealed class SetRestore(IReadOnlyList<string> paths, TimeProvider time)
         int members = SetRules.MembersFor(Plan.Roster.Disks.Count);
         SetRoster roster = Plan.Roster with
         {
+            // Only the next start replaces disks, so that the lost ones may still return if the restore fails.
+            Disks = SetRoster.Merge([.. Kept.Select(disk => disk.Plan.Facts.Label!.Roster)]).Disks,
             Shards = 0,
             Members = [only],
             Joining = [.. Plan.Roster.Nodes.Except([only]).Take(members - 1)],

@@ -1,3 +1,4 @@
+using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host.Dev;
@@ -5,6 +6,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Node;
 using Ambry.Node.Cluster;
 using Ambry.Node.DiskSets;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Integration.Tests.DiskSets;
@@ -96,10 +98,11 @@ public sealed class SetFolderTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, 1, 1L << 30, null)]
-    [InlineData(false, 1, 1L << 30, "no disk is mounted there")]
-    [InlineData(true, 2, 1L << 30, "is not filled because 2 of the 3 disks")]
+    [InlineData(true, 1, 1L << 50, null)]
+    [InlineData(false, 1, 1L << 50, "no disk is mounted there")]
+    [InlineData(true, 2, 1L << 50, "is not filled because 2 of the 3 disks")]
     [InlineData(true, 1, 1L << 20, "a disk of a set needs 400 MB")]
+    [InlineData(true, 1, 420_000_000L, "less than half of the former disk")]
     public async Task A_running_set_fills_an_empty_folder_only_when_that_is_safe(
         bool isMounted, int lost, long bytes, string? fault)
     {
@@ -115,6 +118,41 @@ public sealed class SetFolderTests : IDisposable
 
         (entry?.Generation).ShouldBe(fault is null ? 2 : null);
         (found ?? "none").ShouldContain(fault ?? "none");
+    }
+
+    [Fact]
+    public async Task Fragments_that_may_still_be_empty_do_not_stand_in_for_the_full_replica()
+    {
+        ClusterLayout layout = (await StartAsync(1, 2, 3, 4)).Layout;
+        PartitionEntry coded = layout.PartitionLayout.Partitions.First(partition => partition.Coding is not null);
+        DataNodeId[] lost = [new(coded.Replicas[0].Hostname, coded.Replicas[0].Port)];
+
+        LossWith(ReplicaState.Standby).ShouldBe($"the remaining disks cannot rebuild partition {coded.Id}");
+        LossWith(ReplicaState.Inactive).ShouldBeNull();
+
+        string? LossWith(ReplicaState state)
+        {
+            ReplicaEntry full = coded.Replicas[0] with { Fragment = null, ReplicaState = state };
+            PartitionEntry converting = coded with { Replicas = [full, .. coded.Replicas.Skip(1)] };
+            return SetRules.FindContentLoss(
+                layout with { PartitionLayout = layout.PartitionLayout with { Partitions = [converting] } },
+                lost,
+                lost);
+        }
+    }
+
+    [Fact]
+    public async Task The_former_disk_of_a_machine_that_came_back_empty_is_refused()
+    {
+        await StartAsync(1, 2, 3);
+        using (var former = new SetFolders([PathOf(1), PathOf(2), PathOf(3)], TimeProvider.System))
+        using (var empty = new SetFolders([PathOf(4), PathOf(5), PathOf(6)], TimeProvider.System))
+        {
+            SetPlan plan = SetPlan.Make(await former.SurveyAsync(), default, Guid.Empty)!;
+            await empty.WriteSeedAsync(SetFolders.SeedOf(plan), [.. plan.Roster.Nodes]);
+        }
+
+        (await RefuseAsync(4, 5, 3)).ShouldContain("is the former disk of node");
     }
 
     private string PathOf(int disk, string name = "") => Path.Combine($"{_root}/d{disk}", name);
