@@ -6,7 +6,6 @@ using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage.Engine;
-using Ambry.Node.Cluster;
 using Ambry.Node.Fences;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Peers;
@@ -27,6 +26,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
     private const long CopyBytesMin = 16 << 20;
 
     private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval StallInterval = LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250));
 
     /// <summary>Shorter than on a node of its own, because an idle member notices no fault of its disk.</summary>
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
@@ -39,6 +39,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
     private readonly SetServices _services;
     private readonly NodeContext _node;
     private readonly MemberSlot _member;
+    private readonly StallGuard _guard;
     private FileDisk _folder = null!;
     private StorageLoops _loops = null!;
     private volatile FileDisk? _content;
@@ -50,6 +51,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
         (_set, _services, _node) = (set, services, node);
         Closing = node.Lifetime.Stopping;
         _member = new MemberSlot(OpenMemberAsync, Closing);
+        _guard = new StallGuard(services.Peers, () => IsMemberStalled);
     }
 
     public DataNodeId Id => _node.Options.Node!.Value;
@@ -80,6 +82,10 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
             ? $"{(bad.State == DiskState.Failed ? "has failed" : "is read-only")}: {bad.Reason}"
         : (_member.Fault ?? Fence.Metadata.LogFault) is { } fault ? $"has a failed metadata replica: {fault}"
         : null;
+
+    /// <summary>By then its callers have given up. An only member has nobody to leave its shards to.</summary>
+    private bool IsMemberStalled =>
+        _folder.Stall > _node.Options.MetadataStore.PeerTimeouts.Answer && _set.Roster.Members.Count > 1;
 
     /// <exception cref="StartupException">The disk has less than its fence records.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
@@ -152,7 +158,8 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
 
     /// <summary>The first call opens a member that waits to be added.</summary>
     public async ValueTask<MetadataAnswer> CallMetadataAsync(ReadOnlyMemory<byte> request, CancellationToken token) =>
-        (Member ?? (_set.Roster.Shards > 0 ? await _member.TryOpenAsync(token) : null)) is { } member
+        !IsMemberStalled
+        && (Member ?? (_set.Roster.Shards > 0 ? await _member.TryOpenAsync(token) : null)) is { } member
             ? await member.CallMetadataAsync(request, token)
             : new MetadataAnswer(PeerError.ReplicaUnavailable, default, WasSent: false);
 
@@ -183,6 +190,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
 
         await Fence.AdvanceFromAsync(this, Storage, token);
         _node.Drive("cluster map", FollowAsync, MapInterval);
+        _node.Drive("stalls", _guard.RunOnceAsync, StallInterval);
         _services.Network?.ListenFor(_node, Storage, this, () => _services.Maps.Live.Current.NodeCount);
     }
 
@@ -237,6 +245,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
             return await MetadataNode.OpenAsync(
                 setup with
                 {
+                    Client = _guard,
                     FirstMembers = _node.Options.MetadataStore.Members,
                     Options = options with
                     {

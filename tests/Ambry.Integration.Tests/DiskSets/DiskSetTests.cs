@@ -78,11 +78,7 @@ public sealed class DiskSetTests : IAsyncLifetime
     {
         await StartAsync(1, 2, 3, 4);
         await PutAsync();
-        await UntilAsync(() => _server!.Node.Maintenance!.Backups is not null, "the backups do not start");
-        await ClusterFixture.UntilAsync(
-            async () => await _server!.Node.Maintenance!.Backups!.RunOnceAsync(default) > 0,
-            TestNode.Limit,
-            "no backup is written");
+        await _server!.Node.Maintenance!.Backups!.TakeAsync(default);
         await UntilWholeAsync(disks: 4);
         await StopAsync();
         foreach (string folder in (string[])[Folder(1), Folder(2)])
