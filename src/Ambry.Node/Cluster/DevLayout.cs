@@ -1,3 +1,4 @@
+using System.Globalization;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -33,22 +34,47 @@ internal static class DevLayout
     /// <summary>The partition capacity. A smaller disk reports that it is full first.</summary>
     private const long PartitionBytes = 4L * 1024 * 1024 * 1024 * 1024;
 
+    /// <summary>Adds partitions if the file system is larger than the layout, up to the largest disk.</summary>
     /// <exception cref="StartupException">The file exists and is invalid.</exception>
     public static async Task<ClusterView> LoadAsync(FileDisk disk, CancellationToken token)
     {
-        var bytes = await disk.TryReadAllAsync(FileName, MaxFileBytes, token);
-        if (bytes is null)
+        ClusterLayout? layout = await ReadAsync(disk, token);
+        int count = CountPartitions(disk, isMapLost: layout is null);
+
+        // A layout that somebody has edited stays as it is.
+        if (layout is null || (layout.PartitionLayout.Partitions.Count is > 0 and var known && known < count
+            && layout.ToJson().AsSpan().SequenceEqual(Create(known).ToJson())))
         {
-            var made = EmbeddedLayout.Create(
-                DataCenter, Node, MountPath, PartitionCount, PartitionCount * PartitionBytes);
-            await disk.WriteAtomicAsync(FileName, made.ToJson(), token);
-            return new ClusterView(made, DataCenter);
+            layout = Create(count);
+            await disk.WriteAtomicAsync(FileName, layout.ToJson(), token);
+        }
+
+        return new ClusterView(layout, DataCenter);
+    }
+
+    private static ClusterLayout Create(int partitions) =>
+        EmbeddedLayout.Create(DataCenter, Node, MountPath, partitions, partitions * PartitionBytes);
+
+    /// <summary>Without a map the folders count too: the store may have come from a larger file system.</summary>
+    private static int CountPartitions(FileDisk disk, bool isMapLost)
+    {
+        long existing = !isMapLost ? 0 : disk.ListDirectories($"{MountPath[1..]}/partitions")
+            .Select(name => int.TryParse(name, CultureInfo.InvariantCulture, out int id) ? id + 1L : 0)
+            .DefaultIfEmpty().Max();
+        long needed = ((disk.TotalBytes - 1) / PartitionBytes) + 1;
+        return (int)Math.Clamp(
+            Math.Max(existing, needed), PartitionCount, ClusterLayoutRules.MaxDiskBytes / PartitionBytes);
+    }
+
+    private static async Task<ClusterLayout?> ReadAsync(FileDisk disk, CancellationToken token)
+    {
+        if (await disk.TryReadAllAsync(FileName, MaxFileBytes, token) is not { } bytes)
+        {
+            return null;
         }
 
         var read = ClusterLayout.Parse(bytes);
-        return read.Layout is { } layout
-            ? new ClusterView(layout, DataCenter)
-            : throw new StartupException(
-                $"{disk.Name}/{FileName} does not hold: {string.Join("; ", read.Faults)}. Restore it from a copy.");
+        return read.Layout ?? throw new StartupException(
+            $"{disk.Name}/{FileName} does not hold: {string.Join("; ", read.Faults)}. Restore it from a copy.");
     }
 }
