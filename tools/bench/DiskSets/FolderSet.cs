@@ -36,7 +36,9 @@ internal sealed class FolderSet(string name, string program, string folder, para
     public Task RestartAsync(CancellationToken token) => Start().RetryAsync(
         () => Filling.PutAsync(Target, [$"/{S3Context.Bucket}/first"], S3Loads.Content(4 << 10), token), token);
 
-    public Task<double> MebibytesAsync(CancellationToken token) => DiskUse.MebibytesAsync(folder, token);
+    /// <summary>The length of all files. Each log also allocates its open segment ahead, whatever it holds.</summary>
+    public double Mebibytes => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories)
+        .Sum(file => file.Exists ? file.Length : 0) / (double)(1 << 20);
 
     /// <summary>Kills the server, and keeps the folders.</summary>
     public async ValueTask DisposeAsync()

@@ -47,11 +47,11 @@ internal sealed class RefillCase(int objects) : IS3Case
     private async Task<double> FillAsync(FolderSet store, CancellationToken token)
     {
         await store.CreateAsync(token);
-        double before = await store.MebibytesAsync(token);
+        double before = store.Mebibytes;
         var paths = Enumerable.Range(0, objects).Select(number => Names.Of("large", number));
         await Filling.PutAsync(store.Target, paths, S3Loads.Content(ObjectBytes), token, connections: 4);
         await Tools.SyncAsync(token);
-        return (await store.MebibytesAsync(token) - before) / Mebibytes;
+        return (store.Mebibytes - before) / Mebibytes;
     }
 
     /// <summary>Returns MiB per second. It watches the bytes that the server writes, because space is reserved ahead.
