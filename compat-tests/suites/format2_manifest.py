@@ -29,6 +29,7 @@ MANIFEST = json.load(sys.stdin)
 GIVEN = MANIFEST["given"]
 KEYS = {name: (name, secret) for name, secret in GIVEN["keys"].items()}
 KEYS |= {"root": (os.environ["AWS_ACCESS_KEY_ID"], os.environ["AWS_SECRET_ACCESS_KEY"]), "anonymous": ()}
+OPERATOR = {"Authorization": f"Bearer {os.environ['AMBRY_ADMIN_TOKEN']}"} if "AMBRY_ADMIN_TOKEN" in os.environ else {}
 BUCKET_CALLS = {
     "acl": "bucket_acl", "block": "public_access_block", "cors": "bucket_cors", "encryption": "bucket_encryption",
     "lifecycle": "bucket_lifecycle_configuration", "lock": "object_lock_configuration", "ownership": "bucket_ownership_controls",
@@ -243,18 +244,18 @@ def change(admin):
     facts |= {f"append {path}": append(path) for path in GIVEN["appends"]}
     facts |= {f"put {write[1]}": put(*write) for write in GIVEN["writes"]}
     for key, path in GIVEN["disabled"].items():
-        http(f"{admin}/kms/keys/{key}/enable", "POST")
+        http(f"{admin}/kms/keys/{key}/enable", "POST", OPERATOR)
         facts[f"enable {key}"] = read(path)
     for user in GIVEN["declared"]:
         facts[f"change the declared user {user}"] = caller("iam")("tag_user", UserName=user, Tags=[{"Key": "new", "Value": "tag"}])
-    usage = json.load(http(f"{admin}/usage"))
+    usage = json.load(http(f"{admin}/usage", headers=OPERATOR))
     facts["usage"] = {f"{kind} {row['bucket'] or row['owner']}": [row["bytes"], row["objects"]]
                       for kind in ("buckets", "owners") for row in usage[kind]}
     return facts
 
 
 def main(admin, handles=None):
-    expect("admin", MANIFEST["admin"], {path: json.load(http(admin + path)) for path in MANIFEST["admin"]})
+    expect("admin", MANIFEST["admin"], {path: json.load(http(admin + path, headers=OPERATOR)) for path in MANIFEST["admin"]})
     expect("rights", MANIFEST["rights"], {name: rights(keys) for name, keys in KEYS.items()})
     expect("roles", MANIFEST["roles"], [role(*asked) for asked in GIVEN["roles"]])
     expect("accounts", MANIFEST["accounts"], {user: account(user, number) for user, number in GIVEN["accounts"].items()})

@@ -1,0 +1,113 @@
+"""The samples of release 0.2.0 grow to four disks and are converted, with a kill after every step."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from contextlib import ExitStack
+from pathlib import Path
+
+from checks import check
+from hardware import run
+from server import Server
+
+ROOT = Path(os.environ["COMPAT_ROOT"])
+SAMPLES = ROOT / "tests/Ambry.Integration.Tests/Formats/format-2"
+LOGGED_STEP = re.compile(r"(?m)^\S+ info: \S+ This process (?:made version|finished the change)")
+
+
+def unpack(sample):
+    run("sh", "-c", 'zstd -dc --long=31 "$0" | tar -x', str(SAMPLES / f"{sample}.tar.zst"))
+
+
+def compare(manifest, endpoint, *urls):
+    done = subprocess.run(
+        [sys.executable, ROOT / "compat-tests/suites/format2_manifest.py", *urls], capture_output=True, text=True,
+        input=run("zstd", "-dc", str(SAMPLES / f"{manifest}.json.zst")), env=os.environ | {"AWS_ENDPOINT_URL": endpoint})
+    assert done.returncode == 0, done.stdout[-1000:] + done.stderr[-1000:]
+
+
+def read_map(folder):
+    return json.loads(Path(folder, "cluster-map.json").read_text())
+
+
+def is_converted(folder):
+    """Whether the sample's partitions hold nothing but fragments."""
+    old = read_map(folder)["partitionLayout"]["partitions"][:4]
+    return all("conversion" not in partition and all("fragment" in one for one in partition["replicas"]) for partition in old)
+
+
+def kill_at_every_step(servers, folders):
+    """A step is a new name in the first folder or in the others, or a logged change of the map or the metadata members."""
+    def steps():
+        found = {(servers[0], folder == folders[0], name) for folder in folders for name in os.listdir(folder)}
+        for server in servers:
+            server.assert_alive()
+            found |= {(server, line) for line in LOGGED_STEP.findall(server.log.read_text())}
+        return found - seen
+
+    kills, seen = 0, set()
+    seen.update(steps())
+    deadline = time.monotonic() + 780
+    while not is_converted(folders[0]):
+        assert time.monotonic() < deadline, servers[0].status().get("progress")
+        new = steps()
+        seen.update(new)
+        for server in {step[0] for step in new}:
+            server.kill()
+            server.start()
+            kills += 1
+        time.sleep(0.02)
+    print(f"# {kills} kills", flush=True)
+
+
+@check
+def a_folder_of_format_2_grows_to_four_disks_through_kills():
+    unpack("dev")
+    folders = ["dev", "new2", "new3", "new4"]
+    for folder in folders[1:]:
+        Path(folder).mkdir()
+    with Server("dev", [*folders, "--customer-keys-without-tls", "--log-level", "information"]) as server:
+        kill_at_every_step([server], folders)
+        server.wait_tolerance(state="protected", disks=1)
+
+        # The disk that held everything is no longer needed.
+        server.kill()
+        run("find", "dev", "-mindepth", "1", "-delete")
+        server.start()
+        server.wait_ready()
+        compare("dev", "http://127.0.0.1:9000", "http://127.0.0.1:9001")
+
+
+def add_fourth_node(server):
+    server.ctl("cluster", "add-node", "dc1/rack4/127.0.0.1:8724,disk=/disk0:1TiB")
+    folder = Path("cluster/data4")
+    folder.mkdir()
+    (folder / "map.json").write_text(server.ctl("cluster", "show", "--json"))
+    settings = json.loads(Path("cluster/data1/node.json").read_text())
+    del settings["metadata"]["shards"]
+    settings |= {"roles": ["data"], "node": {"host": "127.0.0.1", "port": 8724}, "admin": "127.0.0.1:8744", "clusterMap": "map.json"}
+    (folder / "node.json").write_text(json.dumps(settings))
+
+
+@check
+def a_cluster_of_format_2_grows_to_four_disks_through_kills():
+    unpack("cluster")
+    with ExitStack() as stack:
+        def start(name, admin):
+            return stack.enter_context(Server(name, ["--config", f"cluster/{name}/node.json"], admin=f"127.0.0.1:{admin}"))
+
+        nodes = [start(f"data{number}", 8730 + number) for number in (1, 2, 3)]
+        nodes[0].wait_ready()
+        add_fourth_node(nodes[0])
+        nodes.append(start("data4", 8744))
+        nodes[3].wait_ready()
+        nodes[0].ctl("cluster", "convert", "--all", "--coding", "2+2", "--no-wait")
+        kill_at_every_step(nodes, ["cluster/data1/data"])
+
+        gateway = start("gateway", 8734)
+        gateway.wait_ready()
+        gateway.wait_tolerance(state="protected", disks=1)
+        compare("cluster", "http://127.0.0.1:8735", "http://127.0.0.1:8734", "http://127.0.0.1:8736")

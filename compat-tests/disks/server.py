@@ -1,0 +1,66 @@
+"""A server process, and ambryctl against it."""
+
+import json
+import os
+import subprocess
+import time
+from pathlib import Path
+
+AMBRY, AMBRYCTL = os.environ["AMBRY"], os.environ["AMBRYCTL"]
+
+
+def until(condition, what, seconds=240, pause=0.5):
+    end = time.monotonic() + seconds
+    while not (result := condition()):
+        assert time.monotonic() < end, f"waited {seconds} s until {what() if callable(what) else what}"
+        time.sleep(pause)
+    return result
+
+
+class Server:
+    """Starts at once. `host` is the start of a command line that runs on the server's machine."""
+
+    def __init__(self, name, arguments, host=(), admin="127.0.0.1:9001"):
+        self.log = Path(f"{name}.log")
+        self._arguments, self._host, self._admin = arguments, list(host), admin
+        self._status = None
+        self.start()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+
+    def start(self):
+        with self.log.open("a") as log:
+            self._process = subprocess.Popen([*self._host, AMBRY, "server", *self._arguments], stdout=log, stderr=log)
+
+    def kill(self):
+        self._process.kill()
+        self._process.wait()
+
+    def assert_alive(self):
+        assert self._process.poll() is None, f"the server ended: {self.log.read_text()[-1500:]}"
+
+    def ctl(self, *words, check=True):
+        self.assert_alive()
+        done = subprocess.run([*self._host, AMBRYCTL, *words, "--admin", self._admin], capture_output=True, text=True, timeout=300)
+        assert not check or done.returncode == 0, f"ambryctl {' '.join(words)}: {done.stdout[-700:]} {done.stderr[-700:]}"
+        return done.stdout
+
+    def wait_ready(self):
+        self.ctl("health", "--wait", "120")
+
+    def status(self):
+        """Empty while the server does not answer."""
+        self.assert_alive()
+        ask = ["curl", "-sf", "-m", "20", "--oauth2-bearer", os.environ["AMBRY_ADMIN_TOKEN"], f"http://{self._admin}/status"]
+        answer = subprocess.run([*self._host, *ask], capture_output=True)
+        self._status = json.loads(answer.stdout) if answer.returncode == 0 else {}
+        return self._status
+
+    def wait_tolerance(self, **wanted):
+        """Until the status has these figures, such as disks=1."""
+        until(lambda: wanted.items() <= (self.status().get("tolerance") or {}).items(),
+              lambda: f"the store tolerates {wanted}: {self._status.get('tolerance')} {self._status.get('findings')}")
