@@ -243,9 +243,11 @@ internal sealed partial class ClusterFaults(ClusterWorld world, ClusterModel mod
     private async Task EndAsync()
     {
         world.Trace.Add("the faults end");
-        foreach (Task recovery in _recoveries)
+
+        // A recovery may add another.
+        for (int i = 0; i < _recoveries.Count; i++)
         {
-            await recovery;
+            await _recoveries[i];
         }
 
         _recoveries.Clear();
