@@ -257,8 +257,15 @@ internal sealed class ClusterClient(ClusterWorld world, ClusterModel model, SimG
             return;
         }
 
-        // A data centre that has not heard of the deletion, or of the blob, cannot undelete it yet.
+        // A data centre that has not heard of the deletion, or of the blob, cannot undelete it yet. Nor can a disk that
+        // was refilled after the deletion, because it got only the tombstone.
         bool isTooEarly = error == RouterError.Unavailable && !blob.WasCertain;
+        if (error == RouterError.Unavailable && world.Nodes.Any(node => node.WipedAt > blob.DeletedAt)
+            && world.Network.UndeleteMisses.Any(miss => miss.Blob == blob.Id))
+        {
+            return;
+        }
+
         bool isRefusal = isTooEarly
             || error is RouterError.NotAllowed or RouterError.NotFound or RouterError.NotDeleted;
         DateTimeOffset now = world.Time.GetUtcNow();

@@ -23,6 +23,8 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
 
     public SimSite Site => site;
 
+    public DateTimeOffset? WipedAt { get; private set; }
+
     /// <summary>Empty for a node that is a machine of its own.</summary>
     public string MachineId { get; init; } = "";
 
@@ -144,6 +146,7 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
     /// </summary>
     public void Wipe()
     {
+        WipedAt = world.Time.GetUtcNow();
         End();
         View = world.Options.ChangesMap && world.Random.Next(2) == 0 ? _first : View;
         site.RefusesWhenDown = true;
