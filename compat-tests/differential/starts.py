@@ -50,7 +50,7 @@ def use(program, folder, url, keys, region="us-east-1"):
         if status != 200:
             return f"serves, but {outcome_of(status, text)}"
     buckets = re.findall("<Name>(.*?)<", send(f"{url}/", keys=keys, region=region)[2])
-    stores = [path.parent.name for mark in (".minio.sys", "mapping") for path in folder.rglob(mark) if any(path.iterdir())]
+    stores = sorted(path.parent.name for mark in (".minio.sys", "mapping") for path in folder.rglob(mark) if any(path.iterdir()))
     return f"stores in {stores} with {buckets}"
 
 
@@ -114,7 +114,7 @@ start("a public address with a path", variables=f"{KEYS} MINIO_SERVER_URL=http:/
 start("an unknown way to guard metrics", variables=f"{KEYS} MINIO_PROMETHEUS_AUTH_TYPE=none")
 start("features without effect", variables=f"{KEYS} {KMS} MINIO_BROWSER=off MINIO_COMPRESSION_ENABLE=on MINIO_API_REQUESTS_MAX=100 "
       "MINIO_SCANNER_SPEED=slowest MINIO_CI_CD=1 MINIO_STORAGE_CLASS_STANDARD=EC:0")
-start("several drives", "server data{1...4}", f"{KEYS} MINIO_CI_CD=1")
+start("several drives", "server data{1...3}", f"{KEYS} MINIO_CI_CD=1")
 start("wrong default buckets", variables=f"{KEYS} MINIO_DEFAULT_BUCKETS=Not_A_Name")
 start("certificates at home", before=CERTIFICATE.format(".minio/certs"), url=SECURE)
 start("certificates by a flag before the verb", "-S tls server data", before=CERTIFICATE.format("tls"), url=SECURE)
