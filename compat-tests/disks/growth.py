@@ -59,7 +59,7 @@ def kill_at_every_step(servers, folders):
             server.kill()
             server.start()
             kills += 1
-        time.sleep(0.02)
+        time.sleep(0.05)
     print(f"# {kills} kills", flush=True)
 
 
@@ -82,9 +82,9 @@ def a_folder_of_format_2_grows_to_four_disks_through_kills():
 
 
 def add_fourth_node(server):
-    server.ctl("cluster", "add-node", "dc1/rack4/127.0.0.1:8724,disk=/disk0:1TiB")
+    server.ctl("cluster", "add-node", "dc1/rack4/127.0.0.1:8724,disk=disk0:4GiB")
     folder = Path("cluster/data4")
-    folder.mkdir()
+    (folder / "data/disk0").mkdir(parents=True)
     (folder / "map.json").write_text(server.ctl("cluster", "show", "--json"))
     settings = json.loads(Path("cluster/data1/node.json").read_text())
     del settings["metadata"]["shards"]
