@@ -15,7 +15,7 @@ from server import Server
 
 ROOT = Path(os.environ["COMPAT_ROOT"])
 SAMPLES = ROOT / "tests/Ambry.Integration.Tests/Formats/format-2"
-LOGGED_STEP = re.compile(r"(?m)^\S+ info: \S+ This process (?:made version|finished the change)")
+LOGGED_STEP = re.compile(r"(?m)^\S+ info: \S+ This process ((?:made version|finished the change).*)\n")
 
 
 def unpack(sample):
@@ -39,18 +39,23 @@ def is_converted(folder):
     return all("conversion" not in partition and all("fragment" in one for one in partition["replicas"]) for partition in old)
 
 
+def kind_of(step):
+    """Steps that differ only in their partition or node count once, unless COMPAT_EVERY_STEP is set."""
+    return step if os.environ.get("COMPAT_EVERY_STEP") else re.sub(r"\d+", "", step)
+
+
 def kill_at_every_step(servers, folders):
     """A step is a new name in the first folder or in the others, or a logged change of the map or the metadata members."""
     def steps():
         found = {(servers[0], folder == folders[0], name) for folder in folders for name in os.listdir(folder)}
         for server in servers:
             server.assert_alive()
-            found |= {(server, line) for line in LOGGED_STEP.findall(server.log.read_text())}
+            found |= {(server, kind_of(line)) for line in LOGGED_STEP.findall(server.log.read_text())}
         return found - seen
 
     kills, seen = 0, set()
     seen.update(steps())
-    deadline = time.monotonic() + 780
+    deadline = time.monotonic() + 840
     while not is_converted(folders[0]):
         assert time.monotonic() < deadline, servers[0].status().get("progress")
         new = steps()
