@@ -40,14 +40,13 @@ internal sealed class LoadsCase : IS3Case
         await Tools.SyncAsync(token);
     }
 
-    /// <summary>A file in place of its folder makes a disk dead. An empty folder would be refilled.</summary>
+    /// <summary>A missing folder is a dead disk. An empty folder would be refilled.</summary>
     private async Task CompareWithDeadFolderAsync(S3Context context, FolderSet healthy, CancellationToken token)
     {
         await using var degraded = new FolderSet("ambry, one disk dead", context.Binary, context.NewFolder("dead"));
         await FillAsync(degraded, token);
         await degraded.DisposeAsync();
         Directory.Delete(degraded.FolderOf(1), recursive: true);
-        await File.WriteAllTextAsync(degraded.FolderOf(1), "", token);
         await degraded.RestartAsync(token);
         await Comparison.OptimizeAsync(context, Gets, degraded.Subject, token);
         await CompareAsync(context, Gets, degraded, healthy, 0.6, token);
