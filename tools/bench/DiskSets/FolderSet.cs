@@ -37,8 +37,10 @@ internal sealed class FolderSet(string name, string program, string folder, para
         () => Filling.PutAsync(Target, [$"/{S3Context.Bucket}/first"], S3Loads.Content(4 << 10), token), token);
 
     /// <summary>The length of all files. Each log also allocates its open segment ahead, whatever it holds.</summary>
-    public double Mebibytes => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories)
-        .Sum(file => file.Exists ? file.Length : 0) / (double)(1 << 20);
+    public double Mebibytes => MebibytesOf(folder);
+
+    public static double MebibytesOf(string path) => new DirectoryInfo(path)
+        .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0) / 1048576.0;
 
     /// <summary>Kills the server, and keeps the folders.</summary>
     public async ValueTask DisposeAsync()

@@ -32,7 +32,7 @@ internal sealed class RefillCase(int objects) : IS3Case
         List<(double Coded, double Full)> rates = [];
         for (int round = 0; round < context.Rounds; round++)
         {
-            rates.Add((await RefillAsync(coded, 0.5, token), await RefillAsync(full, 0.75, token)));
+            rates.Add((await RefillAsync(coded, token), await RefillAsync(full, token)));
         }
 
         context.Report.Add(Name, "refill with fragments", "MiB/s", rates.Select(rate => rate.Coded));
@@ -56,24 +56,23 @@ internal sealed class RefillCase(int objects) : IS3Case
 
     /// <summary>Returns MiB per second. It watches the bytes that the server writes, because space is reserved ahead.
     /// </summary>
-    /// <param name="share">The part of the content's size that one folder holds.</param>
-    private async Task<double> RefillAsync(FolderSet store, double share, CancellationToken token)
+    private static async Task<double> RefillAsync(FolderSet store, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(RefillMax);
         await store.DisposeAsync();
+        double held = FolderSet.MebibytesOf(store.FolderOf(FolderSet.Count));
         Directory.Delete(store.FolderOf(FolderSet.Count), recursive: true);
         Directory.CreateDirectory(store.FolderOf(FolderSet.Count));
         Task started = store.RestartAsync(token);
         long begun = await WaitForAsync(From);
         TimeSpan took = TimeProvider.System.GetElapsedTime(begun, await WaitForAsync(To));
         await started;
-        await WaitForAsync(1);
-        return (To - From) * share * Mebibytes / took.TotalSeconds;
+        return (To - From) * held / took.TotalSeconds;
 
         async Task<long> WaitForAsync(double part)
         {
-            while (await WrittenMebibytesAsync(store.Subject.ProcessId, limit.Token) < part * share * Mebibytes)
+            while (await WrittenMebibytesAsync(store.Subject.ProcessId, limit.Token) < part * held)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(20), limit.Token);
             }
