@@ -35,10 +35,12 @@ public sealed class EveryKeyTests : IDisposable
           "handle.accounts": [{"name": "photos", "id": 7, "containers": [{"name": "public", "id": 1}]}],
           "s3.trustedProxies": ["10.0.0.0/8", "::1"], "oidc.privateOrigins": ["http://dex:5556"],
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
-          "consoleOidc.issuer": "https://other",
+          "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3,
           "vault.address": "https://other", "handle.publicUrl": "https://other", "handle.chunkTtl": "2h"
         }
         """)!;
+
+    private static readonly SettingsKey Parity = DiskSetOptions.ParityKey;
 
     private readonly string _file = Path.GetTempFileName();
 
@@ -65,7 +67,7 @@ public sealed class EveryKeyTests : IDisposable
     {
         var mode = Enum.Parse<ServerMode>(name);
         string usual = (await ReadAsync(mode, null, SettingsLayer.Default)).Options.ShouldNotBeNull();
-        foreach (SettingsKey key in ServerSettings.All.Where(key => Applies(key, mode)))
+        foreach (SettingsKey key in ServerSettings.All.Where(key => Applies(key, mode) && key != Parity))
         {
             var read = await ReadAsync(mode, key, SettingsLayer.File);
 
@@ -73,6 +75,17 @@ public sealed class EveryKeyTests : IDisposable
             read.Options.ShouldNotBe(usual, key.Name);
             (await ReadAsync(mode, key, SettingsLayer.Variable)).Options.ShouldBe(read.Options, key.Variable);
             (await ReadAsync(mode, key, SettingsLayer.Flag)).Options.ShouldBe(read.Options, key.Flag);
+        }
+    }
+
+    [Fact]
+    public async Task Each_layer_sets_the_parity_which_one_folder_cannot_use()
+    {
+        SettingsLayer[] layers = [SettingsLayer.File, SettingsLayer.Variable, SettingsLayer.Flag];
+        foreach (SettingsLayer layer in layers)
+        {
+            (await ReadAsync(ServerMode.Minio, Parity, layer)).Messages.ShouldHaveSingleItem()
+                .ShouldEndWith("has no effect: it needs several folders.");
         }
     }
 

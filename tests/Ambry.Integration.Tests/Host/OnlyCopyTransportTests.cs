@@ -1,7 +1,11 @@
 using System.Buffers;
 using System.Net;
 using System.Reflection;
+using Ambry.Configuration;
+using Ambry.Host.Dev;
 using Ambry.Network;
+using Ambry.Node;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
 using Ambry.Server;
@@ -22,6 +26,9 @@ public sealed class OnlyCopyTransportTests
         [typeof(InProcessPeerClient)] = true,
         [typeof(LocalFirstPeerClient)] = true,
         [typeof(TcpPeerClient)] = false,
+
+        // For another machine. A local node is reached by its LocalFirstPeerClient.
+        [typeof(SetPeers)] = false,
     };
 
     private static readonly PutBlobRequest Put = new(
@@ -56,7 +63,7 @@ public sealed class OnlyCopyTransportTests
         var node = new DataNodeId("127.0.0.1", listener.LocalEndPoint.Port);
         await using var tcp = new TcpPeerClient(new TcpPeerClientOptions(), services);
         var direct = new InProcessPeerClient(_ => _service);
-        IPeerClient[] clients = [direct, LocalFirst(node, direct), tcp];
+        IPeerClient[] clients = [direct, LocalFirst(node, direct), tcp, new SetPeers(await NewSetAsync(), tcp, _time)];
         clients.Select(client => client.GetType()).ShouldBe(KeepsFlag.Keys, ignoreOrder: true);
 
         foreach (IPeerClient client in clients)
@@ -87,6 +94,26 @@ public sealed class OnlyCopyTransportTests
         disk.SetResult();
 
         (error, _service.Requests.Count).ShouldBe((PeerError.Unreachable, 1));
+    }
+
+    /// <summary>A disk set whose nodes are not open.</summary>
+    private static async Task<RunningSet> NewSetAsync()
+    {
+        string root = Directory.CreateTempSubdirectory("ambry-transport-").FullName;
+        string[] folders = [$"{root}/1", $"{root}/2", $"{root}/3"];
+        var node = new NodeContext(
+            DevDefaults.For(folders[0]) with { DiskSet = new DiskSetOptions(folders, null) },
+            NullLoggerFactory.Instance,
+            meters: null);
+        try
+        {
+            return await RunningSet.OpenAsync(node);
+        }
+        finally
+        {
+            await node.Lifetime.DisposeAsync();
+            Directory.Delete(root, recursive: true);
+        }
     }
 
     /// <summary>Both ways lead to the same service, so a second attempt on either would be seen.</summary>
