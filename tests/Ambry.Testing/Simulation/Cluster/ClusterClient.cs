@@ -260,7 +260,8 @@ internal sealed class ClusterClient(ClusterWorld world, ClusterModel model, SimG
         // A data centre that has not heard of the deletion, or of the blob, cannot undelete it yet. Nor can a disk that
         // was refilled after the deletion, because it got only the tombstone.
         bool isTooEarly = error == RouterError.Unavailable && !blob.WasCertain;
-        if (error == RouterError.Unavailable && world.Nodes.Any(node => node.WipedAt > blob.DeletedAt)
+        if (world.Options.IsCoded && error == RouterError.Unavailable
+            && world.Nodes.Any(node => node.WipedAt > blob.DeletedAt)
             && world.Network.UndeleteMisses.Any(miss => miss.Blob == blob.Id))
         {
             return;
