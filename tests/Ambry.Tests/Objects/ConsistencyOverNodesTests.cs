@@ -143,11 +143,15 @@ public sealed class ConsistencyOverNodesTests
     /// <summary>Starts all nodes anew with only some of their fragments, as if the others were never sent.</summary>
     private static async Task KeepFragmentsAsync(NodesWorld world, Func<BlobId, int, bool> isKept)
     {
+        // A put returns at its quorum, so the last fragment may still be on its way.
+        await world.RunAsync(rounds: 5);
         var kept = new List<(int Node, PutBlobRequest Request)>();
+        var counts = new HashSet<int>();
         for (int node = 0; node < CodedNodes.Code.Width; node++)
         {
             var fragment = new FragmentId(CodedNodes.Code, node);
             BlobPage page = await world[node].ListBlobsAsync(new PartitionId(0), 0, 100, false, default);
+            counts.Add(page.Records.Count);
             foreach (BlobId id in page.Records.Select(record => record.Entry.Id).Where(id => isKept(id, node)))
             {
                 using var read = await world[node].GetAsync(new GetBlobRequest(id) { Fragment = fragment }, default);
@@ -157,6 +161,7 @@ public sealed class ConsistencyOverNodesTests
             }
         }
 
+        counts.ShouldHaveSingleItem("every node has a fragment of every blob");
         await world.WipeAsync(0, 1, 2, 3);
         await world.RunAsync(rounds: 5);
         foreach (var (node, request) in kept)
