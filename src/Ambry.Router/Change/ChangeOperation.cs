@@ -21,7 +21,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     public async ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token)
     {
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
-        var change = new Change(true, one => UndeleteOneAsync(new UndeleteBlobRequest(one, now)));
+        var change = new Change(true, one => UndeleteOneAsync(new UndeleteBlobRequest(one, now), token));
         RouterError error = await RunAsync(id, isNested: false, change, token);
         services.NotFounds.OnUndeleted(id);
         return error;
@@ -109,7 +109,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     /// overrides it. The undelete does not start if the majorities are unreachable, because a partial one leaves the
     /// blob's state undefined.
     /// </summary>
-    private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request)
+    private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request, CancellationToken token)
     {
         if (services.Map.Current.FindPartition(request.Id.Partition)?.Serving is not { } partition)
         {
@@ -124,13 +124,18 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             return RouterError.Unavailable;
         }
 
+        if (partition.ServesFragments && await ReadDeletedAsync(request.Id, token) is var read and not RouterError.None)
+        {
+            return read;
+        }
+
         IAnswerTracker quorum = FragmentTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
         FanOut fanOut = FanOut.Start(
             services,
             asked,
             quorum,
-            (replica, token) => services.PendingChanges.TrackAsync(
-                request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, token)));
+            (replica, stop) => services.PendingChanges.TrackAsync(
+                request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, stop)));
         await fanOut.Decided;
         if (quorum.Reached)
         {
@@ -147,6 +152,31 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         return tracker.NoReplicaIsDeleted ? RouterError.None
             : tracker.Failure is RouterError.NotFound or RouterError.NotDeleted ? RouterError.Unavailable
             : tracker.Failure;
+    }
+
+    /// <summary>
+    /// Nothing repairs the fragments of a deleted blob, and one undeleted fragment revives the blob everywhere. An
+    /// undelete therefore starts only if the fragments still restore the whole blob.
+    /// </summary>
+    private async ValueTask<RouterError> ReadDeletedAsync(BlobId id, CancellationToken token)
+    {
+        int bytes = services.Options.ChunkSizeBytes;
+        if (!await services.Budget.ReserveAsync(bytes, isUnderWay: false, token))
+        {
+            return RouterError.Busy;
+        }
+
+        try
+        {
+            var request = new GetBlobRequest(id, IncludeDeleted: true, IncludeExpired: true);
+            FetchResult result = await fetcher.FetchAsync(request, exactLength: null, bytes, token);
+            result.Response?.Dispose();
+            return result.Error;
+        }
+        finally
+        {
+            services.Budget.Release(bytes);
+        }
     }
 
     private static bool LacksFragments(Partition partition, IReadOnlyList<Replica> asked) =>

@@ -117,4 +117,25 @@ public sealed class CodedWriteTests
                 : world.Router.UpdateTtlAsync(id, null, default));
         }
     }
+
+    [Theory]
+    [InlineData(2, RouterError.None)]
+    [InlineData(3, RouterError.Corrupt)]
+    public async Task An_undelete_revives_only_a_blob_that_its_fragments_restore(int damaged, RouterError expected)
+    {
+        RouterWorld world = CodedWorld.Create(new ErasureCode(4, 2));
+        BlobId id = await world.PutAsync(Content);
+        (await world.Router.DeleteAsync(id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+        world.Peers.FaultBefore = call =>
+            call.Operation == PeerOperation.Get && Array.IndexOf(world.Nodes, call.Node) < damaged
+                ? PeerError.Corrupt
+                : default;
+
+        (await world.Router.UndeleteAsync(id, default)).ShouldBe(expected);
+
+        world.Fail(PeerError.None);
+        (await world.Router.GetPropertiesAsync(id, default)).Error
+            .ShouldBe(expected == RouterError.None ? RouterError.None : RouterError.NotFound);
+        await world.ShouldSoonHoldNothingAsync();
+    }
 }

@@ -36,7 +36,7 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
         return error;
     }
 
-    public ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token)
+    public async ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token)
     {
         var call = new SimCall<GetBlobResponse>(
             $"get {Short(request.Id)}",
@@ -48,7 +48,16 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
             AnswerBytes = static answer => answer.Content.Length + 100,
             Describe = static answer => answer.Error.ToString(),
         };
-        return network.SendAsync(from, network.Find(node), call, token);
+        GetBlobResponse response = await network.SendAsync(from, network.Find(node), call, token);
+
+        // An undelete reads the fragments first. Only a client's change has an owner.
+        if (request is { IncludeDeleted: true, Fragment: not null } && Owner.Value is { } owner
+            && response.Error is PeerError.Deleted or PeerError.NotFound)
+        {
+            network.UndeleteMisses.Add((owner, request.Id.Partition));
+        }
+
+        return response;
     }
 
     public ValueTask<GetBlobResponse> GetFragmentAsync(
