@@ -55,6 +55,10 @@ public interface IMetadataStore
     ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token);
 
+    /// <summary>Returns the imported version that had this id at its source, or NoSuchVersion.</summary>
+    ValueTask<ObjectResult> FindImportedAsync(
+        BucketRecord bucket, ObjectKey key, string sourceId, CancellationToken token);
+
     /// <summary>Forecasts whether a new version or part of this size fits the quotas. Reserves nothing.</summary>
     /// <param name="part">Null for a version.</param>
     ValueTask<MetadataError> CheckQuotaAsync(

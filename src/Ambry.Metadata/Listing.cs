@@ -21,7 +21,11 @@ public sealed record VersionListQuery(
     ReadOnlyMemory<byte> Delimiter,
     ReadOnlyMemory<byte> KeyMarker,
     VersionRef? VersionMarker,
-    int MaxItems);
+    int MaxItems)
+{
+    /// <summary>The marker as the client wrote it, which may be a source's id. The shards ignore it.</summary>
+    public string? VersionIdMarker { get; init; }
+}
 
 /// <summary>A version, a delete marker or a common prefix.</summary>
 /// <param name="IsLatest">Whether this is the key's current version.</param>

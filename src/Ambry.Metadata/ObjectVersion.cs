@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Ambry.Metadata;
 
 /// <summary>The kind of an object version.</summary>
@@ -10,8 +12,16 @@ public enum VersionKind : byte
 /// <summary>One version of a key: everything that HEAD and LIST need, and the blob reference. Immutable.</summary>
 public sealed record ObjectVersion
 {
-    /// <summary>Commit order within the key; set by the shard when the version is installed, 0 before.</summary>
+    /// <summary>
+    /// The <see cref="VersionOrder"/> within the key; set by the shard when the version is installed, 0 before.
+    /// </summary>
     public ulong Number { get; init; }
+
+    public bool IsImported => VersionOrder.IsImported(Number);
+
+    /// <summary>The version id that an imported version had at its source; null for all others.</summary>
+    public string? SourceId =>
+        IsImported && Fields.Find(VersionFields.SourceId) is { } id ? Encoding.UTF8.GetString(id.Span) : null;
 
     public VersionKind Kind { get; init; } = VersionKind.Object;
 

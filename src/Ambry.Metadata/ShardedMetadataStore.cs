@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Importing;
 using Ambry.Metadata.Operations;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
@@ -39,6 +40,7 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _references = new ReferenceOperations(_shards);
         _uses = new BlobUseSearch(_shards);
         Quotas = new QuotaOperations(_shards, ListBucketsAsync);
+        Imports = new ImportOperations(_shards, _objects);
         _identity = new StoreIdentity(Settings, ids ?? new RandomIdSource(), time ?? TimeProvider.System);
     }
 
@@ -46,6 +48,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public ISystemSettings Settings => _shards.Settings;
 
     public IQuotas Quotas { get; }
+
+    public ImportOperations Imports { get; }
 
     public int ShardCount => _shards.Count;
 
@@ -85,6 +89,10 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         _objects.FindObjectAsync(bucket, key, token);
+
+    public ValueTask<ObjectResult> FindImportedAsync(
+        BucketRecord bucket, ObjectKey key, string sourceId, CancellationToken token) =>
+        Imports.FindAsync(bucket, key, sourceId, token);
 
     public ValueTask<MetadataError> CheckQuotaAsync(
         BucketRecord bucket, ObjectKey key, long sizeBytes, PartName? part, CancellationToken token) =>

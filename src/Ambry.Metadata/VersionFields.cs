@@ -11,6 +11,9 @@ public static class VersionFields
 
     public const int Encryption = 3;
 
+    /// <summary>See <see cref="ObjectVersion.SourceId"/>. A version that is written here never has it.</summary>
+    public const int SourceId = 4;
+
     /// <summary>The request that renamed the object.</summary>
     public const int Rename = 200;
 

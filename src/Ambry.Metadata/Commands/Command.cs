@@ -49,6 +49,11 @@ internal enum CommandKind : byte
     AssignOwners = 81,
     FreezeShare = 82,
     GrantShare = 83,
+
+    ImportVersion = 110,
+    ReviseImported = 111,
+    MarkKey = 112,
+    EndFallback = 113,
 }
 
 /// <summary>

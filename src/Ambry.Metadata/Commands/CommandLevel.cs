@@ -15,7 +15,10 @@ internal static class CommandLevel
     /// <summary>Version fields, object lock, quotas and batches of settings.</summary>
     public const int Fields = 3;
 
-    public const int Newest = Fields;
+    /// <summary>Imported versions, and the marks of a fall-back.</summary>
+    public const int Imports = 4;
+
+    public const int Newest = Imports;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
@@ -45,6 +48,7 @@ internal static class CommandLevel
     {
         VersionFields.Rename => First,
         VersionFields.Lock or VersionFields.Access or VersionFields.Encryption => Fields,
+        VersionFields.SourceId => Imports,
         _ => Newest,
     };
 

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.State;
 using static Ambry.Metadata.Commands.CommandLevel;
@@ -101,6 +102,18 @@ internal static class CommandTable
         new Row<GrantShareCommand>(
             [CommandKind.GrantShare], _ => Fields,
             QuotaCommandCodec.Read, QuotaCommandCodec.Write, QuotaCommands.ApplyAsync),
+        new Row<ImportVersionCommand>(
+            [CommandKind.ImportVersion], import => Math.Max(CommandLevel.Imports, Of(import.Version.Fields)),
+            ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
+        new Row<ReviseImportedCommand>(
+            [CommandKind.ReviseImported], _ => CommandLevel.Imports,
+            ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
+        new Row<MarkKeyCommand>(
+            [CommandKind.MarkKey], _ => CommandLevel.Imports,
+            ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
+        new Row<EndFallbackCommand>(
+            [CommandKind.EndFallback], _ => CommandLevel.Imports,
+            ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
     ]);
 
     private delegate Command? Reader(ref RecordReader reader, CommandKind kind);

@@ -51,13 +51,13 @@ internal static class ExpireCommands
         ApplyContext context, ExpireCommand command, ObjectVersion version, CancellationToken token)
     {
         var (bucket, key, expiry, _, _) = command;
-        if (expiry.NewestListed <= version.Number)
+        if (!VersionOrder.IsNewer(expiry.NewestListed, version.Number))
         {
             return false;
         }
 
         var current = await context.FindCurrentAsync(bucket, key, token);
-        int missing = expiry.NewerMin - (current!.Number <= expiry.NewestListed ? 1 : 0);
+        int missing = expiry.NewerMin - (VersionOrder.IsNewer(current!.Number, expiry.NewestListed) ? 0 : 1);
         if (missing <= 0)
         {
             return true;

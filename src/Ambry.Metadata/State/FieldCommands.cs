@@ -21,9 +21,10 @@ internal static class FieldCommands
             return new CommandOutcome(MetadataError.Locked);
         }
 
-        // The lock is not opaque: it changes only by its own rules.
+        // The lock and the source's id are not opaque: they change only by their own rules.
         var changed = version with { Fields = version.Fields.With(command.Field.Number, command.Field.Value) };
-        if (command.Field.Number <= VersionFields.Lock || changed.Fields.Count > RecordLimits.Fields)
+        if (command.Field.Number is <= VersionFields.Lock or VersionFields.SourceId
+            || changed.Fields.Count > RecordLimits.Fields)
         {
             return new CommandOutcome(MetadataError.TooLarge);
         }

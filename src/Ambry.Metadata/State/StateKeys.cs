@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
@@ -20,6 +21,9 @@ internal static class StateKeys
     public const byte OwnerUsageTable = 0x08;
     public const byte ObjectTable = 0x10;
     public const byte OlderNullTable = 0x11;
+    public const byte SourceIdTable = 0x12;
+    public const byte KeyMarkTable = 0x13;
+    public const byte EndedFallbackTable = 0x14;
     public const byte UploadTable = 0x20;
     public const byte PartTable = 0x21;
     public const byte ReferenceTable = 0x30;
@@ -71,19 +75,17 @@ internal static class StateKeys
     /// <summary>An older version; the newest is first.</summary>
     public static byte[] Older(BucketId bucket, ObjectKey key, ulong version)
     {
-        byte[] state = Name(ObjectTable, bucket, key.Span, suffix: 1 + sizeof(ulong));
-        state[^(1 + sizeof(ulong))] = OlderVersion;
-        BinaryPrimitives.WriteUInt64BigEndian(state.AsSpan(state.Length - sizeof(ulong)), ~version);
+        byte[] state = Name(ObjectTable, bucket, key.Span, suffix: OlderSuffixBytes(version));
+        WriteOlderSuffix(state, version);
         return state;
     }
 
     /// <summary>The state key that the current version would have as an older version.</summary>
     public static byte[] OlderOf(ReadOnlySpan<byte> current, ulong version)
     {
-        byte[] state = new byte[current.Length + sizeof(ulong)];
+        byte[] state = new byte[current.Length - 1 + OlderSuffixBytes(version)];
         current.CopyTo(state);
-        state[current.Length - 1] = OlderVersion;
-        BinaryPrimitives.WriteUInt64BigEndian(state.AsSpan(current.Length), ~version);
+        WriteOlderSuffix(state, version);
         return state;
     }
 
@@ -100,6 +102,18 @@ internal static class StateKeys
 
     /// <summary>The pointer to the null version among the older versions.</summary>
     public static byte[] OlderNull(BucketId bucket, ObjectKey key) => Name(OlderNullTable, bucket, key.Span);
+
+    /// <summary>The pointer from a source's version id to the imported version. Ids have up to 1,024 bytes.</summary>
+    public static byte[] SourceId(BucketId bucket, ObjectKey key, string id)
+    {
+        byte[] state = Name(SourceIdTable, bucket, key.Span, suffix: 16);
+        SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(id)).AsSpan(0, 16).CopyTo(state.AsSpan(state.Length - 16));
+        return state;
+    }
+
+    public static byte[] KeyMark(BucketId bucket, ObjectKey key) => Name(KeyMarkTable, bucket, key.Span);
+
+    public static byte[] EndedFallback(BucketId bucket) => BucketPrefix(EndedFallbackTable, bucket);
 
     public static byte[] Upload(BucketId bucket, ObjectKey key, Guid upload)
     {
@@ -245,6 +259,18 @@ internal static class StateKeys
         byte[] successor = prefix[..(last + 1)].ToArray();
         successor[last]++;
         return successor;
+    }
+
+    private static int OlderSuffixBytes(ulong version) =>
+        1 + (sizeof(ulong) * (VersionOrder.IsImported(version) ? 2 : 1));
+
+    /// <summary>An imported version follows the place of number 0, which no version has.</summary>
+    private static void WriteOlderSuffix(Span<byte> state, ulong version)
+    {
+        Span<byte> suffix = state[^OlderSuffixBytes(version)..];
+        suffix.Fill(byte.MaxValue);
+        suffix[0] = OlderVersion;
+        BinaryPrimitives.WriteUInt64BigEndian(suffix[^sizeof(ulong)..], ~version);
     }
 
     private static byte[] OfBlob(byte table, BlobId blob)

@@ -6,7 +6,7 @@ namespace Ambry.Metadata.State;
 /// <summary>
 /// The versions of one key. A key with any version has a current one, which is the newest. At most one is the null
 /// version; a pointer identifies it when it is not current. A version is stored under one state key at a time and moves
-/// only between current and older. Only this type writes versions: each of its four changing methods is one change that
+/// only between current and older. Only this type writes versions: each of its five changing methods is one change that
 /// a client can see. Stateless.
 /// </summary>
 internal static class VersionChain
@@ -53,7 +53,7 @@ internal static class VersionChain
             isNull = !ObjectLock.IsOn((await FindAsync(context, bucket, key, VersionRef.Null, token))?.Version);
         }
 
-        var installed = version with { Number = context.Number, IsNull = isNull };
+        var installed = AsWrittenHere(context, version, isNull);
         var displaced = current;
         if (current is not null && !(installed.IsNull && current.IsNull))
         {
@@ -68,6 +68,38 @@ internal static class VersionChain
         }
 
         return installed;
+    }
+
+    /// <summary>Finds an imported version by its id at the source; null when there is none.</summary>
+    public static async ValueTask<(ObjectVersion Version, bool IsCurrent)?> FindImportedAsync(
+        ApplyContext context, BucketId bucket, ObjectKey key, string sourceId, CancellationToken token) =>
+        await context.Writes.GetAsync(StateKeys.SourceId(bucket, key, sourceId), token) is { } pointer
+            ? await FindAsync(context, bucket, key, new VersionRef(StoredValues.Counter(pointer)), token)
+            : null;
+
+    /// <summary>Adds an imported version at the place of its number. Its number and its id must be free.</summary>
+    public static async ValueTask InsertAsync(
+        ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
+    {
+        var current = await context.FindCurrentAsync(bucket, key, token);
+        if (current is not null && VersionOrder.IsNewer(current.Number, version.Number))
+        {
+            Keep(context, bucket, key, version);
+        }
+        else
+        {
+            if (current is not null)
+            {
+                Keep(context, bucket, key, current);
+            }
+
+            Set(context, StateKeys.Object(bucket, key), version, current);
+        }
+
+        if (version.SourceId is { } id)
+        {
+            context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), PointerTo(version));
+        }
     }
 
     /// <summary>Removes a version unless it is locked. If it was current, the next newest becomes current.</summary>
@@ -99,6 +131,11 @@ internal static class VersionChain
             RemoveOlder(context, bucket, key, version);
         }
 
+        if (version.SourceId is { } id)
+        {
+            context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), null);
+        }
+
         await context.ReleaseAsync(version, token);
         return true;
     }
@@ -116,7 +153,7 @@ internal static class VersionChain
         bool releases,
         CancellationToken token)
     {
-        var installed = version is null ? null : version with { Number = context.Number, IsNull = true };
+        var installed = version is null ? null : AsWrittenHere(context, version, isNull: true);
         if (installed is null)
         {
             Remove(context, StateKeys.Object(bucket, key), current);
@@ -173,11 +210,24 @@ internal static class VersionChain
         Set(context, StateKeys.Older(bucket, key, current.Number), current, replaced: null);
         if (current.IsNull)
         {
-            byte[] pointer = new byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64LittleEndian(pointer, current.Number);
-            context.Writes.ChangeVersionRow(StateKeys.OlderNull(bucket, key), pointer);
+            context.Writes.ChangeVersionRow(StateKeys.OlderNull(bucket, key), PointerTo(current));
         }
     }
+
+    private static byte[] PointerTo(ObjectVersion version)
+    {
+        byte[] pointer = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(pointer, version.Number);
+        return pointer;
+    }
+
+    /// <summary>Renames and appends copy the fields of a version that may be imported.</summary>
+    private static ObjectVersion AsWrittenHere(ApplyContext context, ObjectVersion version, bool isNull) => version with
+    {
+        Number = context.Number,
+        IsNull = isNull,
+        Fields = version.Fields.With(VersionFields.SourceId, null),
+    };
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {

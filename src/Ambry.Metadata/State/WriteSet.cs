@@ -141,7 +141,8 @@ internal sealed class WriteSet(IShardState state)
 
     private void ChangeOther(ShardChange change)
     {
-        Invariant.Check(change.Key.Span is not [StateKeys.ObjectTable or StateKeys.OlderNullTable, ..]);
+        Invariant.Check(
+            change.Key.Span is not [StateKeys.ObjectTable or StateKeys.OlderNullTable or StateKeys.SourceIdTable, ..]);
         Change(change);
     }
 

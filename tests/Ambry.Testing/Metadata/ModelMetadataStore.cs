@@ -166,6 +166,11 @@ public sealed class ModelMetadataStore : IMetadataStore
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         _objects.FindObjectAsync(bucket, key, token);
 
+    /// <summary>The model imports nothing.</summary>
+    public ValueTask<ObjectResult> FindImportedAsync(
+        BucketRecord bucket, ObjectKey key, string sourceId, CancellationToken token) =>
+        ValueTask.FromResult(new ObjectResult(MetadataError.NoSuchVersion, null));
+
     public ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token) =>
         _objects.FindVersionAsync(bucket, key, version, token);

@@ -59,6 +59,10 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
         inner.SetBucketSettingAsync(bucket, name, value, token);
 
+    public ValueTask<ObjectResult> FindImportedAsync(
+        BucketRecord bucket, ObjectKey key, string sourceId, CancellationToken token) =>
+        inner.FindImportedAsync(bucket, key, sourceId, token);
+
     public ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token) =>
         inner.FindVersionAsync(bucket, key, version, token);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Shouldly;
 using Xunit;
@@ -189,8 +190,20 @@ public sealed class CommandCodecTests
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: true),
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: false, CommandKind.ExtendVersion),
             .. SettingCommands(),
+            .. ImportCommands(samples, bucket, key, tagged),
         ];
     }
+
+    private static Command[] ImportCommands(
+        MetadataSamples samples, BucketId bucket, ObjectKey key, ObjectVersion version) =>
+    [
+        new ImportVersionCommand(
+            bucket, key, samples.Id(), version with { Number = VersionOrder.ImportedFrom + 9 }, samples.Id()),
+        new ReviseImportedCommand(
+            bucket, key, samples.Id(), new(ulong.MaxValue), samples.Id(), MetadataSamples.Time, version.Tags),
+        new MarkKeyCommand(bucket, key, samples.Id(), KeyMark.Changed),
+        new EndFallbackCommand(bucket, samples.Id()),
+    ];
 
     private static Command[] SettingCommands() =>
     [

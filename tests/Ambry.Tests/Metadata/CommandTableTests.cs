@@ -17,6 +17,7 @@ public sealed class CommandTableTests
         [1] = [1, 7, 8, 12, 13, 14, 15, 21, 22, 24, 25, 31, 32, 40, 50, 51, 60, 61, 62, 63, 64, 70, 71],
         [2] = [52],
         [3] = [16, 17, 18, 19, 72, 80, 81, 82, 83],
+        [4] = [110, 111, 112, 113],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
@@ -53,7 +54,8 @@ public sealed class CommandTableTests
     [InlineData(VersionFields.Lock, CommandLevel.Fields)]
     [InlineData(VersionFields.Access, CommandLevel.Fields)]
     [InlineData(VersionFields.Encryption, CommandLevel.Fields)]
-    [InlineData(VersionFields.Encryption + 1, CommandLevel.Newest)]
+    [InlineData(VersionFields.SourceId, CommandLevel.Imports)]
+    [InlineData(VersionFields.SourceId + 1, CommandLevel.Newest)]
     [InlineData(VersionFields.Rename + 1, CommandLevel.Newest)]
     public void A_command_that_carries_a_field_needs_the_level_of_that_field(int number, int level)
     {

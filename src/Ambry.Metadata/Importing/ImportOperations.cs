@@ -1,0 +1,112 @@
+using Ambry.Metadata.Commands;
+using Ambry.Metadata.Operations;
+using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
+
+namespace Ambry.Metadata.Importing;
+
+/// <summary>
+/// The metadata store's side of an import. A change returns PreconditionFailed if the key is no longer as the caller
+/// read it, if it is marked as changed, or if the fall-back has ended. A fall-back has a random id, and the empty id
+/// stands for none. Thread safe.
+/// </summary>
+public sealed class ImportOperations
+{
+    private readonly ShardSet _shards;
+    private readonly ObjectOperations _objects;
+
+    internal ImportOperations(ShardSet shards, ObjectOperations objects) => (_shards, _objects) = (shards, objects);
+
+    /// <summary>Permanently bars metadata replicas of releases without imports, or returns NotUpgraded.</summary>
+    public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
+        _shards.Settings.RaiseLevelAsync(CommandLevel.Imports, token);
+
+    /// <param name="version">Has an imported number, and the source's id unless it is the null version.</param>
+    /// <param name="replaces">The imported null version that a null version replaces.</param>
+    public ValueTask<ObjectResult> InsertAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        Guid fallback,
+        ObjectVersion version,
+        ObjectVersion? replaces,
+        CancellationToken token) =>
+        _shards.ChangeObjectAsync(
+            bucket,
+            key,
+            new ImportVersionCommand(bucket.Id, key, fallback, version, replaces?.ReferenceId ?? Guid.Empty),
+            token);
+
+    /// <summary>Replaces the tags of an imported version. Without tags, removes it or returns Locked.</summary>
+    public ValueTask<ObjectResult> ReviseAsync(
+        BucketRecord bucket,
+        ObjectKey key,
+        Guid fallback,
+        ObjectVersion version,
+        DateTimeOffset now,
+        IReadOnlyList<KeyValuePair<string, string>>? tags,
+        CancellationToken token) =>
+        _shards.ChangeObjectAsync(
+            bucket,
+            key,
+            new ReviseImportedCommand(bucket.Id, key, fallback, VersionRef.Of(version), version.ReferenceId, now, tags),
+            token);
+
+    public async ValueTask<MetadataError> MarkAsync(
+        BucketRecord bucket, ObjectKey key, Guid fallback, KeyMark mark, CancellationToken token) =>
+        (await _shards.ChangeObjectAsync(bucket, key, new MarkKeyCommand(bucket.Id, key, fallback, mark), token)).Error;
+
+    /// <exception cref="IOException">The shard is unavailable.</exception>
+    public async ValueTask<KeyMark> FindMarkAsync(
+        BucketRecord bucket, ObjectKey key, Guid fallback, CancellationToken token)
+    {
+        IShard shard = _shards.ShardOf(bucket, key);
+        var page = await ShardSet.RequireAsync(shard, new GetQuery(null, StateKeys.KeyMark(bucket.Id, key)), token);
+        if (StoredMark.Decode(page.FirstValue).In(fallback) is not KeyMark.None and var mark)
+        {
+            return mark;
+        }
+
+        // The end removes the marks. For a caller that has not heard of it, no key may return from the source.
+        page = await ShardSet.RequireAsync(shard, new GetQuery(null, StateKeys.EndedFallback(bucket.Id)), token);
+        return page.FirstValue?.Span.SequenceEqual(fallback.ToByteArray(bigEndian: true)) == true
+            ? KeyMark.Changed
+            : KeyMark.None;
+    }
+
+    /// <summary>Ends a fall-back in all shards, and removes its marks. Idempotent.</summary>
+    public async ValueTask<MetadataError> EndFallbackAsync(BucketRecord bucket, Guid fallback, CancellationToken token)
+    {
+        foreach (IShard shard in _shards.ShardsOf(bucket))
+        {
+            CommandOutcome outcome;
+            do
+            {
+                outcome = await _shards.SubmitAsync(shard, new EndFallbackCommand(bucket.Id, fallback), token);
+            }
+            while (outcome is { Error: MetadataError.None, Number: > 0 });
+
+            if (outcome.Error != MetadataError.None)
+            {
+                return outcome.Error;
+            }
+        }
+
+        return MetadataError.None;
+    }
+
+    internal async ValueTask<ObjectResult> FindAsync(
+        BucketRecord bucket, ObjectKey key, string sourceId, CancellationToken token)
+    {
+        var query = new GetQuery(bucket.Id, StateKeys.SourceId(bucket.Id, key, sourceId));
+        var page = await _shards.ShardOf(bucket, key).ReadAsync(query, token);
+        if (page.FirstValue is not { } pointer)
+        {
+            return new ObjectResult(page.Error == MetadataError.None ? MetadataError.NoSuchVersion : page.Error, null);
+        }
+
+        var found = await _objects.FindVersionAsync(bucket, key, new VersionRef(StoredValues.Counter(pointer)), token);
+        return found.Version is null || found.Version.SourceId == sourceId
+            ? found
+            : new ObjectResult(MetadataError.NoSuchVersion, null);
+    }
+}
