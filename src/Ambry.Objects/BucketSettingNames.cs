@@ -1,8 +1,8 @@
 namespace Ambry.Objects;
 
 /// <summary>
-/// The names of bucket settings. The store interprets only <see cref="Versioning"/> and <see cref="Owner"/>; other
-/// values are opaque. A name is never reused.
+/// The names of bucket settings. The store interprets only the values of <see cref="Versioning"/> and
+/// <see cref="Owner"/>. A name is never reused.
 /// </summary>
 public static class BucketSettingNames
 {
@@ -40,4 +40,13 @@ public static class BucketSettingNames
 
     /// <summary>The target of the server access log, as the XML document that S3 returns.</summary>
     public const string Logging = "logging";
+
+    /// <summary>The name of the bucket's incomplete import. Lifecycle rules wait while it is there.</summary>
+    public const string Import = "import";
+
+    /// <summary>The id of the fall-back, while the bucket falls back to its import's source.</summary>
+    public const string Fallback = "fallback";
+
+    /// <summary>Present if the bucket may have versions with a source's ids.</summary>
+    public const string Imported = "imported";
 }

@@ -23,6 +23,13 @@ public interface IObjectStore : IBucketStore
     ValueTask<Outcome<StoredObject>> FindObjectAsync(ObjectPath path, string? versionId, CancellationToken token);
 
     /// <summary>
+    /// Like <see cref="FindObjectAsync"/>, for a caller that builds no new version on the result. The content may then
+    /// still be at the source of an import.
+    /// </summary>
+    ValueTask<Outcome<StoredObject>> FindForReadAsync(ObjectPath path, string? versionId, CancellationToken token) =>
+        FindObjectAsync(path, versionId, token);
+
+    /// <summary>
     /// Replaces all tags of a version in place. Fails as <see cref="FindObjectAsync"/> does; TooLarge for more than 10
     /// tags, names of more than 128 characters, values of more than 256, or a name that is empty or repeated.
     /// </summary>

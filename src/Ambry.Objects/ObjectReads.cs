@@ -24,18 +24,28 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             return StoredObject.OutcomeOf(path, bucket, await metadata.FindObjectAsync(bucket, key, token));
         }
 
-        return VersionIds.TryParse(versionId, out var name)
-            ? StoredObject.OutcomeOf(path, bucket, await FindVersionAsync(bucket, key, name, token))
+        return await FindVersionAsync(bucket, key, versionId, token) is { } found
+            ? StoredObject.OutcomeOf(path, bucket, found)
             : ObjectError.InvalidVersionId;
     }
 
-    public async ValueTask<ObjectResult> FindVersionAsync(
-        BucketRecord bucket, ObjectKey key, VersionName name, CancellationToken token)
+    /// <summary>Null for a malformed id. A source's id may have any form, also that of this store's ids.</summary>
+    public async ValueTask<ObjectResult?> FindVersionAsync(
+        BucketRecord bucket, ObjectKey key, string versionId, CancellationToken token)
     {
-        var found = await metadata.FindVersionAsync(bucket, key, name.Version, token);
-        return found.Version is null || name.Names(found.Version)
-            ? found
-            : new ObjectResult(MetadataError.NoSuchVersion, null);
+        ObjectResult? found = null;
+        if (VersionIds.TryParse(versionId, out var name))
+        {
+            found = await metadata.FindVersionAsync(bucket, key, name.Version, token);
+            if (found.Value.Version is { } version && !name.Names(version))
+            {
+                found = new ObjectResult(MetadataError.NoSuchVersion, null);
+            }
+        }
+
+        return found is null or { Error: MetadataError.NoSuchVersion } && bucket.HasSetting(BucketSettingNames.Imported)
+            ? await metadata.FindImportedAsync(bucket, key, versionId, token)
+            : found;
     }
 
     public async ValueTask<Outcome<ObjectReader>> OpenReadAsync(
@@ -93,6 +103,20 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
         if (record is null)
         {
             return ObjectError.NoSuchBucket;
+        }
+
+        if (query is { VersionIdMarker: { } id, KeyMarker.IsEmpty: false }
+            && record.HasSetting(BucketSettingNames.Imported))
+        {
+            var found = await metadata.FindImportedAsync(record, new ObjectKey(query.KeyMarker), id, token);
+            if (found.Error is not (MetadataError.None or MetadataError.NoSuchVersion))
+            {
+                return ObjectErrorMap.From(found.Error);
+            }
+
+            // A source's id has no place once its version is gone. The key is listed again, so that none is missed.
+            var marker = found.Version is null ? query.VersionMarker : VersionRef.Of(found.Version);
+            query = query with { VersionMarker = marker ?? VersionOrder.AboveAll };
         }
 
         var page = await metadata.ListVersionsAsync(record, query, token);

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Importing;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,7 @@ public sealed class ObjectStore : IObjectStore
     private readonly ObjectRenames _renames;
     private readonly ObjectAppends _appends;
     private readonly MultipartUploads _uploads;
+    private readonly Func<ImportOperations, ObjectImports> _openImports;
 
     /// <param name="options">Null for the defaults.</param>
     /// <param name="quotas">Null if usage cannot be read.</param>
@@ -48,7 +50,11 @@ public sealed class ObjectStore : IObjectStore
         _renames = new ObjectRenames(metadata, ids, clock, locks, shared);
         _appends = new ObjectAppends(metadata, router, ids, clock, locks, pending, sharedParts);
         _uploads = new MultipartUploads(metadata, router, ids, clock, locks, _reads, pending, sharedParts);
+        _openImports = imports => new ObjectImports(metadata, imports, router, ids, locks, pending);
     }
+
+    /// <param name="imports">Of this store's metadata store.</param>
+    public ObjectImports OpenImports(ImportOperations imports) => _openImports(imports);
 
     public ValueTask<Outcome<BucketRecord>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
         _buckets.CreateBucketAsync(request, token);

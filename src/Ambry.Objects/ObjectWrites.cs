@@ -131,24 +131,22 @@ internal sealed class ObjectWrites(
             return ToDeleted(path, bucket, await metadata.DeleteObjectAsync(bucket, key, condition, marker, token));
         }
 
-        if (!VersionIds.TryParse(request.VersionId, out var name))
-        {
-            return ObjectError.InvalidVersionId;
-        }
-
-        if (name.Version.Number is not null)
+        var version = VersionRef.Null;
+        if (request.VersionId != VersionIds.Null)
         {
             // A running store never reuses a version number, so the version found is the one deleted.
-            var found = await reads.FindVersionAsync(bucket, key, name, token);
-            if (found.Version is null)
+            var found = await reads.FindVersionAsync(bucket, key, request.VersionId, token);
+            if (found?.Version is not { } named)
             {
-                return ObjectErrorMap.From(found.Error);
+                return found is { } missed ? ObjectErrorMap.From(missed.Error) : ObjectError.InvalidVersionId;
             }
+
+            version = VersionRef.Of(named);
         }
 
         LockCheck? check = BucketLock.Of(bucket) is null ? null : locks.Check(request.BypassesGovernance);
         return ToDeleted(
-            path, bucket, await metadata.DeleteVersionAsync(bucket, key, name.Version, condition, check, token));
+            path, bucket, await metadata.DeleteVersionAsync(bucket, key, version, condition, check, token));
     }
 
     /// <summary>A delete marker in the result, whether removed or created, is not an error.</summary>

@@ -8,7 +8,7 @@ namespace Ambry.Objects;
 /// <summary>
 /// The text form of a version id: "null", or 32 base64url characters of the version number and reference id. The number
 /// identifies the version, but a store restored from a backup reuses numbers. The reference id keeps a client's old id
-/// from matching, and deleting, a newer version.
+/// from matching, and deleting, a newer version. An imported version shows its source's id, and has this form too.
 /// </summary>
 public static class VersionIds
 {
@@ -21,7 +21,10 @@ public static class VersionIds
     public static string? Format(ObjectVersion version, VersioningMode mode) =>
         version.IsNull && mode == VersioningMode.Off ? null : Format(version);
 
-    public static string Format(ObjectVersion version)
+    public static string Format(ObjectVersion version) => version.SourceId ?? FormatMarker(version);
+
+    /// <summary>The form with the number, from which a listing can resume even if the version is gone.</summary>
+    public static string FormatMarker(ObjectVersion version)
     {
         if (version.IsNull)
         {

@@ -50,9 +50,20 @@ public static class EncryptedContent
         ? PartsOf(version).Sum(part => ContentCipher.StoredBytesOf(part.SizeBytes))
         : version.SizeBytes;
 
-    /// <summary>The separately encrypted parts; a single put is one.</summary>
-    internal static IReadOnlyList<PartSummary> PartsOf(ObjectVersion version) =>
-        version.Parts.Count > 0 ? version.Parts : [new PartSummary(1, version.SizeBytes, null)];
+    /// <summary>
+    /// The separately encrypted parts. A single put is one, and so are the parts of an imported object together, which
+    /// have no salt.
+    /// </summary>
+    internal static IReadOnlyList<PartSummary> PartsOf(ObjectVersion version)
+    {
+        if (version.Parts.Count > 0 && version.Parts[0].Salt is not null)
+        {
+            return version.Parts;
+        }
+
+        PartSummary[] appended = [.. version.Parts.Where(part => part.Salt is not null)];
+        return [new PartSummary(1, version.SizeBytes - appended.Sum(part => part.SizeBytes), null), .. appended];
+    }
 
     private static ObjectContent Encrypt(ObjectContent content, ContentCipher cipher) => content with
     {

@@ -39,7 +39,9 @@ internal sealed class ItemRemover(LifecycleServices services)
         foreach (DueItem[] batch in phases[true].Chunk(_batchItems).Concat(phases[false].Chunk(_batchItems)))
         {
             var present = await services.FindDocumentAsync(bucket, token);
-            if (!present.Span.SequenceEqual(document.Span))
+            if (!present.Span.SequenceEqual(document.Span)
+                || await services.Metadata.FindRecordAsync(bucket.Ref, token) is not { } record
+                || !LifecycleServices.AppliesTo(record))
             {
                 return false;
             }

@@ -24,6 +24,10 @@ public sealed record LifecycleServices(
     /// <summary>Called after each removal, also concurrently.</summary>
     public Action<BucketRecord, DueItem>? OnRemoved { get; init; }
 
+    /// <summary>During an import, rules would judge a key by a part of its versions.</summary>
+    public static bool AppliesTo(BucketRecord bucket) =>
+        bucket.HasSetting(BucketSettingNames.Lifecycle) && !bucket.HasSetting(BucketSettingNames.Import);
+
     /// <summary>The bucket's present lifecycle document; empty if it has none or was deleted.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> FindDocumentAsync(BucketRecord bucket, CancellationToken token) =>
         await Metadata.FindRecordAsync(bucket.Ref, token) is { } present

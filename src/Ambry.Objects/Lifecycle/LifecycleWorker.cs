@@ -43,7 +43,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
         _finished.IntersectWith(buckets);
         int slices = 0;
-        foreach (var bucket in buckets.Where(b => b.HasSetting(BucketSettingNames.Lifecycle) && !_finished.Contains(b)))
+        foreach (var bucket in buckets.Where(b => LifecycleServices.AppliesTo(b) && !_finished.Contains(b)))
         {
             try
             {
