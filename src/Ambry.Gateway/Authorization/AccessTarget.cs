@@ -24,6 +24,9 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
 
     public static AccessTarget Unowned(Resource resource) => new(null, BucketAccess.Default, resource);
 
+    /// <summary>See <see cref="ObjectPermissions.NeedsParts"/>.</summary>
+    public bool NeedsParts { get; init; }
+
     public Facts ToFacts(IRequestContext? context, bool isUpload)
     {
         var owner = Bucket?.Owner;
@@ -46,7 +49,9 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
     /// <exception cref="IOException">The look-up failed, which must not pass for an untagged object.</exception>
     public async ValueTask<Outcome<StoredObject>> InspectAsync(IObjectStore store, CancellationToken token)
     {
-        var found = await store.FindObjectAsync(PathOfOwner(), VersionId, token);
+        var found = await (NeedsParts
+            ? store.FindObjectAsync(PathOfOwner(), VersionId, token)
+            : store.FindForReadAsync(PathOfOwner(), VersionId, token));
         return found.Error is ObjectError.None or ObjectError.NoSuchKey or ObjectError.NoSuchVersion
             or ObjectError.DeleteMarker or ObjectError.InvalidVersionId
             ? found

@@ -53,6 +53,7 @@ internal sealed class Authorizer(
 
         if (call.Access.DependsOnObject(call.Caller) && ConcernsExistingObject(call))
         {
+            target = target with { NeedsParts = ObjectPermissions.NeedsParts(call) };
             call.Prefetched = new(call.Prefetched?.Document, await target.InspectAsync(store, call.Aborted));
         }
 

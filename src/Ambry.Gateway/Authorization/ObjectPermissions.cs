@@ -3,6 +3,7 @@ using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
+using Ambry.S3.Operations;
 
 namespace Ambry.Gateway.Authorization;
 
@@ -11,9 +12,13 @@ internal static class ObjectPermissions
 {
     /// <summary>Finds the requested version. If its ACL or tags decided, returns the one that was authorized.</summary>
     public static ValueTask<Outcome<StoredObject>> FindTargetAsync(this IObjectStore store, OperationCall call) =>
-        call.Prefetched?.Target is { } found
-            ? new(found)
-            : store.FindObjectAsync(call.Path, call.VersionId, call.Aborted);
+        call.Prefetched?.Target is { } found ? new(found)
+        : NeedsParts(call) ? store.FindObjectAsync(call.Path, call.VersionId, call.Aborted)
+        : store.FindForReadAsync(call.Path, call.VersionId, call.Aborted);
+
+    /// <summary>A version that is still at the source of an import does not know its parts.</summary>
+    public static bool NeedsParts(OperationCall call) =>
+        call.Operation.Kind == S3OperationKind.GetObjectAttributes || call.Parameter("partNumber") is not null;
 
     /// <summary>Whether a response may show the number of the version's tags.</summary>
     public static bool MayReadTags(OperationCall call, ObjectVersion version)

@@ -21,8 +21,12 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
         var query = ListVersionsQuery.Parse(call.Target.Query);
         VersionRef? marker = query.VersionIdMarker is not { } text ? null
             : VersionIds.TryParse(text, out var name) ? name.Version
+            : call.Approved.HasSetting(BucketSettingNames.Imported) ? null
             : throw VersionHeaders.Invalid(ListVersionsQuery.VersionIdMarkerName, text);
-        var request = new VersionListQuery(query.Prefix, query.Delimiter, query.KeyMarker, marker, query.MaxKeys);
+        var request = new VersionListQuery(query.Prefix, query.Delimiter, query.KeyMarker, marker, query.MaxKeys)
+        {
+            VersionIdMarker = query.VersionIdMarker,
+        };
         var listing = (await store.ListVersionsAsync(call.Bucket, request, call.Aborted)).Require(call);
         query.CheckKeyMarker();
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, ToDocument(call, query, listing));
@@ -42,13 +46,17 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
             query.KeyMarker,
             query.VersionIdMarker,
             next?.Key,
-            next?.Version is { } last ? VersionIds.Format(last) : null,
+            next?.Version is { } last ? MarkerOf(last) : null,
             query.MaxKeys,
             next is not null,
             query.IsUrlEncoded,
             [.. versions],
             [.. listing.Items.Where(item => item.Version is null).Select(item => item.Key)]);
     }
+
+    /// <summary>A version that is still at the source of an import has no reference, and no place here.</summary>
+    private static string MarkerOf(ObjectVersion version) =>
+        version.ReferenceId == Guid.Empty ? VersionIds.Format(version) : VersionIds.FormatMarker(version);
 
     private static XmlVersion Show(VersionListItem item, ObjectVersion version, XmlOwner owner) => new(
         item.Key,

@@ -20,7 +20,7 @@ internal static class LookAhead
             return;
         }
 
-        var found = await store.FindObjectAsync(call.Path, call.Aborted);
+        var found = await store.FindForReadAsync(call.Path, versionId: null, call.Aborted);
         if (found.Error is not (ObjectError.None or ObjectError.NoSuchKey))
         {
             found.Require(call);

@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Auth;
 using Ambry.S3.Errors;
+using Ambry.S3.Names;
 using Ambry.S3.Payload;
 using Ambry.S3.Requests;
 
@@ -23,6 +24,23 @@ internal sealed record ObjectMetadata(
 
     public static ObjectMetadata Read(OperationCall call, int userMetadataBytesMax) =>
         new(StoredClass.Apply(call, WebsiteRedirect.Add(call, ReadSystem(call))), ReadUser(call, userMetadataBytesMax));
+
+    /// <summary>Reads another store's response. The size limits of a request do not apply.</summary>
+    /// <param name="headers">By names of any case.</param>
+    public static ObjectMetadata Adopt(IReadOnlyDictionary<string, string> headers)
+    {
+        var system = SystemHeaders.Append(WebsiteRedirect.HeaderName)
+            .Select(name => KeyValuePair.Create(name, Checked(name, headers.GetValueOrDefault(name, ""))))
+            .Select(pair => pair is ("Content-Type", "") ? new(pair.Key, DefaultContentType) : pair)
+            .Where(pair => pair.Value.Length > 0);
+        var user = headers.Where(pair => pair.Key.StartsWith(UserPrefix, StringComparison.OrdinalIgnoreCase))
+            .Select(pair => KeyValuePair.Create(
+                CheckedName(pair.Key[UserPrefix.Length..]).ToLowerInvariant(),
+                EncodedWords.Decode(Checked(pair.Key, pair.Value))));
+        return new(
+            [.. system, .. StoredClass.Adopt(headers.GetValueOrDefault(StorageClasses.HeaderName))],
+            [.. user.OrderBy(pair => pair.Key, StringComparer.Ordinal)]);
+    }
 
     private static List<KeyValuePair<string, string>> ReadSystem(OperationCall call)
     {

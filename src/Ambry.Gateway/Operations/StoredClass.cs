@@ -26,6 +26,12 @@ internal static class StoredClass
         return StorageClasses.Standard;
     }
 
+    /// <summary>The header for another store's class; none for a class that this store lacks.</summary>
+    public static KeyValuePair<string, string>[] Adopt(string? name) =>
+        name is not (null or StorageClasses.Standard) && StorageClasses.Immediate.Contains(name)
+            ? [new(StorageClasses.HeaderName, name)]
+            : [];
+
     /// <summary>Returns the headers with their storage class replaced by the requested one.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Apply(
         OperationCall call, IReadOnlyList<KeyValuePair<string, string>> headers)
