@@ -29,7 +29,9 @@ public static class OutboundConnections
         if (allowed.Length == 0)
         {
             string fault = url.Scheme == Uri.UriSchemeHttps ? "has no public address" : "is not HTTPS";
-            throw new IOException($"{url.Host} {fault}, and {guard.ListKey} does not list it");
+            throw new IOException(guard.IsListedByCall
+                ? $"{url.Host} has a link-local or reserved address, which {guard.ListKey} cannot be"
+                : $"{url.Host} {fault}, and {guard.ListKey} does not list it");
         }
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -21,9 +21,23 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
             + "2001::/23 2001:db8::/32 2002::/16 3fff::/20").Split(' ').Select(range => IPNetwork.Parse(range)),
     ];
 
+    /// <summary>Link-local and multicast ranges, and the other addresses of clouds' instance metadata.</summary>
+    private static readonly IPNetwork[] NoServers =
+    [
+        .. ("0.0.0.0/8 100.100.100.200/32 168.63.129.16/32 169.254.0.0/16 192.0.0.0/24 224.0.0.0/3 ::/128 "
+            + "64:ff9b::a9fe:0/112 fd00:ec2::/32 fd20:ce::254/128 fe80::/10 ff00::/8")
+            .Split(' ').Select(range => IPNetwork.Parse(range)),
+    ];
+
     private readonly HashSet<string> _privateOrigins = [.. privateOrigins.Select(origin => OriginOf(new Uri(origin)))];
 
     public string ListKey => listKey;
+
+    /// <summary>
+    /// Whether the origins come from an admin call instead of the configuration. They may then be private, but never
+    /// an address from which a cloud hands out the machine's credentials.
+    /// </summary>
+    public bool IsListedByCall { get; init; }
 
     /// <summary>Whether a text is a scheme, a host and an optional port.</summary>
     public static bool IsOrigin(string text) =>
@@ -34,7 +48,9 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
     public bool Allows(Uri url) => url.UserInfo.Length == 0 && (url.Scheme == Uri.UriSchemeHttps || IsListed(url));
 
     public bool Allows(Uri url, IPAddress address) =>
-        IsListed(url) || (url.Scheme == Uri.UriSchemeHttps && IsPublic(Unmap(address)));
+        IsListed(url)
+            ? !IsListedByCall || !NoServers.Any(range => range.Contains(Unmap(address)))
+            : url.Scheme == Uri.UriSchemeHttps && IsPublic(Unmap(address));
 
     public bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url));
 
