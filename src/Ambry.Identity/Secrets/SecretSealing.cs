@@ -43,6 +43,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
 
         await new KmsKeyStore(settings, seal, TimeProvider.System).ResealAsync(ring, token);
         await new SessionStore(settings, seal).ResealAsync(ring, token);
+        await new OutboundSecrets(settings, seal).ResealAsync(ring, token);
         int done = 0;
         for (int round = 0; round < RoundsMax; round++)
         {

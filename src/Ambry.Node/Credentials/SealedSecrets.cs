@@ -39,6 +39,9 @@ internal static class SealedSecrets
             all.Add(new SealedSecret("the key of session tokens", KeyRing.IdOf(sessions), IsBackedUp: false));
         }
 
+        all.AddRange((await OutboundSecrets.ListSealedAsync(settings, token))
+            .Select(secret => new SealedSecret($"the keys of {secret.Name}", secret.RingKeyId, IsBackedUp: false)));
+
         // Rebuilt objects use a default master key that is derived from the ring, and that no setting records.
         if (await settings.FindAsync(RebuiltSetting, token) is not null
             && await SealingRecord.FindAsync(settings, token) is { } sealing)

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Ambry.Metadata;
+
+namespace Ambry.Identity.Secrets;
+
+/// <summary>
+/// The secrets with which the store signs its own requests to other servers. They are sealed whenever those of access
+/// keys are. Every method throws an IOException if the settings are unavailable. Thread safe.
+/// </summary>
+internal sealed class OutboundSecrets(ISystemSettings settings, SecretSeal seal)
+{
+    private const string Prefix = "outbound-secret/";
+
+    /// <summary>The ring key of each sealed secret, by the secret's name.</summary>
+    public static async Task<IEnumerable<(string Name, string RingKeyId)>> ListSealedAsync(
+        ISystemSettings settings, CancellationToken token) =>
+        from setting in await settings.ListAsync(Prefix, token)
+        let box = Parse(setting).Sealed
+        where box is not null
+        select (setting.Name[Prefix.Length..], KeyRing.IdOf(box));
+
+    public async Task PutAsync(string name, string secret, CancellationToken token)
+    {
+        KeyRing? ring = seal.Ring;
+        string? id = seal.IsAlone ? ring?.FirstId : (await SealingRecord.FindAsync(settings, token))?.KeyId;
+        Stored stored = id is null ? new(secret, null)
+            : ring?.Has(id) == true ? new(null, ring.Seal(id, secret, Prefix + name))
+            : throw new IOException($"secrets are sealed with key {id}, which this process does not have: see keyRing");
+        Require(await settings.PutAsync(Prefix + name, JsonSerializer.SerializeToUtf8Bytes(stored), null, token));
+    }
+
+    /// <summary>Null if there is none.</summary>
+    public async Task<string?> FindAsync(string name, CancellationToken token) =>
+        await settings.FindAsync(Prefix + name, token) is not { } setting ? null
+        : TryOpen(setting, seal.Ring) ?? throw new IOException($"the key ring does not open the secret of {name}");
+
+    public async Task DeleteAsync(string name, CancellationToken token) =>
+        Require(await settings.DeleteAsync(Prefix + name, null, token));
+
+    /// <summary>Seals all with the ring's first key. One that is replaced meanwhile has that key already.</summary>
+    public async Task ResealAsync(KeyRing ring, CancellationToken token)
+    {
+        foreach (Setting setting in await settings.ListAsync(Prefix, token))
+        {
+            if (KeyRing.IdOf(Parse(setting).Sealed ?? "") != ring.FirstId && TryOpen(setting, ring) is { } secret)
+            {
+                var stored = new Stored(null, ring.Seal(ring.FirstId, secret, setting.Name));
+                SettingResult result = await settings.PutAsync(
+                    setting.Name, JsonSerializer.SerializeToUtf8Bytes(stored), setting.Version, token);
+                Require(result.Error == MetadataError.PreconditionFailed ? default : result);
+            }
+        }
+    }
+
+    private static Stored Parse(Setting setting) => JsonSerializer.Deserialize<Stored>(setting.Value.Span)!;
+
+    private static string? TryOpen(Setting setting, KeyRing? ring) =>
+        Parse(setting) is var stored && stored.Sealed is { } box ? ring?.TryOpen(box, setting.Name) : stored.Plain;
+
+    private static void Require(SettingResult result)
+    {
+        if (result.Error != MetadataError.None)
+        {
+            throw new IOException($"a secret cannot be stored: {result.Error}");
+        }
+    }
+
+    private sealed record Stored(string? Plain, string? Sealed);
+}
