@@ -1,0 +1,104 @@
+#pragma warning disable RS0030 // These are not the store's files, and the simulator never reads them.
+
+namespace Ambry.Disks;
+
+/// <summary>
+/// Reads a tree of other programs' files. It never follows a symbolic link below its root, so it cannot be led out of
+/// the tree. Paths are relative and separated by '/'. A fault is an <see cref="IOException"/> or an
+/// <see cref="UnauthorizedAccessException"/>. Calls block. Thread safe.
+/// </summary>
+public sealed class PlainFolder(string root)
+{
+    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    /// <summary>The absolute path without symbolic links.</summary>
+    public string Root { get; } = Resolve(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root)));
+
+    /// <summary>Whether this is the other folder or lies below it.</summary>
+    public bool IsWithin(PlainFolder other) =>
+        (Root + '/').StartsWith(other.Root.TrimEnd('/') + '/', StringComparison.Ordinal);
+
+    /// <summary>In no order.</summary>
+    public IEnumerable<PlainEntry> List(string folder) =>
+        new DirectoryInfo(Path.Join(Root, folder)).EnumerateFileSystemInfos("*", Everything).Select(ToEntry);
+
+    /// <summary>Null if the path names nothing, or leads through anything but folders.</summary>
+    public PlainEntry? Find(string path)
+    {
+        PlainEntry? found = new("", PlainKind.Folder, 0, default);
+        string at = Root;
+        foreach (string name in path.Split('/'))
+        {
+            if (found?.Kind != PlainKind.Folder || name is "" or "." or ".." or { Length: > 255 }
+                || name.Contains('\0'))
+            {
+                return null;
+            }
+
+            var file = new FileInfo(at = Path.Join(at, name));
+            found = (int)file.Attributes == -1 ? null : ToEntry(file);
+        }
+
+        return found;
+    }
+
+    public Stream OpenRead(string path)
+    {
+        // A pipe or a device has no size, and opening it could block for ever.
+        if (Find(path) is not { Kind: PlainKind.File } entry)
+        {
+            throw new FileNotFoundException("The file is gone.");
+        }
+
+        if (entry.SizeBytes == 0)
+        {
+            return Stream.Null;
+        }
+
+        string full = Path.Join(Root, path);
+        var file = new FileStream(full, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 0);
+
+        // A folder may have been replaced by a link since it was looked at.
+        if (new FileInfo($"/proc/self/fd/{file.SafeFileHandle.DangerousGetHandle()}").LinkTarget is { } opened
+            && opened != full)
+        {
+            file.Dispose();
+            throw new FileNotFoundException("The file was moved.");
+        }
+
+        return file;
+    }
+
+    private static string Resolve(string path)
+    {
+        if (Path.GetDirectoryName(path) is not { } parent)
+        {
+            return path;
+        }
+
+        var folder = new DirectoryInfo(Path.Join(Resolve(parent), Path.GetFileName(path)));
+        return folder.LinkTarget is null
+            ? folder.FullName
+            : Resolve(Path.TrimEndingDirectorySeparator(folder.ResolveLinkTarget(returnFinalTarget: true)!.FullName));
+    }
+
+    private static PlainEntry ToEntry(FileSystemInfo entry)
+    {
+        // A name that is not UTF-8 is listed, but cannot be looked up.
+        PlainKind kind = (int)entry.Attributes == -1 ? PlainKind.Unreadable
+            : entry.Attributes.HasFlag(FileAttributes.ReparsePoint) ? PlainKind.Link
+            : entry.Attributes.HasFlag(FileAttributes.Directory) ? PlainKind.Folder
+            : PlainKind.File;
+        return new(entry.Name, kind, kind == PlainKind.File ? ((FileInfo)entry).Length : 0, entry.LastWriteTimeUtc);
+    }
+}
+
+public sealed record PlainEntry(string Name, PlainKind Kind, long SizeBytes, DateTimeOffset ModifiedAt);
+
+public enum PlainKind
+{
+    File,
+    Folder,
+    Link,
+    Unreadable,
+}
