@@ -40,7 +40,7 @@ internal static class ResponseReader
 
     public static string? Text(this XElement parent, string name) => parent.Children(name).FirstOrDefault()?.Value;
 
-    private static XElement? TryParse(byte[] body)
+    public static XElement? TryParse(byte[] body)
     {
         try
         {

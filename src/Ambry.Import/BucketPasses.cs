@@ -1,0 +1,129 @@
+using Ambry.Import.Copying;
+using Ambry.Import.Sources;
+using Ambry.Metadata;
+using Polly;
+
+namespace Ambry.Import;
+
+/// <summary>
+/// The three walks over a bucket: counting, copying and comparing. Each holds one page of a listing and a bounded
+/// window of keys. Counters advance with the position, so a resumed walk counts nothing twice. One walk at a time.
+/// </summary>
+/// <param name="advance">Receives each finished key, in the order of the listing.</param>
+internal sealed class BucketPasses(
+    ImportServices services, IImportSource source, IImportJob job, ImportOptions options, Func<ObjectKey, Task> advance)
+{
+    private static readonly string[] ArchiveClasses = ["GLACIER", "DEEP_ARCHIVE"];
+
+    private readonly ResiliencePipeline _patiently =
+        Retries.Create(Retries.Patient, StoreException.IsTransient, services.Time).Build();
+
+    private readonly Throttle? _throttle =
+        options.BytesPerSecond > 0 ? new Throttle(options.BytesPerSecond, services.Time) : null;
+
+    /// <summary>Repeats a step while this store is briefly unavailable.</summary>
+    public async Task PatientlyAsync(Func<CancellationToken, Task> step, CancellationToken token) =>
+        await _patiently.ExecuteAsync(async stop => await step(stop), token);
+
+    public async Task CountAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
+    {
+        await foreach (var (key, versions) in ListAsync(bucket, after, token))
+        {
+            job.Add(ImportCounters.Versions, versions.Count);
+            job.Add(ImportCounters.Bytes, versions.Sum(version => version.SizeBytes));
+            job.Add(ImportCounters.Archived, versions.Count(version => ArchiveClasses.Contains(version.StorageClass)));
+            await advance(key);
+        }
+    }
+
+    /// <summary>A version that fails is left to the comparison, which tries it again and reports it.</summary>
+    public async Task CopyAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
+    {
+        KeyCopier copier = await OpenAsync(bucket, token);
+        var work = new KeyWork { Refreshes = true };
+        await OrderedWork.RunAsync(
+            ListAsync(bucket, after, token),
+            options.Parallel,
+            async (group, stop) => new Finished(
+                group.Key,
+                group.Versions.Count,
+                group.Versions.Sum(version => version.SizeBytes),
+                await RepeatAsync(again => copier.CopyAsync(group.Key, group.Versions, work, again), stop)),
+            finished =>
+            {
+                job.Add(ImportCounters.VersionsDone, finished.Versions);
+                job.Add(ImportCounters.BytesDone, finished.Bytes);
+                return ReportAsync(bucket, finished, finished.Outcome.Problems);
+            },
+            token);
+    }
+
+    /// <param name="repairs">Whether missing versions are copied.</param>
+    public async Task CompareAsync(
+        ImportDefinition import, SourceBucket bucket, ObjectKey after, bool repairs, CancellationToken token)
+    {
+        KeyCopier copier = await OpenAsync(bucket, token);
+        var comparer = new KeyComparer(services, copier, import.FallbackSince)
+        {
+            Repairs = repairs,
+            Removes = options.Removes,
+            ReadsContent = options.VerifiesContent,
+        };
+        var here =
+            services.Store.ListByKeyAsync(copier.Pair.Here, new(default, default, after.Bytes, null, 1000), token);
+        await OrderedWork.RunAsync(
+            KeyGroups.JoinAsync(ListAsync(bucket, after, token), here),
+            options.Parallel,
+            async (pair, stop) =>
+            {
+                ObjectKey key = pair.Left?.Key ?? pair.Right!.Key;
+                var state = new KeyState(pair.Left?.Versions ?? [], pair.Right?.Versions ?? []);
+                KeyOutcome outcome = await RepeatAsync(again => comparer.CompareAsync(key, state, again), stop);
+                return new Finished(key, state.Source.Count, 0, outcome);
+            },
+            finished =>
+            {
+                job.Add(ImportCounters.Compared, finished.Versions);
+                job.Add(ImportCounters.Extra, finished.Outcome.Extra);
+                return ReportAsync(bucket, finished, finished.Outcome.Missing.Concat(finished.Outcome.Problems));
+            },
+            token);
+    }
+
+    private IAsyncEnumerable<KeyGroup<SourceVersion>> ListAsync(
+        SourceBucket bucket, ObjectKey after, CancellationToken token) =>
+        source.ListAsync(bucket, new SourceQuery(After: after), token).ByKeyAsync();
+
+    private async Task<KeyCopier> OpenAsync(SourceBucket bucket, CancellationToken token)
+    {
+        BucketRecord here = (await services.Store.FindBucketAsync(bucket.Name, token)).Require();
+        return new KeyCopier(services, new BucketPair(source, bucket, here) { Throttle = _throttle });
+    }
+
+    private async Task<KeyOutcome> RepeatAsync(Func<CancellationToken, Task<KeyOutcome>> work, CancellationToken token)
+    {
+        try
+        {
+            return await _patiently.ExecuteAsync(async stop => await work(stop), token);
+        }
+        catch (IOException fault) when (StoreException.IsTransient(fault))
+        {
+            // The walk around this key would otherwise be repeated as often.
+            throw new TimeoutException(fault.Message, fault);
+        }
+    }
+
+    private Task ReportAsync(SourceBucket bucket, Finished finished, IEnumerable<string> problems)
+    {
+        job.Add(ImportCounters.Copied, finished.Outcome.Copied);
+        foreach (string problem in problems)
+        {
+            job.Fail($"{bucket.Name}/{problem}");
+        }
+
+        // The position is one in the source's order, so a key that is only here does not move it.
+        return finished.Versions > 0 ? advance(finished.Key) : Task.CompletedTask;
+    }
+
+    private sealed record Finished(ObjectKey Key, int Versions, long Bytes, KeyOutcome Outcome);
+}

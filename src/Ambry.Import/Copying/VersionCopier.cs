@@ -1,0 +1,162 @@
+using Ambry.Gateway.Encryption;
+using Ambry.Gateway.InProcess;
+using Ambry.Import.Sources;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Protocol;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Import.Copying;
+
+/// <summary>A bucket at its source and here. Immutable.</summary>
+internal sealed record BucketPair(IImportSource Source, SourceBucket There, BucketRecord Here)
+{
+    /// <summary>The id of the bucket's fall-back; empty for none.</summary>
+    public Guid Fallback { get; } =
+        Here.Settings.TryGetValue(BucketSettingNames.Fallback, out var id)
+            ? new Guid(id.Span, bigEndian: true)
+            : default;
+
+    public Throttle? Throttle { get; init; }
+}
+
+/// <summary>
+/// Copies one version with all its attributes. It throws <see cref="SourceException"/> if the version cannot be copied
+/// or either side has changed, and <see cref="StoreException"/> if this store fails. Thread safe.
+/// </summary>
+internal sealed class VersionCopier(ImportServices services, BucketPair pair)
+{
+    /// <summary>A version is stored in one piece. Encryption adds less than a thousandth.</summary>
+    public const long SizeBytesMax = (long)BlobLimits.MaxContentBytes * BlobLimits.MaxListedBlobs / 1000 * 999;
+
+    /// <summary>Throws unless a change of this store has succeeded.</summary>
+    public static void Require(ObjectError error)
+    {
+        if (error != ObjectError.None)
+        {
+            throw error switch
+            {
+                ObjectError.PreconditionFailed or ObjectError.NoSuchVersion => SourceException.Changed(),
+                ObjectError.Locked => SourceException.Refused("a lock protects the version here"),
+                ObjectError.TooLarge => SourceException.Refused("its tags exceed S3's limits"),
+                ObjectError.BucketQuotaExceeded or ObjectError.OwnerQuotaExceeded =>
+                    SourceException.Refused("it exceeds a quota here"),
+                _ => new StoreException(error),
+            };
+        }
+    }
+
+    /// <param name="replaces">The imported null version that a null version replaces.</param>
+    public async Task CopyAsync(SourceVersion version, ulong number, ObjectVersion? replaces, CancellationToken token)
+    {
+        if (version.Key.Span.Length is 0 or > ObjectKey.MaxBytes || version.SizeBytes > SizeBytesMax
+            || version.Id?.Length > ObjectKey.MaxBytes)
+        {
+            throw SourceException.Refused("its key or version id exceeds 1,024 bytes, or its size 390 GiB");
+        }
+
+        var imported = new ImportedVersion(number, version.Id, version.LastModified, Put: null) { Replaces = replaces };
+        if (version.IsMarker)
+        {
+            Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
+            return;
+        }
+
+        // Some stores have ETags that only look like an MD5. Damage on the way would not be the same twice.
+        if (await TryCopyAsync(version, imported, before: null, token) is { } computed)
+        {
+            await TryCopyAsync(version, imported, computed, token);
+        }
+    }
+
+    /// <summary>A version as it would be stored, without a blob. Its envelope opens, and encrypts nothing.</summary>
+    public async Task<ObjectVersion> DescribeAsync(SourceVersion version, CancellationToken token)
+    {
+        await using SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: false, token);
+        var content = new ObjectContent(Stream.Null, 0, () => DigestOf(version.ETag, opened));
+        var imported = new ImportedVersion(
+            VersionOrder.ImportedFrom, version.Id, version.LastModified, await ToRequestAsync(opened, content, token));
+        return imported.Describe(pair.Here.Owner) with { SizeBytes = version.SizeBytes };
+    }
+
+    private static ContentDigest DigestOf(string etag, SourceObject opened) =>
+        new(etag, opened.Checksum is { } checksum ? [checksum] : []);
+
+    /// <summary>Returns the computed ETag if that differs from the source's, and nothing was stored.</summary>
+    private async Task<string?> TryCopyAsync(
+        SourceVersion version, ImportedVersion imported, string? before, CancellationToken token)
+    {
+        await using SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: true, token);
+        version = version.ETag.Length > 0 ? version : version with { ETag = opened.ETag ?? "" };
+        bool isCheckable = !opened.Headers.ContainsKey(S3Objects.EncryptionHeader)
+            && (version.ETag.Length == 32 || opened.Parts.Count > 0);
+        await using var content = new CheckedContent(
+            opened.Content,
+            version.SizeBytes,
+            opened.Parts,
+            etag => !isCheckable || etag == before || etag.Equals(version.ETag, StringComparison.OrdinalIgnoreCase),
+            pair.Throttle,
+            services.Metrics);
+        var body = new ObjectContent(
+            content, version.SizeBytes, () => DigestOf(version.ETag.Length > 0 ? version.ETag : content.ETag!, opened));
+        imported = imported with { Put = await ToRequestAsync(opened, body, token), Parts = opened.Parts };
+        try
+        {
+            Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
+            return null;
+        }
+        catch (SourceException) when (content.IsRejected && before is null)
+        {
+            return content.ETag;
+        }
+    }
+
+    private async Task<PutObjectRequest> ToRequestAsync(
+        SourceObject opened, ObjectContent content, CancellationToken token)
+    {
+        bool canLock = BucketLock.Of(pair.Here) is not null;
+        if (!canLock && opened.Labels.Lock != default)
+        {
+            throw SourceException.Refused("it is locked, and the bucket here has no object lock");
+        }
+
+        try
+        {
+            var request = ForeignObjects.ToRequest(pair.Here.Owner, content, opened.Headers) with
+            {
+                Tags = opened.Labels.Tags ?? [],
+                Fields = canLock ? opened.Labels.Lock.AddTo([]) : [],
+            };
+            return await FindEnvelopeAsync(opened.Headers, token) is { } envelope
+                ? await services.Keys.EncryptAsync(request, envelope, token)
+                : request;
+        }
+        catch (S3Exception refusal)
+        {
+            throw SourceException.Refused($"this store refuses it: {refusal.Message.TrimEnd('.')}");
+        }
+    }
+
+    /// <summary>
+    /// A plain object stays plain, unless only the bucket here has a default: an operator has asked for it.
+    /// </summary>
+    private async Task<Envelope?> FindEnvelopeAsync(
+        IReadOnlyDictionary<string, string> headers, CancellationToken token)
+    {
+        const string Name = S3Objects.EncryptionHeader;
+        Envelope? envelope = ImportKeys.ToEnvelope(
+            headers.GetValueOrDefault(Name),
+            headers.GetValueOrDefault(Name + "-aws-kms-key-id"),
+            headers.GetValueOrDefault(Name + "-bucket-key-enabled") == "true");
+        if (envelope is not null || pair.There.HasDefaultEncryption
+            || await services.Store.FindBucketSettingAsync(pair.Here, BucketSettingNames.Encryption, token)
+                is not { } stored)
+        {
+            return envelope;
+        }
+
+        var usual = EncryptionConfiguration.Parse(stored);
+        return ImportKeys.ToEnvelope(usual.Algorithm, usual.KeyId, usual.HasBucketKey == true);
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Ambry.Identity.Secrets;
+using Ambry.Import.Sources;
+using Ambry.Metadata;
+using Ambry.S3.Client;
+
+namespace Ambry.Import;
+
+/// <summary>An import that is not complete. Layout: docs/formats.md, "Imports". Immutable.</summary>
+/// <param name="From">An origin, or the absolute path of a folder.</param>
+internal sealed record ImportDefinition(string Name, string From)
+{
+    /// <summary>No bucket has this name.</summary>
+    public const string Users = "the users";
+
+    /// <summary>The bucket that a whole folder is.</summary>
+    public string? Into { get; init; }
+
+    public string? Authority { get; init; }
+
+    /// <summary>Differs for each start, so that gateways notice new keys.</summary>
+    public Guid Start { get; init; }
+
+    /// <summary>The buckets that were set up here.</summary>
+    public IReadOnlyList<SourceBucket> Buckets { get; init; } = [];
+
+    /// <summary>
+    /// The buckets, and <see cref="Users"/>, whose last run has not ended without problems. A comparison of versions
+    /// would not notice a missing bucket, setting or user.
+    /// </summary>
+    public IReadOnlyList<string> Unsettled { get; init; } = [];
+
+    /// <summary>The id of the fall-back; empty for none.</summary>
+    public Guid Fallback { get; init; }
+
+    public DateTimeOffset? FallbackSince { get; init; }
+
+    /// <summary>Whether the users have arrived. During a fall-back they are managed here from then on.</summary>
+    public bool HasUsers { get; init; }
+
+    /// <summary>Whether the import is being removed, so that a comparison would no longer be right.</summary>
+    public bool IsEnding { get; init; }
+}
+
+/// <summary>Keeps the imports in the system settings. Every fault is an IOException. Thread safe.</summary>
+internal sealed class ImportCatalog(ISystemSettings settings, OutboundSecrets secrets)
+{
+    private const string Prefix = "import/";
+
+    public async Task<ImportDefinition?> FindAsync(string name, CancellationToken token) =>
+        await settings.FindAsync(Prefix + name, token) is { } setting ? Parse(setting) : null;
+
+    public async Task<IEnumerable<ImportDefinition>> ListAsync(CancellationToken token) =>
+        (await settings.ListAsync(Prefix, token)).Select(Parse);
+
+    public async Task<S3Keys?> FindKeysAsync(string name, CancellationToken token) =>
+        await secrets.FindAsync(Prefix + name, token) is { } json ? JsonSerializer.Deserialize<S3Keys>(json) : null;
+
+    public Task PutKeysAsync(string name, S3Keys? keys, CancellationToken token) => keys is null
+        ? secrets.DeleteAsync(Prefix + name, token)
+        : secrets.PutAsync(Prefix + name, JsonSerializer.Serialize(keys), token);
+
+    /// <summary>Changes a definition atomically. Null stands for none; removing one removes its keys.</summary>
+    public async Task<ImportDefinition?> ChangeAsync(
+        string name, Func<ImportDefinition?, ImportDefinition?> change, CancellationToken token)
+    {
+        Setting? stored = await settings.FindAsync(Prefix + name, token);
+        ImportDefinition? next = change(stored is null ? null : Parse(stored));
+        if (next is null)
+        {
+            await secrets.DeleteAsync(Prefix + name, token);
+        }
+
+        SettingResult result = next is null
+            ? await settings.DeleteAsync(Prefix + name, stored?.Version, token)
+            : await settings.PutAsync(
+                Prefix + name, JsonSerializer.SerializeToUtf8Bytes(next), stored?.Version ?? 0, token);
+        result.Error.Require();
+        return next;
+    }
+
+    private static ImportDefinition Parse(Setting setting) =>
+        JsonSerializer.Deserialize<ImportDefinition>(setting.Value.Span)!;
+}

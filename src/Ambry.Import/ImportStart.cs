@@ -1,0 +1,150 @@
+using System.Text.RegularExpressions;
+using Ambry.Import.Sources;
+using Ambry.S3.Client;
+
+namespace Ambry.Import;
+
+/// <summary>
+/// Checks and records a new run of an import. A refusal is a <see cref="SourceException"/>. Thread safe.
+/// </summary>
+internal sealed partial class ImportStart(ImportServices services)
+{
+    private const int NameLengthMax = 64;
+
+    /// <summary>Returns the name of an import, by default one that is made of its source.</summary>
+    public static string NameOf(string? name, string from)
+    {
+        if (name is not null)
+        {
+            return name.Length is > 0 and <= NameLengthMax && name[0] != '.' && !NotInName().IsMatch(name)
+                ? name
+                : throw SourceException.Refused($"a name has up to {NameLengthMax} letters, digits, '.', '_' and '-'");
+        }
+
+        string text = SourceOpener.IsFolder(from) ? Path.GetFileName(Path.TrimEndingDirectorySeparator(from))
+            : Uri.TryCreate(from, UriKind.Absolute, out Uri? url) ? $"{url.IdnHost}-{url.Port}"
+            : "";
+        text = NotInName().Replace(text, "-");
+        return text[^Math.Min(text.Length, NameLengthMax)..].Trim('.', '-') is { Length: > 0 } made ? made : "import";
+    }
+
+    /// <summary>Asks the source, and returns the buckets of the run.</summary>
+    /// <param name="wanted">Empty for all.</param>
+    public async Task<IReadOnlyList<string>> ProbeAsync(
+        ImportDefinition import, S3Keys? keys, IReadOnlyList<string> wanted, CancellationToken token)
+    {
+        if (import.Into is not null && !SourceOpener.IsFolder(import.From))
+        {
+            throw SourceException.Refused("only a folder can be imported into a bucket of another name");
+        }
+
+        using IImportSource source = services.Sources.Open(import, keys, isPatient: false);
+        IReadOnlyDictionary<string, DateTimeOffset?> there;
+        try
+        {
+            there = await source.ListBucketsAsync(token);
+        }
+        catch (SourceException fault)
+            when (fault.Fault == SourceFault.Refused && source is S3Source && wanted.Count > 0)
+        {
+            // Keys for single buckets often may not list all.
+            await ListEachAsync(source, wanted, token);
+            return [.. wanted.Distinct()];
+        }
+
+        // A folder's bucket is a path, which must be one of its subfolders.
+        if (source is FolderSource && wanted.FirstOrDefault(name => !there.ContainsKey(name)) is { } unknown)
+        {
+            throw SourceException.Refused($"the folder has no bucket '{unknown}'");
+        }
+
+        await ListEachAsync(source, wanted.Except(there.Keys), token);
+        if (await IsThisStoreAsync(source, there, token))
+        {
+            throw SourceException.Refused("the source is this store");
+        }
+
+        return wanted.Count > 0 ? [.. wanted.Distinct()]
+            : there.Count > 0 ? [.. there.Keys.Order(StringComparer.Ordinal)]
+            : throw SourceException.Refused("the source shows no bucket");
+    }
+
+    /// <summary>Stores an import, or gives an incomplete one its new address and keys. A fall-back stays on.</summary>
+    public async Task RecordAsync(ImportDefinition asked, S3Keys? keys, bool hasOwnName, CancellationToken token)
+    {
+        if (Check(await services.Catalog.FindAsync(asked.Name, token)) is { FallbackSince: not null } serving)
+        {
+            // Clients depend on these keys at once.
+            using IImportSource source = services.Sources.Open(asked, keys, isPatient: false);
+            await ListEachAsync(source, serving.Buckets.Select(bucket => bucket.Name), token);
+        }
+
+        (await services.Metadata.Imports.RequireUpgradeAsync(token)).Require();
+
+        // A job resumes only in a store that has its identity, and a new store gets that with its first object.
+        await services.Metadata.GetIdentityAsync(token);
+        await services.Catalog.PutKeysAsync(asked.Name, keys, token);
+        await services.Catalog.ChangeAsync(
+            asked.Name,
+            old => Check(old) is null ? asked : old! with
+            {
+                From = asked.From,
+                Into = asked.Into,
+                Authority = asked.Authority,
+                Start = asked.Start,
+                Unsettled = [.. old.Unsettled.Union(asked.Unsettled)],
+                Fallback = old.Fallback == default ? asked.Fallback : old.Fallback,
+                FallbackSince = old.FallbackSince ?? asked.FallbackSince,
+            },
+            token);
+
+        ImportDefinition? Check(ImportDefinition? old) =>
+            old?.IsEnding == true ? throw SourceException.Refused($"the import {old.Name} is ending; finish it first")
+            : old is not null && (old.Into != asked.Into || (old.From != asked.From && !hasOwnName))
+                ? throw SourceException.Refused($"the import {old.Name} has another source or target; give a name")
+            : old;
+    }
+
+    private static async Task ListEachAsync(IImportSource source, IEnumerable<string> buckets, CancellationToken token)
+    {
+        foreach (string name in buckets)
+        {
+            try
+            {
+                _ = await source.ListAsync(new(name, false, false, false), new(FirstPage: 1), token).AnyAsync(token);
+            }
+            catch (SourceException fault)
+            {
+                throw new SourceException(fault.Fault, $"{name}: {fault.Message}");
+            }
+        }
+    }
+
+    /// <summary>
+    /// A store that fell back to itself would ask itself without end. S3 shows times to the second, so a bucket of the
+    /// same name and age is only a hint; a new bucket that appears at the source is the proof.
+    /// </summary>
+    private async Task<bool> IsThisStoreAsync(
+        IImportSource source, IReadOnlyDictionary<string, DateTimeOffset?> there, CancellationToken token)
+    {
+        string probe = $"import-probe-{services.Ids.NextId():N}";
+        if (!(await services.Metadata.ListBucketsAsync(token)).Any(here =>
+                there.GetValueOrDefault(here.Name)?.ToUnixTimeSeconds() == here.CreatedAt.ToUnixTimeSeconds())
+            || await services.Gateway.RootBuckets.EnsureAsync(probe, policy: null, token) is not null)
+        {
+            return false;
+        }
+
+        try
+        {
+            return (await source.ListBucketsAsync(token)).ContainsKey(probe);
+        }
+        finally
+        {
+            await services.Store.DeleteBucketAsync(probe, CancellationToken.None);
+        }
+    }
+
+    [GeneratedRegex("[^A-Za-z0-9._-]")]
+    private static partial Regex NotInName();
+}

@@ -1,0 +1,78 @@
+using Ambry.Gateway.Documents;
+using Ambry.Metadata;
+
+namespace Ambry.Import.Sources;
+
+/// <summary>
+/// A store that an import reads, and never changes. Every fault is a <see cref="SourceException"/>. Thread safe.
+/// </summary>
+internal interface IImportSource : IDisposable
+{
+    /// <summary>The names, each with its time of creation.</summary>
+    Task<IReadOnlyDictionary<string, DateTimeOffset?>> ListBucketsAsync(CancellationToken token);
+
+    Task<SourceSettings> ReadSettingsAsync(string bucket, CancellationToken token);
+
+    /// <summary>Lists by key, and the versions of a key newest first. Not every store sorts keys as bytes.</summary>
+    IAsyncEnumerable<SourceVersion> ListAsync(SourceBucket bucket, SourceQuery query, CancellationToken token);
+
+    /// <summary>All versions of one key, newest first.</summary>
+    Task<IReadOnlyList<SourceVersion>> ListKeyAsync(SourceBucket bucket, ObjectKey key, CancellationToken token);
+
+    /// <param name="withContent">False leaves out the content and the parts.</param>
+    Task<SourceObject> OpenAsync(SourceBucket bucket, SourceVersion version, bool withContent, CancellationToken token);
+
+    /// <summary>Reads the attributes that can change without a new version.</summary>
+    Task<SourceLabels> ReadLabelsAsync(SourceBucket bucket, SourceVersion version, CancellationToken token);
+
+    Task<Stream> OpenRangeAsync(
+        SourceBucket bucket, SourceVersion version, long offset, long length, CancellationToken token);
+}
+
+/// <param name="HasVersions">Whether it must be listed by versions.</param>
+internal sealed record SourceBucket(string Name, bool HasVersions, bool HasLock, bool HasDefaultEncryption)
+{
+    /// <summary>Whether the source is SeaweedFS; see <see cref="SeaweedVersions"/>.</summary>
+    public bool IsSeaweed { get; init; }
+}
+
+/// <summary>The settings of a bucket, as this store takes them.</summary>
+internal sealed record SourceSettings(SourceBucket Bucket)
+{
+    /// <summary>In the order in which they are set.</summary>
+    public List<(BucketDocumentKind Kind, string Text)> Documents { get; } = [];
+
+    public bool IsMinio { get; init; }
+
+    public List<string> Notes { get; } = [];
+
+    public List<string> Problems { get; } = [];
+}
+
+/// <param name="After">Lists the keys after this one.</param>
+/// <param name="IsCurrentOnly">Lists only the current objects, without their ids.</param>
+/// <param name="FirstPage">The entries that the caller expects to read.</param>
+internal sealed record SourceQuery(
+    ObjectKey Prefix = default,
+    ObjectKey Delimiter = default,
+    ObjectKey After = default,
+    bool IsCurrentOnly = false,
+    int FirstPage = 1000);
+
+/// <param name="Tags">Null if the source has no tags at all.</param>
+internal sealed record SourceLabels(IReadOnlyList<KeyValuePair<string, string>>? Tags, ObjectLock Lock);
+
+/// <summary>An opened version. Must be disposed.</summary>
+/// <param name="Headers">As S3's response to a GET has them, by names of any case.</param>
+internal sealed record SourceObject(IReadOnlyDictionary<string, string> Headers, SourceLabels Labels, Stream Content)
+    : IAsyncDisposable
+{
+    public IReadOnlyList<PartSummary> Parts { get; init; } = [];
+
+    public ObjectChecksum? Checksum { get; init; }
+
+    /// <summary>For a version that is listed without one; null if the source has none.</summary>
+    public string? ETag { get; init; }
+
+    public ValueTask DisposeAsync() => Content.DisposeAsync();
+}

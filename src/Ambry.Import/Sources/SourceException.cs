@@ -1,0 +1,24 @@
+namespace Ambry.Import.Sources;
+
+/// <summary>A source did not supply something. A client of a fall-back gets 503 for it.</summary>
+/// <param name="message">A clause for an operator, without secrets.</param>
+internal sealed class SourceException(SourceFault fault, string message) : IOException(message)
+{
+    public SourceFault Fault { get; } = fault;
+
+    public static SourceException Refused(string message) => new(SourceFault.Refused, message);
+
+    public static SourceException Changed() => new(SourceFault.Changed, "it changed at the source while it was read");
+}
+
+internal enum SourceFault
+{
+    /// <summary>This object or bucket cannot be imported; others may be.</summary>
+    Refused,
+
+    /// <summary>The version is no longer as it was listed.</summary>
+    Changed,
+
+    /// <summary>The source stayed away, or no longer takes the keys.</summary>
+    Unavailable,
+}

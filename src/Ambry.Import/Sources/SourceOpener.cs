@@ -1,0 +1,86 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Ambry.Disks;
+using Ambry.Network;
+using Ambry.S3.Client;
+
+namespace Ambry.Import.Sources;
+
+/// <summary>
+/// Opens the source of an import, behind the outbound guard or within the allowed folders. Immutable.
+/// </summary>
+/// <param name="folders">The trees that the configuration allows.</param>
+internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider time)
+{
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>For the calls that have no shorter limit of their own.</summary>
+    private static readonly TimeSpan HeadersLimit = TimeSpan.FromMinutes(3);
+
+    public static bool IsFolder(string from) => Path.IsPathFullyQualified(from);
+
+    /// <param name="keys">Null for a folder or a public source.</param>
+    /// <param name="isPatient">False if a client waits for the answers.</param>
+    /// <exception cref="SourceException">The definition names no source that may be read.</exception>
+    public IImportSource Open(ImportDefinition import, S3Keys? keys, bool isPatient)
+    {
+        if (IsFolder(import.From))
+        {
+            return OpenFolder(import);
+        }
+
+        if (!OutboundGuard.IsOrigin(import.From))
+        {
+            throw SourceException.Refused(
+                "the source must be an absolute path, or an address without a path such as https://minio.example:9000");
+        }
+
+        X509ChainPolicy? trust = import.Authority is { } pem ? Trust(pem) : null;
+        var guard = new OutboundGuard([import.From], "the source of an import") { IsListedByCall = true };
+        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, ConnectLimit);
+        handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8;
+        handler.SslOptions.CertificateChainPolicy = trust;
+        var http = new HttpClient(handler) { Timeout = HeadersLimit };
+        return new S3Source(http, new S3Calls(new S3Client(http, new Uri(import.From), keys, time), isPatient, time));
+    }
+
+    private static X509ChainPolicy Trust(string pem)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        try
+        {
+            policy.CustomTrustStore.ImportFromPem(pem.TrimStart('\uFEFF'));
+        }
+        catch (CryptographicException fault)
+        {
+            throw SourceException.Refused($"the source's authority is damaged: {fault.Message.TrimEnd('.')}");
+        }
+
+        return policy.CustomTrustStore.Count > 0
+            ? policy
+            : throw SourceException.Refused("the source's authority has no PEM certificate");
+    }
+
+    private FolderSource OpenFolder(ImportDefinition import)
+    {
+        try
+        {
+            var folder = new PlainFolder(import.From);
+            return folders.Any(allowed => folder.IsWithin(new PlainFolder(allowed)))
+                ? new FolderSource(folder, import.Into)
+                : throw SourceException.Refused(
+                    "the server may not read this folder; start it with --import-folder, or list it in import.folders");
+        }
+        catch (Exception fault) when (
+            fault is UnauthorizedAccessException or ArgumentException or (IOException and not SourceException))
+        {
+            throw SourceException.Refused($"the folder cannot be opened: {fault.Message.TrimEnd('.')}");
+        }
+    }
+}

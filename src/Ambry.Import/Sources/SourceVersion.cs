@@ -1,0 +1,51 @@
+using Ambry.Gateway.InProcess;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Protocol;
+
+namespace Ambry.Import.Sources;
+
+/// <summary>An entry of a source's listing: a version, a delete marker or a common prefix. Immutable.</summary>
+/// <param name="Id">Null for the null version.</param>
+/// <param name="ETag">Without quotes. Empty if it is known only once the version is read, as for a file.</param>
+/// <param name="LastModified">To the millisecond.</param>
+internal sealed record SourceVersion(
+    ObjectKey Key, string? Id, long SizeBytes, string ETag, DateTimeOffset LastModified)
+{
+    /// <summary>It has the form of a multipart ETag, so that no client compares it with the content.</summary>
+    private const string UnknownETag = "00000000000000000000000000000000-1";
+
+    /// <summary>A listing encodes its versions, and only a well-formed id decodes.</summary>
+    private static readonly BlobReference NoBlob = new(new BlobId(default, 0, 0, default, BlobKind.Simple, Guid.Empty));
+
+    public bool IsMarker { get; init; }
+
+    public bool IsPrefix { get; init; }
+
+    public bool IsLatest { get; init; } = true;
+
+    public string? StorageClass { get; init; }
+
+    public static SourceVersion OfPrefix(ObjectKey prefix) => new(prefix, null, 0, "", default) { IsPrefix = true };
+
+    public static DateTimeOffset ToMilliseconds(DateTimeOffset time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(time.ToUnixTimeMilliseconds(), 0));
+
+    /// <summary>Whether a version here is this one. A null version is known only by its attributes.</summary>
+    public bool Matches(ObjectVersion local) =>
+        local.IsDeleteMarker == IsMarker && local.SizeBytes == SizeBytes && local.LastModified == LastModified
+        && (ETag.Length == 0 || local.ETag == ETag);
+
+    /// <summary>The form for a listing. It has no reference id, as it is not stored.</summary>
+    public ObjectVersion ToListed(string owner) =>
+        new ImportedVersion(VersionOrder.ImportedFrom, Id, LastModified, Put: null).Describe(owner) with
+        {
+            Kind = IsMarker ? VersionKind.DeleteMarker : VersionKind.Object,
+            Blob = NoBlob,
+            SizeBytes = SizeBytes,
+            ETag = ETag.Length > 0 || IsMarker ? ETag : UnknownETag,
+            Headers = ForeignObjects.HeadersOfClass(StorageClass),
+        };
+
+    public override string ToString() => Id is null ? $"{Key}" : $"{Key} (version {Id})";
+}

@@ -1,0 +1,46 @@
+using Ambry.Metadata;
+using Ambry.Objects;
+
+namespace Ambry.Import;
+
+/// <summary>This store refused a step of an import. A client of a fall-back gets 503 for it.</summary>
+internal sealed class StoreException(ObjectError error) : IOException(Describe(error))
+{
+    public ObjectError Error { get; } = error;
+
+    /// <summary>Whether a fault of this store, and not of the source, may pass by itself.</summary>
+    public static bool IsTransient(Exception fault) => fault switch
+    {
+        StoreException refusal => refusal.Error is ObjectError.Busy or ObjectError.Unavailable,
+        _ => fault is IOException and not Sources.SourceException,
+    };
+
+    private static string Describe(ObjectError error) => error switch
+    {
+        ObjectError.InsufficientCapacity => "the disks here are full",
+        ObjectError.NotUpgraded => "a metadata replica is down, or runs a release without imports",
+        ObjectError.NoSuchBucket => "the bucket here was deleted",
+        _ => $"this store answers {error}",
+    };
+}
+
+/// <summary>Turns the failures of this store into <see cref="StoreException"/>.</summary>
+internal static class StoreOutcomes
+{
+    public static T Require<T>(this Outcome<T> outcome)
+        where T : class => outcome.Error == ObjectError.None ? outcome.Value! : throw new StoreException(outcome.Error);
+
+    public static void Require(this MetadataError error)
+    {
+        if (error != MetadataError.None)
+        {
+            throw new StoreException(error switch
+            {
+                MetadataError.NotUpgraded => ObjectError.NotUpgraded,
+                MetadataError.Full => ObjectError.InsufficientCapacity,
+                MetadataError.NoSuchBucket => ObjectError.NoSuchBucket,
+                _ => ObjectError.Unavailable,
+            });
+        }
+    }
+}
