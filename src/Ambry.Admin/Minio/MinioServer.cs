@@ -81,15 +81,14 @@ internal static class MinioServer
     private static async Task<object?> SetQuotaAsync(MinioCall call)
     {
         call.Authorize();
-        BucketQuota wanted = call.Read<BucketQuota>();
-        long size = wanted.Size != 0 ? wanted.Size : wanted.Quota;
-        if (size < 0 || wanted.Rate != 0 || wanted.Requests != 0 || wanted.QuotaType is not (null or "" or "hard"))
+        MinioQuota wanted = call.Read<MinioQuota>();
+        if (!wanted.IsHard || wanted.Rate != 0 || wanted.Requests != 0)
         {
             throw MinioErrors.Invalid("A quota is a hard limit on bytes.");
         }
 
         string? objects = (await FindQuotaAsync(call)).Objects?.ToString(CultureInfo.InvariantCulture);
-        string? bytes = size == 0 ? null : size.ToString(CultureInfo.InvariantCulture);
+        string? bytes = wanted.Bytes == 0 ? null : wanted.Bytes.ToString(CultureInfo.InvariantCulture);
         Require((bytes ?? objects) is null
             ? await call.RunAsync(QuotaApi.RemoveForBucket, new RemoveQuotaRequest(call["bucket"]))
             : await call.RunAsync(QuotaApi.SetForBucket, new SetQuotaRequest(call["bucket"], bytes, objects)));
@@ -107,7 +106,4 @@ internal static class MinioServer
     private static T Require<T>(AdminResult<T> result)
         where T : class =>
         result.Value ?? throw MinioErrors.Of($"XMinioAdmin{result.Status}", (int)result.Status, result.Error!.Message);
-
-    /// <param name="Quota">The name of the size in older clients.</param>
-    private sealed record BucketQuota(long Size, long Quota, long Rate, long Requests, string? QuotaType);
 }

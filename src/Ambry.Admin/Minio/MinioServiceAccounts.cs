@@ -230,11 +230,11 @@ internal static class MinioServiceAccounts
         && field.Value.ValueKind != JsonValueKind.Null
         && (field.Value.ValueKind != JsonValueKind.Array || field.Value.GetArrayLength() > 0);
 
-    private static string? CheckName(string? name) => name is null or "" ? null
+    public static string? CheckName(string? name) => name is null or "" ? null
         : name.Length <= NameLengthMax && !name.Any(char.IsControl) ? name
         : throw MinioErrors.Invalid($"A name has at most {NameLengthMax} printable characters.");
 
-    private static string? CheckDescription(string? text) => text is null or "" ? null
+    public static string? CheckDescription(string? text) => text is null or "" ? null
         : (new NewCredential(null, null) { Note = text }).Fault is { } fault ? throw MinioErrors.Invalid(fault)
         : text;
 

@@ -29,7 +29,7 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
         var record = new CredentialRecord(
             wanted.AccessKey ?? "AKIA" + RandomNumberGenerator.GetString(AccessAlphabet, 16),
             wanted.SecretKey ?? RandomNumberGenerator.GetString(SecretAlphabet, 40),
-            IsEnabled: true,
+            wanted.IsEnabled,
             time.GetUtcNow(),
             wanted.Note)
         {

@@ -32,6 +32,8 @@ internal sealed record NewCredential(string? AccessKey, string? SecretKey)
 
     public string Note { get; init; } = "";
 
+    public bool IsEnabled { get; init; } = true;
+
     /// <summary>A one-line validation error; null when the request is valid.</summary>
     public string? Fault
     {

@@ -14,4 +14,7 @@ internal static partial class Log
 
     [LoggerMessage(7552, LogLevel.Warning, "The IAM entities of account {Account} cannot be read: {Reason}")]
     public static partial void AccountUnreadable(ILogger logger, string account, string reason);
+
+    [LoggerMessage(7553, LogLevel.Information, "Import from {Source}: created {Kind} {Name}")]
+    public static partial void EntityImported(ILogger logger, string source, string kind, string name);
 }
