@@ -2,6 +2,7 @@ using Ambry.Admin.Jobs;
 using Ambry.Gateway;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
+using Ambry.Import;
 using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
@@ -57,6 +58,8 @@ internal interface INodeComponents
     NodeKms? Kms { get; }
 
     LifecycleServices? Lifecycle { get; }
+
+    ImportServices? Imports => null;
 
     ConsistencyJobs? Consistency { get; }
 

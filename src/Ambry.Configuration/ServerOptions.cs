@@ -66,6 +66,9 @@ internal sealed record ServerOptions
 
     public IdentitySettings Identity { get; init; } = new();
 
+    /// <summary>The full paths of the trees that an import may read.</summary>
+    public IReadOnlyList<string> ImportFolders { get; init; } = [];
+
     /// <summary>Null when this process does not serve the handle API.</summary>
     public HandleOptions? Handle { get; init; }
 

@@ -7,6 +7,7 @@ using Ambry.Gateway;
 using Ambry.Gateway.AccessLogs;
 using Ambry.Handles;
 using Ambry.Host.Connections;
+using Ambry.Import;
 using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Node.AccessLogs;
@@ -121,6 +122,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         var router = new RouterMetrics(collected._meters);
         Measure(router);
         Measure(new ObjectsMetrics(collected._meters));
+        Measure(new ImportMetrics(collected._meters.Create(ImportMetrics.MeterName)));
         Measure(new BackupMetrics(collected._meters, TimeProvider.System));
         new UsageMetrics(collected._meters).Publish(new UsageReport([new("b", "o", default, new Quota(1, 1))], []));
         Measure(new MetadataMetrics(collected._meters, TimeProvider.System));
@@ -136,6 +138,13 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         _meters.Dispose();
         _folder.Delete(recursive: true);
         return ValueTask.CompletedTask;
+    }
+
+    private static void Measure(ImportMetrics metrics)
+    {
+        metrics.Copied(isDone: true);
+        metrics.Read(1);
+        metrics.FellBack(isDone: true);
     }
 
     private static void Measure(ObjectsMetrics metrics)

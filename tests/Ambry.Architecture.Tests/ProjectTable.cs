@@ -77,6 +77,15 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Gateway, for the rules of bucket settings and encryption; Identity, for sealed secrets and master keys.
+        new(
+            "Import",
+            ["Protocol", "Access", "Disks", "Network", "Metadata", "Objects", "S3", "S3.Client", "Gateway", "Identity"],
+            ["Polly.Core"])
+        {
+            UsesAspNet = true,
+        },
+
         // The components, for their options records and the rules of their values.
         new(
             "Configuration",
@@ -110,7 +119,8 @@ internal static class ProjectTable
             "Admin",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
-                "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api",
+                "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api", "S3.Client",
+                "Import",
             ],
             [])
         {
@@ -133,7 +143,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
-                "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole",
+                "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

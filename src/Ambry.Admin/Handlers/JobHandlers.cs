@@ -53,13 +53,15 @@ internal static class JobHandlers
     /// <param name="plan">Throws <see cref="AdminException"/> to refuse the request.</param>
     public static AdminHandler Starting<TRequest>(
         AdminOperation<TRequest, JobReport> operation, Func<AdminContext, TRequest, JobPlan> plan)
-        where TRequest : class => AdminHandler.Of(operation, async (call, request) =>
-        {
-            (AdminJob? job, string refusal) = await call.Process.Node.Jobs.StartAsync(plan(call, request));
-            return job is null
-                ? AdminError.Conflict(refusal)
-                : new AdminResult<JobReport>(ToReport(job), AdminStatus.Accepted);
-        });
+        where TRequest : class => AdminHandler.Of(operation, (call, request) => StartAsync(call, plan(call, request)));
+
+    public static async Task<AdminResult<JobReport>> StartAsync(AdminContext call, JobPlan plan)
+    {
+        (AdminJob? job, string refusal) = await call.Process.Node.Jobs.StartAsync(plan);
+        return job is null
+            ? AdminError.Conflict(refusal)
+            : new AdminResult<JobReport>(ToReport(job), AdminStatus.Accepted);
+    }
 
     public static JobReport ToReport(AdminJob job)
     {

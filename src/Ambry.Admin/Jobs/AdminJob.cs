@@ -52,6 +52,12 @@ internal sealed class AdminJob(JobRecord record, Func<AdminJob, ValueTask>? onCh
     /// <summary>The number of all findings, including unlisted ones.</summary>
     public int FindingCount => Volatile.Read(ref _findingCount);
 
+    /// <summary>
+    /// Set by a job whose checkpoints are all beyond the one from which it resumed. It then did not cause the crashes
+    /// before that.
+    /// </summary>
+    public bool HasAdvanced { get; set; }
+
     public void Count(string what, long value) => _counters[what] = value;
 
     public long CountOf(string what) => _counters.GetValueOrDefault(what);

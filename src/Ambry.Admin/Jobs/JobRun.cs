@@ -170,12 +170,13 @@ internal sealed class JobRun
 
     private async ValueTask SaveIfDueAsync()
     {
-        if (_time.GetElapsedTime(_savedAt) < SavePeriod)
+        bool isCleared = Job is { HasAdvanced: true, Record.Attempts: > 1 };
+        if (!isCleared && _time.GetElapsedTime(_savedAt) < SavePeriod)
         {
             return;
         }
 
-        if (_time.GetElapsedTime(_begunAt!.Value) >= Probation)
+        if (isCleared || _time.GetElapsedTime(_begunAt!.Value) >= Probation)
         {
             Job.Change(record => record with { Attempts = 1 });
         }

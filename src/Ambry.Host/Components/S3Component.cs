@@ -4,6 +4,8 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
+using Ambry.Import;
+using Ambry.Import.Fallback;
 using Ambry.Metadata;
 using Ambry.Node;
 using Ambry.Node.Credentials;
@@ -62,7 +64,10 @@ internal static class S3Component
             time,
             logs.CreateLogger<ObjectStore>(),
             quotas: metadataStore.Quotas);
-        var gateway = parts.Own(new S3Gateway(objects, setup.Accounts, time, node.Ids, logs, setup.Options));
+        ImportServices imports = ImportComponent.Open(parts, setup, metadataStore, objects);
+        FallbackStore store = parts.Own(new FallbackStore(imports));
+        var gateway = parts.Own(new S3Gateway(store, setup.Accounts, time, node.Ids, logs, setup.Options));
+        imports.Gateway = gateway;
         var garbageCollector = new GarbageCollector(
             metadataStore,
             setup.Router,
@@ -88,7 +93,7 @@ internal static class S3Component
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
         parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval, time, workerLog);
-        return new OpenS3(gateway, query, consistency, lifecycle);
+        return new OpenS3(gateway, query, consistency, lifecycle, imports);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -120,8 +125,17 @@ internal sealed record S3ComponentSetup(
 
     /// <summary>Null until the metadata store is available.</summary>
     public QuerySetup? Query { get; init; }
+
+    /// <summary>Null until the metadata store is available.</summary>
+    public NodeKms? Kms { get; init; }
+
+    public SecretSeal? Seal { get; init; }
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>
 internal sealed record OpenS3(
-    S3Gateway Gateway, QueryEndpoint Query, ConsistencyJobs Consistency, LifecycleServices Lifecycle);
+    S3Gateway Gateway,
+    QueryEndpoint Query,
+    ConsistencyJobs Consistency,
+    LifecycleServices Lifecycle,
+    ImportServices Imports);

@@ -30,6 +30,7 @@ internal sealed class JobHost(ServerNode node, TimeProvider time) : IJobHost
             (ConsistencyJobs.VerifyKind, { } s3) => s3.Consistency.VerifyAsync,
             (ConsistencyJobs.ScanKind, { } s3) => s3.Consistency.ScanGarbageAsync,
             (LifecycleDryRun.Kind, { } s3) => new LifecycleDryRun(s3.Lifecycle).RunAsync,
+            (ImportJobs.Kind, { } s3) => new ImportJobs(s3.Imports, node).RunAsync,
             _ => null,
         };
     }

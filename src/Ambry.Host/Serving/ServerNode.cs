@@ -12,6 +12,7 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Log;
+using Ambry.Import;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Node;
@@ -97,6 +98,8 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     public S3Gateway? S3 => Gateway?.S3?.Gateway;
 
     public LifecycleServices? Lifecycle => Gateway?.S3?.Lifecycle;
+
+    public ImportServices? Imports => Gateway?.S3?.Imports;
 
     public ConsistencyJobs? Consistency => Gateway?.S3?.Consistency;
 
@@ -321,6 +324,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {
             Leads = MetadataStore.Leads,
+            Seal = Seal,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             WaitForStoreAndKeysAsync,
@@ -329,7 +333,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
                 lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
                 QuerySetup query = Secrets.QuerySetupOf(MetadataStore);
-                var late = setup with { Options = options with { Keys = Kms.Service }, Query = query };
+                var late = setup with { Options = options with { Keys = Kms.Service }, Query = query, Kms = Kms };
                 return S3Component.Open(lifetime, late, metadataStore);
             },
             Workers,

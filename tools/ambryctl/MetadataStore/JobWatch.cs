@@ -13,6 +13,11 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
 
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
+    private readonly HashSet<string> _printed = [];
+
+    /// <summary>Words a running job's progress. Its findings are then printed as they come.</summary>
+    public Func<JobReport, string>? Progress { get; init; }
+
     public static string Counters(JobReport job) => string.Join(
         ", ",
         job.Counters.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key} {pair.Value}"));
@@ -44,7 +49,13 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
             if (next?.Id == job.Id)
             {
                 (job, json, answeredAt) = (next, answer.Text, io.Time.GetTimestamp());
-                io.Show($"{job.Kind}: {Counters(job)}");
+                if (Progress is not null && !asJson && !_printed.IsSupersetOf(job.Findings))
+                {
+                    io.Show("");
+                    await PrintFindingsAsync(job);
+                }
+
+                io.Show($"{job.Kind}: {(Progress ?? Counters)(job)}");
                 continue;
             }
 
@@ -75,11 +86,7 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
             return;
         }
 
-        foreach (PlainText finding in job.Findings)
-        {
-            await io.Output.WriteLineAsync($"{finding}");
-        }
-
+        await PrintFindingsAsync(job);
         if (job.FindingCount > job.Findings.Count)
         {
             await io.Output.WriteLineAsync($"and {job.FindingCount - job.Findings.Count} more");
@@ -91,5 +98,14 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
         bool isError = job.State is "failed" or "cancelled" or "interrupted";
         await (isError ? io.Error : io.Output).WriteLineAsync(
             $"{(isError ? "ambryctl: " : "")}{job.Kind}{state}{line}{(counters.Length > 0 ? $" ({counters})" : "")}");
+    }
+
+    private async Task PrintFindingsAsync(JobReport job)
+    {
+        // A job that has resumed finds the lines since its checkpoint again, and perhaps others.
+        foreach (PlainText finding in job.Findings.Where(finding => Progress is null || _printed.Add(finding)))
+        {
+            await io.Output.WriteLineAsync($"{finding}");
+        }
     }
 }

@@ -1,0 +1,49 @@
+using System.Text.Json.Serialization;
+using Ambry.Access;
+
+namespace Ambry.Admin.Api;
+
+/// <summary>Imports from another S3 store or from a folder.</summary>
+public static class ImportApi
+{
+    public const int ParallelDefault = 32;
+
+    public const int ParallelMax = 256;
+
+    public static readonly AdminOperation<StartImportRequest, JobReport> Start = new(
+        "POST /imports",
+        "ambry:StartImport",
+        OperatorRight.Operate,
+        "Checks the source's keys, and starts a job that plans, copies and compares; gateways only.")
+    {
+        Page = "import.md",
+        BodyBytesMax = 1024 * 1024,
+    };
+
+    public static readonly AdminOperation<NoRequest, ImportList> List = new(
+        "GET /imports",
+        "ambry:ListImports",
+        OperatorRight.Read,
+        "Lists the imports that are not complete; gateways only.");
+
+    public static readonly AdminOperation<FinishImportRequest, JobReport> Finish = new(
+        "POST /imports/{name}/finish",
+        "ambry:FinishImport",
+        OperatorRight.Operate,
+        "Starts a job that compares, and ends the import and its fall-back unless something is missing.");
+}
+
+/// <param name="Force">Ends the import without a comparison, and gives up whatever is missing.</param>
+public sealed record FinishImportRequest(string Name, bool Force = false);
+
+public sealed record ImportList(IReadOnlyList<ImportLine> Imports);
+
+/// <param name="FallbackSince">Null unless its buckets fall back to the source.</param>
+/// <param name="Job">Its newest job in this process, without the findings.</param>
+public sealed record ImportLine(
+    string Name, string From, IReadOnlyList<string> Buckets, DateTimeOffset? FallbackSince, JobReport? Job);
+
+[JsonSerializable(typeof(StartImportRequest))]
+[JsonSerializable(typeof(FinishImportRequest))]
+[JsonSerializable(typeof(ImportList))]
+internal sealed partial class ImportJson : JsonSerializerContext;

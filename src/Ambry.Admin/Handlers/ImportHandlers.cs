@@ -1,0 +1,126 @@
+using Ambry.Admin.Api;
+using Ambry.Admin.Jobs;
+using Ambry.Configuration;
+using Ambry.Import;
+using Ambry.Import.Sources;
+using Ambry.Objects;
+using Ambry.S3.Client;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class ImportHandlers
+{
+    private const string NoGateway = "imports run in processes that serve S3: ask a ready gateway";
+
+    public static readonly AdminHandler Start = AdminHandler.Of(ImportApi.Start, async (call, request) =>
+    {
+        try
+        {
+            return await JobHandlers.StartAsync(call, await PlanAsync(call, request));
+        }
+        catch (SourceException refusal)
+        {
+            return AdminError.Invalid(refusal.Message);
+        }
+    });
+
+    public static readonly AdminHandler List = AdminHandler.Of<NoRequest, ImportList>(ImportApi.List, async (call, _) =>
+        new ImportList(
+        [
+            .. (await ServicesOf(call).Catalog.ListAsync(call.Token)).Select(import => new ImportLine(
+                import.Name,
+                import.From,
+                [.. import.Buckets.Select(bucket => bucket.Name)],
+                import.FallbackSince,
+                FindJob(call, import.Name) is { } job ? JobHandlers.ToReport(job) with { Findings = [] } : null)),
+        ]));
+
+    public static readonly AdminHandler Finish = AdminHandler.Of(ImportApi.Finish, async (call, request) =>
+    {
+        ImportServices services = ServicesOf(call);
+        call.Note = request.Force ? "forced" : null;
+        return await services.Catalog.FindAsync(ValidName(request.Name), call.Token) is { } import
+            ? await JobHandlers.StartAsync(
+                call, new ImportJobs(services, call.Process.Node).PlanFinish(import, request.Force))
+            : AdminError.NotFound($"there is no incomplete import '{request.Name}'");
+    });
+
+    private static ImportServices ServicesOf(AdminContext call) =>
+        call.Process.OfGateway(node => node.Imports, NoGateway);
+
+    private static AdminJob? FindJob(AdminContext call, string name) =>
+        call.Process.Node.Jobs.All.FirstOrDefault(job => job.Record.Claim == ImportJobs.ClaimOf(name));
+
+    private static string ValidName(string name) =>
+        name.Length <= 64 ? name : throw new AdminException(AdminError.NotFound("there is no such import"));
+
+    private static async Task<JobPlan> PlanAsync(AdminContext call, StartImportRequest request)
+    {
+        ImportServices services = ServicesOf(call);
+        ImportOptions options = OptionsOf(request);
+        S3Keys? keys = KeysOf(request);
+        var import = new ImportDefinition(ImportStart.NameOf(request.Name, request.From), request.From)
+        {
+            Into = request.Into,
+            Authority = request.Authority,
+            Start = services.Ids.NextId(),
+            Fallback = request.Fallback ? services.Ids.NextId() : default,
+            FallbackSince = request.Fallback ? services.Time.GetUtcNow() : null,
+        };
+        var start = new ImportStart(services);
+        var progress = new ImportProgress(
+            import.Name, options with { Buckets = await start.ProbeAsync(import, keys, options.Buckets, call.Token) });
+        call.Note = $"{import.Name} from {import.From}";
+        var jobs = new ImportJobs(services, call.Process.Node);
+        if (request.DryRun)
+        {
+            return jobs.PlanDryRun(import, keys, progress);
+        }
+
+        if (FindJob(call, import.Name) is { End: null } running)
+        {
+            throw new AdminException(AdminError.Conflict($"not now: the import runs; see GET /jobs?id={running.Id}"));
+        }
+
+        import = import with { Unsettled = progress.Options.ListSubjects() };
+        await start.RecordAsync(import, keys, hasOwnName: request.Name is not null, call.Token);
+        return jobs.Plan(progress);
+    }
+
+    private static S3Keys? KeysOf(StartImportRequest request) => (request.AccessKey, request.SecretKey) switch
+    {
+        (null, null) when request.SessionToken is null => null,
+        ({ Length: > 0 } access, { Length: > 0 } secret)
+            when !(access + request.SessionToken).AsSpan().ContainsAnyExceptInRange('!', '~') =>
+            new S3Keys(access, secret, request.SessionToken),
+        _ => throw SourceException.Refused("the source's access key and secret key need each other, and no blanks"),
+    };
+
+    private static ImportOptions OptionsOf(StartImportRequest request)
+    {
+        long bandwidth = 0;
+        if (request.Bandwidth?.Replace("/s", "", StringComparison.Ordinal) is { } text
+            && (!Quantity.TryParseBytes(text, out bandwidth) || bandwidth < 1024))
+        {
+            throw SourceException.Refused("the bandwidth must be bytes per second from 1KiB, such as 50MiB");
+        }
+
+        IReadOnlyList<string> buckets = request.Buckets ?? [];
+        if (request.Parallel is < 1 or > ImportApi.ParallelMax
+            || buckets.Any(name => string.IsNullOrEmpty(name) || name.Contains('/')))
+        {
+            throw SourceException.Refused($"parallel must be 1 to {ImportApi.ParallelMax}, and a bucket a plain name");
+        }
+
+        // A share of the bandwidth below this rate would miss the deadline of a large object.
+        int parallel = request.Parallel ?? ImportApi.ParallelDefault;
+        return new ImportOptions(
+            buckets,
+            request.Users ?? buckets.Count == 0,
+            request.DryRun,
+            request.Remove,
+            request.VerifyContent,
+            bandwidth,
+            bandwidth == 0 ? parallel : (int)Math.Clamp(bandwidth / ObjectImports.BytesPerSecondMin, 1, parallel));
+    }
+}
