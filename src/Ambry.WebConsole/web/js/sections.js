@@ -2,7 +2,8 @@
 import activity from "./activity/section.js";
 import buckets from "./buckets/section.js";
 import health from "./health/section.js";
+import imports from "./import/section.js";
 import keys from "./keys/section.js";
 import people from "./people/section.js";
 
-export default [buckets, keys, people, activity, health];
+export default [buckets, keys, people, imports, activity, health];

@@ -11,8 +11,8 @@ import { detail, REFRESH, when } from "./parts.js";
 const PROGRESS_REFRESH = 2_000;
 const STATE_KINDS = { running: "info", done: "success", found: "warning", failed: "danger", interrupted: "warning" };
 
-const stateOf = ({ state }) => badge(state === "found" ? "found problems" : state, STATE_KINDS[state]);
-const mayCancel = (job) => job.state === "running" && mayAdmin("DELETE /jobs/{id}");
+export const stateOf = ({ state }) => badge(state === "found" ? "found problems" : state, STATE_KINDS[state]);
+export const mayCancel = (job) => job.state === "running" && mayAdmin("DELETE /jobs/{id}");
 
 /** A counter "x of" is the total of the counter "x". The API calls keys names. */
 function progressOf({ counters, state }) {
@@ -31,13 +31,19 @@ function progressOf({ counters, state }) {
     );
 }
 
-const cancel = (job) =>
-    change("Cancel the job", h("p", `The job '${job.kind}' stops. The work that it has done is not undone.`), {
+/** The arguments of `dialog` or `change`. */
+export const cancelDialog = (job) => [
+    "Cancel the job",
+    h("p", `The job '${job.kind}' stops. The work that it has done is not undone.`),
+    {
         label: "Cancel job",
         cancel: "Keep running",
         danger: true,
         submit: () => admin("DELETE /jobs/{id}", { id: job.id }),
-    });
+    },
+];
+
+const cancel = (job) => change(...cancelDialog(job));
 
 /** Only the jobs of this process can be opened and cancelled. */
 export const jobsTable = (jobs, isOwn = false) =>

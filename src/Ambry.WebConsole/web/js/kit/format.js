@@ -27,6 +27,12 @@ export function localInput(value) {
 
 export const time = (value) => localInput(value).replace("T", " ");
 
+/** Rounds to the largest unit that the duration holds twice. */
+export function duration(seconds) {
+    const [unit, length] = SPANS.find(([, own]) => seconds >= 2 * own) ?? ["second", 1];
+    return count(Math.round(seconds / length), unit);
+}
+
 export function ago(value) {
     const seconds = (new Date(value) - Date.now()) / 1000;
     const span = SPANS.find(([, length]) => Math.abs(seconds) >= length);

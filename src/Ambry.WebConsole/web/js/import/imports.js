@@ -1,0 +1,63 @@
+// The imports that are not complete.
+import { stateOf } from "../health/jobs.js";
+import { detail } from "../health/parts.js";
+import { admin, mayAdmin } from "../kit/api.js";
+import { button } from "../kit/controls.js";
+import { dialog, typedConfirmation } from "../kit/dialogs.js";
+import { h, userText } from "../kit/dom.js";
+import { report } from "../kit/feedback.js";
+import { count, time } from "../kit/format.js";
+import { actions, card } from "../kit/layout.js";
+import { href } from "../kit/routes.js";
+
+const FINISH = "POST /imports/{name}/finish";
+const BUCKETS_SHOWN = 5;
+
+function force(name, onStarted) {
+    const content = [
+        h("p", "The import and its fall-back end without a comparison. Objects that have not arrived stay missing."),
+        typedConfirmation(name),
+    ];
+    const submit = () => admin(FINISH, { name, force: true });
+    dialog("Force the finish", content, { label: "Force finish", danger: true, submit })
+        .then((job) => job && onStarted(job))
+        .catch(report);
+}
+
+const controls = (name, onStarted) =>
+    actions(
+        button("Finish", () => admin(FINISH, { name }).then(onStarted), { small: true }),
+        button("Force finish", () => force(name, onStarted), { kind: "warn", small: true }),
+    );
+
+const item = ({ name, from, buckets, fallbackSince, job }, onStarted) =>
+    h(
+        "li.list-group-item.actions.justify-content-between.py-3",
+        h(
+            "div",
+            actions(
+                h("span.fw-semibold", userText(name)),
+                job && stateOf(job),
+                job &&
+                    mayAdmin("GET /jobs/all") &&
+                    h("a.small", { href: href(["health", "jobs", job.id]) }, "Last job"),
+            ),
+            detail(from),
+            detail(buckets.length > BUCKETS_SHOWN ? count(buckets.length, "bucket") : buckets.join(", ")),
+            fallbackSince && detail(`Falls back to the source since ${time(fallbackSince)}`),
+        ),
+        mayAdmin(FINISH) && controls(name, onStarted),
+    );
+
+export async function importsCard(onStarted, signal) {
+    const { imports } = await admin("GET /imports", {}, { signal });
+    const list = h(
+        "ul.list-group.list-group-flush",
+        imports.map((one) => item(one, onStarted)),
+    );
+    const help = h(
+        ".card-footer.small.text-body-secondary",
+        "Finishing compares both sides, and ends the import and its fall-back unless something is missing. To copy what is missing, start the import again.",
+    );
+    return imports.length > 0 && card("Incomplete imports", [list, help], { flush: true });
+}
