@@ -1,0 +1,32 @@
+# shellcheck shell=bash
+# Imports from real servers and from a folder; see ../import. Runs only when it is named.
+# shellcheck source=/dev/null
+. "$COMPAT_HERE/lib/check.sh"
+set -o pipefail
+[ -z "${COMPAT_EXTERNAL:-}" ] || { echo "skip import: it starts its own servers"; exit 0; }
+need_boto3
+[ -n "${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q -clp:NoSummary >&2 || exit 1
+AMBRY=$(server_binary)
+export AMBRY AMBRYCTL=$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl
+
+need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
+
+run_part() (
+  case $1 in
+    minio) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
+    peers) need_conda weed seaweedfs; need_conda garage garage ;;
+    fallback) need_conda minio minio-server ;;
+    speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
+  esac
+  { mkdir "$COMPAT_SCRATCH/import-$1" && cd "$COMPAT_SCRATCH/import-$1"; } || exit 1
+  "$PYTHON" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok $1 ended with $?"
+)
+
+# The parts often wait, so they run side by side. A measurement has the machine to itself.
+for part in ${COMPAT_PARTS:-minio peers fallback folder}; do
+  case $part in
+    speed | memory) wait; run_part "$part" ;;
+    *) run_part "$part" & ;;
+  esac
+done
+wait
