@@ -31,7 +31,9 @@ public class FaultyObjectStore : DispatchProxy
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
-        if (targetMethod!.Name.EndsWith("ObjectAsync", StringComparison.Ordinal))
+        bool isLookUp =
+            targetMethod!.Name is nameof(IObjectStore.FindObjectAsync) or nameof(IObjectStore.FindForReadAsync);
+        if (isLookUp || targetMethod.Name.EndsWith("ObjectAsync", StringComparison.Ordinal))
         {
             if (Defect is not null)
             {
@@ -54,7 +56,7 @@ public class FaultyObjectStore : DispatchProxy
         {
             AfterFindBucket?.Invoke();
         }
-        else if (targetMethod.Name == nameof(IObjectStore.FindObjectAsync))
+        else if (isLookUp)
         {
             AfterFindObject?.Invoke();
         }
