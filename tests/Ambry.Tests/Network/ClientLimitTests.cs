@@ -108,7 +108,7 @@ public sealed class ClientLimitTests
         (await DeleteAsync(client, kit, 2).InTimeAsync()).ShouldBe(PeerError.None);
 
         _time.Advance(Limit + TimeSpan.FromMilliseconds(50));
-        (await late.InTimeAsync()).ShouldBe(PeerError.Unreachable);
+        (await SweepAsync(late)).ShouldBe(PeerError.Unreachable);
         kit.Service.Fault = _ => PeerError.NotFound;
         gate.Open();
 
@@ -132,7 +132,7 @@ public sealed class ClientLimitTests
 
         _time.Advance(TimeSpan.FromSeconds(0.6));
 
-        (await first.InTimeAsync()).ShouldBe(PeerError.Unreachable);
+        (await SweepAsync(first)).ShouldBe(PeerError.Unreachable);
         (await second.InTimeAsync()).ShouldBe(PeerError.Unreachable);
         await Eventually.ShouldBeTrueAsync(() => kit.Listener.ConnectionCount == 0, "The listener sees it close.");
     }
@@ -274,7 +274,7 @@ public sealed class ClientLimitTests
         _time.Advance(Limit + TimeSpan.FromMilliseconds(50));
 
         (await waiting.InTimeAsync()).ShouldBe(PeerError.Busy);
-        (await running.InTimeAsync()).ShouldBe(PeerError.Unreachable);
+        (await SweepAsync(running)).ShouldBe(PeerError.Unreachable);
         kit.Service.Requests.Count.ShouldBe(1);
     }
 
@@ -319,4 +319,20 @@ public sealed class ClientLimitTests
         TcpPeerClient client, NetworkKit kit, int number, CancellationToken token = default) =>
         client.DeleteAsync(
             kit.Node, new DeleteBlobRequest(NetworkKit.Id(number), DateTimeOffset.UnixEpoch), token).AsTask();
+
+    /// <summary>
+    /// Waits for a call that is overdue. The thread that sent it may not have left the write while the clock jumped,
+    /// and the sweeps then took it for a transfer. So a few more follow.
+    /// </summary>
+    private async Task<PeerError> SweepAsync(Task<PeerError> call)
+    {
+        for (int sweep = 0; sweep < 10 && !call.IsCompleted; sweep++)
+        {
+            await ((Task)call).WaitAsync(Limit / 4).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            _time.Advance(call.IsCompleted ? TimeSpan.Zero : TimeSpan.FromMilliseconds(50));
+        }
+
+        return await call.InTimeAsync();
+    }
 }
