@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Polly;
@@ -11,19 +12,24 @@ namespace Ambry.Import;
 /// </summary>
 /// <param name="advance">Receives each finished key, in the order of the listing.</param>
 internal sealed class BucketPasses(
-    ImportServices services, IImportSource source, IImportJob job, ImportOptions options, Func<ObjectKey, Task> advance)
+    ImportServices services,
+    string importName,
+    IImportSource source,
+    IImportJob job,
+    ImportOptions options,
+    Func<ObjectKey, Task> advance)
 {
     private static readonly string[] ArchiveClasses = ["GLACIER", "DEEP_ARCHIVE"];
 
-    private readonly ResiliencePipeline _patiently =
+    private readonly ResiliencePipeline _retries =
         Retries.Create(Retries.Patient, StoreException.IsTransient, services.Time).Build();
 
     private readonly Throttle? _throttle =
         options.BytesPerSecond > 0 ? new Throttle(options.BytesPerSecond, services.Time) : null;
 
     /// <summary>Repeats a step while this store is briefly unavailable.</summary>
-    public async Task PatientlyAsync(Func<CancellationToken, Task> step, CancellationToken token) =>
-        await _patiently.ExecuteAsync(async stop => await step(stop), token);
+    public async Task RetryAsync(Func<CancellationToken, Task> step, CancellationToken token) =>
+        await _retries.ExecuteAsync(async stop => await step(stop), token);
 
     public async Task CountAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
     {
@@ -63,7 +69,7 @@ internal sealed class BucketPasses(
         ImportDefinition import, SourceBucket bucket, ObjectKey after, bool repairs, CancellationToken token)
     {
         KeyCopier copier = await OpenAsync(bucket, token);
-        var comparer = new KeyComparer(services, copier, import.FallbackSince)
+        var comparer = new KeyComparer(services, copier, import.SwitchedAt.GetValueOrDefault(bucket.Name))
         {
             Repairs = repairs,
             Removes = options.Removes,
@@ -97,14 +103,18 @@ internal sealed class BucketPasses(
     private async Task<KeyCopier> OpenAsync(SourceBucket bucket, CancellationToken token)
     {
         BucketRecord here = (await services.Store.FindBucketAsync(bucket.Name, token)).Require();
-        return new KeyCopier(services, new BucketPair(source, bucket, here) { Throttle = _throttle });
+
+        // Another process may have ended the import. Without its marks, a copy would bring deleted keys back.
+        return BucketSetup.ImportOf(here) == importName
+            ? new KeyCopier(services, new BucketPair(source, bucket, here) { Throttle = _throttle })
+            : throw SourceException.Refused("its import was ended, or the bucket here was replaced");
     }
 
     private async Task<KeyOutcome> RepeatAsync(Func<CancellationToken, Task<KeyOutcome>> work, CancellationToken token)
     {
         try
         {
-            return await _patiently.ExecuteAsync(async stop => await work(stop), token);
+            return await _retries.ExecuteAsync(async stop => await work(stop), token);
         }
         catch (IOException fault) when (StoreException.IsTransient(fault))
         {

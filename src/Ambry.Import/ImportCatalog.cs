@@ -35,6 +35,10 @@ internal sealed record ImportDefinition(string Name, string From)
 
     public DateTimeOffset? FallbackSince { get; init; }
 
+    /// <summary>For each bucket, the start of its first run with the fall-back.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> SwitchedAt { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+
     /// <summary>Whether the users have arrived. During a fall-back they are managed here from then on.</summary>
     public bool HasUsers { get; init; }
 

@@ -69,16 +69,17 @@ internal sealed class ImportEnd(ImportServices services)
 
         using IImportSource source = await services.OpenAsync(import, isPatient: false, token);
         var options = new ImportOptions([], false, false, false, false, BytesPerSecond: 0, Parallel: 16);
-        var passes = new BucketPasses(services, source, job, options, _ => Task.CompletedTask);
+        var passes = new BucketPasses(services, import.Name, source, job, options, _ => Task.CompletedTask);
         foreach (SourceBucket bucket in import.Buckets)
         {
-            if (await services.Metadata.FindBucketAsync(bucket.Name, token) is null)
+            try
             {
-                job.Fail($"{bucket.Name}: the bucket is not here");
-                continue;
+                await passes.CompareAsync(import, bucket, after: default, repairs: false, token);
             }
-
-            await passes.CompareAsync(import, bucket, after: default, repairs: false, token);
+            catch (IOException fault)
+            {
+                job.Fail($"{bucket.Name}: {fault.Message}");
+            }
         }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class ImportRun
         ImportProgress progress)
     {
         (_services, _import, _source, _accounts, _job, _progress) = (services, import, source, accounts, job, progress);
-        _passes = new BucketPasses(services, source, job, progress.Options, AdvanceAsync);
+        _passes = new BucketPasses(services, import.Name, source, job, progress.Options, AdvanceAsync);
         _setup = new BucketSetup(services, import.Name);
         _after = new ObjectKey(progress.After);
     }
@@ -66,9 +66,10 @@ internal sealed class ImportRun
             await CheckpointAsync();
         }
 
-        await _passes.PatientlyAsync(EndAsync, token);
+        await _passes.RetryAsync(EndAsync, token);
         return Options.IsDryRun ? "nothing was changed"
             : !IsClean ? "not everything has arrived; mend the problems, and start it again"
+            : _import.Unsettled is [var other, ..] ? $"these buckets have arrived; {other} needs another run"
             : HasFallback ? $"everything has arrived; end the fall-back with 'ambryctl import finish {_import.Name}'"
             : "everything has arrived";
     }
@@ -154,7 +155,7 @@ internal sealed class ImportRun
         byte[] id = _import.Fallback.ToByteArray(bigEndian: true);
         foreach (SourceBucket bucket in _progress.Buckets)
         {
-            await _passes.PatientlyAsync(
+            await _passes.RetryAsync(
                 stop => _setup.SetAsync(bucket.Name, BucketSettingNames.Fallback, id, stop), token);
         }
 
@@ -219,14 +220,17 @@ internal sealed class ImportRun
         _job.Count(ImportCounters.SecondsLeft, 0);
         if (IsClean)
         {
-            await ChangeAsync(
-                import => import with { Unsettled = [.. import.Unsettled.Except(Options.ListSubjects())] }, token);
+            // A bucket that was never set up, or the users, are given up by a run that leaves them out.
+            string[] left = [.. _import.Unsettled.Except(Options.ListSubjects())];
+            string[] givenUp = [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
+            Array.ForEach(givenUp, subject => _job.Note($"{subject}: left out, after a run with problems"));
+            await ChangeAsync(import => import with { Unsettled = [.. left.Except(givenUp)] }, token);
             await (HasFallback ? Task.CompletedTask : new ImportEnd(_services).ReleaseAsync(_import, names, token));
         }
     }
 
     private Task ChangeAsync(Func<ImportDefinition, ImportDefinition> change, CancellationToken token) =>
-        _passes.PatientlyAsync(
+        _passes.RetryAsync(
             async stop => _import = (await _services.Catalog.ChangeAsync(
                 _import.Name,
                 import => change(import ?? throw new InvalidOperationException("the import was ended")),
@@ -248,7 +252,7 @@ internal sealed class ImportRun
     {
         try
         {
-            await _passes.PatientlyAsync(step, token);
+            await _passes.RetryAsync(step, token);
         }
         catch (SourceException fault) when (fault.Fault != SourceFault.Unavailable)
         {

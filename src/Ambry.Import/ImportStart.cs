@@ -48,7 +48,7 @@ internal sealed partial class ImportStart(ImportServices services)
             when (fault.Fault == SourceFault.Refused && source is S3Source && wanted.Count > 0)
         {
             // Keys for single buckets often may not list all.
-            await ListEachAsync(source, wanted, token);
+            await ListEachAsync(source, wanted, mayBeGone: false, token);
             return [.. wanted.Distinct()];
         }
 
@@ -58,7 +58,7 @@ internal sealed partial class ImportStart(ImportServices services)
             throw SourceException.Refused($"the folder has no bucket '{unknown}'");
         }
 
-        await ListEachAsync(source, wanted.Except(there.Keys), token);
+        await ListEachAsync(source, wanted.Except(there.Keys), mayBeGone: false, token);
         if (await IsThisStoreAsync(source, there, token))
         {
             throw SourceException.Refused("the source is this store");
@@ -76,7 +76,7 @@ internal sealed partial class ImportStart(ImportServices services)
         {
             // Clients depend on these keys at once.
             using IImportSource source = services.Sources.Open(asked, keys, isPatient: false);
-            await ListEachAsync(source, serving.Buckets.Select(bucket => bucket.Name), token);
+            await ListEachAsync(source, serving.Buckets.Select(bucket => bucket.Name), mayBeGone: true, token);
         }
 
         (await services.Metadata.Imports.RequireUpgradeAsync(token)).Require();
@@ -85,18 +85,7 @@ internal sealed partial class ImportStart(ImportServices services)
         await services.Metadata.GetIdentityAsync(token);
         await services.Catalog.PutKeysAsync(asked.Name, keys, token);
         await services.Catalog.ChangeAsync(
-            asked.Name,
-            old => Check(old) is null ? asked : old! with
-            {
-                From = asked.From,
-                Into = asked.Into,
-                Authority = asked.Authority,
-                Start = asked.Start,
-                Unsettled = [.. old.Unsettled.Union(asked.Unsettled)],
-                Fallback = old.Fallback == default ? asked.Fallback : old.Fallback,
-                FallbackSince = old.FallbackSince ?? asked.FallbackSince,
-            },
-            token);
+            asked.Name, old => Merge(Check(old) ?? asked, asked, services.Time.GetUtcNow()), token);
 
         ImportDefinition? Check(ImportDefinition? old) =>
             old?.IsEnding == true ? throw SourceException.Refused($"the import {old.Name} is ending; finish it first")
@@ -105,7 +94,21 @@ internal sealed partial class ImportStart(ImportServices services)
             : old;
     }
 
-    private static async Task ListEachAsync(IImportSource source, IEnumerable<string> buckets, CancellationToken token)
+    private static ImportDefinition Merge(ImportDefinition old, ImportDefinition asked, DateTimeOffset now) => old with
+    {
+        From = asked.From,
+        Authority = asked.Authority,
+        Start = asked.Start,
+        Unsettled = [.. old.Unsettled.Union(asked.Unsettled)],
+        Fallback = old.Fallback == default ? asked.Fallback : old.Fallback,
+        FallbackSince = old.FallbackSince ?? asked.FallbackSince,
+        SwitchedAt = old.SwitchedAt.Keys
+            .Union((old.FallbackSince ?? asked.FallbackSince) is null ? [] : asked.Unsettled)
+            .ToDictionary(name => name, name => old.SwitchedAt.GetValueOrDefault(name, now)),
+    };
+
+    private static async Task ListEachAsync(
+        IImportSource source, IEnumerable<string> buckets, bool mayBeGone, CancellationToken token)
     {
         foreach (string name in buckets)
         {
@@ -115,7 +118,10 @@ internal sealed partial class ImportStart(ImportServices services)
             }
             catch (SourceException fault)
             {
-                throw new SourceException(fault.Fault, $"{name}: {fault.Message}");
+                if (!mayBeGone || fault.Fault != SourceFault.Changed)
+                {
+                    throw new SourceException(fault.Fault, $"{name}: {fault.Message}");
+                }
             }
         }
     }

@@ -12,8 +12,8 @@ namespace Ambry.Import.Copying;
 /// Compares one key with its source by ids, order, sizes, ETags and times. It reads both sides again before it acts on
 /// a difference, because the two listings are of different moments. Thread safe.
 /// </summary>
-/// <param name="switchedAt">When the fall-back began; null without one.</param>
-internal sealed class KeyComparer(ImportServices services, KeyCopier copier, DateTimeOffset? switchedAt)
+/// <param name="switchedAt">When the bucket's fall-back began, if it has one.</param>
+internal sealed class KeyComparer(ImportServices services, KeyCopier copier, DateTimeOffset switchedAt)
 {
     /// <summary>Copies what is missing. A version that fails again gets its cause.</summary>
     public bool Repairs { get; init; }

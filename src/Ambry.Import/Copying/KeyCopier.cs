@@ -87,7 +87,8 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
 
             if (await TryCopyAsync(state, work, outcome, mayRetry: attempt < AttemptsMax, token))
             {
-                if (pair.Fallback != default && mark == KeyMark.None && work.Only is null && outcome.Missing.Count == 0)
+                if (pair.Fallback != default && mark == KeyMark.None && work.Only is null
+                    && outcome is { Missing: [], Problems: [] })
                 {
                     await MarkAsync(key, KeyMark.Arrived, token);
                 }

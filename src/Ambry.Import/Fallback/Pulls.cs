@@ -35,7 +35,8 @@ internal sealed class Pulls : IAsyncDisposable
     {
         Task<KeyOutcome> pull =
             StartOrJoinAsync(copier, key, listed, only, RunningMax) ?? throw new StoreException(ObjectError.Busy);
-        if ((await pull.WaitAsync(token)).Missing is [var cause, ..])
+        KeyOutcome outcome = await pull.WaitAsync(token);
+        if (outcome.Missing.Concat(outcome.Problems).FirstOrDefault() is { } cause)
         {
             throw SourceException.Refused($"A version cannot be imported: {cause[(cause.LastIndexOf(": ") + 2)..]}.");
         }
@@ -74,7 +75,9 @@ internal sealed class Pulls : IAsyncDisposable
         {
             try
             {
-                return await copier.CopyAsync(key, listed, new KeyWork { Only = id }, _stop.Token);
+                // A marked key is not looked at again, so it needs the locks that were set since an earlier run.
+                var work = new KeyWork { Only = id, Refreshes = id is null };
+                return await copier.CopyAsync(key, listed, work, _stop.Token);
             }
             finally
             {

@@ -43,15 +43,7 @@ internal sealed class BucketSetup(ImportServices services, string import)
     {
         string name = settings.Bucket.Name;
         BucketRecord? here = await services.Metadata.FindBucketAsync(name, token);
-        string? obstacle = here switch
-        {
-            null when !(services.Options.IsLenient ? BucketName.IsWellFormed(name) : BucketName.IsValid(name)) =>
-                "S3 does not allow this name",
-            not null when here.Owner != services.Options.OwnerId => "another account has a bucket of this name here",
-            not null when ImportOf(here) is { } other && other != import => $"the import {other} is not complete",
-            _ => null,
-        };
-        if (obstacle is not null)
+        if (FindObstacle(name, here) is { } obstacle)
         {
             report.Fail($"{name}: {obstacle}");
             return false;
@@ -71,9 +63,10 @@ internal sealed class BucketSetup(ImportServices services, string import)
     public async Task<bool> ApplyAsync(SourceSettings settings, IImportReport report, CancellationToken token)
     {
         string name = settings.Bucket.Name;
-        if (await services.Gateway.RootBuckets.EnsureAsync(name, policy: null, token) is { } fault)
+        if ((await services.Gateway.RootBuckets.EnsureAsync(name, policy: null, token)
+            ?? FindObstacle(name, await services.Metadata.FindBucketAsync(name, token))) is { } fault)
         {
-            report.Fail($"{name}: it cannot be created: {fault}");
+            report.Fail($"{name}: it cannot be set up: {fault}");
             return false;
         }
 
@@ -113,6 +106,15 @@ internal sealed class BucketSetup(ImportServices services, string import)
         || (!here.HasSetting(Names[kind])
             && (kind is BucketDocumentKind.Versioning or BucketDocumentKind.ObjectLock
                 || !here.Settings.GetValueOrDefault(BucketSettingNames.Imported).Span.SequenceEqual(Complete.Span)));
+
+    private string? FindObstacle(string name, BucketRecord? here) => here switch
+    {
+        null when !(services.Options.IsLenient ? BucketName.IsWellFormed(name) : BucketName.IsValid(name)) =>
+            "S3 does not allow this name",
+        not null when here.Owner != services.Options.OwnerId => "another account has a bucket of this name here",
+        not null when ImportOf(here) is { } other && other != import => $"the import {other} is not complete",
+        _ => null,
+    };
 
     private async Task<string?> TrySetAsync(
         string bucket, BucketDocumentKind kind, string text, CancellationToken token)

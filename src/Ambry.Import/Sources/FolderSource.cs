@@ -44,20 +44,21 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
         },
         token);
 
-    public IAsyncEnumerable<SourceVersion> ListAsync(SourceBucket bucket, SourceQuery query, CancellationToken token)
+    public async IAsyncEnumerable<SourceVersion> ListAsync(
+        SourceBucket bucket, SourceQuery query, [EnumeratorCancellation] CancellationToken token)
     {
+        await RequireMountedAsync("", token);
         IAsyncEnumerable<SourceVersion> keys = WalkAsync(bucket, "", query, token);
-        return query.Delimiter.Span.IsEmpty ? keys : RollUpAsync(keys, query);
+        await foreach (SourceVersion entry in query.Delimiter.Span.IsEmpty ? keys : RollUpAsync(keys, query))
+        {
+            yield return entry;
+        }
     }
 
     public async Task<IReadOnlyList<SourceVersion>> ListKeyAsync(
         SourceBucket bucket, ObjectKey key, CancellationToken token)
     {
-        // A file system that is not mounted must not pass for one without the file.
-        if (!await RunAsync(() => folder.List(PathOf(bucket, "")).Any(), token))
-        {
-            throw new SourceException(SourceFault.Unavailable, "the folder is empty; is its file system mounted?");
-        }
+        await RequireMountedAsync(PathOf(bucket, ""), token);
 
         // A folder is a key only if it is empty or unreadable, and a name that is not UTF-8 cannot be looked up.
         string name = key.ToString();
@@ -158,6 +159,15 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
             null when path.Contains(NotUtf8) => throw SourceException.Refused("its name is not UTF-8"),
             _ => folder.OpenRead(path),
         };
+    }
+
+    /// <summary>A file system that is not mounted must not pass for one without files.</summary>
+    private async Task RequireMountedAsync(string path, CancellationToken token)
+    {
+        if (!await RunAsync(() => folder.List(path).Any(), token))
+        {
+            throw new SourceException(SourceFault.Unavailable, "the folder is empty; is its file system mounted?");
+        }
     }
 
     /// <summary>An unreadable folder counts as empty. Opening its key then fails, and the walk goes on.</summary>

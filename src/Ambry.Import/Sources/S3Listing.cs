@@ -65,7 +65,9 @@ internal static class S3Listing
         }
         catch (S3ClientException refusal)
         {
-            throw SourceException.Refused($"it cannot be listed: {S3Calls.Describe(refusal)}");
+            throw new SourceException(
+                refusal.Code == "NoSuchBucket" ? SourceFault.Changed : SourceFault.Refused,
+                $"it cannot be listed: {S3Calls.Describe(refusal)}");
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class S3Objects(S3Calls calls)
 
     private static readonly (string, string) WithChecksum = ("x-amz-checksum-mode", "ENABLED");
 
-    // By bucket: whether its responses have counted tags. Without the permission, AWS silently omits the count.
+    // The buckets in which a missing count means no tags. AWS also omits it for keys that may not read tags.
     private readonly ConcurrentDictionary<string, bool> _countsTags = [];
     private volatile bool _lacksTags;
 
@@ -226,13 +226,9 @@ internal sealed class S3Objects(S3Calls calls)
             .. (tagging?.Children("TagSet") ?? []).SelectMany(set => set.Children("Tag"))
                 .Select(tag => KeyValuePair.Create(tag.Text("Key") ?? "", tag.Text("Value") ?? "")),
         ];
-        if (headers is not null && (isCounted || tags.Count == 0))
+        if (isCounted || bucket.CountsTags)
         {
-            _countsTags.TryAdd(bucket.Name, true);
-        }
-        else if (headers is not null)
-        {
-            _countsTags[bucket.Name] = false;
+            _countsTags[bucket.Name] = true;
         }
 
         return _lacksTags ? null : tags;

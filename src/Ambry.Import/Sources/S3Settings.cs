@@ -68,6 +68,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
                 Has(BucketDocumentKind.Encryption))
             {
                 IsSeaweed = _server.StartsWith("SeaweedFS", StringComparison.Ordinal),
+                CountsTags = IsMinio || _server == "AmazonS3",
             },
         };
     }

@@ -16,7 +16,7 @@ internal enum SourceFault
     /// <summary>This object or bucket cannot be imported; others may be.</summary>
     Refused,
 
-    /// <summary>The version is no longer as it was listed.</summary>
+    /// <summary>The version or bucket is no longer as it was listed.</summary>
     Changed,
 
     /// <summary>The source stayed away, or no longer takes the keys.</summary>

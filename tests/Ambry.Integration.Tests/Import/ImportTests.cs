@@ -73,12 +73,7 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
             await PutAsync(Old, bucket, key, key);
         }
 
-        // The first object keeps the job busy for an hour.
-        await ImportAsync(bucket, 0, "--fallback", "--bandwidth", "1KiB", "--parallel", "1");
-        await ClusterFixture.UntilAsync(
-            async () => (await ControlAsync(0, "status")).Contains("clients can switch"),
-            TimeSpan.FromMinutes(2),
-            "the fall-back does not start");
+        string job = await StartSlowFallbackAsync(bucket);
         await New.DeleteObjectAsync(bucket, "c/1");
         await PutAsync(New, bucket, "e", "here");
 
@@ -91,14 +86,30 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
             () => New.PutObjectAsync(new() { BucketName = bucket, Key = "b", ContentBody = "", IfNoneMatch = "*" })))
             .StatusCode.ShouldBe(HttpStatusCode.PreconditionFailed);
 
-        string job = (await ControlAsync(0, "status")).Split("job ")[^1][..32];
-        await RunAsync(0, "mapping", "job", job, "--cancel");
-        await RunAsync(1, "mapping", "job", job, "--wait");
+        await CancelAsync(job);
         (await ControlAsync(1, "finish", bucket)).ShouldContain($"{bucket}/d/1: it has not arrived");
         await ImportAsync(bucket, 0, "--wait");
         await ControlAsync(0, "finish", bucket);
         (await New.ListObjectsV2Async(new() { BucketName = bucket })).S3Objects.Select(one => $"{one.Key}{one.Size}")
             .ShouldBe([$"a{large.Length}", "b1", "d/13", "e4"]);
+    }
+
+    [Fact]
+    public async Task A_hold_that_was_set_after_an_earlier_run_binds_during_the_fallback()
+    {
+        string bucket = await NewBucketAsync(isVersioned: true);
+        string id = (await PutAsync(Old, bucket, "b", "held")).VersionId;
+        await ImportAsync(bucket, 0, "--wait");
+        await Old.PutObjectLegalHoldAsync(
+            new() { BucketName = bucket, Key = "b", LegalHold = new() { Status = ObjectLockLegalHoldStatus.On } });
+        await PutAsync(Old, bucket, "a", new string('a', 1 << 20));
+        string job = await StartSlowFallbackAsync(bucket);
+
+        (await Should.ThrowAsync<AmazonS3Exception>(() => New.DeleteObjectAsync(bucket, "b", id)))
+            .StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+
+        await CancelAsync(job);
+        await ControlAsync(0, "finish", bucket, "--force");
     }
 
     [Fact]
@@ -154,6 +165,23 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
         }
 
         return (await Old.CompleteMultipartUploadAsync(complete)).VersionId;
+    }
+
+    /// <summary>Returns the job's id. Its first large object keeps it busy for longer than a test takes.</summary>
+    private async Task<string> StartSlowFallbackAsync(string bucket)
+    {
+        string job = (await ImportAsync(bucket, 0, "--fallback", "--bandwidth", "1KiB")).Split("job ")[1][..32];
+        await ClusterFixture.UntilAsync(
+            async () => (await RunAsync(0, "mapping", "job", job)).Contains("can switch now"),
+            TimeSpan.FromMinutes(2),
+            "the fall-back does not start");
+        return job;
+    }
+
+    private async Task CancelAsync(string job)
+    {
+        await RunAsync(0, "mapping", "job", job, "--cancel");
+        await RunAsync(1, "mapping", "job", job, "--wait");
     }
 
     private Task<string> ImportAsync(string bucket, int exit, params string[] more) => ControlAsync(

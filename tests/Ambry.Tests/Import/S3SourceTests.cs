@@ -92,6 +92,16 @@ public sealed class S3SourceTests
             .Message.ShouldContain("its retention cannot be read");
     }
 
+    [Fact]
+    public async Task Tags_are_asked_for_until_the_source_has_shown_that_it_counts_them()
+    {
+        const string Tagged = "<Tagging><TagSet><Tag><Key>k</Key><Value>v</Value></Tag></TagSet></Tagging>";
+        using S3Source source = SourceOf(Content(""), Response(200, "<Tagging/>"), Content(""), Response(200, Tagged));
+
+        (await source.OpenAsync(Plain, Object, withContent: false, default)).Labels.Tags.ShouldBeEmpty();
+        (await source.OpenAsync(Plain, Object, withContent: false, default)).Labels.Tags.ShouldBe([new("k", "v")]);
+    }
+
     [Theory]
     [InlineData("127.0.0.1", true)]
     [InlineData("10.1.2.3", true)]
