@@ -15,6 +15,8 @@ from uploads import MIB
 
 # docs/operations/memory.md: the index of the blobs grows with every store, whatever fills it.
 INDEX_BYTES_PER_KEY = 17
+# The heap of the smallest supported container, 256 MiB. With more, the memtables and caches keep growing until they have their full sizes.
+HEAP_BYTES = 192 * MIB
 # An allowance for the garbage collector.
 SWING = 0.25
 
@@ -32,7 +34,9 @@ def anonymous_bytes(server):
 
 @check
 def memory_is_flat_from_a_tenth_of_the_keys_to_all():
-    with Synthetic() as source, Ambry("--metadata-cache", "4MiB") as ambry:
+    server = Ambry()
+    server.variables["DOTNET_GCHeapHardLimit"] = f"{HEAP_BYTES:x}"
+    with Synthetic() as source, server as ambry:
         start = time.monotonic()
         command, job = ambry.follow_import(source, "--bucket", synthetic.BUCKET)
         # The peak in each tenth of the copy. The first includes the plan, and the eleventh is the comparison.
