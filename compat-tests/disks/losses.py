@@ -22,12 +22,16 @@ def each_of_four_disks_fails_and_is_replaced_under_load():
         load = Load(endpoint)
         load.start()
         load.advance(18)
-        for disk in disks:
+
+        # The first three disks hold the metadata store. Without the fourth, any one of them may still fail.
+        for disk, tolerated in zip(disks, (0, 0, 0, 1), strict=True):
             disk.fail()
             load.advance(6)
-            until(lambda: server.status()["tolerance"]["disks"] == 0, "the status shows the dead disk")
+            until(lambda disk=disk: server.names_in_finding(disk.folder), f"the status names {disk.folder}")
+            server.wait_tolerance(disks=tolerated)
             load.verify(endpoint)
             disk.replace()
+            until(server.is_refilled, lambda: f"the new disk is filled: {server.status()['findings']}")
             server.wait_tolerance(state="protected", disks=1)
         load.stop()
 

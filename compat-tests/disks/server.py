@@ -60,6 +60,14 @@ class Server:
         self._status = json.loads(answer.stdout) if answer.returncode == 0 else {}
         return self._status
 
+    def names_in_finding(self, folder):
+        return any(each["kind"] == "diskSet" and str(folder) in each["problem"] for each in self.status().get("findings", []))
+
+    def is_refilled(self):
+        """Every node answers, and all its replicas serve."""
+        nodes = self.status().get("nodes")
+        return nodes and all(node["state"] == "up" and not node["report"]["replicas"]["notServing"] for node in nodes)
+
     def wait_tolerance(self, **wanted):
         """Until the status has these figures, such as disks=1."""
         until(lambda: wanted.items() <= (self.status().get("tolerance") or {}).items(),
