@@ -59,7 +59,7 @@ public sealed partial class ClusterMetadataStore
         }
     }
 
-    private async ValueTask CatchUpAsync(CancellationToken token)
+    private protected override async ValueTask CatchUpAsync(CancellationToken token)
     {
         var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
         if (error != MetadataError.None)

@@ -18,6 +18,9 @@ public static class BucketSettings
     /// <summary>The default encryption, as the XML document that S3 returns.</summary>
     public const string Encryption = "encryption";
 
+    /// <summary>The notification rules, as S3's XML document with the range of the feed that each one covers.</summary>
+    public const string Notification = "notification";
+
     public const int MaxCount = 64;
 
     public const int MaxNameBytes = 64;

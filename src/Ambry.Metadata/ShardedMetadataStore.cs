@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Operations;
 using Ambry.Metadata.Quotas;
@@ -32,7 +33,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         TimeProvider? time = null)
     {
         int defaultShards = bucketShards > 0 ? Math.Min(bucketShards, shards.Count) : shards.Count;
-        var settings = new SystemSettings(shards[0], bucketCache.Changes, gate, ConfirmCacheAsync);
+        (ids, time) = (ids ?? new RandomIdSource(), time ?? TimeProvider.System);
+        var settings = new SystemSettings(shards[0], bucketCache.Changes, gate, new(time), ConfirmCacheAsync);
         _shards = new ShardSet(shards, bucketCache, settings);
         _buckets = new BucketOperations(_shards, defaultShards, limits ?? new BucketLimits(), BucketsChangedAsync);
         _objects = new ObjectOperations(_shards);
@@ -41,7 +43,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _uses = new BlobUseSearch(_shards);
         Quotas = new QuotaOperations(_shards, ListBucketsAsync);
         Imports = new ImportOperations(_shards, _objects);
-        _identity = new StoreIdentity(Settings, ids ?? new RandomIdSource(), time ?? TimeProvider.System);
+        _identity = new StoreIdentity(Settings, ids, time);
+        Feed = new ChangeFeed(_shards, ids, time, CatchUpAsync);
     }
 
     /// <summary>The store-wide settings.</summary>
@@ -50,6 +53,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public IQuotas Quotas { get; }
 
     public ImportOperations Imports { get; }
+
+    public ChangeFeed Feed { get; }
 
     public int ShardCount => _shards.Count;
 
@@ -84,8 +89,16 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         return result;
     }
 
-    public ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token) =>
-        _buckets.DeleteBucketAsync(bucket, token);
+    public async ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token)
+    {
+        if (await FindBucketSettingAsync(bucket, BucketSettings.Notification, token) is { } rules)
+        {
+            var deleted = new DeletedBucket(bucket.Name, bucket.Owner, await Feed.GetHeadAsync(token), rules);
+            await Feed.DeletedBuckets.KeepAsync(bucket.Id, deleted, token);
+        }
+
+        return await _buckets.DeleteBucketAsync(bucket, token);
+    }
 
     public ValueTask<ObjectResult> FindObjectAsync(BucketRecord bucket, ObjectKey key, CancellationToken token) =>
         _objects.FindObjectAsync(bucket, key, token);
@@ -253,6 +266,10 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _buckets.Dispose();
         GC.SuppressFinalize(this);
     }
+
+    /// <summary>Brings the bucket cache up to date with all processes, where that is not automatic.</summary>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
+    private protected virtual ValueTask CatchUpAsync(CancellationToken token) => ValueTask.CompletedTask;
 
     /// <summary>Refreshes the bucket cache with this process's changes, where that is not automatic.</summary>
     private protected virtual ValueTask BucketsChangedAsync() => ValueTask.CompletedTask;

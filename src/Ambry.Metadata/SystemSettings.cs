@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
@@ -13,12 +14,15 @@ internal sealed class SystemSettings(
     IShard system,
     SystemChanges changes,
     ICommandGate? gate,
+    FeedSwitch feed,
     Func<CancellationToken, ValueTask<TimeSpan>> confirmJournal) : ISystemSettings
 {
     private const int ListPage = 256;
 
     // A lower bound of the recorded command level.
     private volatile int _level = CommandLevel.First;
+
+    public FeedSwitch Feed => feed;
 
     public async ValueTask<Setting?> FindAsync(string name, CancellationToken token)
     {
@@ -149,7 +153,7 @@ internal sealed class SystemSettings(
 
     private async ValueTask<SettingResult> SubmitAsync(Command command, CancellationToken token)
     {
-        var outcome = await system.SubmitAsync(CommandCodec.Encode(command), token);
+        var outcome = await system.SubmitAsync(CommandCodec.Encode(feed.WrapIfOn(command)), token);
         return new SettingResult(outcome.Error, outcome.Number);
     }
 }

@@ -14,6 +14,9 @@ public static class VersionFields
     /// <summary>See <see cref="ObjectVersion.SourceId"/>. A version that is written here never has it.</summary>
     public const int SourceId = 4;
 
+    /// <summary>See <see cref="Feed.ReplicationState"/>. A new version never inherits it.</summary>
+    public const int Replication = 5;
+
     /// <summary>The request that renamed the object.</summary>
     public const int Rename = 200;
 

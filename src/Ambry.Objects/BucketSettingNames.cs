@@ -41,6 +41,9 @@ public static class BucketSettingNames
     /// <summary>The target of the server access log, as the XML document that S3 returns.</summary>
     public const string Logging = "logging";
 
+    /// <summary>The replication rules, as S3's XML document with the version numbers at which each one began.</summary>
+    public const string Replication = "replication";
+
     /// <summary>The name of the bucket's incomplete import. Lifecycle rules wait while it is there.</summary>
     public const string Import = "import";
 

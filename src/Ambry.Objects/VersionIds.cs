@@ -24,16 +24,15 @@ public static class VersionIds
     public static string Format(ObjectVersion version) => version.SourceId ?? FormatMarker(version);
 
     /// <summary>The form with the number, from which a listing can resume even if the version is gone.</summary>
-    public static string FormatMarker(ObjectVersion version)
-    {
-        if (version.IsNull)
-        {
-            return Null;
-        }
+    public static string FormatMarker(ObjectVersion version) =>
+        version.IsNull ? Null : Format(version.Number, version.ReferenceId);
 
+    /// <summary>The id of a version that is not the null version.</summary>
+    public static string Format(ulong number, Guid referenceId)
+    {
         Span<byte> bytes = stackalloc byte[BytesLength];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, version.Number);
-        version.ReferenceId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, number);
+        referenceId.TryWriteBytes(bytes[sizeof(ulong)..], bigEndian: true, out _);
         return Base64Url.EncodeToString(bytes);
     }
 

@@ -23,6 +23,8 @@ internal sealed class RaftApplier(
     private long _unbrokenFrom;
     private (long Index, long Term) _last;
 
+    public ShardMachine Machine => _machine;
+
     /// <summary>Call once, and again after each <see cref="StopAsync"/>.</summary>
     public void Start()
     {

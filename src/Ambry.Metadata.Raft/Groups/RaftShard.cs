@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Shards;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -166,9 +167,11 @@ internal sealed class RaftShard : IShard
             : new CommandOutcome(MetadataError.NoLeader);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>
-        IsOpen && await _group.Reads.CanReadAsync(token).ConfigureAwait(false)
+        query is FeedQuery { WaitMilliseconds: > 0 } feed
+            ? await FeedQueries.WaitAsync(this, _group.Applier.Machine, feed, _setup.Time, token).ConfigureAwait(false)
+        : IsOpen && await _group.Reads.CanReadAsync(token).ConfigureAwait(false)
             ? await ShardQueries.AnswerAsync(State, query, token).ConfigureAwait(false)
-            : ShardPage.Refused(MetadataError.NoLeader);
+        : ShardPage.Refused(MetadataError.NoLeader);
 
     /// <summary>Stops participating in the group, completes waiting commands and closes the state.</summary>
     public async ValueTask DisposeAsync()

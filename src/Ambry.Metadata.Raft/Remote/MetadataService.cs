@@ -35,10 +35,14 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
     /// <summary>The limit on concurrent long polls: one per process, and a few more during a failover.</summary>
     private const int MaxWatches = 1024;
 
+    /// <summary>The limit on readers that wait for the feed, so that they displace no other request.</summary>
+    private const int MaxFeedWaits = 8192;
+
     // The membership changes in progress; also the lock.
     private readonly Dictionary<MemberRequest, Task<MetadataError>> _changes = [];
-    private int _calls;
-    private int _watches;
+
+    // The requests in progress under each of the three limits.
+    private readonly int[] _running = new int[3];
 
     /// <summary>Creates a member's service, once its shards and bucket cache exist.</summary>
     public static MetadataService Of(
@@ -72,12 +76,15 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
 
     private async ValueTask<byte[]> AnswerAsync(MetadataRequest request, CancellationToken token)
     {
-        bool isWatch = request is WatchRequest;
+        var (kind, max) = request switch
+        {
+            WatchRequest => (0, MaxWatches),
+            ReadRequest { Query: FeedQuery { WaitMilliseconds: > 0 } } => (1, MaxFeedWaits),
+            _ => (2, MaxCalls),
+        };
         try
         {
-            bool fits = isWatch
-                ? Interlocked.Increment(ref _watches) <= MaxWatches
-                : Interlocked.Increment(ref _calls) <= MaxCalls;
+            bool fits = Interlocked.Increment(ref _running[kind]) <= max;
             var reply = fits
                 ? await DispatchAsync(request, token).ConfigureAwait(false)
                 : MetadataReply.Of(ReplyStatus.Busy);
@@ -90,14 +97,7 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
         }
         finally
         {
-            if (isWatch)
-            {
-                Interlocked.Decrement(ref _watches);
-            }
-            else
-            {
-                Interlocked.Decrement(ref _calls);
-            }
+            Interlocked.Decrement(ref _running[kind]);
         }
     }
 

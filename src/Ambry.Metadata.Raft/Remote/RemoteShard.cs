@@ -61,6 +61,16 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
             }
         }
 
+        if (query is FeedQuery feed)
+        {
+            // A longer wait would look like a leader that does not answer.
+            query = feed with
+            {
+                WaitMilliseconds = (int)Math.Min(
+                feed.WaitMilliseconds, caller.Limits.Attempt.TotalMilliseconds / 3)
+            };
+        }
+
         var call = new LeaderCall(number, new ReadRequest(number, false, query), MayRepeat: true, caller.Limits.Call);
         var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
         return result.End switch

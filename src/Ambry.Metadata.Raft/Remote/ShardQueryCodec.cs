@@ -17,6 +17,7 @@ internal static class ShardQueryCodec
     private const byte Names = 3;
     private const byte Version = 4;
     private const byte BlobUses = 5;
+    private const byte Feed = 6;
 
     public static void Write(RecordWriter writer, ShardQuery query)
     {
@@ -63,6 +64,11 @@ internal static class ShardQueryCodec
 
                 writer.Bytes(uses.From.Span, MaxKeyBytes);
                 break;
+            case FeedQuery feed:
+                writer.Byte(Feed);
+                writer.Number(feed.After);
+                writer.Count(feed.WaitMilliseconds, MetadataRequestCodec.MaxWaitMilliseconds);
+                break;
             default:
                 throw new UnreachableException();
         }
@@ -84,6 +90,9 @@ internal static class ShardQueryCodec
                 return ReadVersion(ref reader);
             case BlobUses:
                 return ReadUses(ref reader);
+            case Feed:
+                return new FeedQuery(
+                    (ulong)reader.NumberUpTo(long.MaxValue), reader.Count(MetadataRequestCodec.MaxWaitMilliseconds));
             default:
                 reader.Fail();
                 return null;

@@ -47,10 +47,11 @@ internal sealed class RestoredShards : IAsyncDisposable
     /// Advances all shards to the newest index, because the log starts after it and must continue each shard without a
     /// gap. Durable on return.
     /// </summary>
-    public async ValueTask AlignAsync(CancellationToken token)
+    public async ValueTask AlignAsync(DateTimeOffset now, CancellationToken token)
     {
         await ReferenceIds.AddCopiesAsync(token).ConfigureAwait(false);
         await QuotaRepair.RunAsync(_states, ReferenceIds, token).ConfigureAwait(false);
+        await FeedRepair.RunAsync(_states, ReferenceIds, now, token).ConfigureAwait(false);
         foreach (var state in _states)
         {
             state.Apply(ReferenceIds.Index, []);

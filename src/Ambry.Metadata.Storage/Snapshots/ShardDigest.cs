@@ -10,9 +10,12 @@ namespace Ambry.Metadata.Storage.Snapshots;
 /// </summary>
 internal sealed class ShardDigest : IDisposable
 {
-    /// <summary>The keys that change by themselves: ids, leases and the progress of workers.</summary>
+    /// <summary>The keys that change by themselves: ids, leases, the progress of workers, and the feed.</summary>
     private static readonly byte[][] IgnoredPrefixes =
-        [StateKeys.Setting("mapping/"), StateKeys.Setting("lifecycle/"), StateKeys.SettingCount];
+    [
+        StateKeys.Setting("mapping/"), StateKeys.Setting("lifecycle/"), StateKeys.SettingCount, StateKeys.FeedState,
+        StateKeys.Table(StateKeys.FeedTable), StateKeys.Table(StateKeys.FeedReaderTable),
+    ];
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 

@@ -49,6 +49,12 @@ internal enum CommandKind : byte
     AssignOwners = 81,
     FreezeShare = 82,
     GrantShare = 83,
+    InContext = 90,
+    EnableFeed = 91,
+    TrimFeed = 92,
+    SetReader = 93,
+    RecordBlob = 94,
+    SetReplication = 95,
 
     ImportVersion = 110,
     ReviseImported = 111,

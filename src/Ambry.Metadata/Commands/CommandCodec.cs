@@ -30,5 +30,6 @@ internal static class CommandCodec
     /// Whether an encoded command removes all parts of an upload. Even a short one can cause 20,000 changes.
     /// </summary>
     public static bool EndsUpload(ReadOnlySpan<byte> command) =>
-        command.Length > 1 && (CommandKind)command[1] is CommandKind.AbortUpload or CommandKind.CompleteVersion;
+        command is [_, (byte)CommandKind.AbortUpload or (byte)CommandKind.CompleteVersion, ..]
+            or [_, (byte)CommandKind.InContext, (byte)CommandKind.CompleteVersion, ..];
 }

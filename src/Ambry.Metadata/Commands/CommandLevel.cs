@@ -18,7 +18,10 @@ internal static class CommandLevel
     /// <summary>Imported versions, and the marks of a fall-back.</summary>
     public const int Imports = 4;
 
-    public const int Newest = Imports;
+    /// <summary>The change feed, and the replication state of versions.</summary>
+    public const int Feed = 5;
+
+    public const int Newest = Feed;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
@@ -49,6 +52,7 @@ internal static class CommandLevel
         VersionFields.Rename => First,
         VersionFields.Lock or VersionFields.Access or VersionFields.Encryption => Fields,
         VersionFields.SourceId => Imports,
+        VersionFields.Replication => Feed,
         _ => Newest,
     };
 

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.State;
@@ -102,6 +103,25 @@ internal static class CommandTable
         new Row<GrantShareCommand>(
             [CommandKind.GrantShare], _ => Fields,
             QuotaCommandCodec.Read, QuotaCommandCodec.Write, QuotaCommands.ApplyAsync),
+        new Row<InContextCommand>(
+            [CommandKind.InContext], wrapped => Math.Max(CommandLevel.Feed, LevelOf(wrapped.Inner)),
+            FeedCommandCodec.ReadInContext, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+        new Row<EnableFeedCommand>(
+            [CommandKind.EnableFeed], _ => CommandLevel.Feed,
+            FeedCommandCodec.ReadEnable, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+        new Row<TrimFeedCommand>(
+            [CommandKind.TrimFeed], _ => CommandLevel.Feed,
+            FeedCommandCodec.ReadTrim, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+        new Row<SetReaderCommand>(
+            [CommandKind.SetReader], _ => CommandLevel.Feed,
+            FeedCommandCodec.ReadSetReader, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+        new Row<RecordBlobCommand>(
+            [CommandKind.RecordBlob], _ => CommandLevel.Feed,
+            FeedCommandCodec.ReadRecordBlob, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+        new Row<SetReplicationCommand>(
+            [CommandKind.SetReplication], _ => CommandLevel.Feed,
+            FeedCommandCodec.ReadSetReplication, FeedCommandCodec.Write, FeedCommands.ApplyAsync),
+
         new Row<ImportVersionCommand>(
             [CommandKind.ImportVersion], import => Math.Max(CommandLevel.Imports, Of(import.Version.Fields)),
             ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),

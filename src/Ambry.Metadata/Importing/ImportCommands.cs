@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Importing;
@@ -87,7 +88,7 @@ internal static class ImportCommands
         }
 
         var tagged = version with { Tags = tags };
-        VersionChain.Update(context, bucket, key, tagged, isCurrent);
+        VersionChain.Update(context, bucket, key, tagged, isCurrent, VersionPart.Tags);
         return new CommandOutcome(MetadataError.None, tagged);
     }
 

@@ -52,7 +52,7 @@ internal sealed class BucketOperations(
             int shardCount = seed.ShardCount <= 0 ? defaultShards : Math.Min(seed.ShardCount, shards.Count);
             var command = new CreateBucketCommand(
                 seed.Name, seed.Owner, seed.Region, shardCount, seed.CreatedAt, seed.Settings);
-            var outcome = await shards.SubmitAsync(SystemShard, command, token);
+            var outcome = await shards.SubmitAsync(SystemShard, shards.Feed.WrapIfOn(command), token);
             await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
@@ -112,7 +112,7 @@ internal sealed class BucketOperations(
         try
         {
             var command = new SetBucketSettingCommand(bucket.Id, bucket.Name, name, value);
-            var outcome = await shards.SubmitAsync(SystemShard, command, token);
+            var outcome = await shards.SubmitAsync(SystemShard, shards.Feed.WrapIfOn(command), token);
             await refreshCache();
             return new BucketResult(outcome.Error, outcome.Bucket);
         }
@@ -244,7 +244,7 @@ internal sealed class BucketOperations(
     }
 
     private ValueTask<MetadataError> EndAsync(BucketRecord bucket, CommandKind kind, ulong attempt) =>
-        StepAsync(SystemShard, new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt));
+        StepAsync(SystemShard, shards.Feed.WrapIfOn(new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt)));
 
     private async ValueTask<MetadataError> CheckEmptyAsync(BucketRecord bucket, CancellationToken token)
     {

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
@@ -15,6 +16,8 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public BucketCache Buckets => buckets;
 
     public SystemSettings Settings => settings;
+
+    public FeedSwitch Feed => settings.Feed;
 
     public QuotaForecast Forecast { get; } = new();
 
@@ -60,6 +63,7 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public async ValueTask<ObjectResult> ChangeObjectAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
+        command = Feed.Wrap(command, bucket.Name, isVersioned: Feed.IsOn && ModeOf(bucket) != VersioningMode.Off);
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);

@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.State;
 using Microsoft.Extensions.Logging;
 
@@ -91,9 +92,10 @@ internal sealed class Shard : IShard
     public async ValueTask WakeAsync() => await SubmitWithRetryAsync(ReadOnlyMemory<byte>.Empty);
 
     public async ValueTask<ShardPage> ReadAsync(ShardQuery query, CancellationToken token) =>
-        await CanReadAsync(token)
-            ? await ShardQueries.AnswerAsync(State, query, token)
-            : ShardPage.Refused(MetadataError.Unavailable);
+        query is FeedQuery { WaitMilliseconds: > 0 } feed
+            ? await FeedQueries.WaitAsync(this, _machine, feed, TimeProvider.System, token)
+        : await CanReadAsync(token) ? await ShardQueries.AnswerAsync(State, query, token)
+        : ShardPage.Refused(MetadataError.Unavailable);
 
     /// <summary>Whether a read now would see every acknowledged change.</summary>
     private async ValueTask<bool> CanReadAsync(CancellationToken token)

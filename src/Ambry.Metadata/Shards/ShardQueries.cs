@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Listings;
 using Ambry.Metadata.State;
 
@@ -32,6 +33,8 @@ internal static class ShardQueries
                 return await BlobUseQueries.ListAsync(state, uses, token);
             case KeysQuery names:
                 return await KeyLister.ListAsync(state, names, AnswerBytesMax, token);
+            case FeedQuery feed:
+                return await FeedQueries.AnswerAsync(state, feed, token);
             default:
                 throw new UnreachableException();
         }

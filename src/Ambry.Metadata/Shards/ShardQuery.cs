@@ -46,6 +46,12 @@ internal sealed record VersionQuery(BucketId Owner, ObjectKey Key, ulong? Versio
 internal sealed record BlobUseQuery(BucketId Owner, ObjectKey Key, BlobId? Blob, ReadOnlyMemory<byte> From)
     : ShardQuery((BucketId?)null);
 
+/// <summary>
+/// The state of the feed, followed by its rows that end after a sequence. PreconditionFailed while the feed is off.
+/// </summary>
+/// <param name="WaitMilliseconds">How long to wait for a record if the sequence is the head's.</param>
+internal sealed record FeedQuery(ulong After, int WaitMilliseconds) : ShardQuery((BucketId?)null);
+
 /// <summary>A key of the state with its value; null for a common prefix.</summary>
 internal readonly record struct ShardRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte>? Value);
 

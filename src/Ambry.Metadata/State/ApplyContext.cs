@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Protocol;
 
@@ -21,6 +22,12 @@ internal sealed class ApplyContext(WriteSet writes)
 
     /// <summary>Null while the shard does not count usage.</summary>
     public UsageCounters? Counters { get; set; }
+
+    /// <summary>Null while the shard's feed is off.</summary>
+    public FeedBuffer? Feed { get; set; }
+
+    /// <summary>Of the command being applied. Set for every command that makes a record while the feed is on.</summary>
+    public ChangeContext? Change { get; set; }
 
     public IReadOnlyList<BucketChange> BucketChanges => _bucketChanges;
 
@@ -128,7 +135,43 @@ internal sealed class ApplyContext(WriteSet writes)
         _bucketChanges.Add(new BucketChange(name, null));
     }
 
-    public void ChangeSetting(SettingChange change) => _settingChanges.Add(change);
+    public void ChangeSetting(SettingChange change)
+    {
+        _settingChanges.Add(change);
+        if (RecordedCommands.IsRecorded(change.Name))
+        {
+            Feed?.Add(RecordKind.Setting, Change!, default, "", change.Name);
+        }
+    }
+
+    /// <param name="setting">Empty if the bucket was created or deleted.</param>
+    public void RecordBucket(BucketId bucket, string name, string setting = "") =>
+        Feed?.Add(RecordKind.Bucket, Change!, bucket, name, setting);
+
+    /// <summary>Only for <see cref="VersionChain"/>.</summary>
+    public void RecordVersion(
+        RecordKind kind,
+        BucketId bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        bool replaced = false,
+        VersionPart part = VersionPart.None) =>
+        Feed?.Add(new FeedRecord(kind, Change!.Origin, Change.Time)
+        {
+            Bucket = bucket,
+            BucketName = Change.BucketName,
+            Key = key,
+            Number = version.Number,
+            ReferenceId = version.ReferenceId,
+            SourceId = version.SourceId,
+            IsNull = version.IsNull,
+            IsDeleteMarker = version.IsDeleteMarker,
+            Replaced = replaced,
+            IsVersioned = Change.IsVersioned || !version.IsNull,
+            SizeBytes = version.SizeBytes,
+            ETag = version.ETag,
+            Part = part,
+        });
 
     private async ValueTask ForgetOwningKeyAsync(BlobId blob, CancellationToken token)
     {

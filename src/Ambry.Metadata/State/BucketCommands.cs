@@ -29,6 +29,7 @@ internal static class BucketCommands
             Settings = command.Settings ?? BucketSettings.None,
         };
         context.SetBucket(new StoredBucket(record, IsDeleting: false));
+        context.RecordBucket(record.Id, record.Name);
         return new CommandOutcome(MetadataError.None, Bucket: record);
     }
 
@@ -58,6 +59,7 @@ internal static class BucketCommands
         }
 
         context.SetBucket(stored with { Record = record });
+        context.RecordBucket(record.Id, record.Name, command.Setting);
         return new CommandOutcome(MetadataError.None, Bucket: record);
     }
 }

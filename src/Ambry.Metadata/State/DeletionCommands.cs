@@ -45,6 +45,7 @@ internal static class DeletionCommands
         if (command.Kind == CommandKind.RemoveDeleted)
         {
             context.RemoveBucket(command.Name);
+            context.RecordBucket(command.Bucket, command.Name);
         }
         else
         {

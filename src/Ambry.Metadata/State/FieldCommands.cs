@@ -1,5 +1,6 @@
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 
 namespace Ambry.Metadata.State;
 
@@ -21,15 +22,21 @@ internal static class FieldCommands
             return new CommandOutcome(MetadataError.Locked);
         }
 
-        // The lock and the source's id are not opaque: they change only by their own rules.
+        // The lock, the source's id and the replication state are not opaque: they change only by their own rules.
         var changed = version with { Fields = version.Fields.With(command.Field.Number, command.Field.Value) };
-        if (command.Field.Number is <= VersionFields.Lock or VersionFields.SourceId
+        if (command.Field.Number is <= VersionFields.Lock or VersionFields.SourceId or VersionFields.Replication
             || changed.Fields.Count > RecordLimits.Fields)
         {
             return new CommandOutcome(MetadataError.TooLarge);
         }
 
-        VersionChain.Update(context, command.Bucket, command.Key, changed, isCurrent);
+        var part = command.Field.Number switch
+        {
+            VersionFields.Access => VersionPart.Acl,
+            VersionFields.Encryption => VersionPart.Encryption,
+            _ => VersionPart.Other,
+        };
+        VersionChain.Update(context, command.Bucket, command.Key, changed, isCurrent, part);
         return new CommandOutcome(MetadataError.None, changed);
     }
 
@@ -53,7 +60,7 @@ internal static class FieldCommands
             return new CommandOutcome(MetadataError.TooLarge);
         }
 
-        VersionChain.Update(context, command.Bucket, command.Key, changed, isCurrent);
+        VersionChain.Update(context, command.Bucket, command.Key, changed, isCurrent, VersionPart.Lock);
         return new CommandOutcome(MetadataError.None, changed);
     }
 }

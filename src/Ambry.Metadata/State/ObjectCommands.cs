@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 
 namespace Ambry.Metadata.State;
 
@@ -145,7 +146,7 @@ internal static class ObjectCommands
         }
 
         var tagged = version with { Tags = command.Tags };
-        VersionChain.Update(context, command.Bucket, command.Key, tagged, isCurrent);
+        VersionChain.Update(context, command.Bucket, command.Key, tagged, isCurrent, VersionPart.Tags);
         return new CommandOutcome(MetadataError.None, tagged);
     }
 }

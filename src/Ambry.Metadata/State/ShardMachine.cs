@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Protocol;
 
@@ -14,6 +15,18 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
 {
     private const int VersionBits = 16;
 
+    private TaskCompletionSource? _nextRecord;
+
+    /// <summary>Completes when a later entry has added to the feed. Any thread may ask.</summary>
+    public Task NextRecord
+    {
+        get
+        {
+            var created = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return (Interlocked.CompareExchange(ref _nextRecord, created, null) ?? created).Task;
+        }
+    }
+
     /// <summary>Applies one entry as a whole; the outcomes are in the order of its commands.</summary>
     /// <exception cref="Ambry.Log.CorruptRecordException">The entry does not decode.</exception>
     public async ValueTask<CommandOutcome[]> ApplyAsync(long index, ReadOnlyMemory<byte> batch, CancellationToken token)
@@ -23,18 +36,28 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         var outcomes = new CommandOutcome[commands.Count];
         var context = new ApplyContext(new WriteSet(state));
         context.Counters = commands.Count == 0 ? null : await UsageCounters.OpenAsync(context.Writes, token);
+        context.Feed = commands.Count == 0 ? null : await FeedBuffer.OpenAsync(context.Writes, token);
         for (int i = 0; i < outcomes.Length; i++)
         {
             context.Number = ((ulong)index << VersionBits) | (uint)i;
+            context.Change = context.Feed is { } feed && RecordedCommands.CauseOf(commands[i]) is { } cause
+                ? new ChangeContext(new ChangeOrigin(cause), feed.State.Time, BucketName: "", IsVersioned: false)
+                : null;
             outcomes[i] = context.Counters is { } counters
                 ? await ApplyCountedAsync(context, counters, commands[i], token)
                 : await CommandTable.ApplyAsync(context, commands[i], token);
         }
 
         context.Counters?.Flush();
+        bool hasRecords = context.Feed?.Flush() == true;
         state.Apply(index, context.Writes.Changes);
         buckets.Apply(context.BucketChanges);
         buckets.Changes.Apply((ulong)index, context.BucketChanges, context.SettingChanges);
+        if (hasRecords)
+        {
+            Interlocked.Exchange(ref _nextRecord, null)?.SetResult();
+        }
+
         return outcomes;
     }
 
@@ -43,6 +66,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         ApplyContext context, UsageCounters counters, Command command, CancellationToken token)
     {
         context.Writes.SetSavepoint();
+        int recorded = context.Feed?.Count ?? 0;
         var outcome = await CommandTable.ApplyAsync(context, command, token);
         if (await counters.ChargeReportedAsync(token) is not { } need)
         {
@@ -50,6 +74,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         }
 
         context.Writes.RollBack();
+        context.Feed?.RollBack(recorded);
         return new CommandOutcome(MetadataError.ShareExceeded, Number: QuotaCodec.PackNeed(need));
     }
 }

@@ -13,6 +13,9 @@ internal static class StableHash
 
     public static ulong Of(ReadOnlySpan<byte> bytes) => Mix(Add(Basis, bytes));
 
+    /// <summary>Continues a chain of hashes.</summary>
+    public static ulong Of(ulong chain, ReadOnlySpan<byte> bytes) => Mix(Add(Basis ^ chain, bytes));
+
     public static ulong Of(BucketId bucket, ObjectKey key)
     {
         Span<byte> number = stackalloc byte[sizeof(uint)];

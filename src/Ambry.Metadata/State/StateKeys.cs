@@ -30,6 +30,8 @@ internal static class StateKeys
     public const byte OwningKeyTable = 0x31;
     public const byte OwningKeyOfTable = 0x32;
     public const byte GarbageTable = 0x40;
+    public const byte FeedTable = 0x50;
+    public const byte FeedReaderTable = 0x51;
 
     /// <summary>The suffix of the current version in the object table. Older versions follow, newest first.</summary>
     public const byte CurrentVersion = 0x00;
@@ -47,6 +49,13 @@ internal static class StateKeys
     public static byte[] SettingCount { get; } = [CounterTable, 3];
 
     public static byte[] CountProgress { get; } = [CounterTable, 4];
+
+    public static byte[] FeedState { get; } = [CounterTable, 5];
+
+    /// <summary>Also the start of the readers.</summary>
+    public static byte[] FeedRowsEnd { get; } = [FeedReaderTable];
+
+    public static byte[] FeedReadersEnd { get; } = [FeedReaderTable + 1];
 
     public static byte[] Table(byte table) => [table];
 
@@ -165,13 +174,14 @@ internal static class StateKeys
     public static string SettingName(ReadOnlySpan<byte> stateKey) =>
         System.Text.Encoding.UTF8.GetString(stateKey[1..]);
 
-    public static byte[] Garbage(ulong sequence)
-    {
-        byte[] state = new byte[1 + sizeof(ulong)];
-        state[0] = GarbageTable;
-        BinaryPrimitives.WriteUInt64BigEndian(state.AsSpan(1), sequence);
-        return state;
-    }
+    public static byte[] FeedReader(string name) => Text(FeedReaderTable, name);
+
+    /// <param name="sequence">Of the row's last record.</param>
+    public static byte[] FeedRow(ulong sequence) => Numbered(FeedTable, sequence);
+
+    public static ulong FeedSequence(ReadOnlySpan<byte> stateKey) => GarbageSequence(stateKey);
+
+    public static byte[] Garbage(ulong sequence) => Numbered(GarbageTable, sequence);
 
     public static ulong GarbageSequence(ReadOnlySpan<byte> stateKey) =>
         BinaryPrimitives.ReadUInt64BigEndian(stateKey[1..]);
@@ -271,6 +281,14 @@ internal static class StateKeys
         suffix.Fill(byte.MaxValue);
         suffix[0] = OlderVersion;
         BinaryPrimitives.WriteUInt64BigEndian(suffix[^sizeof(ulong)..], ~version);
+    }
+
+    private static byte[] Numbered(byte table, ulong sequence)
+    {
+        byte[] state = new byte[1 + sizeof(ulong)];
+        state[0] = table;
+        BinaryPrimitives.WriteUInt64BigEndian(state.AsSpan(1), sequence);
+        return state;
     }
 
     private static byte[] OfBlob(byte table, BlobId blob)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Feed;
 
 namespace Ambry.Metadata.State;
 
@@ -62,6 +63,7 @@ internal static class VersionChain
         }
 
         Set(context, StateKeys.Object(bucket, key), installed, current);
+        context.RecordVersion(RecordKind.Added, bucket, key, installed, replaced: displaced is not null);
         if (displaced is not null)
         {
             await context.ReleaseAsync(displaced, token);
@@ -100,6 +102,8 @@ internal static class VersionChain
         {
             context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), PointerTo(version));
         }
+
+        context.RecordVersion(RecordKind.Added, bucket, key, version);
     }
 
     /// <summary>Removes a version unless it is locked. If it was current, the next newest becomes current.</summary>
@@ -136,6 +140,7 @@ internal static class VersionChain
             context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), null);
         }
 
+        context.RecordVersion(RecordKind.Removed, bucket, key, version);
         await context.ReleaseAsync(version, token);
         return true;
     }
@@ -157,10 +162,12 @@ internal static class VersionChain
         if (installed is null)
         {
             Remove(context, StateKeys.Object(bucket, key), current);
+            context.RecordVersion(RecordKind.Removed, bucket, key, current);
         }
         else
         {
             Set(context, StateKeys.Object(bucket, key), installed, current);
+            context.RecordVersion(RecordKind.Added, bucket, key, installed, replaced: true);
         }
 
         if (releases)
@@ -172,13 +179,18 @@ internal static class VersionChain
     }
 
     /// <summary>Rewrites a version in place.</summary>
+    /// <param name="part">None makes no record.</param>
     public static void Update(
-        ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version, bool isCurrent)
+        ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version, bool isCurrent, VersionPart part)
     {
         byte[] at = isCurrent
             ? StateKeys.Object(bucket, key)
             : StateKeys.Older(bucket, key, version.Number);
         context.Writes.ChangeVersionRow(at, VersionCodec.Encode(version));
+        if (part != VersionPart.None)
+        {
+            context.RecordVersion(RecordKind.Updated, bucket, key, version, part: part);
+        }
     }
 
     /// <param name="current">The current selector's number, which exceeds all others. The scan starts there and so
@@ -221,12 +233,13 @@ internal static class VersionChain
         return pointer;
     }
 
-    /// <summary>Renames and appends copy the fields of a version that may be imported.</summary>
+    /// <summary>Renames and appends copy the fields of a version that may be imported or replicated.</summary>
     private static ObjectVersion AsWrittenHere(ApplyContext context, ObjectVersion version, bool isNull) => version with
     {
         Number = context.Number,
         IsNull = isNull,
-        Fields = version.Fields.With(VersionFields.SourceId, null),
+        Fields = version.Fields.With(VersionFields.SourceId, null)
+            .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
     };
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)

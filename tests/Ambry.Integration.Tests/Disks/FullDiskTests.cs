@@ -24,7 +24,9 @@ public sealed class FullDiskTests
     [InlineData("xfs, copied", "mkfs.xfs -q", true)]
     [InlineData("btrfs", "mkfs.btrfs -q", false)]
     [InlineData("btrfs, copied", "mkfs.btrfs -q", true)]
-    public async Task Reads_and_deletes_are_answered_on_a_full_disk(string name, string format, bool isCopied)
+    [InlineData("ext4, with the change feed", "mkfs.ext4 -q -F -E nodiscard", false, true)]
+    public async Task Reads_and_deletes_are_answered_on_a_full_disk(
+        string name, string format, bool isCopied, bool hasFeed = false)
     {
         string mountIt = $"truncate -s 2G $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt";
         using var mount = PrivateMount.TryCreate(mountIt, out string reason);
@@ -44,6 +46,7 @@ public sealed class FullDiskTests
 
         await using var ambry = new AmbryProcess(folder);
         await (isCopied ? ambry.StartAsync() : StoreAsync(ambry));
+        await (hasFeed ? EnableFeedAsync(ambry) : Task.CompletedTask);
         mount.Run(Fill);
         await ShouldServeAsync(ambry, from: 0);
 
@@ -61,6 +64,13 @@ public sealed class FullDiskTests
         }
 
         put.Status.ShouldBe(200, ambry.Output.ToString());
+    }
+
+    private static async Task EnableFeedAsync(AmbryProcess ambry)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var answer = await http.PostAsync(new Uri($"{ambry.AdminEndpoint}/feed/enable"), null);
+        answer.EnsureSuccessStatusCode();
     }
 
     private static async Task StoreAsync(AmbryProcess ambry)

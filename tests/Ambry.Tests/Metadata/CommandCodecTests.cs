@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Shouldly;
@@ -191,6 +192,30 @@ public sealed class CommandCodecTests
             new ExchangeCommand(bucket, key, samples.Id(), tagged, Absorbs: false, CommandKind.ExtendVersion),
             .. SettingCommands(),
             .. ImportCommands(samples, bucket, key, tagged),
+            .. FeedCommands(bucket, key, marker),
+        ];
+    }
+
+    private static Command[] FeedCommands(BucketId bucket, ObjectKey key, MarkerSeed marker)
+    {
+        var origin = new ChangeOrigin(ChangeCause.Delete, "ann", "key", "192.0.2.1", "request", "host");
+        var context = new ChangeContext(origin, marker.Now, "bucket", IsVersioned: true);
+        var reader = new FeedReader("hook", new FeedPosition(300, ulong.MaxValue))
+        {
+            Generation = 1UL << 40,
+            LeaseEnd = marker.Now,
+            Overruns = 2,
+            Note = new byte[] { 1, 2 },
+        };
+        return
+        [
+            new InContextCommand(
+                context, new DeleteObjectCommand(bucket, key, default, VersioningMode.Enabled, marker)),
+            new EnableFeedCommand(ulong.MaxValue, marker.Now),
+            new TrimFeedCommand(marker.Now, 1L << 30),
+            new SetReaderCommand(reader, ReaderChange.Take),
+            new RecordBlobCommand(RecordKind.Blob, context, key, 1L << 40),
+            new SetReplicationCommand(bucket, key, new(3), marker.ReferenceId, new RemoteCopy(7, "v", 9, "refused")),
         ];
     }
 

@@ -18,6 +18,7 @@ public sealed class CommandTableTests
         [2] = [52],
         [3] = [16, 17, 18, 19, 72, 80, 81, 82, 83],
         [4] = [110, 111, 112, 113],
+        [5] = [90, 91, 92, 93, 94, 95],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
@@ -36,6 +37,7 @@ public sealed class CommandTableTests
         // On an empty shard, a handler either writes a row or names what is missing.
         var context = new ApplyContext(new WriteSet(new MemoryShardState(isDurable: true))) { Number = 1 };
         var outcome = await CommandTable.ApplyAsync(context, decoded, CancellationToken.None);
+        context.Feed?.Flush();
         bool isIdempotentRemoval = command is ReleaseReferenceCommand or DeleteSettingCommand;
         (context.Writes.Changes.Count > 0).ShouldBe(outcome.Error == MetadataError.None && !isIdempotentRemoval);
     }
@@ -55,7 +57,8 @@ public sealed class CommandTableTests
     [InlineData(VersionFields.Access, CommandLevel.Fields)]
     [InlineData(VersionFields.Encryption, CommandLevel.Fields)]
     [InlineData(VersionFields.SourceId, CommandLevel.Imports)]
-    [InlineData(VersionFields.SourceId + 1, CommandLevel.Newest)]
+    [InlineData(VersionFields.Replication, CommandLevel.Feed)]
+    [InlineData(VersionFields.Replication + 1, CommandLevel.Newest)]
     [InlineData(VersionFields.Rename + 1, CommandLevel.Newest)]
     public void A_command_that_carries_a_field_needs_the_level_of_that_field(int number, int level)
     {

@@ -131,6 +131,7 @@ public sealed class RemoteCodecTests
             new VersionQuery(bucket, key, null),
             new BlobUseQuery(bucket, key, samples.Blob(), new byte[] { 7 }),
             new BlobUseQuery(bucket, key, null, ReadOnlyMemory<byte>.Empty),
+            new FeedQuery(1UL << 60, 1000),
         ];
         MetadataRequest[] requests =
         [

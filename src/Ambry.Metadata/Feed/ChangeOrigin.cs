@@ -1,0 +1,22 @@
+namespace Ambry.Metadata.Feed;
+
+/// <summary>The request behind a change. A text is empty if it is unknown. Immutable.</summary>
+/// <param name="Principal">The value of aws:userid.</param>
+/// <param name="HostId">The response's x-amz-id-2.</param>
+public sealed record ChangeOrigin(
+    ChangeCause Cause,
+    string Principal = "",
+    string AccessKey = "",
+    string Address = "",
+    string RequestId = "",
+    string HostId = "")
+{
+    private static readonly AsyncLocal<ChangeOrigin?> Ambient = new();
+
+    /// <summary>The origin of all changes that the setting async method makes from here on, until it returns.</summary>
+    public static ChangeOrigin? Current
+    {
+        get => Ambient.Value;
+        set => Ambient.Value = value;
+    }
+}

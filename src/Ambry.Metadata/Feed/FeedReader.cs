@@ -1,0 +1,20 @@
+namespace Ambry.Metadata.Feed;
+
+/// <summary>The state of a named reader in one shard. The feed keeps the records after it. Immutable.</summary>
+public sealed record FeedReader(string Name, FeedPosition Position)
+{
+    public const int CountMax = 64;
+    public const int NoteBytesMax = 256 * 1024;
+
+    /// <summary>Set by the shard, and 0 for a reader that is not stored. A change must name the present one.</summary>
+    public ulong Generation { get; init; }
+
+    /// <summary>Until then, other processes leave the reader to the one that claimed it.</summary>
+    public DateTimeOffset LeaseEnd { get; init; } = DateTimeOffset.UnixEpoch;
+
+    /// <summary>How often the feed has dropped records that this reader had not read.</summary>
+    public int Overruns { get; init; }
+
+    /// <summary>The consumer's own progress.</summary>
+    public ReadOnlyMemory<byte> Note { get; init; }
+}

@@ -1,0 +1,24 @@
+using Ambry.Metadata.Codec;
+
+namespace Ambry.Metadata.Feed;
+
+/// <summary>The state of one version at one destination of bucket replication. Immutable.</summary>
+/// <param name="Destination">A hash of the target's id and the bucket there.</param>
+/// <param name="VersionId">At the destination; empty if it keeps no versions, and null if nothing has arrived.</param>
+/// <param name="Attributes">A hash of the tags and the lock that were last sent.</param>
+/// <param name="Failure">Why the version or its attributes did not arrive; null if they did.</param>
+public sealed record RemoteCopy(ulong Destination, string? VersionId, ulong Attributes, string? Failure)
+{
+    public bool HasArrived => VersionId is not null;
+
+    internal static RemoteCopy Read(ref RecordReader reader) =>
+        new(reader.Number(), reader.OptionalText(), reader.Number(), reader.OptionalText());
+
+    internal void Write(RecordWriter writer)
+    {
+        writer.Number(Destination);
+        writer.OptionalText(VersionId);
+        writer.Number(Attributes);
+        writer.OptionalText(Failure);
+    }
+}
