@@ -81,6 +81,17 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
         ObjectSimulation.Run(new SimulationOptions(seed + 1000)).TraceHash.ShouldNotBe(first.TraceHash);
     }
 
+    [Theory]
+    [InlineData(FeedDefect.RecordsRolledBackCommand, "the feed and the listing differ")]
+    [InlineData(FeedDefect.TrimsPastReader, "the named reader's cursor is Expired")]
+    [InlineData(FeedDefect.SkipsChainCheck, "the feed continues a cursor of another history")]
+    public void A_planted_defect_of_the_change_feed_is_detected(FeedDefect defect, string symptom)
+    {
+        var options = new SimulationOptions(4) { Epochs = 2, Clients = 2, Defect = defect };
+
+        Should.Throw<SimulationFault>(() => ObjectSimulation.Run(options)).Message.ShouldContain(symptom);
+    }
+
     private static (int From, int To) Seeds()
     {
         if (Environment.GetEnvironmentVariable(SeedsVariable) is not { Length: > 0 } text)

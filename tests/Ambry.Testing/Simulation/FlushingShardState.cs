@@ -12,6 +12,9 @@ internal sealed class ShardImage
     public object? Owner { get; set; }
 
     public IReadOnlyList<ShardItem> Items { get; set; } = [];
+
+    /// <summary>Set only to plant a defect: the state drops all other changes.</summary>
+    public Func<ShardChange, bool>? Keeps { get; set; }
 }
 
 /// <summary>
@@ -60,7 +63,7 @@ internal sealed class FlushingShardState : IShardState
 
     public void Apply(long index, IReadOnlyList<ShardChange> changes)
     {
-        _state.Apply(index, changes);
+        _state.Apply(index, _image.Keeps is { } keeps ? [.. changes.Where(keeps)] : changes);
         if (_image.Owner == this && _random.Next(AppliesPerFlush) == 0)
         {
             _image.Items = _state.Items();

@@ -17,10 +17,17 @@ public sealed record SimulationOptions(int Seed)
     /// <summary>The disk call of the first life at which the machine stops; by chance when null.</summary>
     public int? StopAtCall { get; init; }
 
+    /// <summary>Whether the change feed is on, with a named reader and trims.</summary>
+    public bool HasFeed => Seed % 4 == 0;
+
+    /// <summary>Has an effect only with <see cref="HasFeed"/>.</summary>
+    public FeedDefect Defect { get; init; }
+
     /// <summary>The expression that makes these options.</summary>
     public string ToCode() => string.Create(
         CultureInfo.InvariantCulture,
         $"new SimulationOptions({Seed}) {{ Clients = {Clients}, OperationsPerClient = {OperationsPerClient}, "
+            + $"{(Defect == FeedDefect.None ? "" : $"Defect = FeedDefect.{Defect}, ")}"
             + $"Epochs = {Epochs}{(StopAtCall is { } call ? $", StopAtCall = {call}" : "")} }}");
 }
 
@@ -41,6 +48,7 @@ public sealed class ObjectSimulation
     private readonly Random _random;
     private readonly SimModel _model = new();
     private readonly SimDurables _durables;
+    private readonly SimFeed? _feed;
     private SimDisk _disk = new();
     private bool _hasFailed;
     private bool _clientsAreDone;
@@ -53,6 +61,7 @@ public sealed class ObjectSimulation
         _options = options;
         _random = new Random(options.Seed);
         _durables = new SimDurables(_random.Next());
+        _feed = options.HasFeed ? new SimFeed(_random, options.Defect) : null;
     }
 
     private bool IsOff => _disk.MutatingCalls >= _disk.StopAtCall;
@@ -87,6 +96,7 @@ public sealed class ObjectSimulation
         {
             world = await OpenAsync(mayStop: epoch > 0 && epoch < _options.Epochs - 1);
             await new SimCheck(world, _model).EverythingAsync();
+            await (_feed?.RecoverAsync(world) ?? Task.CompletedTask);
             await RestAsync(world);
             bool isLast = epoch == _options.Epochs - 1;
             await LiveAsync(world, isFirst: epoch == 0, isLast);
@@ -97,6 +107,7 @@ public sealed class ObjectSimulation
         }
 
         int leaks = await EndAsync(world!);
+        await (_feed?.CheckAsync(world!) ?? Task.CompletedTask);
         _model.Trace($"{OneThread.Steps} steps, {_disk.MutatingCalls} calls, {leaks} leaks");
         return new SimulationResult(
             _model.TraceHash,
@@ -222,6 +233,7 @@ public sealed class ObjectSimulation
             try
             {
                 await KeepHouseOnceAsync(world);
+                await (_feed?.StepAsync(world) ?? Task.CompletedTask);
             }
             catch (IOException) when (HasStopped)
             {
