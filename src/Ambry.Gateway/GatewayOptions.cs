@@ -1,6 +1,7 @@
 using System.Net;
 using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Encryption;
+using Ambry.Gateway.Events;
 using Ambry.S3.Auth;
 using Ambry.S3.Xml;
 
@@ -78,6 +79,9 @@ public sealed record GatewayOptions
 
     /// <summary>The master keys of SSE-S3 and SSE-KMS; null refuses both.</summary>
     public IKeyService? Keys { get; init; }
+
+    /// <summary>Null refuses notifications, replication and listening.</summary>
+    public ITargetDirectory? Targets { get; init; }
 
     public bool AllowsCustomerKeysWithoutTls { get; init; }
 

@@ -26,10 +26,12 @@ internal sealed class ObjectRules
             [BucketDocumentKind.Encryption] = Encryption.Document,
             [BucketDocumentKind.Lifecycle] = Lifecycle = new LifecycleRulesDocument(store, options.LifecycleDay),
             [BucketDocumentKind.Logging] = Logging = new LoggingDocument(store, buckets),
+            [BucketDocumentKind.Notification] = new NotificationDocument(store, options.Targets),
             [BucketDocumentKind.ObjectLock] = new ObjectLockDocument(store),
             [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
             [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts),
             [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store),
+            [BucketDocumentKind.Replication] = Replication = new ReplicationDocument(store, options.Targets),
             [BucketDocumentKind.Tagging] = new TaggingDocument(store),
             [BucketDocumentKind.Versioning] = new VersioningDocument(store),
         }.ToFrozenDictionary();
@@ -50,4 +52,6 @@ internal sealed class ObjectRules
     public PolicyDocument Policy { get; }
 
     public LoggingDocument Logging { get; }
+
+    public ReplicationDocument Replication { get; }
 }

@@ -7,6 +7,7 @@ using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
@@ -35,6 +36,7 @@ public sealed class S3Gateway : IDisposable
     private readonly GatewayMetrics _metrics;
     private readonly Cors _cors;
     private readonly LifecycleRulesDocument _lifecycle;
+    private readonly ReplicationDocument _replication;
     private readonly SignatureVerifier _verifier;
     private readonly SignatureVerifier _discoveryVerifier;
     private readonly RefusedProofs _refusals;
@@ -76,9 +78,9 @@ public sealed class S3Gateway : IDisposable
         Overview = new BucketOverview(store, buckets, Explainer, _owners, options);
         var rules = new ObjectRules(store, blocks, buckets, options, time);
         _cors = new Cors(store, rules.Cors, options.Cors);
-        _lifecycle = rules.Lifecycle;
+        (_lifecycle, _replication) = (rules.Lifecycle, rules.Replication);
         _authorizer = new Authorizer(store, buckets, rules.Encryption.Document, _refusals, options);
-        _handlers = new OperationHandlers(store, blocks, rules, options, time);
+        _handlers = new OperationHandlers(store, blocks, rules, new(IsStillAllowedAsync, time), options, time);
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
@@ -223,6 +225,14 @@ public sealed class S3Gateway : IDisposable
 
             // Read before the handler runs, so that a completed write cannot fail for the sake of a header.
             call.Lifecycle = call.Target.IsObject ? await _lifecycle.FindAsync(call.Approved, call.Aborted) : null;
+            if (call.Request.Method is not ("GET" or "HEAD"))
+            {
+                ChangeOrigin.Current = ChangeOrigins.Of(call, _options);
+            }
+            else if (call.Target.IsObject)
+            {
+                call.Replication = await _replication.FindStatusAsync(call.Approved, call.Aborted);
+            }
         }
 
         call.AuthorizedAt = _time.GetTimestamp();
@@ -237,6 +247,35 @@ public sealed class S3Gateway : IDisposable
         }
 
         _audit.NoteCompleted(call);
+    }
+
+    /// <summary>Authorizes a request again while its response streams.</summary>
+    private async ValueTask<bool> IsStillAllowedAsync(S3Call call)
+    {
+        var principal = call.Authentication.Credential is { } verified
+            ? (await RefreshAsync(verified, call.Aborted))?.Principal
+            : call.Caller;
+        if (principal is null)
+        {
+            return false;
+        }
+
+        var again = new S3Call(call.Http, call.Ids, _owners, _permissions)
+        {
+            Request = call.Request,
+            Target = call.Target,
+            Operation = call.Operation,
+            Authentication = call.Authentication.For(principal),
+        };
+        try
+        {
+            await _authorizer.CheckAsync(again);
+            return again.FoundBucket?.Id == call.FoundBucket?.Id;
+        }
+        catch (S3Exception)
+        {
+            return false;
+        }
     }
 
     private static S3Operation Resolve(S3Call call)

@@ -154,6 +154,8 @@ internal static class Deviations
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
         "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
             + "lock modes and encryption algorithms in another case are refused.",
+        "[Notifications](notifications.md) and [replication](bucket-replication.md) go to targets that an operator "
+            + "defines. A replica has a version id and a time of its own.",
         "Unfinished multipart uploads stay unless `s3.abandonedUploadsAfter` is set.",
         "A browser form is refused if a second file follows the first, or if its policy has no condition on "
             + "the bucket.",

@@ -17,7 +17,8 @@ internal sealed record S3Action(string Name, S3Scope Scope, int Index);
 /// <summary>The actions of S3, including those whose operations this store does not implement. Immutable.</summary>
 internal static class S3Actions
 {
-    private const string OfAccount = "ListAllMyBuckets GetAccountPublicAccessBlock PutAccountPublicAccessBlock";
+    private const string OfAccount =
+        "ListAllMyBuckets GetAccountPublicAccessBlock ListenNotification PutAccountPublicAccessBlock";
 
     /// <summary>Each of these has a Get and a Put action.</summary>
     private const string BucketSettings = """
@@ -33,6 +34,7 @@ internal static class S3Actions
         GetBucketPolicyStatus ListBucket ListBucketMultipartUploads ListBucketVersions ListTagsForResource
         PauseReplication TagResource UntagResource UpdateBucketMetadataAnnotationTableConfiguration
         UpdateBucketMetadataInventoryTableConfiguration UpdateBucketMetadataJournalTableConfiguration
+        ListenBucketNotification
         """;
 
     private const string OfObject = """

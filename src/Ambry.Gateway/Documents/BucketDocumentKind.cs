@@ -10,11 +10,15 @@ public enum BucketDocumentKind
     /// <summary>Cannot be deleted; an empty document turns it off.</summary>
     Logging,
 
+    /// <summary>Cannot be deleted; an empty document turns it off.</summary>
+    Notification,
+
     /// <summary>Cannot be deleted.</summary>
     ObjectLock,
     Ownership,
     Policy,
     PublicAccessBlock,
+    Replication,
     Tagging,
 
     /// <summary>Cannot be deleted.</summary>

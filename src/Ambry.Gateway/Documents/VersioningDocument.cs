@@ -1,6 +1,7 @@
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Documents;
@@ -10,7 +11,10 @@ internal sealed class VersioningDocument(IBucketStore store)
     : BucketDocument(store, "versioning", BucketSettingNames.Versioning, absence: null)
 {
     protected override ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body) =>
-        new((VersioningConfiguration.Parse(body).IsEnabled == true ? "Enabled"u8 : "Suspended"u8).ToArray());
+        VersioningConfiguration.Parse(body).IsEnabled == true ? new("Enabled"u8.ToArray())
+        : !call.Approved.HasSetting(BucketSettingNames.Replication) ? new("Suspended"u8.ToArray())
+        : throw new S3Exception(
+            S3Errors.InvalidBucketState, "Versioning cannot be suspended while the bucket has replication rules.");
 
     protected override ReadOnlyMemory<byte> Show(
         OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>

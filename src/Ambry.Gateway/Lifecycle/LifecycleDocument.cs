@@ -50,7 +50,8 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
             throw new S3Exception(S3Errors.MalformedXML, $"A lifecycle configuration has 1 to {RulesMax} rules.");
         }
 
-        XmlTree[] rules = [.. xml.Children.Select((rule, index) => WithId(rule, $"{uniqueText}-{index + 1}"))];
+        XmlTree[] rules =
+            [.. xml.Children.Select((rule, index) => rule.WithDefault("ID", $"{uniqueText}-{index + 1}"))];
         if (rules.Select(LifecycleRuleReader.Read).DistinctBy(rule => rule.Id).Count() < rules.Length)
         {
             throw new S3Exception(S3Errors.InvalidArgument, "Each rule needs an ID of its own.");
@@ -69,8 +70,4 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
 
     internal ReadOnlyMemory<byte> ToStored() => BucketDocument.ToBytes(
         Xml with { Children = [.. Xml.Children, new XmlTree(MinimumSizeElement, MinimumSize, [])] });
-
-    private static XmlTree WithId(XmlTree rule, string id) => rule["ID"] is { Text.Length: > 0 }
-        ? rule
-        : rule with { Children = [new XmlTree("ID", id, []), .. rule.Children.Where(child => child.Name != "ID")] };
 }

@@ -1,6 +1,7 @@
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Replication;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Names;
@@ -78,6 +79,11 @@ internal static class ObjectHeaders
         VersionHeaders.Apply(call, source);
         LifecycleHeaders.Apply(call, source);
         ObjectLocks.Answer(call, source.Version);
+        if (ReplicationStatus.Of(call.Replication, call.Approved, new(source.Path.Key), source.Version) is { } status)
+        {
+            headers[ReplicationStatus.Header] = status;
+        }
+
         if (selection.Status == StatusCodes.Status206PartialContent)
         {
             var last = selection.Offset + selection.Length - 1;

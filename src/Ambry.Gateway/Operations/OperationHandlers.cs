@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -13,7 +14,12 @@ internal sealed class OperationHandlers
     private readonly UnbuiltOperation _unbuilt;
 
     public OperationHandlers(
-        IObjectStore store, AccountBlocks accounts, ObjectRules rules, GatewayOptions options, TimeProvider time)
+        IObjectStore store,
+        AccountBlocks accounts,
+        ObjectRules rules,
+        Listeners listeners,
+        GatewayOptions options,
+        TimeProvider time)
     {
         var encryption = rules.Encryption;
         var veeam = new VeeamObjects(store, time);
@@ -44,6 +50,8 @@ internal sealed class OperationHandlers
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),
             new ListPartsHandler(store, encryption),
+            new ListenHandler(S3OperationKind.ListenBucketNotification, listeners, options, time),
+            new ListenHandler(S3OperationKind.ListenNotification, listeners, options, time),
             new PutObjectRetentionHandler(store, options, time),
             new PutObjectLegalHoldHandler(store, options),
             new PutObjectTaggingHandler(store, options),

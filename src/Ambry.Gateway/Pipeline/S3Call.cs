@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Replication;
 using Ambry.Objects.Lifecycle;
 using Ambry.S3.CrossOrigin;
 using Microsoft.AspNetCore.Connections.Features;
@@ -26,6 +27,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     /// <summary>Null unless the request names an object in a bucket with lifecycle rules.</summary>
     public LifecycleSchedule? Lifecycle { get; set; }
+
+    /// <summary>Null unless the request reads an object in a bucket with replication rules.</summary>
+    public ReplicationStatus? Replication { get; set; }
 
     /// <summary>The timestamp at which the request was authorized; null until then.</summary>
     public long? AuthorizedAt { get; set; }

@@ -11,6 +11,7 @@ public class S3Authentication
     private static readonly HashSet<string> NoHeaders = [];
 
     private readonly SignedRequest? _signed;
+    private Principal? _present;
 
     internal S3Authentication(S3Credential credential, SignedRequest signed, PayloadKind payloadKind, byte[] signingKey)
     {
@@ -40,7 +41,7 @@ public class S3Authentication
     /// <summary>The verified credential; null if nothing was signed.</summary>
     public S3Credential? Credential { get; }
 
-    public virtual Principal Principal => Credential?.Principal ?? Principal.Anonymous;
+    public virtual Principal Principal => _present ?? Credential?.Principal ?? Principal.Anonymous;
 
     public PayloadKind PayloadKind { get; }
 
@@ -73,6 +74,14 @@ public class S3Authentication
 
     /// <summary>For a caller that this process has authenticated by other means. Its body is plain.</summary>
     public static S3Authentication Unsigned(Principal principal) => new Known(principal);
+
+    /// <summary>The same signature, with its caller's present policies.</summary>
+    public S3Authentication For(Principal principal)
+    {
+        var copy = (S3Authentication)MemberwiseClone();
+        copy._present = principal;
+        return copy;
+    }
 
     public override string ToString() =>
         $"{Credential?.AccessKey ?? Principal.Name} {PayloadKind}{(IsPresigned ? " presigned" : "")}";

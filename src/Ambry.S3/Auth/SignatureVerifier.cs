@@ -243,6 +243,11 @@ public sealed partial class SignatureVerifier
         {
             CheckSignature(request, signed, key, keepsTabs: true);
         }
+        catch (S3Exception) when (request.Target.Contains("&events=", StringComparison.Ordinal))
+        {
+            // MinIO's clients leave the names of the events that they listen for unsorted.
+            CheckSignature(request, signed with { KeepsQueryOrder = true }, key, keepsTabs: false);
+        }
     }
 
     private static bool HasTabs(S3Headers headers)

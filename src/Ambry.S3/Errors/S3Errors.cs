@@ -386,6 +386,16 @@ public static class S3Errors
         404,
         "The server side encryption configuration was not found");
 
+    // The change feed, which only this store has.
+    public static readonly S3Error CursorExpired = new(
+        "CursorExpired",
+        410,
+        "The feed no longer has all changes after the cursor.");
+    public static readonly S3Error CursorDiverged = new(
+        "CursorDiverged",
+        409,
+        "The cursor belongs to another store, or to a state that a restore has undone.");
+
     // Server errors.
     public static readonly S3Error InternalError = new(
         "InternalError",
@@ -423,7 +433,8 @@ public static class S3Errors
         NoSuchCORSConfiguration, NoSuchLifecycleConfiguration, NoSuchObjectLockConfiguration,
         NoSuchPublicAccessBlockConfiguration, NoSuchTagSet, NoSuchWebsiteConfiguration, NoSuchConfiguration,
         ObjectLockConfigurationNotFoundError, OwnershipControlsNotFoundError, ReplicationConfigurationNotFoundError,
-        ServerSideEncryptionConfigurationNotFoundError, InternalError, ServiceUnavailable, SlowDown,
+        ServerSideEncryptionConfigurationNotFoundError, CursorExpired, CursorDiverged, InternalError,
+        ServiceUnavailable, SlowDown,
     ];
 
     /// <summary>Every row, each code once.</summary>

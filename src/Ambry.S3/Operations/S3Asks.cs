@@ -125,6 +125,8 @@ internal static class S3Asks
         [S3OperationKind.ListObjects] = [new("s3:ListBucket")],
         [S3OperationKind.ListObjectsV2] = [new("s3:ListBucket")],
         [S3OperationKind.ListParts] = [new("s3:ListMultipartUploadParts")],
+        [S3OperationKind.ListenBucketNotification] = [new("s3:ListenBucketNotification")],
+        [S3OperationKind.ListenNotification] = [new("s3:ListenNotification")],
         [S3OperationKind.PostObject] = Writes,
         [S3OperationKind.PutAccountPublicAccessBlock] = [new("s3:PutAccountPublicAccessBlock")],
         [S3OperationKind.PutBucketAbac] = [new("s3:PutBucketAbac")],

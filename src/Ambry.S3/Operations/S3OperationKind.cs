@@ -1,6 +1,6 @@
 namespace Ambry.S3.Operations;
 
-/// <summary>The operations of AWS's service model, browser uploads and the preflight of CORS.</summary>
+/// <summary>The operations of AWS's service model, browser uploads, the preflight of CORS, and listening.</summary>
 public enum S3OperationKind
 {
     AbortMultipartUpload,
@@ -83,6 +83,8 @@ public enum S3OperationKind
     ListObjects,
     ListObjectsV2,
     ListParts,
+    ListenBucketNotification,
+    ListenNotification,
     PostObject,
     PutAccountPublicAccessBlock,
     PutBucketAbac,

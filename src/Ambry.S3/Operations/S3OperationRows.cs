@@ -16,6 +16,11 @@ internal static class S3OperationRows
             ProvenBy = "ListBucketsTests",
         },
         new(S3OperationKind.ListDirectoryBuckets, "GET", S3Level.Service, "max-directory-buckets"),
+        new(S3OperationKind.ListenNotification, "GET", S3Level.Service, SubResources.Events)
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ListenTests",
+        },
         new(S3OperationKind.WriteGetObjectResponse, "POST", S3Level.Service, null) { Header = "x-amz-request-route" },
     ];
 
@@ -81,7 +86,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "BucketPolicyTests",
         },
-        new(S3OperationKind.DeleteBucketReplication, "DELETE", S3Level.Bucket, "replication"),
+        new(S3OperationKind.DeleteBucketReplication, "DELETE", S3Level.Bucket, "replication")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketReplicationTests",
+        },
         new(S3OperationKind.DeleteBucketTagging, "DELETE", S3Level.Bucket, "tagging")
         {
             State = S3OperationState.Implemented,
@@ -151,8 +160,8 @@ internal static class S3OperationRows
         new(S3OperationKind.GetBucketMetricsConfiguration, "GET", S3Level.Bucket, "metrics") { Refinements = ["id"] },
         new(S3OperationKind.GetBucketNotificationConfiguration, "GET", S3Level.Bucket, "notification")
         {
-            State = S3OperationState.Absent,
-            EmptyDocument = "NotificationConfiguration",
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketNotificationTests",
         },
         new(S3OperationKind.GetBucketOwnershipControls, "GET", S3Level.Bucket, "ownershipControls")
         {
@@ -171,8 +180,8 @@ internal static class S3OperationRows
         },
         new(S3OperationKind.GetBucketReplication, "GET", S3Level.Bucket, "replication")
         {
-            State = S3OperationState.Absent,
-            AbsenceError = S3Errors.ReplicationConfigurationNotFoundError,
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketReplicationTests",
         },
         new(S3OperationKind.GetBucketRequestPayment, "GET", S3Level.Bucket, "requestPayment")
         {
@@ -275,7 +284,11 @@ internal static class S3OperationRows
             ProvenBy = "BucketLoggingTests",
         },
         new(S3OperationKind.PutBucketMetricsConfiguration, "PUT", S3Level.Bucket, "metrics") { Refinements = ["id"] },
-        new(S3OperationKind.PutBucketNotificationConfiguration, "PUT", S3Level.Bucket, "notification"),
+        new(S3OperationKind.PutBucketNotificationConfiguration, "PUT", S3Level.Bucket, "notification")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketNotificationTests",
+        },
         new(S3OperationKind.PutBucketOwnershipControls, "PUT", S3Level.Bucket, "ownershipControls")
         {
             State = S3OperationState.Implemented,
@@ -286,7 +299,11 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "BucketPolicyTests",
         },
-        new(S3OperationKind.PutBucketReplication, "PUT", S3Level.Bucket, "replication"),
+        new(S3OperationKind.PutBucketReplication, "PUT", S3Level.Bucket, "replication")
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "BucketReplicationTests",
+        },
         new(S3OperationKind.PutBucketRequestPayment, "PUT", S3Level.Bucket, "requestPayment"),
         new(S3OperationKind.PutBucketTagging, "PUT", S3Level.Bucket, "tagging")
         {
@@ -329,6 +346,11 @@ internal static class S3OperationRows
             State = S3OperationState.Absent,
             EmptyDocument = "NotificationConfiguration",
         },
+        new(S3OperationKind.ListenBucketNotification, "GET", S3Level.Bucket, SubResources.Events)
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "ListenTests",
+        },
         new(S3OperationKind.PutBucketLifecycle, "PUT", S3Level.Bucket, "lifecycle"),
         new(S3OperationKind.PutBucketNotification, "PUT", S3Level.Bucket, "notification"),
         new(
@@ -341,141 +363,6 @@ internal static class S3OperationRows
         {
             State = S3OperationState.Implemented,
             ProvenBy = "PostObjectTests",
-        },
-    ];
-
-    public static readonly S3Operation[] Object =
-    [
-        new(S3OperationKind.AbortMultipartUpload, "DELETE", S3Level.Object, "uploadId")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "AbortMultipartUploadTests",
-        },
-        new(S3OperationKind.CompleteMultipartUpload, "POST", S3Level.Object, "uploadId")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "CompleteMultipartUploadTests",
-        },
-        new(S3OperationKind.CopyObject, "PUT", S3Level.Object, null)
-        {
-            Header = "x-amz-copy-source",
-            State = S3OperationState.Implemented,
-            ProvenBy = "CopyObjectTests",
-        },
-        new(S3OperationKind.CreateMultipartUpload, "POST", S3Level.Object, "uploads")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "CreateMultipartUploadTests",
-        },
-        new(S3OperationKind.DeleteObject, "DELETE", S3Level.Object, null)
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "DeleteObjectTests",
-        },
-        new(S3OperationKind.DeleteObjectTagging, "DELETE", S3Level.Object, "tagging")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "DeleteObjectTaggingTests",
-        },
-        new(S3OperationKind.GetObject, "GET", S3Level.Object, null)
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "GetObjectTests",
-        },
-        new(S3OperationKind.GetObjectAcl, "GET", S3Level.Object, "acl")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "AccessControlListTests",
-        },
-        new(S3OperationKind.GetObjectAttributes, "GET", S3Level.Object, "attributes")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "GetObjectAttributesTests",
-        },
-        new(S3OperationKind.GetObjectLegalHold, "GET", S3Level.Object, "legal-hold")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "ObjectLockTests",
-        },
-        new(S3OperationKind.GetObjectRetention, "GET", S3Level.Object, "retention")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "ObjectLockTests",
-        },
-        new(S3OperationKind.GetObjectTagging, "GET", S3Level.Object, "tagging")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "GetObjectTaggingTests",
-        },
-        new(S3OperationKind.GetObjectTorrent, "GET", S3Level.Object, "torrent"),
-        new(S3OperationKind.HeadObject, "HEAD", S3Level.Object, null)
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "HeadObjectTests",
-        },
-        new(S3OperationKind.ListParts, "GET", S3Level.Object, "uploadId")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "ListPartsTests",
-        },
-        new(S3OperationKind.PutObject, "PUT", S3Level.Object, null)
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "PutObjectTests",
-        },
-        new(S3OperationKind.PutObjectAcl, "PUT", S3Level.Object, "acl")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "AccessControlListTests",
-        },
-        new(S3OperationKind.PutObjectLegalHold, "PUT", S3Level.Object, "legal-hold")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "ObjectLockTests",
-        },
-        new(S3OperationKind.PutObjectRetention, "PUT", S3Level.Object, "retention")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "ObjectLockTests",
-        },
-        new(S3OperationKind.PutObjectTagging, "PUT", S3Level.Object, "tagging")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "PutObjectTaggingTests",
-        },
-        new(S3OperationKind.RenameObject, "PUT", S3Level.Object, "renameObject")
-        {
-            State = S3OperationState.Implemented,
-            ProvenBy = "RenameObjectTests",
-        },
-        new(S3OperationKind.RestoreObject, "POST", S3Level.Object, "restore"),
-        new(S3OperationKind.SelectObjectContent, "POST", S3Level.Object, "select") { Refinements = ["select-type=2"] },
-        new(S3OperationKind.UpdateObjectEncryption, "PUT", S3Level.Object, "encryption"),
-        new(S3OperationKind.UploadPart, "PUT", S3Level.Object, "uploadId")
-        {
-            Refinements = ["partNumber"],
-            State = S3OperationState.Implemented,
-            ProvenBy = "UploadPartTests",
-        },
-        new(S3OperationKind.UploadPartCopy, "PUT", S3Level.Object, "uploadId")
-        {
-            Refinements = ["partNumber"],
-            Header = "x-amz-copy-source",
-            State = S3OperationState.Implemented,
-            ProvenBy = "UploadPartCopyTests",
-        },
-        new(S3OperationKind.DeleteObjectAnnotation, "DELETE", S3Level.Object, "annotation")
-        {
-            Refinements = ["annotationName"],
-        },
-        new(S3OperationKind.GetObjectAnnotation, "GET", S3Level.Object, "annotation")
-        {
-            Refinements = ["annotationName"],
-        },
-        new(S3OperationKind.ListObjectAnnotations, "GET", S3Level.Object, "annotation"),
-        new(S3OperationKind.PutObjectAnnotation, "PUT", S3Level.Object, "annotation")
-        {
-            Refinements = ["annotationName"],
         },
     ];
 }

@@ -20,12 +20,12 @@ public static class S3OperationTable
 
     private static readonly S3Operation[] Rows =
     [
-        .. S3OperationRows.Service, .. S3OperationRows.Bucket, .. S3OperationRows.Object, .. S3ControlRows.All,
+        .. S3OperationRows.Service, .. S3OperationRows.Bucket, .. S3ObjectRows.All, .. S3ControlRows.All,
         Preflight,
     ];
 
     private static readonly HashSet<string> Selectors =
-        [.. SubResources.Foreign, .. Rows.Where(row => row.Selector is not null).Select(row => row.Selector!)];
+        [.. SubResources.Foreign, .. Rows.Select(row => row.Selector).OfType<string>().Except([SubResources.Events])];
 
     // Parameters such as "id" that pick one of a selector's sub-resources. Excludes response format options.
     private static readonly HashSet<string> Identifiers =
@@ -101,7 +101,7 @@ public static class S3OperationTable
     {
         S3Level.Service => S3OperationRows.Service,
         S3Level.Bucket => S3OperationRows.Bucket,
-        _ => S3OperationRows.Object,
+        _ => S3ObjectRows.All,
     };
 
     private static int Weight(S3Operation row) => row.Refinements.Count + (row.Header is null ? 0 : 1);
@@ -151,7 +151,8 @@ public static class S3OperationTable
                 continue;
             }
 
-            if (Selectors.Contains(name))
+            if (Selectors.Contains(name)
+                || (method == "GET" && level != S3Level.Object && SubResources.IsListening(parameter)))
             {
                 if (found is not null && found != name)
                 {

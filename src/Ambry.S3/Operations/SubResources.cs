@@ -6,6 +6,9 @@ namespace Ambry.S3.Operations;
 /// <summary>Classifies query parameters as sub-resource selectors or plain options. Immutable.</summary>
 internal static class SubResources
 {
+    /// <summary>Selects a stream of changes only as <see cref="IsListening"/> says. Elsewhere it is ignored.</summary>
+    public const string Events = "events";
+
     /// <summary>
     /// Sub-resources that no row of the table has: of other stores, and of AWS outside its service model.
     /// </summary>
@@ -21,6 +24,9 @@ internal static class SubResources
         "response-content-language", "response-content-type", "response-expires", "select-type", "start-after",
         "upload-id-marker", "version-id-marker", "versionId", "x-id",
     ]);
+
+    public static bool IsListening(S3QueryParameter parameter) => parameter.Name == Events
+        && (parameter.Value == "feed" || parameter.Value.StartsWith("s3:", StringComparison.Ordinal));
 
     /// <summary>
     /// An unknown parameter without a value may be a newer sub-resource: PUT ?annotation must not overwrite the object.

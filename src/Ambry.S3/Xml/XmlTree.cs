@@ -35,6 +35,11 @@ public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree>
             ? this
             : throw XmlInput.Malformed();
 
+    /// <summary>Returns this element with a first child of that name, unless it has one with a text.</summary>
+    public XmlTree WithDefault(string name, string text) => this[name] is { Text.Length: > 0 }
+        ? this
+        : this with { Children = [new XmlTree(name, text, []), .. Children.Where(child => child.Name != name)] };
+
     public void WriteTo(XmlOutput output)
     {
         output.OpenDocument(Name);

@@ -63,6 +63,7 @@ internal static class ErrorTable
         + "</ID></Owner><AccessControlList><Grant><Grantee><ID>" + GatewayOptions.DefaultOwnerId
         + "</ID></Grantee><Permission>FULL_CONTROL</Permission></Grant></AccessControlList></AccessControlPolicy>";
 
+    private const string NoFeed = "501 NotImplemented";
     private const string NoBlock = "404 NoSuchPublicAccessBlockConfiguration";
     private const string Block = "<PublicAccessBlockConfiguration/>";
 
@@ -75,7 +76,8 @@ internal static class ErrorTable
 
     /// <summary>All operations but the superseded ones, whose requests reach their successors.</summary>
     public static IEnumerable<S3Operation> Routed => S3OperationTable.All.Where(row => row.Kind
-        is not (S3OperationKind.GetBucketLifecycle or S3OperationKind.PutBucketLifecycle));
+        is not (S3OperationKind.GetBucketLifecycle or S3OperationKind.PutBucketLifecycle
+            or S3OperationKind.GetBucketNotification or S3OperationKind.PutBucketNotification));
 
     public static readonly ErrorRow[] Rows =
     [
@@ -98,6 +100,25 @@ internal static class ErrorTable
                 """,
             Malformed = new("400 MalformedPolicy") { Body = "{broken" },
             Allowed = "204",
+        },
+
+        // Events and replication. These gateways have no change feed; the integration tests have one.
+        new(S3OperationKind.GetBucketNotificationConfiguration),
+        new(S3OperationKind.PutBucketNotificationConfiguration)
+        {
+            Body = "<NotificationConfiguration/>",
+            Malformed = BadXml,
+        },
+        new(S3OperationKind.ListenBucketNotification) { Query = [("events", "feed")], Allowed = NoFeed },
+        new(S3OperationKind.ListenNotification) { Query = [("events", "s3:ObjectCreated:*")], Allowed = NoFeed },
+        new(S3OperationKind.DeleteBucketReplication),
+        new(S3OperationKind.GetBucketReplication) { Allowed = "404 ReplicationConfigurationNotFoundError" },
+        new(S3OperationKind.PutBucketReplication)
+        {
+            Body = "<ReplicationConfiguration><Role>far</Role><Rule><Status>Enabled</Status><Destination>"
+                + "<Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>",
+            Malformed = BadXml,
+            Allowed = NoFeed,
         },
 
         // Buckets.

@@ -63,8 +63,9 @@ public sealed class ErrorTableTests : GatewayTest
     [InlineData(3)]
     public async Task No_operation_reaches_a_bucket_that_has_taken_the_name(int looks)
     {
-        // These say no more than whose the bucket was.
-        S3OperationKind[] unmoved = [S3OperationKind.GetBucketAcl, S3OperationKind.PutBucketAcl];
+        // These say no more than whose the bucket was, or follow it by its id.
+        S3OperationKind[] unmoved =
+            [S3OperationKind.GetBucketAcl, S3OperationKind.PutBucketAcl, S3OperationKind.ListenBucketNotification];
         S3OperationKind[] exempt = [S3OperationKind.CreateBucket, S3OperationKind.CorsPreflight];
         var wrong = new List<string>();
         foreach (var row in ErrorTable.Rows.Where(row => !exempt.Contains(row.Kind)))

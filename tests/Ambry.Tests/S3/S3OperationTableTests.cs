@@ -77,7 +77,7 @@ public sealed class S3OperationTableTests
             var path = row.ControlPath
                 ?? row.Level switch { S3Level.Service => "/", S3Level.Bucket => "/b", _ => "/b/k" };
             var refinements = row.Refinements.Select(name => name.Contains('=') ? name : name + "=1");
-            string?[] query = [row.Selector, .. refinements];
+            string?[] query = [row.Selector == "events" ? "events=feed" : row.Selector, .. refinements];
             (string, string)[] headers = row.Header is null ? [] : [(row.Header, "x")];
             var request = S3Requests.Head(row.Method, path + "?" + string.Join('&', query.OfType<string>()), headers);
 
@@ -102,6 +102,9 @@ public sealed class S3OperationTableTests
     [InlineData("POST", "/b", S3OperationKind.PostObject)]
     [InlineData("GET", "/b?uploads", S3OperationKind.ListMultipartUploads)]
     [InlineData("GET", "/b/k", S3OperationKind.GetObject)]
+    [InlineData("GET", "/b?events=s3:ObjectCreated:*&prefix=a", S3OperationKind.ListenBucketNotification)]
+    [InlineData("GET", "/b?events=other", S3OperationKind.ListObjects)]
+    [InlineData("GET", "/b/k?events=feed", S3OperationKind.GetObject)]
     [InlineData("GET", "/b/k?1234", S3OperationKind.GetObject)]
     [InlineData("GET", "/b/k?v=1&partNumber=2", S3OperationKind.GetObject)]
     [InlineData("GET", "/b/k?versionId=null&response-content-type=", S3OperationKind.GetObject)]

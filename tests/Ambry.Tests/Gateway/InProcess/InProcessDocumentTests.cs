@@ -29,7 +29,8 @@ public sealed class InProcessDocumentTests : InProcessTest
         [Kind.Versioning] = ("versioning", Nest("VersioningConfiguration Status", "Enabled")),
     };
 
-    public static TheoryData<Kind> Kinds => [.. Enum.GetValues<Kind>()];
+    /// <summary>The rules of notifications and replication need a change feed, which this gateway lacks.</summary>
+    public static TheoryData<Kind> Kinds => [.. Enum.GetValues<Kind>().Except([Kind.Notification, Kind.Replication])];
 
     [Theory]
     [MemberData(nameof(Kinds))]

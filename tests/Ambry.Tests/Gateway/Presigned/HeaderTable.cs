@@ -67,8 +67,10 @@ internal static class HeaderTable
             "x-amz-abort-date", "x-amz-abort-rule-id", "x-amz-access-point-alias", "x-amz-bucket-arn",
             "x-amz-bucket-region", "x-amz-copy-source-version-id", "x-amz-delete-marker", "x-amz-expiration",
             "x-amz-id-2", "x-amz-mp-parts-count", "x-amz-object-size", "x-amz-request-id", "x-amz-tagging-count",
-            "x-amz-version-id",
+            "x-amz-version-id", "x-amz-replication-status", "X-Accel-Buffering",
         ],
+        ["They need a target or the feed, and the tests of those cover them."] =
+            ["Accept", "Last-Event-ID", "x-ambry-replica", "x-amz-skip-destination-validation"],
         ["They are parameters, or belong to forms."] = ["content-length-range", "x-id", "x-ignore-"],
     };
 

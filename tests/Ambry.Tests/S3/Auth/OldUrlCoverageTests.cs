@@ -16,8 +16,9 @@ public class OldUrlCoverageTests
 
     public OldUrlCoverageTests() => _world.Clock.AdjustTime(DateTimeOffset.FromUnixTimeSeconds(Expiry));
 
+    /// <summary>Listening takes no version 2 signature at all; see ListenSignatureTests.</summary>
     public static TheoryData<S3OperationKind> Selected =>
-        [.. S3OperationTable.All.Where(row => row.Selector is not null).Select(row => row.Kind)];
+        [.. S3OperationTable.All.Where(row => row.Selector is not (null or "events")).Select(row => row.Kind)];
 
     [Theory]
     [MemberData(nameof(Selected))]

@@ -1,0 +1,145 @@
+using Ambry.Gateway.Events;
+using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Documents;
+
+/// <summary>
+/// The notification rules. Each covers a range of the change feed, so an event is sent by the rules that held when it
+/// happened, however late that is.
+/// </summary>
+/// <param name="targets">Null refuses all rules.</param>
+internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory? targets)
+    : BucketDocument(store, "notification", BucketSettings.Notification, absence: null)
+{
+    public const string SkipHeader = "x-amz-skip-destination-validation";
+
+    /// <summary>AWS's limit. As many removed rules are kept.</summary>
+    private const int RulesMax = 100;
+
+    private const string Unusable = "Unable to validate the following destination configurations";
+
+    private ITargetDirectory Targets =>
+        targets ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no targets.");
+
+    public static bool SkipsTests(OperationCall call) =>
+        "true".Equals(call.Header(SkipHeader), StringComparison.OrdinalIgnoreCase);
+
+    protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
+    {
+        List<NotificationRule> rules = Parse(body, call.Ids.RequestId);
+        var former = await FindFormerAsync(call);
+        if (rules.Count + former.Count == 0)
+        {
+            return null;
+        }
+
+        HashSet<string> tested = [.. former.Where(rule => rule.End is null).Select(rule => rule.Target)];
+        for (int i = 0; i < rules.Count; i++)
+        {
+            var target = await RequireTargetAsync(call, rules[i].Arn);
+            if (!rules[i].IsMinio && !SkipsTests(call) && tested.Add(target.Name)
+                && !await Targets.TestAsync(target, call.BucketName, call.Aborted))
+            {
+                throw Refuse(rules[i].Arn, "The target did not take the test event.");
+            }
+
+            await Targets.PrepareAsync(target, call.Aborted);
+            rules[i] = rules[i] with { Target = target.Name };
+        }
+
+        var all = await BindAsync(rules, former, call.Aborted);
+        return all.Count == 0
+            ? (ReadOnlyMemory<byte>?)null
+            : ToBytes(new XmlTree(NotificationRule.Root, "", [.. all.Select(rule => rule.ToStored())]));
+    }
+
+    protected override ReadOnlyMemory<byte> Show(OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored)
+    {
+        XmlTree[] rules = stored is { } value
+            ? [.. NotificationRule.AllOf(value).Where(rule => rule.End is null).Select(rule => rule.Xml)]
+            : [];
+        return ToBytes(
+            rules.Length > 0
+                ? new XmlTree(NotificationRule.Root, "", rules)
+                : new EmptyDocument(NotificationRule.Root, []));
+    }
+
+    private static List<NotificationRule> Parse(ReadOnlyMemory<byte> body, string uniqueText)
+    {
+        var xml = XmlTree.Parse(body, NotificationRule.Root);
+        if (xml["EventBridgeConfiguration"] is not null)
+        {
+            throw new S3Exception(S3Errors.NotImplemented, "There is no EventBridge here. Name a target in a rule.");
+        }
+
+        xml.WithOnly("TopicConfiguration", "QueueConfiguration", "CloudFunctionConfiguration");
+        NotificationRule.Check(xml.Children.Count <= RulesMax, $"A bucket has at most {RulesMax} configurations.");
+        List<NotificationRule> rules =
+            [.. xml.Children.Select(
+                (rule, i) => NotificationRule.Read(rule.WithDefault("Id", $"{uniqueText}-{i + 1}")))];
+        NotificationRule.Check(
+            rules.DistinctBy(rule => rule.Id).Count() == rules.Count, "Each configuration needs an Id of its own.");
+
+        // MinIO lets several targets have the same event.
+        NotificationRule[] strict = [.. rules.Where(rule => !rule.IsMinio)];
+        NotificationRule.Check(
+            !strict.Where((rule, i) => strict.Take(i).Any(rule.Overlaps)).Any(),
+            "Configurations overlap. Configurations on the same bucket cannot share a common event type.");
+        return rules;
+    }
+
+    private static S3Exception Refuse(string arn, string reason) => new(S3Errors.InvalidArgument, Unusable)
+    {
+        Extras = [new("ArgumentName1", arn), new("ArgumentValue1", reason)],
+    };
+
+    /// <summary>A stale cache would drop the range of a rule that another gateway has just stored.</summary>
+    private async ValueTask<IReadOnlyList<NotificationRule>> FindFormerAsync(OperationCall call)
+    {
+        await (targets?.Feed.CatchUpAsync(call.Aborted) ?? ValueTask.CompletedTask);
+        var bucket = (await Store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
+        return await FindStoredAsync(bucket, call.Aborted) is { } stored ? NotificationRule.AllOf(stored) : [];
+    }
+
+    /// <summary>A target that the bucket may not use looks like one that does not exist.</summary>
+    private async ValueTask<KnownTarget> RequireTargetAsync(OperationCall call, string arn)
+    {
+        var target = arn.Split(':') switch
+        {
+            ["arn", "minio", "sqs", _, var id, var type] =>
+                (await Targets.FindAsync($"{type}-{id}", call.Aborted) ?? await Targets.FindAsync(id, call.Aborted))
+                    is { } found && found.Type == type ? found : null,
+            ["arn", "aws", "sqs" or "sns", _, _, var name] => await Targets.FindAsync(name, call.Aborted),
+            ["arn", "aws", "lambda", _, _, "function", var name] => await Targets.FindAsync(name, call.Aborted),
+            _ => throw Refuse(arn, "The ARN is not well formed."),
+        };
+        return target is { Type: not KnownTarget.S3Type } && target.Admits(call.BucketOwner)
+            ? target
+            : throw Refuse(arn, "No operator has defined this target for the bucket's account.");
+    }
+
+    /// <summary>
+    /// Gives each rule its range, and returns them followed by the removed rules that are still needed.
+    /// </summary>
+    private async ValueTask<List<NotificationRule>> BindAsync(
+        List<NotificationRule> rules, IReadOnlyList<NotificationRule> former, CancellationToken token)
+    {
+        var (head, tail) = (await Targets.Feed.GetHeadAsync(token), await Targets.Feed.GetTailAsync(token));
+        List<NotificationRule> unused = [.. former.Where(rule => rule.End is null)];
+        for (int i = 0; i < rules.Count; i++)
+        {
+            int same = unused.FindIndex(rules[i].HasEffectOf);
+            rules[i] = rules[i] with { Start = same < 0 ? head : unused[same].Start };
+            unused = [.. unused.Where((_, index) => index != same)];
+        }
+
+        var removed =
+            unused.Select(rule => rule with { End = head }).Concat(former.Where(rule => rule.End is not null));
+        return [.. rules, .. removed.Where(
+            rule => !tail.Covers(rule.End!) && !rule.Start!.Covers(rule.End!)).Take(RulesMax)];
+    }
+}

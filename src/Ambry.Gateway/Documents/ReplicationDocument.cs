@@ -1,0 +1,104 @@
+using Ambry.Gateway.Events;
+using Ambry.Gateway.Operations;
+using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.S3.Errors;
+using Ambry.S3.Payload;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Documents;
+
+/// <summary>The replication rules. Deleting them also ends the sending of versions that are pending.</summary>
+/// <param name="targets">Null refuses all rules.</param>
+internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? targets)
+    : CachedDocument<ReplicationRules>(
+    store, "replication", BucketSettingNames.Replication, S3Errors.ReplicationConfigurationNotFoundError)
+{
+    private const int RulesMax = 1000;
+
+    /// <summary>Each version stores its state at every destination.</summary>
+    private const int DestinationsMax = 8;
+
+    private ITargetDirectory Targets =>
+        targets ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no targets.");
+
+    /// <summary>Returns null, without a look-up, if the bucket has no rules.</summary>
+    public async ValueTask<ReplicationStatus?> FindStatusAsync(BucketRecord bucket, CancellationToken token) =>
+        targets is not null && await FindAsync(bucket, token) is { } rules ? new(rules, targets) : null;
+
+    protected override ReplicationRules Parse(ReadOnlyMemory<byte> stored) => ReplicationRules.FromStored(stored);
+
+    protected override Task<ReadOnlyMemory<byte>> ReadAsync(
+        OperationCall call, BodyRules rules, GatewayOptions options) =>
+        RequestBody.ReadDocumentAsync(call, rules, 2 * BucketSettings.MaxValueBytes);
+
+    protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
+    {
+        var asked = Read(body, call.Ids.RequestId);
+        await Targets.Feed.CatchUpAsync(call.Aborted);
+        var bucket = (await Store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
+        ReplicationRule.Check(
+            bucket.Versioning == VersioningMode.Enabled,
+            "Versioning must be 'Enabled' on the bucket to apply a replication configuration");
+        var former = (await FindAsync(bucket, call.Aborted))?.All ?? [];
+        foreach (var rule in asked.All.DistinctBy(rule => (rule.Target, rule.Bucket)))
+        {
+            bool isNew = !former.Any(old => (old.Target, old.Bucket) == (rule.Target, rule.Bucket));
+            await PrepareAsync(call, rule, tests: isNew && !NotificationDocument.SkipsTests(call));
+        }
+
+        ulong[] now = await Targets.Feed.MarkAsync(call.Aborted);
+        var stored = ToBytes(asked.ToXml(
+            rule => (rule with { Start = former.FirstOrDefault(rule.Continues)?.Start ?? now }).ToStored()));
+        ReplicationRule.Check(
+            stored.Length <= BucketSettings.MaxValueBytes, "A bucket's replication rules may take at most 256 KiB.");
+        return stored;
+    }
+
+    protected override ReadOnlyMemory<byte> Show(
+        OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>
+        stored is { } value ? ToBytes(ReplicationRules.FromStored(value).ToXml(rule => rule.Xml)) : default;
+
+    private static ReplicationRules Read(ReadOnlyMemory<byte> body, string uniqueText)
+    {
+        var xml = XmlTree.Parse(body, ReplicationRules.Root).WithOnly("Role", "Rule");
+        string role = xml["Role"]?.Text.Trim() ?? "";
+        ReplicationRule[] rules =
+            [.. xml.All("Rule").Select(
+                (rule, i) => ReplicationRule.Read(rule.WithDefault("ID", $"{uniqueText}-{i + 1}"), role))];
+        if (rules.Length is 0 or > RulesMax)
+        {
+            throw new S3Exception(S3Errors.MalformedXML, $"A replication configuration has 1 to {RulesMax} rules.");
+        }
+
+        ReplicationRule[] ranked = [.. rules.Where(rule => rule.Xml["Priority"] is not null)];
+        ReplicationRule.Check(rules.DistinctBy(rule => rule.Id).Count() == rules.Length, "Rule Id must be unique");
+        ReplicationRule.Check(
+            ranked.DistinctBy(rule => rule.Priority).Count() == ranked.Length, "Found duplicate priority");
+        ReplicationRule.Check(
+            rules.DistinctBy(rule => (rule.Target, rule.Bucket)).Count() <= DestinationsMax,
+            $"A bucket has at most {DestinationsMax} destinations.");
+        return new ReplicationRules(role, rules, Stamp: 0);
+    }
+
+    private async ValueTask PrepareAsync(OperationCall call, ReplicationRule rule, bool tests)
+    {
+        if (await Targets.FindAsync(rule.Target, call.Aborted) is not { Type: KnownTarget.S3Type } target
+            || !target.Admits(call.BucketOwner))
+        {
+            throw new S3Exception(
+                S3Errors.InvalidArgument,
+                "Role must name an S3 target that an operator has defined for the bucket's account.")
+            {
+                Extras = [new("ArgumentName", "Role"), new("ArgumentValue", rule.Target)],
+            };
+        }
+
+        ReplicationRule.Check(
+            !tests || await Targets.TestAsync(target, rule.Bucket, call.Aborted),
+            "Destination bucket must exist, and the target's keys must be allowed to list it.");
+        await Targets.PrepareAsync(target, call.Aborted);
+    }
+}

@@ -1,0 +1,65 @@
+using Ambry.Gateway.Pipeline;
+using Ambry.S3.Errors;
+
+namespace Ambry.Gateway.Events;
+
+/// <summary>Bounds a gateway's streams of the feed, and keeps each one authorized. Guarded by <c>_counts</c>.</summary>
+/// <param name="isAllowedAsync">Authorizes a request again, with its caller's present keys and policies.</param>
+internal sealed class Listeners(Func<S3Call, ValueTask<bool>> isAllowedAsync, TimeProvider time)
+{
+    /// <summary>Each waits at every shard, and holds up to a page of each.</summary>
+    private const int CountMax = 128;
+    private const int PerAccountMax = 32;
+
+    /// <summary>As long as a gateway may decide by cached policies.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<string, int> _counts = [];
+
+    /// <summary>Runs a stream, which gets the test whether it may go on.</summary>
+    /// <exception cref="S3Exception">SlowDown.</exception>
+    public async Task RunAsync(S3Call call, Func<Func<ValueTask<bool>>, Task> stream)
+    {
+        string account = call.Owner;
+        lock (_counts)
+        {
+            _counts[account] = _counts.GetValueOrDefault(account) < PerAccountMax && _counts.Values.Sum() < CountMax
+                ? _counts.GetValueOrDefault(account) + 1
+                : throw new S3Exception(S3Errors.SlowDown, "Too many clients listen for changes at this gateway.");
+        }
+
+        try
+        {
+            await stream(Watch(call));
+        }
+        finally
+        {
+            lock (_counts)
+            {
+                if (--_counts[account] == 0)
+                {
+                    _counts.Remove(account);
+                }
+            }
+        }
+    }
+
+    private Func<ValueTask<bool>> Watch(S3Call call)
+    {
+        // The server asks its connections to end when it drains.
+        var draining = call.Http.Features
+            .Get<Microsoft.AspNetCore.Connections.Features.IConnectionLifetimeNotificationFeature>()
+            ?.ConnectionClosedRequested ?? default;
+        long checkedAt = time.GetTimestamp();
+        return () =>
+        {
+            if (draining.IsCancellationRequested || time.GetElapsedTime(checkedAt) < CheckInterval)
+            {
+                return new(!draining.IsCancellationRequested);
+            }
+
+            checkedAt = time.GetTimestamp();
+            return isAllowedAsync(call);
+        };
+    }
+}

@@ -1,0 +1,110 @@
+using System.Text;
+using Ambry.Metadata.Feed;
+using Ambry.S3.Errors;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Events;
+
+/// <summary>One configuration of a bucket's notifications. Layout: docs/formats.md. Immutable.</summary>
+/// <param name="Xml">As the client sent it, with an Id.</param>
+public sealed record NotificationRule(
+    XmlTree Xml, string Arn, IReadOnlyList<string> Events, string Prefix, string Suffix)
+{
+    public const string Root = "NotificationConfiguration";
+
+    private const string Binding = "Binding";
+    private const int FilterLengthMax = 1024;
+    private const int IdLengthMax = 255;
+
+    private readonly byte[] _prefix = Encoding.UTF8.GetBytes(Prefix);
+    private readonly byte[] _suffix = Encoding.UTF8.GetBytes(Suffix);
+
+    public string Id => Xml.Require("Id").Text;
+
+    /// <summary>The form of the ARN chooses the form of the messages.</summary>
+    public bool IsMinio => Arn.StartsWith("arn:minio:", StringComparison.Ordinal);
+
+    /// <summary>The name of the target; empty until the rule is stored.</summary>
+    public string Target { get; init; } = "";
+
+    /// <summary>The rule covers the records after this cursor; null until the rule is stored.</summary>
+    public FeedCursor? Start { get; init; }
+
+    /// <summary>Set once the rule was removed. It stays stored for the events that are not delivered yet.</summary>
+    public FeedCursor? End { get; init; }
+
+    /// <summary>Returns the present and the removed rules of a stored document.</summary>
+    public static IReadOnlyList<NotificationRule> AllOf(ReadOnlyMemory<byte> stored) =>
+    [
+        .. from xml in XmlTree.Parse(stored, Root).Children
+           let binding = xml.Require(Binding)
+           select Read(xml with { Children = [.. xml.Children.Where(child => child.Name != Binding)] }) with
+           {
+               Target = binding.Require("Target").Text,
+               Start = FeedCursor.TryParse(binding.Require("Start").Text),
+               End = binding["End"] is { } end ? FeedCursor.TryParse(end.Text) : null,
+           },
+    ];
+
+    /// <summary>Returns the name of the record's event if this rule asks for it, and else null.</summary>
+    public string? Match(FeedRecord record) =>
+        record.IsOfVersion && Start?.Covers(record) == false && End?.Covers(record) != false
+        && record.Key.Span.StartsWith(_prefix) && record.Key.Span.EndsWith(_suffix)
+            ? EventNames.Match(Events, record, IsMinio)
+            : null;
+
+    /// <exception cref="S3Exception">MalformedXML or InvalidArgument.</exception>
+    internal static NotificationRule Read(XmlTree xml)
+    {
+        string destination = xml.Name[..^"Configuration".Length];
+        xml.WithOnly("Id", destination, "Event", "Filter");
+        var filters = (xml["Filter"]?.WithOnly("S3Key")["S3Key"]?.WithOnly("FilterRule").Children ?? []).ToLookup(
+            filter => filter.WithOnly("Name", "Value").Require("Name").Text.Trim().ToLowerInvariant(),
+            filter => filter["Value"]?.Text ?? "");
+        Check(
+            filters.All(named => named.Key is "prefix" or "suffix"),
+            "filter rule name must be either prefix or suffix");
+        Check(
+            filters.All(named => named.Count() == 1),
+            "Cannot specify more than one prefix or suffix rule in a filter.");
+        Check(filters.All(named => named.First().Length <= FilterLengthMax), "A filter has at most 1024 characters.");
+        var rule = new NotificationRule(
+            xml,
+            xml.Require(destination).Text.Trim(),
+            [.. xml.All("Event").Select(name => name.Text.Trim())],
+            filters["prefix"].FirstOrDefault(""),
+            filters["suffix"].FirstOrDefault(""));
+        Check(rule.Id.Length <= IdLengthMax, $"An Id has at most {IdLengthMax} characters.");
+        Check(
+            rule.Events.Count > 0 && rule.Events.All(name => EventNames.IsKnown(name, rule.IsMinio)),
+            "The event is not supported for notifications");
+        return rule;
+    }
+
+    internal static void Check(bool isValid, string message)
+    {
+        if (!isValid)
+        {
+            throw new S3Exception(S3Errors.InvalidArgument, message);
+        }
+    }
+
+    /// <summary>Whether both send the same events to the same target.</summary>
+    internal bool HasEffectOf(NotificationRule other) =>
+        (Target, IsMinio, Prefix, Suffix) == (other.Target, other.IsMinio, other.Prefix, other.Suffix)
+        && Events.ToHashSet().SetEquals(other.Events);
+
+    /// <summary>AWS refuses two rules that one event could match.</summary>
+    internal bool Overlaps(NotificationRule other) =>
+        Events.Any(one => other.Events.Any(two => EventNames.Covers(one, two) || EventNames.Covers(two, one)))
+        && (Prefix.StartsWith(other.Prefix, StringComparison.Ordinal)
+            || other.Prefix.StartsWith(Prefix, StringComparison.Ordinal))
+        && (Suffix.EndsWith(other.Suffix, StringComparison.Ordinal)
+            || other.Suffix.EndsWith(Suffix, StringComparison.Ordinal));
+
+    internal XmlTree ToStored()
+    {
+        XmlTree[] range = [new("Target", Target, []), new("Start", $"{Start}", []), new("End", $"{End}", [])];
+        return Xml with { Children = [.. Xml.Children, new XmlTree(Binding, "", End is null ? range[..^1] : range)] };
+    }
+}

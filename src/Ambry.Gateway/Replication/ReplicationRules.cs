@@ -1,0 +1,47 @@
+using System.Security.Cryptography;
+using System.Text;
+using Ambry.Gateway.Events;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+using Ambry.S3.Xml;
+
+namespace Ambry.Gateway.Replication;
+
+/// <summary>A bucket's replication configuration. Immutable.</summary>
+/// <param name="Stamp">Differs whenever the stored document does.</param>
+public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule> All, ulong Stamp)
+{
+    public const string Root = "ReplicationConfiguration";
+
+    public static ReplicationRules FromStored(ReadOnlyMemory<byte> stored)
+    {
+        var xml = XmlTree.Parse(stored, Root);
+        string role = xml.Require("Role").Text;
+        return new(
+            role, [.. xml.All("Rule").Select(rule => ReplicationRule.FromStored(rule, role))], Hash(stored.Span));
+    }
+
+    /// <summary>The value of <see cref="RemoteCopy.Destination"/>.</summary>
+    public static ulong DestinationOf(KnownTarget target, string bucket) =>
+        Hash(Encoding.UTF8.GetBytes($"{target.Id:n}/{bucket}"));
+
+    /// <summary>The value of <see cref="RemoteCopy.Attributes"/> for a version as it is now.</summary>
+    public static ulong AttributesOf(ObjectVersion version) =>
+        version.Tags.Count == 0 && ObjectLock.Of(version) == default ? 0 : Hash(
+        [
+            .. Encoding.UTF8.GetBytes(string.Concat(version.Tags.Select(tag => $"{tag.Key}\0{tag.Value}\0"))),
+            .. version.Fields.Find(VersionFields.Lock).GetValueOrDefault().Span,
+        ]);
+
+    /// <summary>For each destination of a version, returns the rule with the highest priority.</summary>
+    public IEnumerable<ReplicationRule> Select(ObjectKey key, ObjectVersion version, int shard) =>
+        ReplicationState.Of(version).Exemption is not null ? [] : All
+            .Where(rule => rule.Covers(key, version, shard))
+            .GroupBy(rule => (rule.Target, rule.Bucket), (_, rules) => rules.MaxBy(rule => rule.Priority)!)
+            .Where(rule => rule.Sends(version));
+
+    internal XmlTree ToXml(Func<ReplicationRule, XmlTree> show) =>
+        new(Root, "", [new XmlTree("Role", Role, []), .. All.Select(show)]);
+
+    private static ulong Hash(ReadOnlySpan<byte> bytes) => BitConverter.ToUInt64(SHA256.HashData(bytes));
+}

@@ -1,0 +1,40 @@
+using Ambry.Gateway.Events;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+
+namespace Ambry.Gateway.Replication;
+
+/// <summary>The replication status that GET and HEAD show.</summary>
+public sealed record ReplicationStatus(ReplicationRules Rules, ITargetDirectory Targets)
+{
+    public const string Header = "x-amz-replication-status";
+    public const string Replica = "REPLICA";
+    public const string Pending = "PENDING";
+    public const string Completed = "COMPLETED";
+    public const string Failed = "FAILED";
+
+    /// <summary>Returns null for a version that has nothing to do with replication.</summary>
+    /// <param name="present">Null for a bucket without rules.</param>
+    public static string? Of(ReplicationStatus? present, BucketRecord bucket, ObjectKey key, ObjectVersion version)
+    {
+        var state = ReplicationState.Of(version);
+        if (state.IsReplica || (present is null && state.Copies.Count == 0))
+        {
+            return state.IsReplica ? Replica : null;
+        }
+
+        string[] wanted = [.. present?.ListWanted(bucket, key, version, state) ?? []];
+        string[] all =
+            wanted.Length > 0 ? wanted : [.. state.Copies.Select(one => one.Failure is null ? Completed : Failed)];
+        return all.Contains(Failed) ? Failed : all.Contains(Pending) ? Pending : all.FirstOrDefault();
+    }
+
+    private IEnumerable<string> ListWanted(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, ReplicationState state) =>
+        from rule in Rules.Select(key, version, Targets.Feed.Replication.ShardOf(bucket, key))
+        let target = Targets.FindCached(rule.Target)
+        let copy = target is null ? null : state.Find(ReplicationRules.DestinationOf(target, rule.Bucket))
+        select copy?.Failure is not null ? Failed
+            : copy?.Attributes == ReplicationRules.AttributesOf(version) ? Completed
+            : Pending;
+}
