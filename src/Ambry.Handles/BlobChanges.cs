@@ -55,5 +55,7 @@ internal sealed class BlobChanges(IBlobRouter router, BlobLookup lookup, TimePro
         {
             throw await lookup.ExplainAsync(id, error, call.Aborted);
         }
+
+        call.Changed = (id, 0);
     }
 }

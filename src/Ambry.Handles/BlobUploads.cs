@@ -28,6 +28,7 @@ internal sealed class BlobUploads(IBlobRouter router, UploadHeads heads, HandleK
     /// <summary>Responds with the location of the new blob.</summary>
     public static void Answer(HandleCall call, UploadHead head, PutBlobResult put, string location)
     {
+        call.Changed = (put.Id, put.SizeBytes);
         var response = call.Http.Response;
         response.StatusCode = StatusCodes.Status201Created;
         response.ContentLength = 0;

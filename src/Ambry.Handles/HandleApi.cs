@@ -19,6 +19,7 @@ internal sealed class HandleApi
     private readonly HandleMetrics _metrics;
     private readonly Func<string?> _fault;
     private readonly Action<IPAddress?, Refusal> _onRefused;
+    private readonly Func<BlobChange, Task>? _onChanged;
     private readonly HandleKeys _keys;
     private readonly HandleCors _cors;
     private readonly HandleErrors _errors;
@@ -38,6 +39,7 @@ internal sealed class HandleApi
         _metrics = setup.Metrics;
         _fault = setup.Fault;
         _onRefused = setup.OnRefused;
+        _onChanged = setup.OnChanged;
         (IBlobRouter router, HandleKeys keys) = (setup.Router, setup.Keys);
         _keys = keys;
         _cors = new HandleCors(options.CorsOrigins);
@@ -61,6 +63,11 @@ internal sealed class HandleApi
         {
             await _keys.RenewAsync(_logger, call.Aborted);
             await RunAsync(call);
+            if (call.Changed is var (id, sizeBytes) && _onChanged is not null)
+            {
+                string address = context.Connection.RemoteIpAddress?.ToString() ?? "";
+                await _onChanged(new BlobChange(call.Route.Operation, id, sizeBytes, address, call.RequestId));
+            }
         }
         catch (Exception gone) when (HandleErrors.IsClientGone(gone, context))
         {
@@ -179,4 +186,8 @@ internal sealed record HandleApiSetup(
     HandleKeys Keys,
     HandleMetrics Metrics,
     Action<IPAddress?, Refusal> OnRefused,
-    Func<string?> Fault);
+    Func<string?> Fault)
+{
+    /// <summary>Runs before the response to a change starts. It must not fail.</summary>
+    public Func<BlobChange, Task>? OnChanged { get; init; }
+}

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Microsoft.AspNetCore.Http;
 
 namespace Ambry.Handles;
@@ -16,6 +17,9 @@ internal sealed class HandleCall(HttpContext http, string requestId)
 
     /// <summary>The upload size limit of a signed URL; null when none applies.</summary>
     public long? UploadBytesMax { get; set; }
+
+    /// <summary>The blob that the request has changed, and the size of a new one.</summary>
+    public (BlobId Id, long SizeBytes)? Changed { get; set; }
 
     public long BytesSent { get; set; }
 

@@ -12,6 +12,13 @@ public sealed record ClientRequest(HttpMethod Method, string Path)
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
+    /// <summary>
+    /// Creates a streamed body instead, for each attempt. The signature does not cover it, so give it a Content-MD5.
+    /// </summary>
+    public Func<HttpContent>? Content { get; init; }
+
     /// <summary>Overrides the client's region. MinIO's admin API wants an empty one.</summary>
     public string? Region { get; init; }
+
+    public ClientRequest With(string header, string value) => this with { Headers = [.. Headers, (header, value)] };
 }

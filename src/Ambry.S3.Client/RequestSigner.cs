@@ -28,7 +28,7 @@ internal static class RequestSigner
 
         if (keys is not null)
         {
-            headers["x-amz-content-sha256"] = Hash(request.Body.Span);
+            headers["x-amz-content-sha256"] = request.Content is null ? Hash(request.Body.Span) : "UNSIGNED-PAYLOAD";
             headers["x-amz-date"] = now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
             if (keys.SessionToken is { } token)
             {
@@ -42,7 +42,10 @@ internal static class RequestSigner
         var message = new HttpRequestMessage(request.Method, new Uri(url, AsWritten));
         if (request.Method == HttpMethod.Put || request.Method == HttpMethod.Post)
         {
-            message.Content = new ReadOnlyMemoryContent(request.Body);
+            message.Content = request.Content?.Invoke() ?? new ReadOnlyMemoryContent(request.Body);
+
+            // A refusal in the middle of a long body would look like a broken connection.
+            message.Headers.ExpectContinue = request.Content is null ? null : true;
         }
 
         foreach ((string name, string value) in headers)

@@ -1,0 +1,22 @@
+using Ambry.Feed.Notifications;
+using Ambry.Feed.Replication;
+using Ambry.Feed.Targets;
+
+namespace Ambry.Feed;
+
+/// <summary>The limits of the change feed, and the targets that a process knows by itself. Immutable.</summary>
+internal sealed record FeedOptions
+{
+    /// <summary>The types that need no client library.</summary>
+    public static readonly IReadOnlyList<TargetType> BuiltInTypes = [S3Target.Type, WebhookTarget.Type];
+
+    public TimeSpan Retention { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>For the whole store. Each shard has an equal share.</summary>
+    public long BytesMax { get; init; } = 1L << 30;
+
+    public IReadOnlyList<TargetType> Types { get; init; } = BuiltInTypes;
+
+    /// <summary>The targets that variables define.</summary>
+    public IReadOnlyList<TargetDefinition> Targets { get; init; } = [];
+}

@@ -1,0 +1,38 @@
+using Ambry.Access;
+using Ambry.Feed.Targets;
+using Ambry.Gateway;
+using Ambry.Gateway.InProcess;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Feed;
+
+/// <summary>What the targets of one gateway process work with. Thread safe.</summary>
+internal sealed record FeedServices(
+    ShardedMetadataStore Metadata,
+    TargetCatalog Catalog,
+    FeedOptions Options,
+    GatewayOptions GatewayOptions,
+    FeedMetrics Metrics,
+    IIdSource Ids,
+    TimeProvider Time,
+    ILogger Logger)
+{
+    public ChangeFeed Feed => Metadata.Feed;
+
+    /// <summary>False if no other process uses the store. A restart then does not wait for leases.</summary>
+    public bool IsShared { get; init; } = true;
+
+    /// <summary>Set once, before any worker runs: the gateway is built over the targets, which need the rest.</summary>
+    public S3Gateway Gateway { get; set; } = null!;
+
+    public Requester Root =>
+        Requester.Worker(new Principal(PrincipalKind.Account, GatewayOptions.OwnerId, GatewayOptions.OwnerDisplayName));
+
+    /// <exception cref="FormatException">This process has no such type.</exception>
+    public TargetType TypeOf(string name) =>
+        Options.Types.FirstOrDefault(type => type.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?? throw new FormatException($"the types are {string.Join(", ", Options.Types.Select(type => type.Name))}");
+}

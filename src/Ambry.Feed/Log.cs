@@ -1,0 +1,31 @@
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Feed;
+
+/// <summary>Log messages of the feed's consumers, ids 9000 to 9099.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(
+        EventId = 9000, Level = LogLevel.Warning, Message = "The target {Target} fails, and is tried again: {Fault}")]
+    public static partial void TargetFails(ILogger logger, string target, string fault);
+
+    [LoggerMessage(EventId = 9001, Level = LogLevel.Information, Message = "The target {Target} works again.")]
+    public static partial void TargetWorks(ILogger logger, string target);
+
+    [LoggerMessage(
+        EventId = 9002,
+        Level = LogLevel.Error,
+        Message = "The feed has overtaken the target {Target}: it misses the records of shard {Shard} after sequencer "
+            + "{After:X16} up to {Last:X16}. Raise feed.bytesMax to outlast such an outage.")]
+    public static partial void TargetOverrun(ILogger logger, string target, int shard, ulong after, ulong last);
+
+    [LoggerMessage(
+        EventId = 9003, Level = LogLevel.Warning, Message = "The target {Target} pauses in shard {Shard}: {Fault}")]
+    public static partial void ReaderPauses(ILogger logger, string target, int shard, string fault);
+
+    [LoggerMessage(
+        EventId = 9004,
+        Level = LogLevel.Error,
+        Message = "{Count} changes of the handle API are not in the feed, because the metadata store was unavailable.")]
+    public static partial void BlobChangesLost(ILogger logger, long count);
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using System.Xml.Linq;
+using Ambry.Gateway.Encryption;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
+using Ambry.S3.Locks;
+using Ambry.S3.Names;
+
+namespace Ambry.Feed.Replication;
+
+/// <summary>Describes a version in the headers and documents of S3's requests. Pure.</summary>
+internal static class ReplicaHeaders
+{
+    /// <summary>Holds the source's reference id, by which a retry finds out whether the version has arrived.</summary>
+    public const string Source = UserPrefix + SourceName;
+
+    private const string UserPrefix = "x-amz-meta-";
+    private const string SourceName = "ambry-source";
+
+    /// <summary>AWS's limit. A version without room for the mark goes without it, and may arrive twice.</summary>
+    private const int UserBytesMax = 2048;
+
+    public static string MarkOf(ObjectVersion version) => $"{version.ReferenceId:n}";
+
+    /// <summary>For PutObject and CreateMultipartUpload.</summary>
+    public static List<(string, string)> Of(ObjectVersion version, ReplicationRule rule, DateTimeOffset now)
+    {
+        var user = version.UserMetadata.Where(pair => pair.Key != SourceName)
+            .Select(pair => (UserPrefix + pair.Key, Ascii.IsValid(pair.Value)
+                ? pair.Value
+                : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(pair.Value))}?="))
+            .Append((Source, MarkOf(version))).ToList();
+        bool hasRoom = user.Sum(pair => pair.Item1.Length + pair.Item2.Length) <= UserBytesMax;
+        var (kind, held) = (Envelope.Of(version.Fields)?.Kind, ObjectLock.Of(version));
+        var retention = RetentionOf(version, now);
+        (string Name, string? Value)[] optional =
+        [
+            (StorageClasses.HeaderName, rule.StorageClass),
+            ("x-amz-server-side-encryption", kind is null ? null : kind == EncryptionKind.Kms ? "aws:kms" : "AES256"),
+            ("x-amz-server-side-encryption-aws-kms-key-id", kind == EncryptionKind.Kms ? rule.KmsKeyId : null),
+            ("x-amz-tagging", version.Tags.Count == 0 ? null : string.Join(
+                '&', version.Tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"))),
+            (LockValues.ModeHeader, retention is { } mode ? LockValues.FormatMode(mode.IsCompliance) : null),
+            (LockValues.UntilHeader, retention is { } until ? LockValues.FormatDate(until.Until) : null),
+            (LockValues.LegalHoldHeader, held.LegalHold is { } isOn ? LockValues.FormatHold(isOn) : null),
+        ];
+
+        // Of two headers with one name, the later one counts.
+        return
+        [
+            .. version.Headers.Select(header => (header.Key.ToLowerInvariant(), header.Value)),
+            .. user.SkipLast(hasRoom ? 0 : 1),
+            .. optional.Where(header => header.Value is not null).Select(header => (header.Name, header.Value!)),
+        ];
+    }
+
+    /// <summary>The sub-resources that bring a replica's attributes up to date. A retention is never removed.</summary>
+    public static IEnumerable<(string Selector, XElement Document)> DocumentsOf(
+        ObjectVersion version, DateTimeOffset now)
+    {
+        XNamespace s3 = "http://s3.amazonaws.com/doc/2006-03-01/";
+        var tags = version.Tags.Select(
+            tag => new XElement(s3 + "Tag", new XElement(s3 + "Key", tag.Key), new XElement(s3 + "Value", tag.Value)));
+        yield return ("tagging", new XElement(s3 + "Tagging", new XElement(s3 + "TagSet", tags)));
+        if (ObjectLock.Of(version).LegalHold is { } isOn)
+        {
+            yield return ("legal-hold", new XElement(
+                s3 + "LegalHold", new XElement(s3 + "Status", LockValues.FormatHold(isOn))));
+        }
+
+        if (RetentionOf(version, now) is { } retention)
+        {
+            yield return ("retention", new XElement(
+                s3 + "Retention",
+                new XElement(s3 + "Mode", LockValues.FormatMode(retention.IsCompliance)),
+                new XElement(s3 + "RetainUntilDate", LockValues.FormatDate(retention.Until))));
+        }
+    }
+
+    /// <summary>S3 refuses a date that has passed by the time it arrives.</summary>
+    private static Retention? RetentionOf(ObjectVersion version, DateTimeOffset now) =>
+        ObjectLock.Of(version).Retention is { } retention && retention.Until > now.AddSeconds(10) ? retention : null;
+}

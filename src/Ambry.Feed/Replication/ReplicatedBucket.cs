@@ -1,0 +1,32 @@
+using Ambry.Feed.Delivery;
+using Ambry.Gateway.Events;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
+using Ambry.Objects;
+
+namespace Ambry.Feed.Replication;
+
+/// <summary>A bucket with its replication rules. Immutable.</summary>
+internal sealed record ReplicatedBucket(BucketRecord Bucket, ReplicationRules Rules)
+{
+    private static readonly ParsedSettings<ReplicationRules> Parsed =
+        new(BucketSettingNames.Replication, ReplicationRules.FromStored);
+
+    /// <summary>Returns null for a bucket without rules.</summary>
+    public static async ValueTask<ReplicatedBucket?> FindAsync(
+        IMetadataStore store, BucketRecord? bucket, CancellationToken token) =>
+        bucket is not null && await Parsed.FindAsync(store, bucket, token) is { } rules ? new(bucket, rules) : null;
+
+    public bool Uses(KnownTarget target) =>
+        target.Admits(Bucket.Owner) && Rules.All.Any(rule => rule.IsEnabled && rule.Target == target.Name);
+
+    /// <summary>The buckets at a target that some version of a key may go to.</summary>
+    public IEnumerable<string> DestinationsOf(string target, ObjectKey key)
+    {
+        string text = key.ToString();
+        return Rules.All
+            .Where(rule => rule.IsEnabled && rule.Target == target && text.StartsWith(
+                rule.Prefix, StringComparison.Ordinal))
+            .Select(rule => rule.Bucket).Distinct();
+    }
+}

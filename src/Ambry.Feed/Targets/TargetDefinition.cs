@@ -1,0 +1,59 @@
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using Ambry.Gateway.Events;
+
+namespace Ambry.Feed.Targets;
+
+/// <summary>A target as an operator has defined it. Layout: docs/formats.md, "Targets". Immutable.</summary>
+/// <param name="Id">See <see cref="KnownTarget.Id"/>.</param>
+/// <param name="Shown">The settings, with <see cref="Hidden"/> for each secret.</param>
+internal sealed partial record TargetDefinition(
+    string Name, string Type, Guid Id, IReadOnlyDictionary<string, string> Shown)
+{
+    public const string Hidden = "(secret)";
+
+    /// <summary>Differs after each change, so that gateways notice a new secret.</summary>
+    public Guid Revision { get; init; }
+
+    /// <summary>All settings of a target that this process's variables define; null for a stored one.</summary>
+    [JsonIgnore]
+    public TargetSettings? Variables { get; init; }
+
+    /// <exception cref="FormatException">The name or a setting is invalid.</exception>
+    public static TargetDefinition Of(string name, TargetType type, TargetSettings settings)
+    {
+        settings.Check(type);
+        var shown = type.AllSettings.Where(setting => settings[setting.Name] is not null)
+            .ToDictionary(
+                setting => setting.Name, setting => setting.IsSecret ? Hidden : Show(settings[setting.Name]!));
+        return IsName(name)
+            ? new TargetDefinition(name, type.Name, Guid.Empty, shown)
+            : throw new FormatException("a target's name has 1 to 80 letters, digits, '-' and '_'");
+    }
+
+    /// <summary>Returns a target that is not stored, and exists as long as the process has its variables.</summary>
+    /// <exception cref="FormatException">The name or a setting is invalid.</exception>
+    public static TargetDefinition OfVariables(string name, TargetType type, TargetSettings settings) =>
+        Of(name, type, settings) with { Variables = settings };
+
+    public static bool IsName(string name) => NamePattern().IsMatch(name);
+
+    /// <param name="rootOwner">The id that stands for the account "root".</param>
+    public KnownTarget ToKnown(string rootOwner)
+    {
+        string[] accounts =
+            (Shown.GetValueOrDefault(TargetSettings.Accounts) ?? (Type == KnownTarget.S3Type ? "root" : "*"))
+            .Split(',', StringSplitOptions.TrimEntries);
+        return new(
+            Name, Type, Id, accounts.Contains("*") ? null : [.. accounts.Select(id => id == "root" ? rootOwner : id)]);
+    }
+
+    /// <summary>The path and the query of a webhook are often its secret, and a URL may have a password.</summary>
+    private static string Show(string value) =>
+        Uri.TryCreate(value, UriKind.Absolute, out Uri? url) && url is { IsFile: false, Host.Length: > 0 }
+            ? $"{url.Scheme}://{url.Authority}{(url.PathAndQuery is "/" or "" ? "" : "/…")}"
+            : value;
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,80}\z")]
+    private static partial Regex NamePattern();
+}
