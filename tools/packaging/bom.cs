@@ -63,8 +63,12 @@ internal sealed record Package(
     /// <summary>The licences of a font and of its style sheet.</summary>
     public const string Font = "OFL-1.1 AND MIT";
 
+    /// <summary>The licences of librdkafka and of the OpenSSL, curl, zlib and zstd that are linked into it.</summary>
+    private const string Librdkafka = "BSD-2-Clause AND BSD-3-Clause AND MIT AND Apache-2.0 AND Zlib AND curl";
+
     /// <summary>Licences that permit distribution in an Apache-2.0 product, given these notices.</summary>
-    public bool IsPermissive => License is "MIT" or "Apache-2.0" or "BSD-2-Clause" or "BSD-3-Clause" or Font;
+    public bool IsPermissive => License is "MIT" or "Apache-2.0" or "BSD-2-Clause" or "BSD-3-Clause" or Font
+        or "PostgreSQL" or "Apache-2.0 OR MPL-2.0" or Librdkafka;
 
     public static Package Read(string folder)
     {
@@ -76,7 +80,8 @@ internal sealed record Package(
         return new Package(
             Find("id")!.Value,
             Find("version")!.Value,
-            (string?)Find("license")?.Attribute("type") == "expression" ? Find("license")!.Value : "",
+            (string?)Find("license")?.Attribute("type") == "expression" ? Find("license")!.Value
+                : ReviewedLicenseOf(Find("id")!.Value),
             Find("copyright")?.Value ?? $"Copyright {Find("authors")!.Value}",
             [.. patterns.SelectMany(name => Directory.GetFiles(folder, name, anyCase)).Select(File.ReadAllText)]);
     }
@@ -96,4 +101,12 @@ internal sealed record Package(
         component["copyright"] = Copyright;
         return component;
     }
+
+    /// <summary>For the packages that give their licence only as a text.</summary>
+    private static string ReviewedLicenseOf(string id) => id switch
+    {
+        "MQTTnet" => "MIT",
+        "librdkafka.redist" => Librdkafka,
+        _ => "",
+    };
 }
