@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Feed;
 using Ambry.Gateway;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
@@ -60,6 +61,8 @@ internal interface INodeComponents
     LifecycleServices? Lifecycle { get; }
 
     ImportServices? Imports => null;
+
+    TargetHost? Targets => null;
 
     ConsistencyJobs? Consistency { get; }
 

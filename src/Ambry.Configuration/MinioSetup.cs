@@ -48,6 +48,7 @@ internal sealed class MinioSetup(
         ReadOrigins(withKeys);
         ReadBrowser();
         await ReadConsoleAsync(token);
+        settings.SetDefault(ModeSettings.Targets, MinioTargets.Read(variables, settings.Warnings));
         settings.Warnings.AddRange(variables.Warnings);
         settings.Warnings.AddRange([.. MinioFlags.FindUnsupported(parsed), .. UnsupportedVariables.Explain(variables)]);
     }

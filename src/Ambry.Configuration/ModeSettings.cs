@@ -1,3 +1,4 @@
+using Ambry.Feed.Targets;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -22,6 +23,10 @@ internal static class ModeSettings
 
     public static readonly SettingsKey<IReadOnlyList<StartupBucket>> Buckets =
         SettingsKeys.Unlisted<IReadOnlyList<StartupBucket>>("startupBuckets", []);
+
+    /// <summary>The targets that MinIO's variables define.</summary>
+    public static readonly SettingsKey<IReadOnlyList<TargetDefinition>> Targets =
+        SettingsKeys.Unlisted<IReadOnlyList<TargetDefinition>>("targets", []);
 
     /// <summary>The folders of a disk set, as full paths.</summary>
     public static readonly SettingsKey<IReadOnlyList<string>> Folders =

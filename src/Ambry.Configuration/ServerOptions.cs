@@ -1,3 +1,4 @@
+using Ambry.Feed;
 using Ambry.Log;
 using Ambry.Network;
 using Ambry.Protocol;
@@ -68,6 +69,8 @@ internal sealed record ServerOptions
 
     /// <summary>The full paths of the trees that an import may read.</summary>
     public IReadOnlyList<string> ImportFolders { get; init; } = [];
+
+    public FeedOptions Feed { get; init; } = new();
 
     /// <summary>Null when this process does not serve the handle API.</summary>
     public HandleOptions? Handle { get; init; }

@@ -12,7 +12,6 @@ internal static partial class UnsupportedVariables
         ("MINIO_BROWSER_", "docs/console.md has the settings of the console"),
         ("MINIO_CONSOLE_", "docs/console.md has the settings of the console"),
         ("MINIO_PROMETHEUS_", "the console keeps its own history"),
-        ("MINIO_NOTIFY_", "there are no event notifications"),
         ("MINIO_IDENTITY_", "identity providers are not read from variables"),
         ("MINIO_KMS_", "encryption uses the key ring of docs/encryption.md"),
         ("MINIO_COMPRESSION_", "objects are stored uncompressed"),
@@ -54,7 +53,8 @@ internal static partial class UnsupportedVariables
         value.ToLowerInvariant() is "off" or "false" or "no" or "0" or "disabled";
 
     private static string ReasonFor(string name, IReadOnlySet<string> known) =>
-        Array.Find(Reasons, row => name.StartsWith(row.Prefix, StringComparison.Ordinal)).Reason
+        (name.StartsWith(MinioTargets.Prefix, StringComparison.Ordinal) ? MinioTargets.ReasonFor(name) : null)
+        ?? Array.Find(Reasons, row => name.StartsWith(row.Prefix, StringComparison.Ordinal)).Reason
         ?? (Spelling.FindNearest(WithoutPrefix(name), known.Select(WithoutPrefix)) is { } nearest
             ? $"it is not supported; the nearest name is MINIO_{nearest}"
             : "it is not supported");

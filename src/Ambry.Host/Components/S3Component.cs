@@ -1,5 +1,6 @@
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
+using Ambry.Feed;
 using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Identity.Query;
@@ -66,8 +67,11 @@ internal static class S3Component
             quotas: metadataStore.Quotas);
         ImportServices imports = ImportComponent.Open(parts, setup, metadataStore, objects);
         FallbackStore store = parts.Own(new FallbackStore(imports));
-        var gateway = parts.Own(new S3Gateway(store, setup.Accounts, time, node.Ids, logs, setup.Options));
+        TargetHost targets = FeedComponent.Create(parts, setup, metadataStore);
+        var gateway = parts.Own(
+            new S3Gateway(store, setup.Accounts, time, node.Ids, logs, setup.Options with { Targets = targets }));
         imports.Gateway = gateway;
+        FeedComponent.Drive(parts, node, targets, gateway);
         var garbageCollector = new GarbageCollector(
             metadataStore,
             setup.Router,
@@ -93,7 +97,7 @@ internal static class S3Component
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
         parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval, time, workerLog);
-        return new OpenS3(gateway, query, consistency, lifecycle, imports);
+        return new OpenS3(gateway, query, consistency, lifecycle, imports, targets);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -138,4 +142,5 @@ internal sealed record OpenS3(
     QueryEndpoint Query,
     ConsistencyJobs Consistency,
     LifecycleServices Lifecycle,
-    ImportServices Imports);
+    ImportServices Imports,
+    TargetHost Targets);

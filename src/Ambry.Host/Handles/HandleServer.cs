@@ -1,8 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Ambry.Configuration;
+using Ambry.Feed;
 using Ambry.Handles;
 using Ambry.Host.Connections;
+using Ambry.Metadata.Feed;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.AspNetCore.Builder;
@@ -48,14 +50,16 @@ internal sealed class HandleServer : IAsyncDisposable
         IIdSource ids,
         ILoggerFactory loggers,
         Func<string?> fault,
-        CancellationToken token)
+        CancellationToken token,
+        BlobRecorder? changes = null)
     {
         TimeProvider time = TimeProvider.System;
         SecretFile? file = options.KeyFile is { } path
             ? await SecretFile.LoadAsync(path, HandleOptionsRules.FaultOf, time, token)
             : null;
         ListenerCertificate? certificate = await ListenerCertificate.TryLoadAsync(options.Tls, token);
-        return Create(options, router, time, ids, loggers, fault, new HandleKeys(options.Keys, file), certificate);
+        return Create(
+            options, router, time, ids, loggers, fault, new HandleKeys(options.Keys, file), certificate, changes);
     }
 
     /// <param name="fault">Returns why /healthCheck reports BAD; null for GOOD.</param>
@@ -70,7 +74,8 @@ internal sealed class HandleServer : IAsyncDisposable
         ILoggerFactory loggers,
         Func<string?> fault,
         HandleKeys? keys = null,
-        ListenerCertificate? certificate = null)
+        ListenerCertificate? certificate = null,
+        BlobRecorder? changes = null)
     {
         var faults = HandleOptionsRules.Validate(options);
         if (faults.Count > 0)
@@ -86,7 +91,11 @@ internal sealed class HandleServer : IAsyncDisposable
             keys ?? new HandleKeys(options.Keys, null),
             new HandleMetrics(meter),
             RefusalLog.Create(Places.Listener, app, loggers).Note,
-            fault);
+            fault)
+        {
+            OnChanged = changes is null ? null : change =>
+                changes.RecordAsync(OriginOf(change), change.Id, change.SizeBytes),
+        };
         var api = new HandleApi(options, setup, time, ids, loggers.CreateLogger<HandleApi>());
         app.Run(api.InvokeAsync);
         return new HandleServer(options, app, meter);
@@ -104,6 +113,17 @@ internal sealed class HandleServer : IAsyncDisposable
         await App.DisposeAsync();
         _meter.Dispose();
     }
+
+    private static ChangeOrigin OriginOf(BlobChange change) => new(
+        change.Operation switch
+        {
+            HandleOperation.DeleteBlob => ChangeCause.Delete,
+            HandleOperation.Undelete => ChangeCause.Undelete,
+            HandleOperation.UpdateTtl => ChangeCause.UpdateTtl,
+            _ => ChangeCause.Put,
+        },
+        Address: change.Address,
+        RequestId: change.RequestId);
 
     private static void Limit(KestrelServerOptions kestrel, HandleOptions options)
     {

@@ -16,27 +16,17 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 {
     private const string Bearer = "Bearer ";
 
-    private const string NoEvents =
-        "<Error><Code>NotImplemented</Code><Message>Listening for events is not implemented</Message></Error>";
-
     private string? Reason => process.Readiness.Reason;
 
     private string MaintenanceRefusal =>
         options.Line is null ? "this is the only server" : "ask 'ambryctl health --survives machine'";
 
     public static bool Claims(HttpRequest request) =>
-        AsksForEvents(request) || request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
+        request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
 
     public Task InvokeAsync(HttpContext context, RequestDelegate gateway)
     {
         HttpRequest request = context.Request;
-
-        // `mc watch` signs repeated parameters unsorted, so the gateway would blame the keys.
-        if (AsksForEvents(request))
-        {
-            return AdminServer.WriteAsync(context, StatusCodes.Status501NotImplemented, NoEvents);
-        }
-
         bool isOwn = request.Path.StartsWithSegments("/minio", StringComparison.Ordinal, out PathString rest)
             && !MinioOptions.NamesBucket(request.Host.Host, options.S3!.Gateway.Domains);
         if (isOwn && rest.Value?.StartsWith("/admin/v", StringComparison.Ordinal) == true)
@@ -46,9 +36,6 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 
         return (isOwn ? TryAnswerAsync(context, rest.Value ?? "") : null) ?? gateway(context);
     }
-
-    private static bool AsksForEvents(HttpRequest request) =>
-        request.QueryString.Value?.StartsWith("?events=s3", StringComparison.Ordinal) == true;
 
     private static bool IsSigned(HttpRequest request) =>
         request.Headers.Authorization.ToString().StartsWith("AWS", StringComparison.Ordinal)

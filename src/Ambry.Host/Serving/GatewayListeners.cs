@@ -62,7 +62,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
         if (options.Handle is { } handle)
         {
             HandleServer server = await HandleServer.OpenAsync(
-                handle, node.Router!, node.Ids, logs, () => fault() ?? node.BlobFault, token);
+                handle, node.Router!, node.Ids, logs, () => fault() ?? node.BlobFault, token, node.BlobChanges);
             _listeners.Add(new Listener(server, server.DrainAsync));
             await server.StartAsync(token);
         }

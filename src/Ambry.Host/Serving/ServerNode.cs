@@ -5,6 +5,7 @@ using Ambry.Admin.Jobs;
 using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Feed;
 using Ambry.Gateway;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
@@ -14,6 +15,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Log;
 using Ambry.Import;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Node;
 using Ambry.Node.AccessLogs;
@@ -100,6 +102,11 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     public LifecycleServices? Lifecycle => Gateway?.S3?.Lifecycle;
 
     public ImportServices? Imports => Gateway?.S3?.Imports;
+
+    public TargetHost? Targets => Gateway?.S3?.Targets;
+
+    /// <summary>Null unless the changes of the handle API can reach the feed.</summary>
+    public BlobRecorder? BlobChanges { get; private set; }
 
     public ConsistencyJobs? Consistency => Gateway?.S3?.Consistency;
 
@@ -304,6 +311,12 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
                 SharedClusterMap.SettingName, (settings, _, stop) => ShareMap(settings).RefreshAsync(stop));
         }
 
+        if (Options.Has(NodeRole.Gateway))
+        {
+            MetadataStore.Follow(
+                ChangeFeed.SettingName, async (_, _, stop) => await MetadataStore.Store!.Feed.RefreshAsync(stop));
+        }
+
         MetadataStore.Drive(_node.Lifetime);
         Secrets.Drive(MetadataStore);
     }
@@ -314,6 +327,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     private void OpenGateway(VaultTransit? vault)
     {
         Router = CreateRouter();
+        BlobChanges = FeedComponent.OpenRecorder(_node, MetadataStore);
         if (Options.S3 is not { } s3)
         {
             return;
@@ -347,6 +361,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
         await Fence.WaitForMarkAsync(token);
         bool isChecked = MetadataStore.Place == MetadataPlace.Local;
         await (isChecked ? Task.CompletedTask : Secrets.WaitForRingAsync(store.Settings, token));
+        await FeedComponent.LearnStateAsync(store.Feed, token);
         return store;
     }
 

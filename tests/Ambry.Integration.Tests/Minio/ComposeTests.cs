@@ -20,7 +20,7 @@ public sealed class ComposeTests(ComposeService service) : IClassFixture<Compose
     {
         string output = service.Ambry.Output.ToString();
         output.ShouldContain("access key minioadmin has fewer than 16 characters");
-        output.ShouldContain("MINIO_NOTIFY_WEBHOOK_ENABLE_PRIMARY has no effect");
+        output.ShouldContain("MINIO_NOTIFY_WEBHOOK_ENABLE_PRIMARY has no effect: endpoint is required");
         output.ShouldNotContain("MINIO_UPDATE");
     }
 

@@ -1,0 +1,138 @@
+using System.Net.Sockets;
+using Ambry.Admin.Api;
+using Ambry.Feed;
+using Ambry.Feed.Targets;
+using Ambry.Gateway.Events;
+using Ambry.Metadata.Feed;
+using Ambry.S3.Names;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class TargetHandlers
+{
+    public static readonly AdminHandler List = AdminHandler.Of<NoRequest, TargetList>(
+        TargetApi.List, async (call, _) => await TargetReports.ListAsync(FeedHandlers.HostOf(call), call.Token));
+
+    public static readonly AdminHandler Put = AdminHandler.Of<PutTargetRequest, TextLine>(
+        TargetApi.Put,
+        async (call, request) =>
+        {
+            TargetHost host = FeedHandlers.HostOf(call);
+            var (services, settings) = (host.Services, new TargetSettings(request.Settings));
+            TargetDefinition target = await CheckAsync(services, request, settings, call.Token);
+            TargetDefinition? former = await services.Catalog.FindAsync(target.Name, call.Token);
+            if (former is not null && (former.Variables is not null || former.Type != target.Type))
+            {
+                return AdminError.Conflict(former.Variables is null
+                    ? $"the target has the type {former.Type}; remove it first"
+                    : "variables define this target; change them instead");
+            }
+
+            // Versions record the id of the server that has them, so another server gets them all.
+            bool isSame = former is not null
+                && former.Shown.GetValueOrDefault("endpoint") == target.Shown.GetValueOrDefault("endpoint");
+            target = target with { Id = isSame ? former!.Id : services.Ids.NextId(), Revision = services.Ids.NextId() };
+            call.Note = target.Type;
+            await host.PrepareAsync(target.ToKnown(services.GatewayOptions.OwnerId), call.Token);
+            await services.Catalog.PutAsync(target, settings, call.Token);
+            return new TextLine(
+                $"the target is defined; name it as {string.Join(" or ", TargetReports.ArnsOf(services, target))}");
+        });
+
+    public static readonly AdminHandler Remove = AdminHandler.Of<TargetRequest, TextLine>(
+        TargetApi.Remove,
+        async (call, request) =>
+        {
+            FeedServices services = FeedHandlers.HostOf(call).Services;
+            TargetList all = await TargetReports.ListAsync(FeedHandlers.HostOf(call), call.Token);
+            if (all.Targets.FirstOrDefault(line => line.Name == request.Name) is not { } target)
+            {
+                return AdminError.NotFound("there is no such target");
+            }
+
+            if (target.Origin == TargetReports.OfVariables)
+            {
+                return AdminError.Conflict("variables define this target; start the server without them first");
+            }
+
+            await services.Catalog.RemoveAsync(request.Name, call.Token);
+            await services.Feed.Readers.RemoveAsync(request.Name, call.Token);
+            return new TextLine(target.Buckets.Count == 0
+                ? "the target is removed"
+                : $"the target is removed; the rules of {string.Join(", ", target.Buckets)} still name it");
+        });
+
+    public static readonly AdminHandler Test = AdminHandler.Of<TestTargetRequest, TextLine>(
+        TargetApi.Test,
+        async (call, request) =>
+        {
+            TargetDefinition target = await RequireAsync(call, request.Name);
+            return request.Bucket is { } bucket && !BucketName.IsValid(bucket)
+                ? AdminError.Invalid("the bucket's name is invalid")
+                : await FeedHandlers.HostOf(call).FindTestFaultAsync(target, request.Bucket, call.Token) is { } fault
+                    ? AdminError.Conflict($"the target fails: {fault}")
+                : new TextLine(
+                    target.Type == KnownTarget.S3Type ? "the target accepts the keys" : "the target took the event");
+        });
+
+    public static readonly AdminHandler Replay = AdminHandler.Of<ReplayRequest, TextLine>(
+        TargetApi.Replay,
+        async (call, request) =>
+        {
+            if ((await RequireAsync(call, request.Name))
+                .Type == KnownTarget.S3Type || (request.Cursor ?? request.Since) is null)
+            {
+                return AdminError.Invalid("a replay needs a target of events, and a time or a cursor");
+            }
+
+            FeedCursor start = await FeedHandlers.FindStartAsync(call, request.Cursor, request.Since);
+            call.Note = request.Since is null ? "from a cursor" : "from a time";
+            await FeedHandlers.HostOf(call).Feed.Readers.RewindAsync(request.Name, start, call.Token);
+            return new TextLine("the target gets the events from there on again, as far as the feed has them");
+        });
+
+    public static readonly AdminHandler Resync = AdminHandler.Of<TargetRequest, TextLine>(
+        TargetApi.Resync,
+        async (call, request) =>
+        {
+            if ((await RequireAsync(call, request.Name)).Type != KnownTarget.S3Type)
+            {
+                return AdminError.Invalid("only an S3 target has buckets to scan");
+            }
+
+            await FeedHandlers.HostOf(call).Feed.Readers.ClearNotesAsync(request.Name, call.Token);
+            return new TextLine("the target's buckets are scanned; see 'ambryctl replication status'");
+        });
+
+    public static readonly AdminHandler CountVersions = AdminHandler.Of<CountVersionsRequest, ReplicationPage>(
+        TargetApi.CountVersions,
+        async (call, request) => await call.Process.Store.FindBucketAsync(request.Name, call.Token) is { } bucket
+            ? await ReplicationReports.CountAsync(FeedHandlers.HostOf(call), bucket, request.From, call.Token)
+            : AdminError.NotFound("there is no such bucket"));
+
+    private static async Task<TargetDefinition> RequireAsync(AdminContext call, string name) =>
+        await FeedHandlers.HostOf(call).Services.Catalog.FindAsync(name, call.Token)
+        ?? throw new AdminException(AdminError.NotFound("there is no such target"));
+
+    private static async Task<TargetDefinition> CheckAsync(
+        FeedServices services, PutTargetRequest request, TargetSettings settings, CancellationToken token)
+    {
+        TargetDefinition? target = null;
+        try
+        {
+            TargetType type = services.TypeOf(request.Type);
+            target = TargetDefinition.Of(request.Name, type, settings);
+            await TargetAddresses.CheckAsync(settings.Check(type), token);
+            return target;
+        }
+        catch (FormatException fault)
+        {
+            throw new AdminException(AdminError.Invalid(fault.Message));
+        }
+        catch (SocketException) when (target is not null)
+        {
+            // The server may not run yet. Each connection checks its addresses again.
+            return target;
+        }
+    }
+}

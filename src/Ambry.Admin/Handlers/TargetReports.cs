@@ -1,0 +1,74 @@
+using Ambry.Admin.Api;
+using Ambry.Feed;
+using Ambry.Feed.Replication;
+using Ambry.Feed.Targets;
+using Ambry.Gateway.Events;
+using Ambry.Metadata;
+
+namespace Ambry.Admin.Handlers;
+
+/// <summary>Describes the targets, with the lag of their readers and the buckets that use them.</summary>
+internal static class TargetReports
+{
+    public const string OfVariables = "variables";
+
+    private const int BucketsMax = 100;
+
+    public static async Task<TargetList> ListAsync(TargetHost host, CancellationToken token)
+    {
+        FeedServices services = host.Services;
+        var defined = (await services.Catalog.ListAsync(token)).ToDictionary(target => target.Name);
+        var readers = (await services.Feed.RefreshAsync(token)
+            ? (await FeedSurvey.TakeAsync(services.Feed, services.Options.BytesMax, token)).Readers
+            : []).ToDictionary(reader => reader.Name);
+        ILookup<string, string> users = await FindUsersAsync(services.Metadata, token);
+        return new TargetList(
+            [
+                .. from name in defined.Keys.Union(readers.Keys).Order(StringComparer.Ordinal)
+                   let target = defined.GetValueOrDefault(name)
+                   let reader = readers.GetValueOrDefault(name)
+                   select new TargetLine(
+                       name,
+                       target?.Type,
+                       target is null ? "unknown" : target.Variables is null ? "stored" : OfVariables,
+                       target?.Shown ?? new Dictionary<string, string>(),
+                       target is null ? [] : ArnsOf(services, target),
+                       [.. users[name].Take(BucketsMax)],
+                       reader?.Backlog.Records ?? 0,
+                       (long)Math.Max(0, (services.Time.GetUtcNow() - reader?.Backlog.Oldest)?.TotalSeconds ?? 0),
+                       reader?.Overruns ?? 0,
+                       host.FaultOf(name)),
+            ],
+            [
+                .. services.Options.Types.Select(type => new TargetTypeLine(
+                    type.Name,
+                    [.. type.AllSettings.Select(
+                        one => new TargetSettingLine(one.Name, one.Meaning, one.IsRequired, one.IsSecret))])),
+            ]);
+    }
+
+    public static string[] ArnsOf(FeedServices services, TargetDefinition target)
+    {
+        var (region, account) = (services.GatewayOptions.Region, services.GatewayOptions.AccountId);
+        string id = target.Variables is null ? target.Name : target.Name[(target.Type.Length + 1)..];
+        return target.Type == KnownTarget.S3Type
+            ? [$"arn:aws:iam::{account}:role/{target.Name}"]
+            : [$"arn:aws:sqs:{region}:{account}:{target.Name}", $"arn:minio:sqs::{id}:{target.Type}"];
+    }
+
+    private static async Task<ILookup<string, string>> FindUsersAsync(IMetadataStore store, CancellationToken token)
+    {
+        List<(string Target, string Bucket)> uses = [];
+        foreach (BucketRecord bucket in await store.ListBucketsAsync(token))
+        {
+            var events = await store.FindBucketSettingAsync(bucket, BucketSettings.Notification, token) is { } stored
+                ? NotificationRule.AllOf(stored).Where(rule => rule.End is null).Select(rule => rule.Target)
+                : [];
+            var copies =
+                (await ReplicatedBucket.FindAsync(store, bucket, token))?.Rules.All.Select(rule => rule.Target);
+            uses.AddRange(events.Union(copies ?? []).Select(target => (target, bucket.Name)));
+        }
+
+        return uses.ToLookup(use => use.Target, use => use.Bucket);
+    }
+}
