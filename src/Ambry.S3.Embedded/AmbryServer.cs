@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
+using Ambry.Metadata.Feed;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
     /// <summary>Owns the node's meters. Gauges on the static placeholders would keep a stopped node alive.</summary>
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _stopping = new();
     private ServerNode? _node;
 
     // Guarded by _gate.
@@ -62,6 +64,8 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
     /// <summary>The full path of the folder that holds the data.</summary>
     public string DataFolder { get; }
 
+    private ChangeFeed Feed => _node!.MetadataStore.Store!.Feed;
+
     /// <summary>Starts a server, which serves requests once the task completes. A failed start holds nothing.</summary>
     /// <param name="options">Null for an empty, temporary server on a free port, with random keys.</param>
     /// <param name="cancellationToken">Cancels the start; it has no effect afterwards.</param>
@@ -74,6 +78,26 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         await RunDetachedAsync(() => server.OpenAsync(cancellationToken)).ConfigureAwait(false);
         return server;
     }
+
+    /// <summary>Returns the cursor after all changes so far. The first call turns the change feed on.</summary>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<string> GetChangeCursorAsync(CancellationToken cancellationToken = default) =>
+        Task.Run(() => StoreChanges.GetCursorAsync(Feed, cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Returns every change of an object after a cursor, in the order of each key, and waits for further ones until the
+    /// server stops. The enumeration throws a <see cref="ChangeCursorException"/> rather than skip a change.
+    /// </summary>
+    /// <param name="cursor">From <see cref="GetChangeCursorAsync"/> or from a change.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    /// <exception cref="ArgumentException">The cursor is malformed.</exception>
+    public IAsyncEnumerable<StoreChange> ReadChangesAsync(
+        string cursor, CancellationToken cancellationToken = default) =>
+        StoreChanges.ReadAsync(
+            Feed,
+            FeedCursor.TryParse(cursor) ?? throw new ArgumentException("The cursor is malformed.", nameof(cursor)),
+            _stopping.Token,
+            cancellationToken);
 
     /// <summary>Stops the server. Requests under way get one second to finish. Further calls do nothing.</summary>
     public ValueTask DisposeAsync() => new(CloseOnceAsync());
@@ -149,6 +173,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         await using (_node)
         await using (_listeners)
         {
+            await _stopping.CancelAsync();
             await _listeners.DrainAsync(DrainLimit);
             await (_node?.DeliverBucketLogsAsync() ?? Task.CompletedTask);
         }
