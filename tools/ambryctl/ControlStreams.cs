@@ -19,6 +19,9 @@ internal sealed record ControlStreams(TextWriter Output, TextWriter Error, bool 
 
     public TextWriter Error { get; } = new PlainWriter(Error);
 
+    /// <summary>Returns a writer for standard output that fails when its reader has gone; null if no pipe.</summary>
+    public Func<TextWriter?> OpenPipe { get; init; } = () => null;
+
     /// <summary>Prints the JSON result if it was requested, and flushes standard output.</summary>
     public async Task FinishAsync(int exitCode)
     {

@@ -126,6 +126,47 @@ internal sealed class AdminClient : IDisposable
         }
     }
 
+    /// <summary>Passes each line of a long response to <paramref name="take"/>, with an idle timeout only.</summary>
+    /// <param name="take">Its exceptions reach the caller.</param>
+    /// <returns>The response without its body; a failure if it was truncated.</returns>
+    public async Task<AdminAnswer> ReadLinesAsync(
+        DataNodeId admin, string pathAndQuery, Func<string, ValueTask> take, CancellationToken token)
+    {
+        using var timed = CancellationTokenSource.CreateLinkedTokenSource(token);
+        timed.CancelAfter(SilenceLimit);
+        bool isTaking = false;
+        try
+        {
+            using HttpResponseMessage answer = await _http.GetAsync(
+                UriOf(admin, pathAndQuery), HttpCompletionOption.ResponseHeadersRead, timed.Token);
+            if (!answer.IsSuccessStatusCode)
+            {
+                return new AdminAnswer(answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(timed.Token), null);
+            }
+
+            using var lines = new StreamReader(
+                await answer.Content.ReadAsStreamAsync(timed.Token), bufferSize: 1 << 16);
+            while (await lines.ReadLineAsync(timed.Token) is { } line)
+            {
+                isTaking = true;
+                await take(line);
+                isTaking = false;
+                timed.CancelAfter(SilenceLimit);
+            }
+
+            return new AdminAnswer(answer.StatusCode, [], null);
+        }
+        catch (Exception fault) when (!isTaking
+            && fault is HttpRequestException or SocketException or UriFormatException or IOException)
+        {
+            return new AdminAnswer(null, [], $"not reachable: {fault.Message}");
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return new AdminAnswer(null, [], "no answer in time");
+        }
+    }
+
     public void Dispose() => _http.Dispose();
 
     private Uri UriOf(DataNodeId admin, string pathAndQuery) =>

@@ -1,0 +1,223 @@
+using System.Security.Cryptography;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Ambry.Integration.Tests.Cluster;
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Feed;
+
+/// <summary>One store replicates to another. `compat-tests/run --suite replication` adds MinIO and cuts.</summary>
+[Collection(nameof(FeedStores))]
+public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
+{
+    private const string Existing = "<ExistingObjectReplication><Status>Enabled</Status></ExistingObjectReplication>";
+
+    private readonly string _bucket = $"copied-{Guid.NewGuid():N}";
+
+    private AmazonS3Client Here => stores.Here.S3;
+
+    private AmazonS3Client There => stores.There.S3;
+
+    public async Task InitializeAsync()
+    {
+        await Here.PutBucketAsync(new PutBucketRequest { BucketName = _bucket, ObjectLockEnabledForBucket = true });
+        await There.PutBucketAsync(new PutBucketRequest { BucketName = _bucket, ObjectLockEnabledForBucket = true });
+        await AddTargetAsync(stores.Here, stores.There);
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Fact]
+    public async Task Existing_and_new_versions_arrive_in_order_with_parts_markers_tags_and_locks()
+    {
+        await PutAsync(Here, "a", "first");
+        await Here.DeleteObjectAsync(_bucket, "a");
+        string old = (await PutAsync(Here, "a", "second")).VersionId;
+        await ConfigureAsync(stores.Here, Existing);
+        byte[][] parts = [TestContent.Bytes(1, TestContent.SmallestPart + 7), TestContent.Bytes(2, 70_000)];
+        await UploadAsync("a", parts);
+        await WaitForAsync("a", ReplicationStatus.Completed);
+
+        await Here.PutObjectTaggingAsync(new()
+        {
+            BucketName = _bucket,
+            Key = "a",
+            VersionId = old,
+            Tagging = new() { TagSet = [new() { Key = "k", Value = "v w" }] },
+        });
+        await Here.PutObjectLegalHoldAsync(new()
+        {
+            BucketName = _bucket,
+            Key = "a",
+            VersionId = old,
+            LegalHold = new() { Status = ObjectLockLegalHoldStatus.On },
+        });
+        await WaitForAsync("a", ReplicationStatus.Completed, old);
+
+        (await DescribeAsync(There)).ShouldBe(await DescribeAsync(Here));
+        (await DescribeAsync(There)).Count.ShouldBe(4);
+        var replica = await There.GetObjectMetadataAsync(_bucket, "a");
+        (replica.ReplicationStatus, replica.ServerSideEncryptionMethod)
+            .ShouldBe((ReplicationStatus.Replica, ServerSideEncryptionMethod.AES256));
+    }
+
+    [Fact]
+    public async Task Two_stores_that_replicate_to_each_other_send_nothing_back()
+    {
+        await PutAsync(Here, "before", "stays");
+        await AddTargetAsync(stores.There, stores.Here);
+        await ConfigureAsync(stores.Here, "");
+        await ConfigureAsync(stores.There, Existing);
+
+        await PutAsync(Here, "a", "from here");
+        await WaitForAsync("a", ReplicationStatus.Completed);
+        await There.DeleteObjectAsync(_bucket, "a");
+        await PutAsync(There, "a", "from there");
+        await WaitForAsync("a", ReplicationStatus.Replica);
+
+        // A key's records are handled in order, so an echo would have left before this version.
+        await PutAsync(Here, "a", "last");
+        await WaitForAsync("a", ReplicationStatus.Completed);
+        List<string> there = await DescribeAsync(There);
+        there.Count.ShouldBe(4);
+        (await DescribeAsync(Here)).Take(4).ShouldBe(there);
+        (await Here.GetObjectMetadataAsync(_bucket, "before")).ReplicationStatus.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_version_that_the_target_refuses_fails_with_its_reason_and_is_tried_again()
+    {
+        await ConfigureAsync(stores.Here, "");
+        await There.DeleteBucketAsync(_bucket);
+
+        await PutAsync(Here, "a", "first");
+        await PutAsync(Here, "a", "second");
+        await WaitForAsync("a", ReplicationStatus.Failed);
+        (await FeedStores.ControlAsync(stores.Here, 1, "replication", "status", _bucket)).ShouldContain("NoSuchBucket");
+
+        await There.PutBucketAsync(new PutBucketRequest { BucketName = _bucket, ObjectLockEnabledForBucket = true });
+        await FeedStores.ControlAsync(stores.Here, 0, "replication", "resync", _bucket);
+        await WaitForAsync("a", ReplicationStatus.Completed);
+        (await DescribeAsync(There)).ShouldBe(await DescribeAsync(Here));
+    }
+
+    [Fact]
+    public async Task Rules_need_versioning_a_known_target_and_its_bucket()
+    {
+        string plain = await stores.Here.NewBucketAsync();
+        (await FeedStores.PutDocumentAsync(stores.Here, plain, "replication", Document(_bucket, _bucket, "")))
+            .Text.ShouldContain("Versioning must be");
+        await Here.PutBucketVersioningAsync(
+            new() { BucketName = plain, VersioningConfig = new() { Status = "Enabled" } });
+        (string Document, string Code)[] wrong =
+        [
+            (Document("nobody", _bucket, ""), "InvalidArgument"),
+            (Document(_bucket, "no-such-bucket", ""), "InvalidRequest"),
+            (Document(_bucket, _bucket, "<Filtre/>"), "MalformedXML"),
+            (Document(
+                _bucket, _bucket, "<DeleteReplication><Status>Enabled</Status></DeleteReplication>"), "NotImplemented"),
+        ];
+        foreach (var (document, code) in wrong)
+        {
+            (await FeedStores.PutDocumentAsync(stores.Here, plain, "replication", document)).Code.ShouldBe(code);
+        }
+
+        await FeedStores.PutDocumentAsync(stores.Here, plain, "replication", Document(_bucket, _bucket, ""));
+        (await Here.GetBucketReplicationAsync(new() { BucketName = plain })).Configuration.Rules
+            .ShouldHaveSingleItem().Destination.BucketArn.ShouldBe($"arn:aws:s3:::{_bucket}");
+        const string Suspend = "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>";
+        (await FeedStores.PutDocumentAsync(stores.Here, plain, "versioning", Suspend)).Code.ShouldBe(
+            "InvalidBucketState");
+        await Here.DeleteBucketReplicationAsync(new() { BucketName = plain });
+        (await FeedStores.PutDocumentAsync(stores.Here, plain, "versioning", Suspend)).Status.ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task The_holder_of_a_presigned_url_cannot_mark_an_upload_as_a_replica()
+    {
+        string url = await There.GetPreSignedURLAsync(new()
+        {
+            BucketName = _bucket,
+            Key = "a",
+            Verb = HttpVerb.PUT,
+            Protocol = Amazon.S3.Protocol.HTTP,
+            Expires = TimeProvider.System.GetUtcNow().UtcDateTime.AddHours(1),
+        });
+        using var http = new HttpClient { DefaultRequestHeaders = { { "x-ambry-replica", "true" } } };
+
+        using var response = await http.PutAsync(url, new ByteArrayContent([1]));
+
+        (await response.Content.ReadAsStringAsync()).ShouldContain("must be signed");
+    }
+
+    private static string Document(string target, string bucket, string more) =>
+        $"<ReplicationConfiguration><Role>arn:aws:iam::000000000000:role/{target}</Role><Rule><Status>Enabled</Status>"
+        + $"<Filter/><DeleteMarkerReplication><Status>Enabled</Status></DeleteMarkerReplication>{more}"
+        + $"<Destination><Bucket>arn:aws:s3:::{bucket}</Bucket></Destination></Rule></ReplicationConfiguration>";
+
+    private Task<string> AddTargetAsync(AmbryFixture from, AmbryFixture to) => FeedStores.ControlAsync(
+        from,
+        0,
+        [
+            "target", "add", _bucket, "s3", $"endpoint={to.Ambry.Endpoint}", $"access_key={AmbryProcess.AccessKey}",
+            $"secret_key={AmbryProcess.SecretKey}",
+        ]);
+
+    private async Task ConfigureAsync(AmbryFixture store, string more) =>
+        $"{await FeedStores.PutDocumentAsync(store, _bucket, "replication", Document(_bucket, _bucket, more))}"
+            .ShouldBe("200 ");
+
+    private Task<PutObjectResponse> PutAsync(AmazonS3Client s3, string key, string text) => s3.PutObjectAsync(
+        new() { BucketName = _bucket, Key = key, ContentBody = text, Metadata = { ["note"] = text } });
+
+    /// <summary>Waits until a version in the first store has a status. A delete marker has none.</summary>
+    private Task WaitForAsync(string key, ReplicationStatus status, string? version = null) =>
+        ClusterFixture.UntilAsync(
+        async () => (await new SignedClient(stores.Here.Ambry).SendAsync(
+            "HEAD", $"/{_bucket}/{key}", version is null ? [] : [("versionId", version)]))["x-amz-replication-status"]
+            == status.Value,
+        TimeSpan.FromMinutes(2),
+        $"{key} does not become {status}");
+
+    private async Task UploadAsync(string key, byte[][] parts)
+    {
+        string id = (await Here.InitiateMultipartUploadAsync(
+            new() { BucketName = _bucket, Key = key, ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256 }))
+            .UploadId;
+        var complete = new CompleteMultipartUploadRequest { BucketName = _bucket, Key = key, UploadId = id };
+        foreach ((int at, byte[] part) in parts.Index())
+        {
+            complete.AddPartETags(await Here.UploadPartAsync(new()
+            {
+                BucketName = _bucket,
+                Key = key,
+                UploadId = id,
+                PartNumber = at + 1,
+                InputStream = new MemoryStream(part),
+            }));
+        }
+
+        await Here.CompleteMultipartUploadAsync(complete);
+    }
+
+    /// <summary>All versions in the order of a listing, without their ids and times.</summary>
+    private async Task<List<string>> DescribeAsync(AmazonS3Client s3)
+    {
+        List<string> lines = [];
+        foreach (S3ObjectVersion version in (await s3.ListVersionsAsync(_bucket)).Versions)
+        {
+            if (version.IsDeleteMarker == true)
+            {
+                lines.Add($"{version.Key} marker");
+                continue;
+            }
+
+            using GetObjectResponse got = await s3.GetObjectAsync(_bucket, version.Key, version.VersionId);
+            string hash = Convert.ToHexString(await SHA256.HashDataAsync(got.ResponseStream));
+            lines.Add($"{version.Key} {got.ETag} {hash} {got.Headers.ContentType} {got.Metadata["note"]} "
+                + $"{got.TagCount} {got.ObjectLockLegalHoldStatus}");
+        }
+
+        return lines;
+    }
+}

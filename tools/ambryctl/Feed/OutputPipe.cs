@@ -1,0 +1,32 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace Ambry.Control.Feed;
+
+/// <summary>
+/// Opens standard output so that a write fails once the pipe's reader has gone. The console's own stream ignores that,
+/// and a cursor file would then pass records that no program has received.
+/// </summary>
+internal static class OutputPipe
+{
+    private const int StandardOutput = 1;
+    private const int BufferCharacters = 64 * 1024;
+
+    /// <summary>Returns null for a terminal or a file, and on Windows.</summary>
+    public static TextWriter? Open()
+    {
+        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+        {
+            return null;
+        }
+
+        var stream = new FileStream(
+            new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        if (stream.CanSeek)
+        {
+            stream.Dispose();
+            return null;
+        }
+
+        return new StreamWriter(stream, bufferSize: BufferCharacters);
+    }
+}
