@@ -20,7 +20,9 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
         "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
-        "POST /imports", "POST /imports/{name}/finish",
+        "POST /imports", "POST /imports/{name}/finish", "POST /feed/enable", "POST /targets/{name}",
+        "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
+        "POST /targets/{name}/resync",
     ];
 
     private (AdminOperation Operation, TemplateMatcher Matcher)[] Routes => field ??=

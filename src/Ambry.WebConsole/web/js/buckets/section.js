@@ -24,6 +24,8 @@ const TABS = new Map([
             "GetEncryptionConfiguration",
             "GetBucketTagging",
             "GetBucketLogging",
+            "GetBucketNotification",
+            "GetReplicationConfiguration",
             "DeleteBucket",
         ],
     ],

@@ -9,8 +9,10 @@ import { getSetting, putSetting, s3 } from "../kit/s3.js";
 import { emptyBucket } from "../objects/delete.js";
 import { MODES, MODES_HELP } from "../objects/lock.js";
 import { tagsCard } from "../objects/tags.js";
+import { eventsCard } from "./events.js";
 import { allowLogDelivery } from "./log-delivery.js";
 import { usageCard } from "./quota.js";
+import { replicationCard } from "./replication.js";
 
 const editable = (title, content, mayEdit, edit, label = "Edit") =>
     card(title, content, { controls: mayEdit && button(label, edit, { small: true }) });
@@ -198,6 +200,8 @@ export async function settingsPage(bucket) {
             may.GetBucketObjectLockConfiguration && lockCard(bucket),
             may.GetEncryptionConfiguration && encryptionCard(bucket),
             may.GetBucketLogging && loggingCard(bucket),
+            may.GetBucketNotification && eventsCard(bucket),
+            may.GetReplicationConfiguration && replicationCard(bucket),
             may.GetBucketTagging && tagsCard(bucket.name, undefined, may.PutBucketTagging),
             deletionCard(bucket),
         ]),

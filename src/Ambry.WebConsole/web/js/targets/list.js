@@ -1,0 +1,93 @@
+// The targets with their lag, and the actions on one.
+import { detail } from "../health/parts.js";
+import { admin, mayAdmin } from "../kit/api.js";
+import { button, field } from "../kit/controls.js";
+import { change, typedConfirmation } from "../kit/dialogs.js";
+import { h, userText } from "../kit/dom.js";
+import { notify } from "../kit/feedback.js";
+import { count, duration, localInput } from "../kit/format.js";
+import { actions, badge, card, empty, facts } from "../kit/layout.js";
+import { href } from "../kit/routes.js";
+
+export const LIST = "GET /targets";
+export const S3 = "s3";
+const TEST = "POST /targets/{name}/test";
+const REPLAY = "POST /targets/{name}/replay";
+const RESYNC = "POST /targets/{name}/resync";
+const REMOVE = "DELETE /targets/{name}";
+const HOUR = 3_600_000;
+
+const run = async (route, name, body) => notify(userText(await admin(route, { name }, { body })));
+
+function replay(name) {
+    const since = field("Since", "since", {
+        type: "datetime-local",
+        step: 1,
+        required: true,
+        value: localInput(Date.now() - HOUR),
+        help: "The target receives the events from this time on again, as far as the feed has them.",
+    });
+    const submit = (values) => run(REPLAY, name, { since: new Date(values.since).toISOString() });
+    change("Replay events", since, { label: "Replay", submit });
+}
+
+function remove(name) {
+    const warning = h("p", "Its backlog is dropped. The rules that name it stay, and send nothing.");
+    const submit = () => run(REMOVE, name);
+    change("Remove target", [warning, typedConfirmation(name)], { label: "Remove", danger: true, submit });
+}
+
+function controls({ name, type, origin }) {
+    const offer = (route, label, action, kind) => mayAdmin(route) && button(label, action, { small: true, kind });
+    return actions(
+        !!type && offer(TEST, type === S3 ? "Test keys" : "Send test event", () => run(TEST, name, {})),
+        !!type && type !== S3 && offer(REPLAY, "Replay", () => replay(name)),
+        type === S3 && offer(RESYNC, "Resync", () => run(RESYNC, name)),
+        origin !== "variables" && offer(REMOVE, "Remove", () => remove(name), "warn"),
+    );
+}
+
+const lines = (texts) => texts.length > 0 && texts.map((text) => h(".text-break", userText(text)));
+
+const bucketLink = (name) => h("a", { href: href(["buckets", name, "settings"]) }, userText(name));
+
+const item = (target) =>
+    h(
+        "li.list-group-item.py-3",
+        h(
+            ".actions.justify-content-between.mb-2",
+            actions(
+                h("h3.h6.fw-semibold.mb-0", userText(target.name)),
+                badge(target.type ?? "not defined here"),
+                target.origin === "variables" && badge("from variables", "info"),
+                !!target.fault && badge("failing", "danger"),
+            ),
+            controls(target),
+        ),
+        facts([
+            ["Fault", target.fault && userText(target.fault)],
+            ["Backlog", count(target.backlog, "record")],
+            ["Lag", duration(target.lagSeconds)],
+            [
+                "Overruns",
+                target.overruns > 0 && [
+                    `${target.overruns}`,
+                    detail("The feed has dropped records before their delivery."),
+                ],
+            ],
+            ["Buckets", target.buckets.length > 0 ? actions(target.buckets.map(bucketLink)) : "None"],
+            ["ARNs", lines(target.arns)],
+            ["Settings", lines(Object.entries(target.settings).map((pair) => pair.join(" = ")))],
+        ]),
+    );
+
+export async function targetsCard(signal) {
+    const { targets } = await admin(LIST, {}, { signal });
+    return card(
+        "Defined targets",
+        targets.length > 0
+            ? h("ul.list-group.list-group-flush", targets.map(item))
+            : empty("tower-broadcast", "There are no targets. Add one, and name it in a bucket's settings."),
+        { flush: true },
+    );
+}
