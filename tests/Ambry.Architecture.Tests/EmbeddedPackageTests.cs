@@ -24,9 +24,11 @@ public sealed class EmbeddedPackageTests
     [Fact]
     public void The_package_depends_on_the_packages_of_the_assemblies_that_it_carries()
     {
-        // Only the flags of the executable load System.CommandLine.
+        // Only the flags of the executable load System.CommandLine. A program adds the client library of a target
+        // itself, so that the package has no native dependency.
         var needed = Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
-            .Where(folder => Path.GetFileName(folder) is not ("Ambry.Host" or "Ambry.S3.Embedded"))
+            .Where(folder =>
+                Path.GetFileName(folder) is not ("Ambry.Host" or "Ambry.S3.Embedded" or "Ambry.Feed.Brokers"))
             .SelectMany(PackagesOf)
             .Except([.. ProjectTable.CommonPackages, "System.CommandLine"]);
 

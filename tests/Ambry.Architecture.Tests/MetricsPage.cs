@@ -3,6 +3,7 @@ using System.Text;
 using Ambry.Admin.Metrics;
 using Ambry.ClusterMap;
 using Ambry.Disks;
+using Ambry.Feed;
 using Ambry.Gateway;
 using Ambry.Gateway.AccessLogs;
 using Ambry.Handles;
@@ -40,8 +41,8 @@ internal static class MetricsPage
         page.Append("# Metrics\n\n");
         page.Append("Generated from the instruments and compared with them in a test; to write it anew, run the\n");
         page.Append("architecture tests with `AMBRY_UPDATE_DOCS=1`. Tags come from closed sets: operations, status\n");
-        page.Append("codes, errors, and the workers, disks and partitions of a node. Only usage and traffic name\n");
-        page.Append("buckets and accounts.\n\n");
+        page.Append("codes, errors, and the workers, disks, partitions and targets of a node. Only usage and\n");
+        page.Append("traffic name buckets and accounts.\n\n");
         page.Append("`GET /metrics` on the admin listener has all of these, and the `dotnet.*` instruments of the\n");
         page.Append("runtime: memory, its collector, threads and exceptions. [monitoring.md](monitoring.md) has\n");
         page.Append("alerts and a dashboard.\n");
@@ -123,6 +124,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         Measure(router);
         Measure(new ObjectsMetrics(collected._meters));
         Measure(new ImportMetrics(collected._meters.Create(ImportMetrics.MeterName)));
+        Measure(new FeedMetrics(collected._meters.Create(FeedMetrics.MeterName), TimeProvider.System));
         Measure(new BackupMetrics(collected._meters, TimeProvider.System));
         new UsageMetrics(collected._meters).Publish(new UsageReport([new("b", "o", default, new Quota(1, 1))], []));
         Measure(new MetadataMetrics(collected._meters, TimeProvider.System));
@@ -138,6 +140,13 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         _meters.Dispose();
         _folder.Delete(recursive: true);
         return ValueTask.CompletedTask;
+    }
+
+    private static void Measure(FeedMetrics metrics)
+    {
+        metrics.Attempted("hook", "sent");
+        metrics.Replicated("far", 1);
+        metrics.Publish(new FeedSurvey(default, [new ReaderSurvey("hook", default, 0, 0)]));
     }
 
     private static void Measure(ImportMetrics metrics)

@@ -86,12 +86,31 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Gateway, for events and bucket documents; Identity, for sealed secrets; Network, for the outbound guard.
+        new(
+            "Feed",
+            ["Protocol", "Access", "Network", "Metadata", "Objects", "S3", "S3.Client", "Gateway", "Identity"],
+            [])
+        {
+            UsesAspNet = true,
+        },
+
+        // Keeps the client libraries of targets in. The embedded package carries it without them.
+        new(
+            "Feed.Brokers",
+            ["Feed"],
+            ["Confluent.Kafka", "MQTTnet", "NATS.*", "Npgsql", "RabbitMQ.Client", "StackExchange.Redis", "RESPite"])
+        {
+            UsesAspNet = true,
+        },
+
         // The components, for their options records and the rules of their values.
         new(
             "Configuration",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
-                "Metadata", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles", "Identity",
+                "Metadata", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles", "Identity", "Feed",
+                "Feed.Brokers",
             ],
             ["System.CommandLine"])
         {
@@ -120,7 +139,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
                 "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api", "S3.Client",
-                "Import",
+                "Import", "Feed",
             ],
             [])
         {
@@ -143,7 +162,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
-                "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import",
+                "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {
@@ -153,7 +172,7 @@ internal static class ProjectTable
         // Its package carries the other assemblies, and so lists their packages; see EmbeddedPackageTests.
         new(
             "S3.Embedded",
-            ["Disks", "Log", "S3", "Configuration", "Node", "Admin", "Host"],
+            ["Disks", "Log", "Metadata", "S3", "Gateway", "Configuration", "Node", "Admin", "Host"],
             [
                 "DotNext*", "Konscious.*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing",
                 "YamlDotNet",

@@ -384,3 +384,34 @@ tests:
         values: 1+0x90
     alert_rule_test:
       - { alertname: AmbryPartitionsAlmostFull, eval_time: 60m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
+      - series: ambry_feed_lag_seconds{job="ambry",instance="a",target="hook"}
+        values: 0+60x60
+      - series: ambry_feed_backlog_fill{job="ambry",instance="a",target="hook"}
+        values: 0+0.01x60
+      - series: ambry_feed_deliveries_total{job="ambry",instance="a",target="hook",outcome="rejected"}
+        values: 0+0x30 1+0x30
+    alert_rule_test:
+      - { alertname: AmbryTargetLags, eval_time: 15m, exp_alerts: [] }
+      - { alertname: AmbryTargetNearOverrun, eval_time: 45m, exp_alerts: [] }
+      - { alertname: AmbryTargetRejects, eval_time: 25m, exp_alerts: [] }
+      - alertname: AmbryTargetLags
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, target: hook }
+            exp_annotations:
+              summary: "The target 'hook' of ambry is more than 15 minutes behind."
+      - alertname: AmbryTargetNearOverrun
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, target: hook }
+            exp_annotations:
+              summary: "The backlog of the target 'hook' of ambry fills half the change feed."
+      - alertname: AmbryTargetRejects
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, target: hook }
+            exp_annotations:
+              summary: "The target 'hook' of ambry has rejected events or versions."

@@ -178,3 +178,26 @@ groups:
           severity: warning
         annotations:
           summary: "The worker '{{ $labels.worker }}' of {{ $labels.instance }} keeps failing."
+
+      - alert: AmbryTargetLags
+        expr: max by (job, target) (ambry_feed_lag_seconds) > 900
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The target '{{ $labels.target }}' of {{ $labels.job }} is more than 15 minutes behind."
+
+      - alert: AmbryTargetNearOverrun
+        expr: max by (job, target) (ambry_feed_backlog_fill) > 0.5
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The backlog of the target '{{ $labels.target }}' of {{ $labels.job }} fills half the change feed."
+
+      - alert: AmbryTargetRejects
+        expr: sum by (job, target) (increase(ambry_feed_deliveries_total{outcome="rejected"}[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The target '{{ $labels.target }}' of {{ $labels.job }} has rejected events or versions."
