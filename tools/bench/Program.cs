@@ -3,6 +3,7 @@ using Ambry.Bench;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Crowd;
 using Ambry.Bench.Engine;
+using Ambry.Bench.Feed;
 using Ambry.Bench.Lifecycle;
 using Ambry.Bench.Listings;
 using Ambry.Bench.MetadataStore;
@@ -15,6 +16,6 @@ var root = new RootCommand(
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
-    MetadataChildCommand.Create(),
+    MetadataChildCommand.Create(), FeedCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();
