@@ -102,7 +102,7 @@ REFUSED = """
 """
 
 MISSING = {
-    "Events": ["watch s3/data"],
+    "Events": ["admin config get s3 notify_webhook"],
     "Select": ["sql --query 'select * from s3object' s3/data/table.csv"],
     "Replication": ["admin replicate info s3"],
     "Administration": [
@@ -139,9 +139,10 @@ def verbs_that_differ(s3):
     s3.write("cors.xml", CORS)
     s3.prepare("mb s3/data", "cp table.csv s3/data/")
     yield s3.mc("cors set s3/data cors.xml").differs("CORS", "ok")
+    yield s3.mc("watch s3/data", seconds=2).gives("waits")
     for row, commands in MISSING.items():
         for line in commands:
-            streams = s3.name == "MinIO" and re.match("watch|admin logs", line)
+            streams = s3.name == "MinIO" and line.startswith("admin logs")
             yield s3.mc(line, seconds=2 if streams else 20).differs(row, "fails")
 
 
@@ -162,7 +163,7 @@ def no_verb_is_left_out(s3):
         section = re.search(r"COMMANDS:\n(.*?)\n\s*\n", s3.run(["mc", *command, "--help"])[1], re.DOTALL)[1]
         return {" ".join([*command, line.split()[0].rstrip(",")]) for line in section.splitlines()}
 
-    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "admin trace", *sum(MISSING.values(), [])]
+    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "watch", "admin trace", *sum(MISSING.values(), [])]
     verbs = {" ".join(line.split()[:2 if line.startswith("admin") else 1]) for line in tried}
     left = (listed() | listed("admin")) - verbs - OF_DRIVES - OF_THE_VENDOR - {"admin"}
     yield Step("verbs without a case", str(sorted(left))).gives("[]")

@@ -192,7 +192,6 @@ trace() {
 
 missing() {
   refuses "see ambryctl" mc admin config get local region
-  has "not supported" bash -c 'timeout 10 mc watch local/media 2>&1'
 }
 
 restart() {
