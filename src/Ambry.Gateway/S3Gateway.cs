@@ -80,7 +80,7 @@ public sealed class S3Gateway : IDisposable
         _cors = new Cors(store, rules.Cors, options.Cors);
         (_lifecycle, _replication) = (rules.Lifecycle, rules.Replication);
         _authorizer = new Authorizer(store, buckets, rules.Encryption.Document, _refusals, options);
-        _handlers = new OperationHandlers(store, blocks, rules, new(IsStillAllowedAsync, time), options, time);
+        _handlers = new(store, blocks, rules, new(IsStillAllowedAsync, buckets, time), options, time);
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
@@ -249,7 +249,7 @@ public sealed class S3Gateway : IDisposable
         _audit.NoteCompleted(call);
     }
 
-    /// <summary>Authorizes a request again while its response streams.</summary>
+    /// <summary>Authorizes a request again while its response streams, and gives it the present policies.</summary>
     private async ValueTask<bool> IsStillAllowedAsync(S3Call call)
     {
         var principal = call.Authentication.Credential is { } verified
@@ -270,6 +270,7 @@ public sealed class S3Gateway : IDisposable
         try
         {
             await _authorizer.CheckAsync(again);
+            call.Authentication = again.Authentication;
             return again.FoundBucket?.Id == call.FoundBucket?.Id;
         }
         catch (S3Exception)

@@ -20,7 +20,7 @@ internal sealed class ActionSet
         NamesOperatorAction = !isNegated
             && names.Any(name => name.StartsWith(OperatorAction.Prefix, StringComparison.OrdinalIgnoreCase));
         _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
-        _s3 = new BitArray(S3Actions.All.Select(action => Matches(action.Name, budget: null)).ToArray());
+        _s3 = new BitArray(S3Actions.All.Select(action => Names(action.Name)).ToArray());
     }
 
     /// <summary>A set of S3 actions only.</summary>
@@ -42,6 +42,11 @@ internal sealed class ActionSet
         name == "*"
         || (name.Split(':') is [not "", not ""]
             && name.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or '-' or '*' or '?'));
+
+    /// <summary>Events name their writers, so "s3:List*" does not reach "s3:Listen…" by its spelling.</summary>
+    private bool Names(string action) => !_isNegated && action.StartsWith("s3:listen", StringComparison.Ordinal)
+        ? _patterns.Any(one => one.Matches(action) && (!one.Matches("s3:listbucket") || one.Matches("s3:putobject")))
+        : Matches(action, budget: null);
 
     private bool Matches(string action, MatchBudget? budget)
     {

@@ -48,6 +48,7 @@ internal sealed class OperationKeys(OperationCall call, TimeProvider time)
     {
         ("s3:prefix" or "s3:delimiter", ListObjects or ListObjectsV2 or ListObjectVersions) =>
             call.Target.Query[key.Name[Prefix.Length..]],
+        ("s3:prefix", ListenBucketNotification or ListenNotification) => call.Target.Query["prefix"],
         ("s3:max-keys", ListObjects or ListObjectsV2 or ListObjectVersions) => call.Parameter("max-keys"),
         ("s3:if-match", PutObject or PostObject or CopyObject or CompleteMultipartUpload or RenameObject
             or DeleteObject) => Header(key)?.Trim('"'),

@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
@@ -37,6 +38,13 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
     protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
     {
         var asked = Read(body, call.Ids.RequestId);
+        foreach (string prefix in asked.All.Where(rule => rule.IsEnabled).Select(rule => rule.Prefix).Distinct())
+        {
+            // The copier reads as root, and must not serve a caller that may not read.
+            call.Require("s3:GetObject", Encoding.UTF8.GetBytes($"{prefix}*"));
+            call.Require("s3:GetObjectVersion", Encoding.UTF8.GetBytes($"{prefix}*"));
+        }
+
         await Targets.Feed.CatchUpAsync(call.Aborted);
         var bucket = (await Store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         ReplicationRule.Check(

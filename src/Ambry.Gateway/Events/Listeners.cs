@@ -1,11 +1,15 @@
+using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Events;
 
 /// <summary>Bounds a gateway's streams of the feed, and keeps each one authorized. Guarded by <c>_counts</c>.</summary>
 /// <param name="isAllowedAsync">Authorizes a request again, with its caller's present keys and policies.</param>
-internal sealed class Listeners(Func<S3Call, ValueTask<bool>> isAllowedAsync, TimeProvider time)
+internal sealed class Listeners(
+    Func<S3Call, ValueTask<bool>> isAllowedAsync, BucketAccessCache buckets, TimeProvider time)
 {
     /// <summary>Each waits at every shard, and holds up to a page of each.</summary>
     private const int CountMax = 128;
@@ -44,6 +48,26 @@ internal sealed class Listeners(Func<S3Call, ValueTask<bool>> isAllowedAsync, Ti
         }
     }
 
+    /// <summary>Whether a policy explicitly keeps the caller from a bucket's events, or from its keys.</summary>
+    public async ValueTask<bool> IsDeniedAsync(S3Call call, BucketRecord bucket)
+    {
+        var access = await buckets.FindAsync(bucket, call.Aborted);
+        var target = new AccessTarget(bucket, access, new Resource(bucket.Name, default));
+
+        // A stream outlasts the matching budget of one request.
+        call.Keys = null;
+        return call.Permissions.Decide(call, "s3:ListenBucketNotification", target).IsExplicitDeny
+            || call.Permissions.Decide(call, "s3:ListBucket", target).IsExplicitDeny;
+    }
+
+    private async ValueTask<bool> MayGoOnAsync(S3Call call) =>
+        !HasExpired(call) && await isAllowedAsync(call)
+        && !(call.FoundBucket is { } bucket && await IsDeniedAsync(call, bucket));
+
+    private bool HasExpired(S3Call call) => call.Authentication is { IsPresigned: true, SignedAt: { } signedAt }
+        && (!int.TryParse(call.Parameter("X-Amz-Expires"), out int seconds)
+            || signedAt.AddSeconds(seconds) < time.GetUtcNow());
+
     private Func<ValueTask<bool>> Watch(S3Call call)
     {
         // The server asks its connections to end when it drains.
@@ -59,7 +83,7 @@ internal sealed class Listeners(Func<S3Call, ValueTask<bool>> isAllowedAsync, Ti
             }
 
             checkedAt = time.GetTimestamp();
-            return isAllowedAsync(call);
+            return MayGoOnAsync(call);
         };
     }
 }

@@ -21,14 +21,12 @@ internal sealed class ListenHandler(
 
     public Task HandleAsync(S3Call call) => listeners.RunAsync(call, async goesOn =>
     {
-        if (call.Authentication is { Credential: not null, SignedAt: null })
-        {
-            // Version 2 does not sign the parameter, so a URL for a listing could be turned into a stream.
-            throw new S3Exception(S3Errors.AccessDenied, "Listening needs Signature Version 4.");
-        }
-
+        // Version 2 does not sign the parameter, so a URL for a listing could be turned into a stream.
+        Require(
+            call.Authentication is not { Credential: not null, SignedAt: null }, "Listening needs Signature Version 4.");
         var feed = options.Targets?.Feed ?? throw new S3Exception(S3Errors.NotImplemented);
         var bucket = call.Operation.Level == S3Level.Bucket ? call.Approved : null;
+        Require(bucket is null || !await listeners.IsDeniedAsync(call, bucket), "A policy denies listing these keys.");
 
         // By id: a later bucket of this name may have another owner.
         var selection = new FeedSelection(
@@ -42,6 +40,10 @@ internal sealed class ListenHandler(
             isFeed || events.All(name => EventNames.IsKnown(name, isMinio: true)
                 || name.StartsWith("s3:Replication:", StringComparison.Ordinal)),
             "The event is not supported for notifications");
+
+        // Earlier releases refuse the store from then on.
+        bool isOperator = call.Caller.IsOfAccount && call.Owner == options.OwnerId;
+        Require(isOperator || await feed.RefreshAsync(call.Aborted), "An operator must turn the change feed on.");
         await feed.EnableAsync(call.Aborted);
         var start = await FindStartAsync(call, feed);
         bool sendsEvents =
@@ -58,19 +60,26 @@ internal sealed class ListenHandler(
         };
         await (isFeed
             ? stream.WriteAsync(response.Body, start, call.Aborted)
-            : WriteEventsAsync(call, feed, start, record => ToEvent(call, feed, selection, events, record), goesOn));
+            : WriteEventsAsync(
+                call, feed, start, page => ToEventsAsync(call, feed, selection, events, page), goesOn));
     });
+
+    private static void Require(bool isAllowed, string refusal)
+    {
+        if (!isAllowed)
+        {
+            throw new S3Exception(S3Errors.AccessDenied, refusal);
+        }
+    }
 
     private static async ValueTask<FeedCursor> FindStartAsync(S3Call call, ChangeFeed feed)
     {
         // A browser reconnects to the first URL, so its header wins.
-        string? resumed = call.Header("Last-Event-ID");
+        string? resumed = call.Header("Last-Event-ID") is { } id and not FeedSelection.Oldest ? id : null;
+        string? since = resumed is null ? call.Parameter("since") : null;
         try
         {
-            return await FeedSelection.FindStartAsync(
-                feed, resumed ?? call.Parameter("cursor"), resumed is null
-                    ? call.Parameter("since")
-                    : null, call.Aborted);
+            return await FeedSelection.FindStartAsync(feed, resumed ?? call.Parameter("cursor"), since, call.Aborted);
         }
         catch (FormatException fault)
         {
@@ -85,18 +94,29 @@ internal sealed class ListenHandler(
         }
     }
 
-    private BucketEvent? ToEvent(
-        S3Call call, ChangeFeed feed, FeedSelection selection, string[] events, FeedRecord record)
+    private async Task<List<byte[]>> ToEventsAsync(
+        S3Call call, ChangeFeed feed, FeedSelection selection, string[] events, IEnumerable<FeedRecord> page)
     {
-        string? owner = feed.FindBucket(record.Bucket)?.Owner;
-        return selection.Includes(record) && EventNames.Match(events, record, isMinio: true) is { } name
-            && (selection.IsOfBucket is not null || owner == call.Owner || call.Owner == options.OwnerId)
-                ? new BucketEvent(name, record, feed.NameOf(record), options.Region, IsMinio: true)
-                {
-                    Owner = owner ?? "",
-                    EncodesKey = false,
-                }
-                : null;
+        List<byte[]> lines = [];
+        foreach (var ofBucket in page.Where(selection.Includes).GroupBy(record => record.Bucket))
+        {
+            var bucket = feed.FindBucket(ofBucket.Key);
+            if (selection.IsOfBucket is not null || call.Permissions.IsRoot(call.Caller)
+                || (bucket?.Owner == call.Owner && !await listeners.IsDeniedAsync(call, bucket)))
+            {
+                lines.AddRange(
+                    from record in ofBucket
+                    let name = EventNames.Match(events, record, isMinio: true)
+                    where name is not null
+                    select new BucketEvent(name, record, feed.NameOf(record), options.Region, IsMinio: true)
+                    {
+                        Owner = bucket?.Owner ?? "",
+                        EncodesKey = false,
+                    }.ToMessage());
+            }
+        }
+
+        return lines;
     }
 
     /// <summary>These clients have no cursor. If the feed overtakes one, the connection is aborted.</summary>
@@ -104,7 +124,7 @@ internal sealed class ListenHandler(
         S3Call call,
         ChangeFeed feed,
         FeedCursor start,
-        Func<FeedRecord, BucketEvent?> toEvent,
+        Func<IEnumerable<FeedRecord>, Task<List<byte[]>>> toEvents,
         Func<ValueTask<bool>> goesOn)
     {
         var output = call.Http.Response.BodyWriter;
@@ -118,17 +138,17 @@ internal sealed class ListenHandler(
                 return;
             }
 
-            byte[][] lines = [.. batch.Records.Select(toEvent).OfType<BucketEvent>().Select(one => one.ToMessage())];
+            List<byte[]> lines = await toEvents(batch.Records);
             foreach (byte[] line in lines)
             {
                 output.Write(line);
                 output.Write("\n"u8);
             }
 
-            if (lines.Length > 0
+            if (lines.Count > 0
                 || time.GetElapsedTime(sentAt) >= (pings ? TimeSpan.FromSeconds(seconds) : BlankInterval))
             {
-                output.Write(lines.Length > 0 ? [] : pings ? "{\"Records\":null}\n"u8 : " "u8);
+                output.Write(lines.Count > 0 ? [] : pings ? "{\"Records\":null}\n"u8 : " "u8);
                 await output.FlushAsync(call.Aborted);
                 sentAt = time.GetTimestamp();
             }

@@ -44,6 +44,7 @@ public sealed class ListenTests(FeedStores stores)
     public async Task A_listener_gets_events_as_minio_sends_them_until_its_right_is_withdrawn()
     {
         string bucket = await Store.NewBucketAsync();
+        await AskAsync(bucket, cursor: null);
         await Store.S3.PutBucketPolicyAsync(bucket, $$$"""
             {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:ListenBucketNotification",
                            "Resource": "arn:aws:s3:::{{{bucket}}}"}}
@@ -62,16 +63,66 @@ public sealed class ListenTests(FeedStores stores)
         (await stream.ReadToEndAsync(limit.Token)).Trim().ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("s3:List*", "a/", 403)]
+    [InlineData("s3:Listen*", "a/", 200)]
+    [InlineData("s3:*", "a/", 200)]
+    [InlineData("s3:*", "b/", 403)]
+    public async Task Listening_needs_a_right_of_its_own_and_obeys_a_denial_of_listings(
+        string action, string prefix, int status)
+    {
+        string bucket = await Store.NewBucketAsync();
+        await AskAsync(bucket, cursor: null);
+        await Store.S3.PutBucketPolicyAsync(bucket, $$$$"""
+            {"Statement": [
+              {"Effect": "Allow", "Principal": "*", "Action": "{{{{action}}}}",
+               "Resource": "arn:aws:s3:::{{{{bucket}}}}"},
+              {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::{{{{bucket}}}}",
+               "Condition": {"StringNotEquals": {"s3:prefix": "a/"}}}]}
+            """);
+        using var http = new HttpClient();
+
+        using var answer =
+            await http.GetAsync($"{Store.Ambry.Endpoint}/{bucket}?events=feed&follow=false&prefix={prefix}");
+
+        ((int)answer.StatusCode).ShouldBe(status);
+    }
+
+    [Fact]
+    public async Task A_caller_that_may_not_read_cannot_have_the_bucket_replicated()
+    {
+        string bucket = await Store.NewBucketAsync();
+        await Store.S3.PutBucketPolicyAsync(bucket, $$$"""
+            {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:PutReplicationConfiguration",
+                           "Resource": "arn:aws:s3:::{{{bucket}}}"}}
+            """);
+        using var http = new HttpClient();
+        using var rules = new StringContent(
+            "<ReplicationConfiguration><Role>far</Role><Rule><Status>Enabled</Status><Destination>"
+            + "<Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>");
+        rules.Headers.ContentMD5 = System.Security.Cryptography.MD5.HashData(await rules.ReadAsByteArrayAsync());
+
+        using var answer = await http.PutAsync($"{Store.Ambry.Endpoint}/{bucket}?replication", rules);
+
+        ((int)answer.StatusCode).ShouldBe(403);
+    }
+
     private Task<Amazon.S3.Model.PutObjectResponse> PutAsync(string bucket, string key) =>
         Store.S3.PutObjectAsync(new() { BucketName = bucket, Key = key, ContentBody = key });
 
-    private Task<RawResponse> AskAsync(string bucket, string? cursor) => new SignedClient(Store.Ambry).SendAsync(
-        "GET",
-        $"/{bucket}",
-        cursor is null
-            ? [("events", "feed"), ("follow", "false")]
-            : [("events", "feed"), ("follow", "false"), ("cursor", cursor)]);
+    private static (string, string)[] QueryOf(string? cursor) => cursor is null
+        ? [("events", "feed"), ("follow", "false")]
+        : [("events", "feed"), ("follow", "false"), ("cursor", cursor)];
 
-    private async Task<List<ChangeRecord>> ReadAsync(string bucket, string? cursor) =>
-        [.. (await AskAsync(bucket, cursor)).Text.TrimEnd().Split('\n').Select(line => ChangeRecord.TryParse(line)!)];
+    private Task<RawResponse> AskAsync(string bucket, string? cursor) =>
+        new SignedClient(Store.Ambry).SendAsync("GET", $"/{bucket}", QueryOf(cursor));
+
+    private async Task<List<ChangeRecord>> ReadAsync(string bucket, string? cursor)
+    {
+        var url = new SignedClient(Store.Ambry).SignerAt(TimeProvider.System.GetUtcNow())
+            .Presign("GET", $"/{bucket}", 600, QueryOf(cursor));
+        using var http = new HttpClient();
+        string lines = await http.GetStringAsync(Store.Ambry.Endpoint + url.Target);
+        return [.. lines.TrimEnd().Split('\n').Select(line => ChangeRecord.TryParse(line)!)];
+    }
 }

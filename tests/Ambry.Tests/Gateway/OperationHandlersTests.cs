@@ -21,7 +21,7 @@ public sealed class OperationHandlersTests
         var buckets = new BucketAccessCache(store, blocks, generations, NullLogger.Instance, options.AccessCacheBytes);
         var rules = new ObjectRules(store, blocks, buckets, options, TimeProvider.System);
         var handlers = new OperationHandlers(
-            store, blocks, rules, new(_ => new(true), TimeProvider.System), options, TimeProvider.System);
+            store, blocks, rules, new(_ => new(true), buckets, TimeProvider.System), options, TimeProvider.System);
         var implemented = S3OperationTable.All
             .Where(row => row.State == S3OperationState.Implemented)
             .Select(row => row.Kind)
