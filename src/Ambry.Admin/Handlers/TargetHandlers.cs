@@ -55,6 +55,14 @@ internal static class TargetHandlers
                 return AdminError.Conflict("variables define this target; start the server without them first");
             }
 
+            // That gateway would begin anew, and send all kept events again.
+            if (target.Type is null
+                && (await services.Feed.Readers.FindAsync(0, request.Name, call.Token))?.LeaseEnd
+                    > services.Time.GetUtcNow() && services.IsShared)
+            {
+                return AdminError.Conflict("the variables of another gateway define this target");
+            }
+
             await services.Catalog.RemoveAsync(request.Name, call.Token);
             await services.Feed.Readers.RemoveAsync(request.Name, call.Token);
             return new TextLine(target.Buckets.Count == 0
@@ -131,7 +139,7 @@ internal static class TargetHandlers
         }
         catch (SocketException) when (target is not null)
         {
-            // The server may not run yet. Each connection checks its addresses again.
+            // The server may not run yet. Its addresses are checked again before each use.
             return target;
         }
     }

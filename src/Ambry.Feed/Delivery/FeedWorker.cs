@@ -15,6 +15,9 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     /// <summary>The pause of the deliveries after a gateway dies.</summary>
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
 
+    /// <summary>After so many ticks of failure another gateway gets its turn, which may reach the target.</summary>
+    private const int FailingTicksMax = 120;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>Lets a few batches gather at the head, so that a busy shard is not read for each one.</summary>
@@ -23,6 +26,7 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     private readonly Lock _gate = new();
     private FeedReader _progress = null!;
     private volatile string? _fault;
+    private int _failingTicks;
 
     /// <summary>Why the feed cannot be read or the reader not be stored; null if all is well.</summary>
     public string? Fault => _fault;
@@ -50,7 +54,9 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                 }
             }
 
-            await Task.Delay(Tick, services.Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan pause = _failingTicks >= FailingTicksMax ? 3 * Tick : Tick;
+            _failingTicks = 0;
+            await Task.Delay(pause, services.Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -166,7 +172,8 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                 bool isKept = isDue
                     ? await Feed.Readers.AdvanceAsync(shard, next, leased.Token)
                     : (await Feed.Readers.FindAsync(shard, Name, leased.Token))?.Generation == stored.Generation;
-                await (isKept ? Task.CompletedTask : leased.CancelAsync());
+                _failingTicks = services.IsShared && target.Retries.Fault is not null ? _failingTicks + 1 : 0;
+                await (isKept && _failingTicks < FailingTicksMax ? Task.CompletedTask : leased.CancelAsync());
                 stored = next;
             }
             catch (Exception)

@@ -16,6 +16,7 @@ internal sealed class TargetRetries(FeedServices services, string target)
     private readonly SemaphoreSlim _probe = new(1, 1);
     private string? _fault;
     private int _probes;
+    private int _running;
 
     /// <summary>Why the last attempt failed; null if it did not.</summary>
     public string? Fault => Volatile.Read(ref _fault);
@@ -33,6 +34,24 @@ internal sealed class TargetRetries(FeedServices services, string target)
     /// <param name="attempt">Receives the number of attempts before it.</param>
     /// <exception cref="RejectedException">From the attempt. It is not repeated.</exception>
     public async Task RunAsync(Func<int, Task> attempt, CancellationToken token)
+    {
+        Interlocked.Increment(ref _running);
+        try
+        {
+            await RepeatAsync(attempt, token);
+        }
+        finally
+        {
+            // Once other gateways have all the work, no attempt here would clear the fault.
+            if (Interlocked.Decrement(ref _running) == 0)
+            {
+                Volatile.Write(ref _fault, null);
+                Volatile.Write(ref _probes, 0);
+            }
+        }
+    }
+
+    private async Task RepeatAsync(Func<int, Task> attempt, CancellationToken token)
     {
         for (int failures = 0; ; failures++)
         {

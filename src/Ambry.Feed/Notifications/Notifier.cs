@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
@@ -129,6 +130,7 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
     {
         string bucket = target.Definition.Shown.GetValueOrDefault(TargetSettings.DeadLetterBucket)
             ?? TargetSettings.DeadLettersDefault;
+        bucket = bucket == TargetSettings.DeadLettersDefault ? await FindDefaultBucketAsync(token) : bucket;
         ChangeOrigin.Current = new ChangeOrigin(ChangeCause.DeadLetter);
         string key = $"{Name}/{message.Time.UtcDateTime:yyyy-MM-dd}/{message.Id}.json";
         var write = new WriteRequest(bucket, key, new MemoryStream(message.Body.ToArray()))
@@ -137,8 +139,11 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
             UserMetadata = [new("reason", string.Concat(reason.Where(c => c is >= ' ' and <= '~').Take(300)))],
 
             // Another account may have taken the name.
-            Headers = [new("Content-Type", "application/json"), new(
-                "x-amz-expected-bucket-owner", services.GatewayOptions.AccountId)],
+            Headers =
+            [
+                new("Content-Type", "application/json"),
+                new("x-amz-expected-bucket-owner", services.GatewayOptions.AccountId),
+            ],
         };
         try
         {
@@ -150,6 +155,18 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
             throw new IOException(
                 $"the root account's bucket {bucket} takes no rejected event: {refusal.Message}", refusal);
         }
+    }
+
+    /// <summary>An account that takes the default name must not stop the target for all others.</summary>
+    private async Task<string> FindDefaultBucketAsync(CancellationToken token)
+    {
+        const string Usual = TargetSettings.DeadLettersDefault;
+        string root = services.GatewayOptions.OwnerId;
+        return (await services.Metadata.FindBucketAsync(Usual, token))?.Owner is not { } owner || owner == root
+            ? Usual
+            : (await services.Metadata.ListBucketsAsync(token))
+                .FirstOrDefault(one => one.Owner == root && one.Name.StartsWith($"{Usual}-", StringComparison.Ordinal))
+                ?.Name ?? $"{Usual}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
     }
 
     /// <param name="Bucket">Null if it was deleted.</param>
