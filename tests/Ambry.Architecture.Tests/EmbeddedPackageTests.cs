@@ -24,8 +24,8 @@ public sealed class EmbeddedPackageTests
     [Fact]
     public void The_package_depends_on_the_packages_of_the_assemblies_that_it_carries()
     {
-        // Only the flags of the executable load System.CommandLine. A program adds the client library of a target
-        // itself, so that the package has no native dependency.
+        // Only the flags of the executable load System.CommandLine. The package lacks the brokers, so that it has
+        // no native dependency.
         var needed = Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
             .Where(folder =>
                 Path.GetFileName(folder) is not ("Ambry.Host" or "Ambry.S3.Embedded" or "Ambry.Feed.Brokers"))
