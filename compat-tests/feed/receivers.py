@@ -15,7 +15,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import tempfile
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -122,12 +121,12 @@ class Broker(Server):
 
     def __init__(self):
         super().__init__(self.kind)
-        self.address, self.account, self._is_prepared = f"127.0.0.1:{self.port}", {}, False
+        self.address, self._is_prepared = f"127.0.0.1:{self.port}", False
 
     def start(self):
         with self.log.open("a") as log:
             self.process = subprocess.Popen(self.command, env=QUIET | self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                            cwd=self.folder, start_new_session=True, **self.account)
+                                            cwd=self.folder, start_new_session=True)
         until(self._answers, f"{self.name} is ready", pause=0.3)
         if not self._is_prepared:
             self.prepare()
@@ -288,16 +287,12 @@ class Postgres(Broker):
 
     def __init__(self):
         super().__init__()
-        # PostgreSQL refuses to run as root, and no other user can enter the scratch folder.
-        self.folder = Path(tempfile.mkdtemp(prefix="ambry-postgresql."))
-        atexit.register(lambda: (self.kill(), shutil.rmtree(self.folder, ignore_errors=True)))
-        if os.geteuid() == 0:
-            self.account = {"user": 65534, "group": 65534, "extra_groups": []}
-            os.chown(self.folder, 65534, 65534)
+        # PostgreSQL refuses to run as root. In a user namespace it has another id, and can still enter root's folders.
+        unprivileged = ["unshare", "--map-user=65534", "--map-group=65534"] if os.geteuid() == 0 else []
         self._programs = Path(shutil.which("initdb")).resolve().parent
-        subprocess.run([self._programs / "initdb", "-D", "data", "-U", "suite", "-A", "trust", "-E", "UTF8", "--no-sync"],
-                       env=QUIET, cwd=self.folder, stdout=subprocess.DEVNULL, check=True, **self.account)
-        self.command = [self._programs / "postgres", "-D", "data", "-h", "127.0.0.1", "-p", str(self.port), "-k", ""]
+        subprocess.run([*unprivileged, self._programs / "initdb", "-D", "data", "-U", "suite", "-A", "trust", "-E", "UTF8", "--no-sync"],
+                       env=QUIET, cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
+        self.command = [*unprivileged, self._programs / "postgres", "-D", "data", "-h", "127.0.0.1", "-p", str(self.port), "-k", ""]
         self._connection = f"host=127.0.0.1 port={self.port} user=suite dbname=postgres sslmode=disable"
         self.settings = {"connection_string": self._connection, "table": "events", "format": "access"}
         self.namespace_settings = self.settings | {"table": "objects", "format": "namespace"}

@@ -147,11 +147,11 @@ def writes_go_on_through_three_network_cuts():
                 for write in writes:
                     write.result()
                 writer.write_parts(f"parts/during cut {cut}", {"content-type": "video/mp4"})
-                until(lambda: len(faults()) == 2, lambda: f"both targets fail: {source.backlogs()}", 60, 0.3)
+                until(lambda: len(faults()) == 2, lambda: f"both targets fail: {source.backlogs()}", pause=0.3)
                 print(f"# cut {cut} after {time.monotonic() - shared['began']:.0f} s and {len(writer.done)} keys: {source.backlogs()}")
             finally:
                 proxy.start()
-        until(lambda: not faults(), lambda: f"both targets work: {source.backlogs()}", 60, 0.3)
+        until(lambda: not faults(), lambda: f"both targets work: {source.backlogs()}", pause=0.3)
 
 
 @check
@@ -193,7 +193,7 @@ def the_status_goes_from_pending_to_completed_and_the_copy_is_a_replica():
         assert (counts["pending"], counts["pendingBytes"]) == (1, 5), counts
     finally:
         proxy.start()
-    until(lambda: status_of(source, "statuses", "plain") == "COMPLETED", "the version is completed", 60)
+    until(lambda: status_of(source, "statuses", "plain") == "COMPLETED", "the version is completed")
     assert status_of(other, "statuses", "plain") == "REPLICA"
 
 
@@ -202,7 +202,7 @@ def an_object_with_a_customer_key_fails_with_a_reason():
     key, name = bytes(range(32)), "x-amz-server-side-encryption-customer"
     headers = {f"{name}-algorithm": "AES256", f"{name}-key": base64_of(key), f"{name}-key-md5": base64_of(hashlib.md5(key).digest())}
     source.s3.send("PUT", "statuses", "secret", body=b"secret", headers=headers).expect()
-    until(lambda: status_of(source, "statuses", "secret", headers) == "FAILED", "the version has failed", 60)
+    until(lambda: status_of(source, "statuses", "secret", headers) == "FAILED", "the version has failed")
     [failure] = count_statuses(source, "statuses")["failures"]
     assert failure["key"] == "secret" and failure["reason"], failure
     other.s3.send("HEAD", "statuses", "secret").expect(404)
@@ -217,7 +217,7 @@ def two_stores_that_replicate_to_each_other_become_equal():
     replicate_by_role(source, "both", other)
     replicate_by_role(other, "both", source)
     writers, began = [Writer(store.s3, "both", f"{store.name}/") for store in stores], time.monotonic()
-    in_parallel(lambda one: (one.write_all(range(OBJECTS // 10)), one.change_attributes()), writers)
+    in_parallel(lambda one: (one.write_all(range(OBJECTS // 2)), one.change_attributes()), writers)
     shared["both"] = sum(len(one.versions) for one in writers)
     for store in stores:
         wait_for_copies(store, "both")

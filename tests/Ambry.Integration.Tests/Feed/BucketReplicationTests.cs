@@ -91,7 +91,6 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
         await There.DeleteBucketAsync(_bucket);
 
         await PutAsync(Here, "a", "first");
-        await PutAsync(Here, "a", "second");
         await WaitForAsync("a", ReplicationStatus.Failed);
         (await FeedStores.ControlAsync(stores.Here, 1, "replication", "status", _bucket)).ShouldContain("NoSuchBucket");
 

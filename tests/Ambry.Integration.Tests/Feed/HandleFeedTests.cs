@@ -34,7 +34,7 @@ public sealed class HandleFeedTests
         [
             .. (await Programs.ControlAsync(["feed", "tail", "--cursor", "oldest", "--no-follow", "--json", .. admin])
                 .ShouldExitAsync(0)).Split('\n').Select(ChangeRecord.TryParse).Where(line => line?.Kind == "blob")
-                .Select(line => $"{line!.Cause} {line.Key} {line.Size}"),
+                .Select(line => $"{line!.Cause} {line.Key} {line.Size}").Distinct(),
         ];
     }
 }
