@@ -35,7 +35,7 @@ public sealed class EveryKeyTests : IDisposable
           "handle.accounts": [{"name": "photos", "id": 7, "containers": [{"name": "public", "id": 1}]}],
           "s3.trustedProxies": ["10.0.0.0/8", "::1"], "oidc.privateOrigins": ["http://dex:5556"],
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
-          "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3,
+          "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "vault.address": "https://other", "handle.publicUrl": "https://other", "handle.chunkTtl": "2h"
         }
         """)!;

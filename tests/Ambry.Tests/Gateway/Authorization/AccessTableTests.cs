@@ -66,8 +66,7 @@ public sealed partial class AccessTableTests : AccessTest
         (Caller.OtherUser, CreateBucket) => "409 BucketAlreadyExists",
         (Caller.Owner or Caller.AllowedByPolicy, _)
             or (Caller.NarrowSession, GetObject or HeadObject or SelectObjectContent)
-            or (Caller.OtherUser, ListBuckets or ListDirectoryBuckets or WriteGetObjectResponse)
-                or (Caller.OtherUser, ListenNotification) =>
+            or (Caller.OtherUser, ListBuckets or ListDirectoryBuckets or WriteGetObjectResponse or ListenNotification) =>
             row.Allowed ?? operation switch
             {
                 { State: S3OperationState.NotImplemented } => "501 NotImplemented",
@@ -124,6 +123,7 @@ public sealed partial class AccessTableTests : AccessTest
         [
             .. operation.Asks.Where(ask => ask.When is null).Select(ask => ask.Action),
             .. operation.Kind == RenameObject ? ["s3:GetObject", "s3:DeleteObject"] : Array.Empty<string>(),
+            .. operation.Kind == PutBucketReplication ? ["s3:GetObject", "s3:GetObjectVersion"] : Array.Empty<string>(),
         ];
         var isOfBucket = operation.Level != S3Level.Service
             && operation.Kind is not (CreateBucket or CreateSession or PutBucketPolicy);
