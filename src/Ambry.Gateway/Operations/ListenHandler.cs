@@ -22,8 +22,8 @@ internal sealed class ListenHandler(
     public Task HandleAsync(S3Call call) => listeners.RunAsync(call, async goesOn =>
     {
         // Version 2 does not sign the parameter, so a URL for a listing could be turned into a stream.
-        Require(
-            call.Authentication is not { Credential: not null, SignedAt: null }, "Listening needs Signature Version 4.");
+        bool isOld = call.Authentication is { Credential: not null, SignedAt: null };
+        Require(!isOld, "Listening needs Signature Version 4.");
         var feed = options.Targets?.Feed ?? throw new S3Exception(S3Errors.NotImplemented);
         var bucket = call.Operation.Level == S3Level.Bucket ? call.Approved : null;
         Require(bucket is null || !await listeners.IsDeniedAsync(call, bucket), "A policy denies listing these keys.");

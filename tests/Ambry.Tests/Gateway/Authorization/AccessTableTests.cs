@@ -66,7 +66,8 @@ public sealed partial class AccessTableTests : AccessTest
         (Caller.OtherUser, CreateBucket) => "409 BucketAlreadyExists",
         (Caller.Owner or Caller.AllowedByPolicy, _)
             or (Caller.NarrowSession, GetObject or HeadObject or SelectObjectContent)
-            or (Caller.OtherUser, ListBuckets or ListDirectoryBuckets or WriteGetObjectResponse or ListenNotification) =>
+            or (Caller.OtherUser, ListBuckets or ListDirectoryBuckets or WriteGetObjectResponse)
+            or (Caller.OtherUser, ListenNotification) =>
             row.Allowed ?? operation switch
             {
                 { State: S3OperationState.NotImplemented } => "501 NotImplemented",
