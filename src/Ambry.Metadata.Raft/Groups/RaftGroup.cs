@@ -199,23 +199,21 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     /// </summary>
     public async ValueTask StandBackAsync(CancellationToken token)
     {
-        if (MustNotLead || !await TrySetStandbyAsync(isStandby: true, token).ConfigureAwait(false))
+        if (!MustNotLead && await TrySetStandbyAsync(isStandby: true, token).ConfigureAwait(false))
         {
-            return;
+            await ResumeAsync(leader => leader != _setup.Self, elections: 2, token).ConfigureAwait(false);
         }
+    }
 
-        try
+    /// <summary>
+    /// Keeps this follower out of the next election, so that another member wins it. The library keeps a member's
+    /// random timeout from one election to the next, so the member with the longest would never lead.
+    /// </summary>
+    public async ValueTask LeaveElectionToAsync(DataNodeId winner, CancellationToken token)
+    {
+        if (!IsLeader && await TrySetStandbyAsync(isStandby: true, token).ConfigureAwait(false))
         {
-            long began = _setup.Time.GetTimestamp();
-            while ((Leader is not { } leader || leader == _setup.Self)
-                && _setup.Time.GetElapsedTime(began) < 2 * _setup.Timing.ElectionMax)
-            {
-                await Task.Delay(RetryPause, _setup.Time, token).ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            await TrySetStandbyAsync(isStandby: false, CancellationToken.None).ConfigureAwait(false);
+            _ = ResumeAsync(leader => leader == winner, elections: 3, CancellationToken.None);
         }
     }
 
@@ -348,6 +346,24 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         catch (Exception failure)
         {
             Log.RaftStopFailed(_logger, failure, _setup.Shard);
+        }
+    }
+
+    /// <summary>Ends the standby once an awaited member leads, or after the time of so many elections.</summary>
+    private async Task ResumeAsync(Func<DataNodeId, bool> isAwaited, int elections, CancellationToken token)
+    {
+        try
+        {
+            long began = _setup.Time.GetTimestamp();
+            while ((Leader is not { } leader || !isAwaited(leader))
+                && _setup.Time.GetElapsedTime(began) < elections * _setup.Timing.ElectionMax)
+            {
+                await Task.Delay(RetryPause, _setup.Time, token).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await TrySetStandbyAsync(isStandby: false, CancellationToken.None).ConfigureAwait(false);
         }
     }
 

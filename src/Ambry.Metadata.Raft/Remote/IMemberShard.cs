@@ -30,6 +30,9 @@ internal interface IMemberShard
 
     /// <summary>Transfers leadership, to the given member if possible. Leader only.</summary>
     ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token);
+
+    /// <summary>Keeps a follower from campaigning for a few seconds, or until that member leads.</summary>
+    ValueTask LeaveElectionToAsync(DataNodeId winner, CancellationToken token);
 }
 
 /// <summary>The shards of the member in this process, which its gateway calls directly. Thread safe.</summary>

@@ -67,8 +67,13 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
 
                 foreach (var move in moves)
                 {
+                    // The other followers come first, and leave the election to the chosen one.
                     var request = new GiveLeadershipRequest(move.Shard, move.To);
-                    await caller.CallMemberAsync(move.From, request, caller.Limits.Call, token).ConfigureAwait(false);
+                    var others = overview.Nodes.Select(node => node.Self).Except([move.From, move.To]);
+                    foreach (var member in others.Append(move.From))
+                    {
+                        await caller.CallMemberAsync(member, request, caller.Limits.Call, token).ConfigureAwait(false);
+                    }
                 }
 
                 await AwaitLeadersAsync(token).ConfigureAwait(false);

@@ -323,6 +323,11 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
         }
 
         var member = setup.Shards[request.Shard];
+        if (!member.IsLeader && request.To is { } winner && winner != setup.Self)
+        {
+            await member.LeaveElectionToAsync(winner, token).ConfigureAwait(false);
+        }
+
         return member.IsLeader
             ? MetadataReply.Done(ReplyCodec.Write(
                 await member.GiveLeadershipAsync(request.To, token).ConfigureAwait(false)))

@@ -36,4 +36,7 @@ internal sealed class NodeShard(RaftShard shard) : IMemberShard
         await shard.HandOverAsync("an operator moves the leadership", token).ConfigureAwait(false)
             ? MetadataError.None
             : MetadataError.NoLeader;
+
+    public ValueTask LeaveElectionToAsync(DataNodeId winner, CancellationToken token) =>
+        shard.Group.LeaveElectionToAsync(winner, token);
 }

@@ -191,6 +191,8 @@ internal sealed class ScriptedMembers : IAsyncDisposable
         public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
             ValueTask.FromResult(MetadataError.None);
 
+        public ValueTask LeaveElectionToAsync(DataNodeId winner, CancellationToken token) => ValueTask.CompletedTask;
+
         public ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token)
         {
             members.Lead(number, to);
