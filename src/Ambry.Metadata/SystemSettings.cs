@@ -98,9 +98,6 @@ internal sealed class SystemSettings(
         return (ToChanges(changes.Read(since)), validFor);
     }
 
-    /// <summary>Whether this process has seen that the commands of a level are allowed.</summary>
-    public bool HasLevel(int level) => _level >= level;
-
     /// <summary>
     /// Permanently allows the commands of a level. Returns NotUpgraded if a replica lacks it or does not respond.
     /// </summary>
