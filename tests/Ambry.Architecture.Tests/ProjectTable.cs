@@ -95,7 +95,7 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
-        // Keeps the client libraries of targets in. The embedded package carries it without them.
+        // Keeps the client libraries of targets in. The embedded package lacks this project.
         new(
             "Feed.Brokers",
             ["Feed"],

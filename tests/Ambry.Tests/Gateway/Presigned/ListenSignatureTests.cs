@@ -5,7 +5,7 @@ namespace Ambry.Tests.Gateway.Presigned;
 
 public sealed class ListenSignatureTests : GatewayTest
 {
-    /// <summary>Version 2 does not sign "events", so whoever has the URL of a listing could add it.</summary>
+    /// <summary>Version 2 does not sign "events", so a client with the URL of a listing could add it.</summary>
     [Theory]
     [InlineData("/bucket", "feed")]
     [InlineData("/bucket", "s3:ObjectCreated:*")]
