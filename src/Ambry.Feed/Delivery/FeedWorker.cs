@@ -176,8 +176,13 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                 await (isKept && _failingTicks < FailingTicksMax ? Task.CompletedTask : leased.CancelAsync());
                 stored = next;
             }
-            catch (Exception)
+            catch (Exception fault)
             {
+                if (!leased.IsCancellationRequested && Interlocked.Exchange(ref _fault, fault.Message) is null)
+                {
+                    Log.ReaderPauses(services.Logger, Name, shard, fault.Message);
+                }
+
                 // Another process may reach the shard, and takes over once the lease has ended.
                 bool hasEnded = services.IsShared && stored.LeaseEnd < services.Time.GetUtcNow();
                 await (hasEnded ? leased.CancelAsync() : Task.CompletedTask);
