@@ -15,6 +15,12 @@ public sealed class S3BodyStream : Stream
     /// <summary>An upload that never has to wait gives its thread to other requests after this many bytes.</summary>
     private const int TurnBytes = 512 * 1024;
 
+    /// <summary>
+    /// A large body is hashed in pieces of at least this size. TLS yields one record of 16 KiB at a time, which is too
+    /// short for the MD5 lanes.
+    /// </summary>
+    internal const int PieceBytes = 128 * 1024;
+
     private readonly BodyHead _head;
     private readonly BodyRules _rules;
     private readonly BodyReader _reader;
@@ -85,7 +91,19 @@ public sealed class S3BodyStream : Stream
 
         try
         {
-            var read = await _reader.ReadAsync(buffer, cancellationToken);
+            var wanted = _head.LengthBytes is > PieceBytes and long length
+                ? Math.Min(Math.Min(buffer.Length, PieceBytes), length - _lengthBytes)
+                : 0;
+            var (read, more) = (0, 0);
+            do
+            {
+                // A body that ends before its declared length throws here.
+                more = await _reader.ReadAsync(buffer[read..], cancellationToken);
+                read += more;
+                _lengthBytes += more;
+            }
+            while (more > 0 && read < wanted);
+
             await AcceptAsync(buffer[..read]);
             if (_lengthBytes % TurnBytes < read)
             {
@@ -137,7 +155,6 @@ public sealed class S3BodyStream : Stream
             return default;
         }
 
-        _lengthBytes += bytes.Length;
         if (_lengthBytes > _rules.LengthMaxBytes)
         {
             throw BodyErrors.TooMuch(_rules, _lengthBytes);

@@ -37,6 +37,23 @@ public class PlainBodyTests
     }
 
     [Fact]
+    public async Task A_large_body_that_arrives_in_tls_records_is_hashed_in_large_pieces()
+    {
+        byte[] content = new byte[S3BodyStream.PieceBytes + 5];
+        new Random(1).NextBytes(content);
+        var body = _world.Open(_world.Plain(content), new SplitStream(content, 16 * 1024, isAsynchronous: true));
+        byte[] buffer = new byte[2 * content.Length];
+
+        (await body.ReadAsync(buffer)).ShouldBe(S3BodyStream.PieceBytes);
+        (await body.ReadAsync(buffer.AsMemory(S3BodyStream.PieceBytes))).ShouldBe(5);
+        (await body.ReadAsync(new byte[1])).ShouldBe(0);
+
+        buffer.AsSpan().StartsWith(content).ShouldBeTrue();
+        var cut = _world.Open(_world.Plain(content), content[..20_000]);
+        (await BodyWorld.RefuseAsync(cut, buffer.Length)).Error.ShouldBe(S3Errors.IncompleteBody);
+    }
+
+    [Fact]
     public async Task A_length_is_neither_missed_nor_exceeded()
     {
         foreach (var size in (int[])[0, 1, 4, 6, 100])
