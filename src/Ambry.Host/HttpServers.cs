@@ -221,7 +221,9 @@ internal static class HttpServers
         secure?.Invoke(listen);
         if (certificate is not null)
         {
+            listen.Use(next => connection => GatheredRecords.ServeBelowAsync(connection, next));
             certificate.Secure(listen);
+            listen.Use(next => connection => GatheredRecords.ServeAboveAsync(connection, next));
             metrics.Watch(limits.Listener, () => certificate.End);
         }
 
