@@ -52,6 +52,18 @@ public sealed class Crc32CTests
         split.ShouldBe(once);
     }
 
+    [Theory]
+    [InlineData(16_383)]
+    [InlineData(16_384)]
+    [InlineData(16_391)]
+    [InlineData(65_536)]
+    [InlineData(81_919)]
+    public void Long_unaligned_data_agrees_with_a_bitwise_computation(int length)
+    {
+        byte[] data = Bytes(length + 1);
+        Crc32C.Compute(data.AsSpan(1)).ShouldBe(Bitwise(data.AsSpan(1)));
+    }
+
     private static byte[] Bytes(int count)
     {
         var data = new byte[count];
