@@ -7,10 +7,10 @@ namespace Ambry.Node;
 /// <summary>
 /// The process-wide slab allocator for content; a slab fits the largest buffer. The shared pool caches every size per
 /// thread, and the large object heap fragments when sizes vary: either takes twice the memory in use. Here a slab
-/// serves all sizes, and slabs are retained up to <paramref name="keptBytes"/>. Thread safe; state guarded by
-/// <c>_gate</c>.
+/// serves all sizes, and slabs are retained up to <paramref name="keptBytes"/>. Thread safe; threads are spread over
+/// <paramref name="arenas"/>, and the lock of each guards its slabs.
 /// </summary>
-internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
+internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<byte>
 {
     /// <summary>A fetch of one blob of the largest size with all its metadata.</summary>
     internal const int SlabBytes = PeerLimits.MaxFetchBytes;
@@ -21,20 +21,11 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
     /// <summary>Up to this size the shared pool wastes little and its speed matters.</summary>
     private const int SharedUpTo = 16 * 1024;
 
-    private readonly Lock _gate = new();
-    private readonly List<Slab> _slabs = [];
+    private readonly Arena[] _arenas = [.. Enumerable.Range(0, arenas).Select(_ => new Arena())];
+    private long _heldBytes;
 
     /// <summary>The total size of all slabs, in use or not.</summary>
-    public long HeldBytes
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return (long)_slabs.Count * SlabBytes;
-            }
-        }
-    }
+    public long HeldBytes => Volatile.Read(ref _heldBytes);
 
     public override int MaxBufferSize => Array.MaxLength;
 
@@ -46,11 +37,12 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
         }
 
         int pages = (minBufferSize + PageBytes - 1) / PageBytes;
-        lock (_gate)
+        Arena arena = _arenas[Environment.CurrentManagedThreadId % _arenas.Length];
+        lock (arena.Gate)
         {
             // Pick the fullest slab with room, so that others empty out for whole-slab allocations.
             Slab? best = null;
-            foreach (Slab slab in _slabs)
+            foreach (Slab slab in arena.Slabs)
             {
                 if (slab.HasRun(pages) && (best is null || slab.FreePages < best.FreePages))
                 {
@@ -60,7 +52,8 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
 
             if (best is null)
             {
-                _slabs.Add(best = new Slab());
+                arena.Slabs.Add(best = new Slab(arena));
+                Interlocked.Add(ref _heldBytes, SlabBytes);
             }
 
             return new Owner(this, best, best.Take(pages), pages);
@@ -69,28 +62,43 @@ internal sealed class ContentPool(long keptBytes) : MemoryPool<byte>
 
     protected override void Dispose(bool disposing)
     {
-        lock (_gate)
+        foreach (Arena arena in _arenas)
         {
-            _slabs.Clear();
+            lock (arena.Gate)
+            {
+                Interlocked.Add(ref _heldBytes, (long)arena.Slabs.Count * -SlabBytes);
+                arena.Slabs.Clear();
+            }
         }
     }
 
     private void Return(Slab slab, int first, int pages)
     {
-        lock (_gate)
+        lock (slab.Arena.Gate)
         {
             slab.GiveBack(first, pages);
-            if (slab.FreePages == PagesOfSlab && (long)_slabs.Count * SlabBytes > keptBytes)
+            List<Slab> slabs = slab.Arena.Slabs;
+            if (slab.FreePages == PagesOfSlab && (long)slabs.Count * SlabBytes > keptBytes / _arenas.Length
+                && slabs.Remove(slab))
             {
-                _slabs.Remove(slab);
+                Interlocked.Add(ref _heldBytes, -SlabBytes);
             }
         }
     }
 
-    /// <summary>Guarded by the pool. A set bit is a free page.</summary>
-    private sealed class Slab
+    private sealed class Arena
+    {
+        public Lock Gate { get; } = new();
+
+        public List<Slab> Slabs { get; } = [];
+    }
+
+    /// <summary>Guarded by its arena. A set bit is a free page.</summary>
+    private sealed class Slab(Arena arena)
     {
         private ulong _free = ulong.MaxValue;
+
+        public Arena Arena => arena;
 
         public byte[] Bytes { get; } = GC.AllocateUninitializedArray<byte>(SlabBytes);
 

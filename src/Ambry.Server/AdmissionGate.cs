@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using System.Collections.Concurrent;
 using Ambry.Protocol;
 
 namespace Ambry.Server;
@@ -6,8 +6,8 @@ namespace Ambry.Server;
 /// <summary>
 /// Limits the requests and bytes in flight. Once more than half of a limit is used, a tenant (account and container) is
 /// limited to its share of seven eighths; the last eighth is kept for new tenants. The last sixteenth of the requests
-/// is kept for those without content, so that deletes get through. Idle tenants are removed, so the requests in flight
-/// bound memory. Thread safe.
+/// is kept for those without content, so that deletes get through. Thread safe without a lock: the totals are exact,
+/// and requests that enter at the same moment may pass a tenant's share together.
 /// </summary>
 internal sealed class AdmissionGate(int requestsMax, long bytesMax)
 {
@@ -15,44 +15,20 @@ internal sealed class AdmissionGate(int requestsMax, long bytesMax)
     internal const int RequestsFloor = 4;
     internal const long BytesFloor = 2L * BlobLimits.MaxContentBytes;
 
-    private readonly Lock _gate = new();
-    private readonly Dictionary<uint, Use> _tenants = [];
-    private int _requests;
-    private long _bytes;
+    private readonly ConcurrentDictionary<uint, Tenant> _tenants = [];
+    private long _total;
+    private int _activeTenants;
+    private int _addedTenants;
 
-    public int Requests
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _requests;
-            }
-        }
-    }
+    public int Requests => Use.Read(ref _total).Requests;
 
-    public long Bytes
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _bytes;
-            }
-        }
-    }
+    public long Bytes => Use.Read(ref _total).Bytes;
 
     /// <summary>The number of tenants with requests in flight.</summary>
-    public int Tenants
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _tenants.Count;
-            }
-        }
-    }
+    public int Tenants => Volatile.Read(ref _activeTenants);
+
+    /// <summary>The number of tenants in memory, about twice the limit of requests at most.</summary>
+    public int KnownTenants => _tenants.Count;
 
     public static uint TenantOf(BlobId id) => ((uint)id.Account << 16) | id.Container;
 
@@ -60,67 +36,115 @@ internal sealed class AdmissionGate(int requestsMax, long bytesMax)
     /// <param name="hasContent">Whether the request transfers content, which has lower priority than deletes.</param>
     public bool TryEnter(uint tenant, long bytes, bool hasContent)
     {
-        lock (_gate)
+        Use total;
+        do
         {
-            if (_requests >= requestsMax || (_requests > 0 && _bytes + bytes > bytesMax)
-                || (hasContent && !HasPlaceLocked(tenant, bytes)))
+            total = Use.Read(ref _total);
+            if (total.Requests >= Math.Min(requestsMax, Use.RequestsMax)
+                || (total.Requests > 0 && total.Bytes + bytes > bytesMax)
+                || (hasContent && !HasPlace(total, tenant, bytes)))
             {
                 return false;
             }
-
-            ref Use use = ref CollectionsMarshal.GetValueRefOrAddDefault(_tenants, tenant, out _);
-            use = new Use(use.Requests + 1, use.Bytes + bytes);
-            _requests++;
-            _bytes += bytes;
-            return true;
         }
+        while (Interlocked.CompareExchange(ref _total, total.Word + Use.WordOf(bytes), total.Word) != total.Word);
+
+        Count(tenant, bytes);
+        return true;
     }
 
     public void Exit(uint tenant, long bytes)
     {
-        lock (_gate)
+        if (Interlocked.Add(ref _tenants[tenant].Word, -Use.WordOf(bytes)) == 0)
         {
-            Use use = _tenants[tenant];
-            if (use.Requests == 1)
+            Interlocked.Decrement(ref _activeTenants);
+        }
+
+        Interlocked.Add(ref _total, -Use.WordOf(bytes));
+    }
+
+    private void Count(uint id, long bytes)
+    {
+        while (true)
+        {
+            Tenant tenant = _tenants.TryGetValue(id, out Tenant? known) ? known : Add(id);
+            long after = Interlocked.Add(ref tenant.Word, Use.WordOf(bytes));
+            if (after == Use.WordOf(bytes))
             {
-                _tenants.Remove(tenant);
-            }
-            else
-            {
-                _tenants[tenant] = new Use(use.Requests - 1, use.Bytes - bytes);
+                Interlocked.Increment(ref _activeTenants);
             }
 
-            _requests--;
-            _bytes -= bytes;
+            if (after > 0)
+            {
+                return;
+            }
+
+            _tenants.TryRemove(KeyValuePair.Create(id, tenant));
         }
     }
 
-    private bool HasPlaceLocked(uint tenant, long bytes)
+    /// <summary>Removes the idle tenants whenever as many were added as requests may be in flight.</summary>
+    private Tenant Add(uint id)
     {
-        if (_requests >= requestsMax - (requestsMax / 16))
+        if (Interlocked.Increment(ref _addedTenants) % requestsMax == 0)
+        {
+            foreach (var pair in _tenants)
+            {
+                if (Interlocked.CompareExchange(ref pair.Value.Word, long.MinValue, 0) == 0)
+                {
+                    _tenants.TryRemove(pair);
+                }
+            }
+        }
+
+        return _tenants.GetOrAdd(id, static _ => new Tenant());
+    }
+
+    private bool HasPlace(Use total, uint id, long bytes)
+    {
+        if (total.Requests >= requestsMax - (requestsMax / 16))
         {
             return false;
         }
 
-        bool isBusy = 2L * _requests >= requestsMax || 2 * (_bytes + bytes) > bytesMax;
-        if (!isBusy || !_tenants.TryGetValue(tenant, out Use use))
-        {
-            return true;
-        }
-
-        return use.Requests < Math.Max(RequestsFloor, ShareOf(requestsMax))
-            && use.Bytes + bytes <= Math.Max(BytesFloor, ShareOf(bytesMax));
+        bool isBusy = 2L * total.Requests >= requestsMax || 2 * (total.Bytes + bytes) > bytesMax;
+        Use use = isBusy && _tenants.TryGetValue(id, out Tenant? tenant) ? Use.Read(ref tenant.Word) : default;
+        return use.Word <= 0 || (use.Requests < Math.Max(RequestsFloor, ShareOf(requestsMax))
+            && use.Bytes + bytes <= Math.Max(BytesFloor, ShareOf(bytesMax)));
     }
 
-    private long ShareOf(long limit) => (limit - (limit / 8)) / _tenants.Count;
+    private long ShareOf(long limit) => (limit - (limit / 8)) / Math.Max(1, Tenants);
 
-    private readonly record struct Use(int Requests, long Bytes);
+    /// <summary>A number of requests and their bytes in one word, so that both change at once.</summary>
+    private readonly record struct Use(long Word)
+    {
+        public const int RequestsMax = (1 << RequestBits) - 1;
+
+        private const int RequestBits = 20;
+
+        public int Requests => (int)(Word & RequestsMax);
+
+        public long Bytes => Word >> RequestBits;
+
+        public static Use Read(ref long word) => new(Volatile.Read(ref word));
+
+        /// <summary>The word of one request.</summary>
+        public static long WordOf(long bytes) => (bytes << RequestBits) + 1;
+    }
+
+    private sealed class Tenant
+    {
+        private long _word;
+
+        /// <summary>Its <see cref="Use"/>. Negative for good once the tenant is being removed.</summary>
+        public ref long Word => ref _word;
+    }
 }
 
 /// <summary>
 /// An admitted request and the resources of its response. Disposing releases them and exits the gate, once.
 /// </summary>
-internal sealed class Admitted(AdmissionGate gate, uint tenant, long bytes) : System.Buffers.IMemoryOwner<byte>
+internal sealed class Admitted(AdmissionGate gate, uint tenant, long bytes) : IAdmittedMemory
 {
     private IDisposable? _held;
     private int _left;
@@ -137,9 +161,14 @@ internal sealed class Admitted(AdmissionGate gate, uint tenant, long bytes) : Sy
 
     public void Dispose()
     {
+        Interlocked.Exchange(ref _held, null)?.Dispose();
+        EndAdmission();
+    }
+
+    public void EndAdmission()
+    {
         if (Interlocked.Exchange(ref _left, 1) == 0)
         {
-            _held?.Dispose();
             gate.Exit(tenant, bytes);
         }
     }

@@ -4,41 +4,35 @@ namespace Ambry.Network;
 
 /// <summary>
 /// Limits the bytes held at once. Callers queue in FIFO order when the limit is reached, so that large requests do not
-/// starve. Thread safe; state guarded by <c>_gate</c>.
+/// starve. Thread safe; <c>_gate</c> guards the queue, and is not taken while the queue is empty.
 /// </summary>
 internal sealed class ByteGate(long capacity)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<(TaskCompletionSource Permit, long Bytes)> _waiting = new();
-    private long _held;
+    private readonly BoundedCounter _held = new(capacity);
+    private int _waiterCount;
 
-    public long Held
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _held;
-            }
-        }
-    }
+    public long Held => _held.Value;
 
     /// <summary>Reserves bytes, capped at the capacity. Completes at once if they are available.</summary>
     public async ValueTask TakeAsync(long bytes, CancellationToken token)
     {
+        bytes = Math.Min(bytes, capacity);
+        if (Volatile.Read(ref _waiterCount) == 0 && _held.TryAdd(bytes))
+        {
+            return;
+        }
+
         LinkedListNode<(TaskCompletionSource Permit, long Bytes)> node;
         lock (_gate)
         {
-            bytes = Math.Min(bytes, capacity);
-            if (_waiting.Count == 0 && _held + bytes <= capacity)
-            {
-                _held += bytes;
-                return;
-            }
-
             node = _waiting.AddLast((new(TaskCreationOptions.RunContinuationsAsynchronously), bytes));
+            Interlocked.Increment(ref _waiterCount);
         }
 
+        // Bytes may have been returned before this caller was counted.
+        Return(0);
         using (token.UnsafeRegister(_ => Abandon(node, token), null))
         {
             await node.Value.Permit.Task.ConfigureAwait(false);
@@ -47,15 +41,19 @@ internal sealed class ByteGate(long capacity)
 
     public void Return(long bytes)
     {
+        Invariant.Check(_held.Subtract(Math.Min(bytes, capacity)) >= 0);
+        if (Volatile.Read(ref _waiterCount) == 0)
+        {
+            return;
+        }
+
         List<TaskCompletionSource> next = [];
         lock (_gate)
         {
-            _held -= Math.Min(bytes, capacity);
-            Invariant.Check(_held >= 0);
-            while (_waiting.First is { } first && _held + first.Value.Bytes <= capacity)
+            while (_waiting.First is { } first && _held.TryAdd(first.Value.Bytes))
             {
                 _waiting.Remove(first);
-                _held += first.Value.Bytes;
+                Interlocked.Decrement(ref _waiterCount);
                 next.Add(first.Value.Permit);
             }
         }
@@ -73,6 +71,7 @@ internal sealed class ByteGate(long capacity)
             }
 
             _waiting.Remove(node);
+            Interlocked.Decrement(ref _waiterCount);
         }
 
         node.Value.Permit.SetCanceled(token);

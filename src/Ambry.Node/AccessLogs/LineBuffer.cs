@@ -2,7 +2,7 @@ namespace Ambry.Node.AccessLogs;
 
 /// <summary>
 /// A bounded queue of whole lines in blocks, which it reuses while lines keep coming. Any thread adds; one reader takes
-/// blocks and returns them. <c>_gate</c> guards the state.
+/// blocks and returns them. <c>_gate</c> guards the lists, so only a line that begins a block takes it.
 /// </summary>
 internal sealed class LineBuffer(long bytesMax)
 {
@@ -11,28 +11,32 @@ internal sealed class LineBuffer(long bytesMax)
 
     private readonly Lock _gate = new();
     private readonly List<Block> _filled = [];
-    private readonly Stack<Block> _free = new();
+    private readonly Stack<byte[]> _free = new();
     private long _usedBytes;
+    private volatile Block? _open;
 
     public bool TryAdd(ReadOnlySpan<byte> line)
     {
+        if (_open?.TryAdd(line) == true)
+        {
+            return true;
+        }
+
         lock (_gate)
         {
-            if (_filled.Count == 0 || _filled[^1].Length + line.Length > BlockBytes)
+            while (_open?.TryAdd(line) != true)
             {
                 if (_usedBytes >= bytesMax || line.Length > BlockBytes)
                 {
                     return false;
                 }
 
+                _open?.Close();
                 _usedBytes += BlockBytes;
-                _filled.Add(_free.TryPop(out Block? free) ? free : new Block());
+                _filled.Add(_open = new Block(
+                    _free.TryPop(out byte[]? free) ? free : GC.AllocateUninitializedArray<byte>(BlockBytes)));
             }
 
-            Block last = _filled[^1];
-            line.CopyTo(last.Bytes.AsSpan(last.Length));
-            last.Length += line.Length;
-            last.LineCount++;
             return true;
         }
     }
@@ -42,6 +46,8 @@ internal sealed class LineBuffer(long bytesMax)
     {
         lock (_gate)
         {
+            _open?.Close();
+            _open = null;
             Block[] blocks = [.. _filled];
             _filled.Clear();
 
@@ -59,18 +65,45 @@ internal sealed class LineBuffer(long bytesMax)
             _usedBytes -= (long)blocks.Length * BlockBytes;
             foreach (Block block in isReusable ? blocks : [])
             {
-                (block.Length, block.LineCount) = (0, 0);
-                _free.Push(block);
+                _free.Push(block.Bytes);
             }
         }
     }
 
-    internal sealed class Block
+    /// <summary>Writers reserve their ranges and copy side by side. It may be read once it is closed.</summary>
+    internal sealed class Block(byte[] bytes)
     {
-        public byte[] Bytes { get; } = GC.AllocateUninitializedArray<byte>(BlockBytes);
+        private int _reserved;
+        private int _length;
+        private int _lineCount;
 
-        public int Length { get; set; }
+        public byte[] Bytes => bytes;
 
-        public int LineCount { get; set; }
+        public int Length => Volatile.Read(ref _length);
+
+        public int LineCount => _lineCount;
+
+        public bool TryAdd(ReadOnlySpan<byte> line)
+        {
+            while (Volatile.Read(ref _reserved) is int at && line.Length <= BlockBytes - at)
+            {
+                if (Interlocked.CompareExchange(ref _reserved, at + line.Length, at) == at)
+                {
+                    line.CopyTo(bytes.AsSpan(at));
+                    Interlocked.Increment(ref _lineCount);
+                    Interlocked.Add(ref _length, line.Length);
+                    return true;
+                }
+            }
+
+            return false;
+        }
+
+        /// <summary>Refuses further lines, and waits for those that are being copied.</summary>
+        public void Close()
+        {
+            int reserved = Interlocked.Exchange(ref _reserved, int.MaxValue);
+            SpinWait.SpinUntil(() => reserved == int.MaxValue || Length == reserved);
+        }
     }
 }

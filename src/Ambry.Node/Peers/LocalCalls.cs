@@ -1,9 +1,11 @@
+using Ambry.Protocol;
+
 namespace Ambry.Node.Peers;
 
 /// <summary>
 /// Bounds and times the calls that run in this process's storage node, including abandoned ones. As on a connection, a
-/// call does not time out while earlier ones finish, because a slow disk has not hung. Thread safe; state guarded by
-/// <c>_gate</c>.
+/// call does not time out while earlier ones finish, because a slow disk has not hung. Thread safe; <c>_gate</c> guards
+/// the list of calls that had to wait, so a cached read takes no lock.
 /// </summary>
 internal sealed class LocalCalls(int callsMax, long bytesMax, TimeProvider time)
 {
@@ -11,26 +13,35 @@ internal sealed class LocalCalls(int callsMax, long bytesMax, TimeProvider time)
 
     // Oldest first.
     private readonly List<Call> _calls = [];
-    private long _bytes;
+    private readonly BoundedCounter _count = new(callsMax);
+    private readonly BoundedCounter _bytes = new(bytesMax);
 
     /// <summary>Null at a limit. The caller must pass the result to <see cref="End"/>.</summary>
     public Call? TryBegin(int bytes)
     {
-        lock (_gate)
+        if (!_count.TryAdd(1))
         {
-            if (_calls.Count >= callsMax || _bytes + bytes > bytesMax)
-            {
-                return null;
-            }
-
-            _bytes += bytes;
-            _calls.Add(new Call(bytes) { MovedAt = time.GetTimestamp() });
-            return _calls[^1];
+            return null;
         }
+
+        if (_bytes.TryAdd(bytes))
+        {
+            return new Call(bytes);
+        }
+
+        _count.Subtract(1);
+        return null;
     }
 
     public void End(Call call)
     {
+        _count.Subtract(1);
+        _bytes.Subtract(call.Bytes);
+        if (!call.HasWaited)
+        {
+            return;
+        }
+
         lock (_gate)
         {
             long now = time.GetTimestamp();
@@ -41,13 +52,21 @@ internal sealed class LocalCalls(int callsMax, long bytesMax, TimeProvider time)
             }
 
             _calls.RemoveAt(at);
-            _bytes -= call.Bytes;
         }
     }
 
-    /// <summary>False if the call made no progress within the limit.</summary>
+    /// <summary>False if the call made no progress within the limit. Call once.</summary>
     public async ValueTask<bool> WaitAsync(Call call, Task work, TimeSpan limit, CancellationToken token)
     {
+        if (!work.IsCompleted)
+        {
+            lock (_gate)
+            {
+                (call.HasWaited, call.MovedAt) = (true, time.GetTimestamp());
+                _calls.Add(call);
+            }
+        }
+
         while (!work.IsCompleted && limit - StallOf(call) is { TotalMilliseconds: >= 1 } left)
         {
             await work.WaitAsync(left, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -69,7 +88,9 @@ internal sealed class LocalCalls(int callsMax, long bytesMax, TimeProvider time)
     {
         public int Bytes => bytes;
 
-        /// <summary>When this call began, or an earlier one last ended.</summary>
+        public bool HasWaited { get; set; }
+
+        /// <summary>When this call began to wait, or an earlier one last ended.</summary>
         public long MovedAt { get; set; }
     }
 }

@@ -1,10 +1,12 @@
+using Ambry.Protocol;
+
 namespace Ambry.Router;
 
 /// <summary>
 /// The memory budget that all operations share. Callers queue in order when it is used up, and keep waiting while bytes
 /// are being released, which is slow on a slow link. Bytes reserved ahead of need are reclaimed for waiters, oldest
-/// first, because those belong to the slowest clients. Thread safe: <c>_gate</c> guards everything, including the
-/// reservations' nodes; no callback runs under it.
+/// first, because those belong to the slowest clients. Thread safe: <c>_gate</c> guards the queue and the
+/// reservations made ahead; no callback runs under it. While no caller waits, reserving and releasing take no lock.
 /// </summary>
 internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan maxWait, TimeProvider time)
 {
@@ -14,56 +16,21 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _line = new();
     private readonly LinkedList<AheadReservation> _ahead = new();
-    private long _inUseBytes;
+    private readonly BoundedCounter _inUse = new(capacityBytes);
+    private int _waiterCount;
     private long _aheadBytes;
     private long _releasedAt;
 
-    public long InUseBytes
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _inUseBytes;
-            }
-        }
-    }
+    public long InUseBytes => _inUse.Value;
 
     /// <summary>The number of queued callers.</summary>
-    public int WaiterCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _line.Count;
-            }
-        }
-    }
+    public int WaiterCount => Volatile.Read(ref _waiterCount);
 
     /// <summary>From 0 to 8; 8 while a caller waits.</summary>
-    public int EighthsInUse
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _line.Count > 0 ? 8 : (int)(_inUseBytes * 8 / capacityBytes);
-            }
-        }
-    }
+    public int EighthsInUse => WaiterCount > 0 ? 8 : (int)(InUseBytes * 8 / capacityBytes);
 
     /// <summary>Whether a caller waits or over a third is in use. New operations should then reserve little.</summary>
-    public bool IsTight
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _line.Count > 0 || _inUseBytes > capacityBytes / 3;
-            }
-        }
-    }
+    public bool IsTight => WaiterCount > 0 || InUseBytes > capacityBytes / 3;
 
     /// <summary>
     /// Reserves bytes if no caller is queued and they are free or can be reclaimed at once. Reclaims nothing if that
@@ -71,15 +38,15 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     /// </summary>
     public bool TryReserve(int bytes)
     {
+        if (TryTake(bytes))
+        {
+            return true;
+        }
+
         List<AheadReservation> called;
         lock (_gate)
         {
-            if (TryReserveLocked(bytes))
-            {
-                return true;
-            }
-
-            long missingBytes = _inUseBytes + bytes - capacityBytes;
+            long missingBytes = InUseBytes + bytes - capacityBytes;
             if (_line.Count > 0 || _aheadBytes < missingBytes)
             {
                 return false;
@@ -89,10 +56,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         }
 
         CallBack(called);
-        lock (_gate)
-        {
-            return TryReserveLocked(bytes);
-        }
+        return TryTake(bytes);
     }
 
     /// <summary>
@@ -103,8 +67,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     {
         lock (_gate)
         {
-            if (_inUseBytes + reservation.Bytes > capacityBytes / 2
-                || !TryReserveLocked(reservation.Bytes))
+            if (InUseBytes + reservation.Bytes > capacityBytes / 2 || !TryTake(reservation.Bytes))
             {
                 return false;
             }
@@ -172,15 +135,15 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
     public ValueTask<bool> ReserveAsync(int bytes, bool isUnderWay, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
+        if (TryTake(bytes))
+        {
+            return ValueTask.FromResult(true);
+        }
+
         Waiter waiter;
         List<AheadReservation> called;
         lock (_gate)
         {
-            if (TryReserveLocked(bytes))
-            {
-                return ValueTask.FromResult(true);
-            }
-
             if ((_line.Count >= maxWaiters && !isUnderWay) || bytes > capacityBytes)
             {
                 return ValueTask.FromResult(false);
@@ -188,7 +151,11 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
 
             waiter = new Waiter(this, bytes, time.GetTimestamp());
             waiter.Node = _line.AddLast(waiter);
-            called = CallBackLocked(bytes);
+
+            // A concurrent release either sees this count, or has freed its bytes before the grant reads them.
+            Interlocked.Increment(ref _waiterCount);
+            GrantLocked();
+            called = waiter.Node is null ? [] : CallBackLocked(bytes);
         }
 
         CallBack(called);
@@ -197,17 +164,16 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
 
     public void Release(int bytes)
     {
+        _inUse.Subtract(bytes);
+        if (WaiterCount == 0)
+        {
+            return;
+        }
+
         lock (_gate)
         {
-            _inUseBytes -= bytes;
-            _releasedAt = bytes > 0 && _line.Count > 0 ? time.GetTimestamp() : _releasedAt;
-            while (_line.First is { } first && _inUseBytes + first.Value.Bytes <= capacityBytes)
-            {
-                _line.RemoveFirst();
-                first.Value.Node = null;
-                _inUseBytes += first.Value.Bytes;
-                first.Value.Answer.TrySetResult(true);
-            }
+            _releasedAt = bytes > 0 ? time.GetTimestamp() : _releasedAt;
+            GrantLocked();
         }
     }
 
@@ -252,15 +218,22 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
         return called;
     }
 
-    private bool TryReserveLocked(int bytes)
-    {
-        if (_line.Count > 0 || _inUseBytes + bytes > capacityBytes)
-        {
-            return false;
-        }
+    private bool TryTake(int bytes) => WaiterCount == 0 && _inUse.TryAdd(bytes);
 
-        _inUseBytes += bytes;
-        return true;
+    private void GrantLocked()
+    {
+        while (_line.First is { } first && _inUse.TryAdd(first.Value.Bytes))
+        {
+            AnswerLocked(first.Value, isGranted: true);
+        }
+    }
+
+    private void AnswerLocked(Waiter waiter, bool isGranted)
+    {
+        _line.Remove(waiter.Node!);
+        waiter.Node = null;
+        Interlocked.Decrement(ref _waiterCount);
+        waiter.Answer.TrySetResult(isGranted);
     }
 
     /// <summary>A waiter's remaining time, which each release extends; zero or less after its timeout.</summary>
@@ -309,9 +282,7 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
                     return;
                 }
 
-                Node.List!.Remove(Node);
-                Node = null;
-                Answer.TrySetResult(false);
+                budget.AnswerLocked(this, isGranted: false);
             }
 
             // Later waiters may be smaller and fit now.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 
@@ -6,28 +7,17 @@ namespace Ambry.Router;
 /// <summary>
 /// The replicas that have not yet answered one of this router's deletes, undeletes or TTL updates. A change returns at
 /// its quorum, so a read that follows it must try these replicas last. An entry lives as long as its request. Thread
-/// safe; <c>_gate</c> guards the dictionary.
+/// safe.
 /// </summary>
 internal sealed class PendingChanges
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<(BlobId Id, DataNodeId Node), int> _requests = [];
+    private readonly ConcurrentDictionary<(BlobId Id, DataNodeId Node), int> _requests = [];
 
-    // Most reads meet no change, and need no lock.
-    private volatile bool _hasAny;
+    // Most reads meet no change, and need no look-up.
+    private int _count;
 
-    public bool Contains(BlobId id, Replica replica)
-    {
-        if (!_hasAny)
-        {
-            return false;
-        }
-
-        lock (_gate)
-        {
-            return _requests.ContainsKey((id, replica.Node));
-        }
-    }
+    public bool Contains(BlobId id, Replica replica) =>
+        Volatile.Read(ref _count) > 0 && _requests.GetValueOrDefault((id, replica.Node)) > 0;
 
     /// <summary>Lists the replica until its response arrives.</summary>
     public ValueTask<PeerError> TrackAsync(BlobId id, Replica replica, ValueTask<PeerError> response) =>
@@ -48,19 +38,10 @@ internal sealed class PendingChanges
 
     private void Add((BlobId, DataNodeId) key, int requests)
     {
-        lock (_gate)
+        Interlocked.Add(ref _count, requests);
+        if (_requests.AddOrUpdate(key, static (_, more) => more, static (_, sum, more) => sum + more, requests) == 0)
         {
-            int count = _requests.GetValueOrDefault(key) + requests;
-            if (count == 0)
-            {
-                _requests.Remove(key);
-            }
-            else
-            {
-                _requests[key] = count;
-            }
-
-            _hasAny = _requests.Count > 0;
+            _requests.TryRemove(KeyValuePair.Create(key, 0));
         }
     }
 }

@@ -1,16 +1,14 @@
+using System.Collections.Concurrent;
 using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>The ids of the last few seconds. Evicts the oldest when full. Thread safe.</summary>
+/// <summary>The ids of the last few seconds. Evicts the oldest when full. Thread safe; only adding locks.</summary>
 internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<BlobId, long> _addedAt = [];
+    private readonly ConcurrentDictionary<BlobId, long> _addedAt = [];
     private readonly Queue<(BlobId Id, long AddedAt)> _order = new();
-
-    // Until the first id is added, a look-up needs no lock.
-    private volatile bool _wasAddedTo;
 
     public void Add(BlobId id)
     {
@@ -18,37 +16,14 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
         lock (_gate)
         {
             Trim(now);
-            _wasAddedTo = true;
             _addedAt[id] = now;
             _order.Enqueue((id, now));
         }
     }
 
-    public void Remove(BlobId id)
-    {
-        if (!_wasAddedTo)
-        {
-            return;
-        }
+    public void Remove(BlobId id) => _addedAt.TryRemove(id, out _);
 
-        lock (_gate)
-        {
-            _addedAt.Remove(id);
-        }
-    }
-
-    public bool Contains(BlobId id)
-    {
-        if (!_wasAddedTo)
-        {
-            return false;
-        }
-
-        lock (_gate)
-        {
-            return _addedAt.Count > 0 && _addedAt.TryGetValue(id, out long at) && time.GetElapsedTime(at) < kept;
-        }
-    }
+    public bool Contains(BlobId id) => _addedAt.TryGetValue(id, out long at) && time.GetElapsedTime(at) < kept;
 
     /// <summary>Removes expired ids and makes room for one more.</summary>
     private void Trim(long now)
@@ -61,7 +36,7 @@ internal sealed class RecentIds(int capacity, TimeSpan kept, TimeProvider time)
             // It may have been removed, or added again later.
             if (_addedAt.TryGetValue(oldest.Id, out long at) && at == oldest.AddedAt)
             {
-                _addedAt.Remove(oldest.Id);
+                Remove(oldest.Id);
             }
         }
     }

@@ -5,37 +5,25 @@ namespace Ambry.Router;
 /// </summary>
 internal sealed class RequestAllowance(double share, int burst)
 {
-    private readonly Lock _gate = new();
     private double _tokens = burst;
 
-    public void Earn()
-    {
-        lock (_gate)
-        {
-            _tokens = Math.Min(_tokens + share, burst);
-        }
-    }
+    public void Earn() => TryAdd(share);
 
-    public bool TrySpend()
-    {
-        lock (_gate)
-        {
-            if (_tokens < 1)
-            {
-                return false;
-            }
-
-            _tokens--;
-            return true;
-        }
-    }
+    public bool TrySpend() => TryAdd(-1);
 
     /// <summary>Returns an unused token.</summary>
-    public void Refund()
+    public void Refund() => TryAdd(1);
+
+    private bool TryAdd(double tokens)
     {
-        lock (_gate)
+        while (true)
         {
-            _tokens = Math.Min(_tokens + 1, burst);
+            double seen = Volatile.Read(ref _tokens);
+            double next = Math.Min(seen + tokens, burst);
+            if (next < 0 || next == seen || Interlocked.CompareExchange(ref _tokens, next, seen) == seen)
+            {
+                return next >= 0;
+            }
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Ambry.Router;
 /// <summary>
 /// A histogram of recent latencies, with eight buckets per power of two from a microsecond to two minutes, so a
 /// quantile is off by at most an eighth. All counts are halved at two thousand samples and every ten seconds, so that
-/// old samples decay. Thread safe; fixed in size.
+/// old samples decay. Fixed in size. Thread safe without waiting: a sample that meets another one is dropped.
 /// </summary>
 internal sealed class LatencyHistogram(TimeProvider time)
 {
@@ -21,13 +21,18 @@ internal sealed class LatencyHistogram(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly int[] _counts = new int[Octaves << StepBits];
     private long _halvedAt = time.GetTimestamp();
-    private int _total;
+    private volatile int _total;
     private int _sinceQuantile = QuantileKept;
-    private TimeSpan _quantile;
+    private long _quantileTicks;
 
     public void Record(TimeSpan latency)
     {
-        lock (_gate)
+        if (!_gate.TryEnter())
+        {
+            return;
+        }
+
+        try
         {
             if (_total >= HalveAt || time.GetElapsedTime(_halvedAt) >= HalveEvery)
             {
@@ -38,26 +43,28 @@ internal sealed class LatencyHistogram(TimeProvider time)
             _total++;
             _sinceQuantile++;
         }
+        finally
+        {
+            _gate.Exit();
+        }
     }
 
     /// <summary>The 90th percentile; null while there are too few samples.</summary>
     public TimeSpan? GetNinetieth(int samplesMin)
     {
-        lock (_gate)
+        if (_total < samplesMin)
         {
-            if (_total < samplesMin)
-            {
-                return null;
-            }
-
-            if (_sinceQuantile >= QuantileKept)
-            {
-                _quantile = FindNinetieth();
-                _sinceQuantile = 0;
-            }
-
-            return _quantile;
+            return null;
         }
+
+        if (Volatile.Read(ref _sinceQuantile) >= QuantileKept && _gate.TryEnter())
+        {
+            Volatile.Write(ref _quantileTicks, FindNinetieth().Ticks);
+            _sinceQuantile = 0;
+            _gate.Exit();
+        }
+
+        return Volatile.Read(ref _quantileTicks) is > 0 and long ticks ? new TimeSpan(ticks) : null;
     }
 
     private static int IndexOf(TimeSpan latency)
@@ -91,11 +98,11 @@ internal sealed class LatencyHistogram(TimeProvider time)
     private void Halve()
     {
         _halvedAt = time.GetTimestamp();
-        _total = 0;
         for (int i = 0; i < _counts.Length; i++)
         {
             _counts[i] /= 2;
-            _total += _counts[i];
         }
+
+        _total = _counts.Sum();
     }
 }
