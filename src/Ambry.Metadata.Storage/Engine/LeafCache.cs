@@ -20,6 +20,9 @@ internal sealed class LeafCache(long bytesMax)
     /// <summary>Any thread may read this.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
+    /// <summary>A lower bound takes effect when the next leaf is added.</summary>
+    public long BytesMax { get; set; } = bytesMax;
+
     public void Add(LeafRef leaf, SortedBlock run)
     {
         if (leaf.CacheSlot >= 0)
@@ -32,7 +35,7 @@ internal sealed class LeafCache(long bytesMax)
         _bytes += run.MemoryBytes;
         leaf.Touched = true;
         leaf.SetCached(run);
-        while (_bytes > bytesMax && _ring.Count > 1)
+        while (_bytes > BytesMax && _ring.Count > 1)
         {
             EvictOne();
         }
@@ -44,7 +47,7 @@ internal sealed class LeafCache(long bytesMax)
     /// </summary>
     public void Offer(LeafRef leaf, SortedBlock run)
     {
-        if (_bytes + run.MemoryBytes <= bytesMax
+        if (_bytes + run.MemoryBytes <= BytesMax
             || _refusals - leaf.RefusedAt <= _ring.Count / WindowsPerCache
             || ++_refusals % RefusalsPerException == 0)
         {

@@ -19,6 +19,9 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
 
     public long CacheBytes => _cache.Bytes;
 
+    public void SizeCacheFor(LeafDirectory directory) =>
+        _cache.BytesMax = options.GrownFor(directory.LeafCount).CacheBytes;
+
     /// <summary>For a scan, whose next page is likely to begin in a leaf of this one.</summary>
     public SortedBlock Fetch(LeafRef leaf)
     {

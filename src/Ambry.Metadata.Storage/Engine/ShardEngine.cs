@@ -45,6 +45,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         IsDamaged = opened.IsDamaged;
         _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FlushedIndex, IsDamaged);
         _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
+        _leaves.SizeCacheFor(opened.Directory);
         var queue = new SnapshotQueue(_memtables, _leaves.Pins);
         _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
         _snapshots = new EngineSnapshots(files.Name, _memtables, _leaves, _flusher, queue, thread);

@@ -7,6 +7,15 @@ internal sealed record ShardEngineOptions
     private const int ProcessMemtableEntries = 180_000;
     private const long ProcessCheckpointLogBytes = 12 << 20;
 
+    /// <summary>A third of a usual leaf. The default cache covers as much of a million keys.</summary>
+    private const int CacheBytesPerLeaf = 4096;
+
+    /// <summary>Scattered changes that share the rewriting of a leaf, as by default at a million keys.</summary>
+    private const int ChangesPerLeaf = 5;
+
+    /// <summary>Larger memtables would lengthen a flush, and the replay after a crash, too much.</summary>
+    private const int MemtableFactorMax = 8;
+
     /// <summary>Flush at this many changes: enough that several share a leaf, few enough for a short replay.</summary>
     public int FlushEntries { get; init; } = 20_000;
 
@@ -27,6 +36,9 @@ internal sealed record ShardEngineOptions
 
     public long MemtableBytesMax { get; init; } = 64 << 20;
 
+    /// <summary>The most that the memtables of a large shard add to <see cref="MemtableBytesMax"/>.</summary>
+    public long MemtableGrowthBytes { get; init; }
+
     /// <summary>16 leaves of 16 KB make a transaction of about 2 ms, for which a cache miss may have to wait.</summary>
     public int LeavesPerTransaction { get; init; } = 16;
 
@@ -36,6 +48,9 @@ internal sealed record ShardEngineOptions
     public long CheckpointLogBytes { get; init; } = 2 << 20;
 
     public long CacheBytes { get; init; } = 8 << 20;
+
+    /// <summary>The most that the cache of a large shard adds to <see cref="CacheBytes"/>.</summary>
+    public long CacheGrowthBytes { get; init; }
 
     /// <summary>The most reads queued for the engine thread. Further callers wait.</summary>
     public int QueueMax { get; init; } = 1024;
@@ -59,12 +74,29 @@ internal sealed record ShardEngineOptions
         return new ShardEngineOptions
         {
             CacheBytes = Math.Max(options.CacheBytes / shards, (long)((2 << 20) * options.MemoryShare)),
+            CacheGrowthBytes = options.CacheGrowthBytes / shards,
+            MemtableGrowthBytes = options.MemtableGrowthBytes / shards,
             MemtableEntriesMax = entries,
             MemtableBytesMax = bytes,
             FlushEntries = entries / 3,
             FlushBytes = bytes / 3,
             CheckpointLogBytes = Math.Clamp(ProcessCheckpointLogBytes / shards, 512 << 10, 2 << 20),
             Metrics = options.Metrics,
+        };
+    }
+
+    /// <summary>Returns the limits of a shard with so many leaves. They grow as far as memory allows.</summary>
+    public ShardEngineOptions GrownFor(int leaves)
+    {
+        long factorMax = Math.Min(1 + (MemtableGrowthBytes / MemtableBytesMax), MemtableFactorMax);
+        int factor = (int)Math.Clamp((long)leaves * ChangesPerLeaf / FlushEntries, 1, factorMax);
+        return this with
+        {
+            CacheBytes = Math.Clamp((long)leaves * CacheBytesPerLeaf, CacheBytes, CacheBytes + CacheGrowthBytes),
+            FlushEntries = FlushEntries * factor,
+            FlushBytes = FlushBytes * factor,
+            MemtableEntriesMax = MemtableEntriesMax * factor,
+            MemtableBytesMax = MemtableBytesMax * factor,
         };
     }
 }

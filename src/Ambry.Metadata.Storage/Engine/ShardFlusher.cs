@@ -194,6 +194,7 @@ internal sealed class ShardFlusher(
         }
 
         leaves.Pages.FinishCommit();
+        leaves.SizeCacheFor(memtables.View.Directory);
         _reopened = false;
         EngineLog.Flushed(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
         options.Metrics.Flushed(_flush.BegunAt);

@@ -337,6 +337,24 @@ public sealed class ShardEngineTests(ITestOutputHelper output)
         (engine.LeavesRead - before).ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1 << 20, true)]
+    public async Task The_cache_grows_with_the_shard_if_memory_allows(int growthBytes, bool isCached)
+    {
+        var options = new ShardEngineOptions { CacheBytes = 1, CacheGrowthBytes = growthBytes };
+        var model = new EngineModel(new EngineDisk(), NewRandom(15)) { Options = options };
+        await using var engine = await model.OpenAsync();
+        model.Apply(engine, [.. Enumerable.Range(0, 2000).Select(i => EngineModel.Set($"{i:d5}", "v"))]);
+        await engine.FlushAsync(None);
+        await engine.ScanAsync(default, default, 2000, None);
+        var before = engine.LeavesRead;
+
+        await engine.ScanAsync(default, default, 2000, None);
+
+        (engine.LeavesRead == before).ShouldBe(isCached);
+    }
+
     private Random NewRandom(int seed)
     {
         output.WriteLine($"seed {seed}");
