@@ -62,7 +62,7 @@ public sealed class BlobRouter : IBlobRouter
         BackgroundDeleter.Use(_deletes);
         _changes = new ChangeOperation(_services, fetcher);
         _reads = new ReadOperation(_services, fetcher);
-        var chooser = new PartitionChooser(_services);
+        var chooser = new PartitionChoosers(_services);
         _writer = new ChunkWriter(_services, chooser, selector, BackgroundDeleter);
         _writes = new WriteWatch(_services, chooser, _writer, BackgroundDeleter);
         metrics.Watch(_services.Budget, _services.UploadShares, BackgroundDeleter);

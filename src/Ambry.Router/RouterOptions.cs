@@ -105,6 +105,12 @@ public sealed class RouterOptions
     /// <summary>Wait after the first failed background delete; doubles with each, up to a hundred times.</summary>
     public TimeSpan BackgroundDeleteBackoff { get; set; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>
+    /// How many small machines this one equals, by its cores or disks; at least 1. It multiplies the chunks that are
+    /// written at once.
+    /// </summary>
+    public int Scale { get; set; } = 1;
+
     /// <summary>When a node, disk or replica counts as down.</summary>
     public FailureDetectorOptions FailureDetector { get; set; } = new();
 
@@ -135,6 +141,7 @@ public sealed class RouterOptions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(HedgeShare, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(NotFoundCacheTime, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(NotFoundCacheCapacity, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(Scale, 1);
         FailureDetector.Validate();
     }
 }

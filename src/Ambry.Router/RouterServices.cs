@@ -41,9 +41,9 @@ internal sealed record RouterServices(
 
     public UploadShares UploadShares { get; } = new(Options, Time);
 
-    public WritePermits WritePermits { get; } = new(Time);
+    public WritePermits WritePermits { get; } = new(Time, Options.Scale);
 
-    public ReadLatencies Latencies { get; } = new(Options, Time);
+    public ReadLatencies Latencies { get; } = new(Options, Time, Peers as IInProcessNodes);
 
     public Hedging Hedging { get; } = new(Options);
 
@@ -55,6 +55,8 @@ internal sealed record RouterServices(
     /// Encryption adds 0.02% to the round sizes that clients use, which must not cost another buffer or request.
     /// </summary>
     public static int WithSlack(int bytes) => Math.Min(bytes + (bytes / 4096), BlobLimits.MaxContentBytes);
+
+    public bool IsInProcess(DataNodeId node) => Peers is IInProcessNodes nodes && nodes.IsInProcess(node);
 
     /// <summary>
     /// Takes memory from <see cref="SmallReadReserve"/> if the read is small and the budget is short.

@@ -11,7 +11,7 @@ namespace Ambry.Node.DiskSets;
 /// </summary>
 /// <param name="remote">Null for a set on one machine.</param>
 internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvider time)
-    : IPeerClient, IReplicationClient, IMetadataClient
+    : IPeerClient, IInProcessNodes, IReplicationClient, IMetadataClient
 {
     /// <summary>A fetch reads several megabytes behind the clients' reads.</summary>
     private static readonly TimeSpan PullLimit = TimeSpan.FromSeconds(10);
@@ -32,6 +32,8 @@ internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvid
 
     public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         BlobsOf(node).UndeleteAsync(node, request, token);
+
+    public bool IsInProcess(DataNodeId node) => remote is not null && set.Find(node) is not null;
 
     public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
         DataNodeId node, ChangedPartitionsRequest request, CancellationToken token) =>

@@ -9,7 +9,7 @@ namespace Ambry.Router;
 /// id (a slipped put). Thread safe.
 /// </summary>
 internal sealed class ChunkWriter(
-    RouterServices services, PartitionChooser chooser, ReplicaSelector selector, BackgroundDeleter deleter)
+    RouterServices services, PartitionChoosers chooser, ReplicaSelector selector, BackgroundDeleter deleter)
 {
     /// <summary>
     /// How many sealed partitions one chunk may hit before it fails. All puts then avoid those partitions.
@@ -38,7 +38,7 @@ internal sealed class ChunkWriter(
                 // After a missed quorum a replicated partition is the better chance, because it needs fewer nodes.
                 bool prefersCoded = slips == 0 && buffer.Length >= services.Options.CodeFromBytes;
                 using PartitionChoice choice =
-                    chooser.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded);
+                    chooser.OfThread.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded);
                 if (choice.Partition is not { } partition)
                 {
                     error = tried.Length == 0 ? choice.Error : error;

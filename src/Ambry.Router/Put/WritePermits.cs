@@ -5,7 +5,8 @@ namespace Ambry.Router;
 /// would delay later requests. A slow write loses its permit, so that a hung partition blocks no other writes. Thread
 /// safe.
 /// </summary>
-internal sealed class WritePermits(TimeProvider time) : IDisposable
+/// <param name="scale">See <see cref="RouterOptions.Scale"/>.</param>
+internal sealed class WritePermits(TimeProvider time, int scale) : IDisposable
 {
     /// <summary>At 4 MiB each, these take a fast link about 10 ms.</summary>
     private const int Places = 3;
@@ -15,7 +16,7 @@ internal sealed class WritePermits(TimeProvider time) : IDisposable
 
     private static readonly TimeSpan KeptMax = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim _places = new(Places);
+    private readonly SemaphoreSlim _places = new(Places * scale);
 
     /// <summary>Takes a permit. Dispose it once the chunk is stored.</summary>
     public async ValueTask<IDisposable?> TakeAsync(int bytes)

@@ -8,7 +8,7 @@ namespace Ambry.Router;
 /// loop runs it; the other members are thread safe.
 /// </summary>
 internal sealed class WriteWatch(
-    RouterServices services, PartitionChooser chooser, ChunkWriter writer, BackgroundDeleter deleter)
+    RouterServices services, PartitionChoosers chooser, ChunkWriter writer, BackgroundDeleter deleter)
 {
     private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(2);
 
@@ -46,7 +46,7 @@ internal sealed class WriteWatch(
     /// <summary>Call it about every second. Always returns 0.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        RouterError error = chooser.Look(services.Map.Current);
+        RouterError error = chooser.OfThread.Look(services.Map.Current);
         int bytes = GetMissedBytes(error);
         if (error == RouterError.None && bytes < 0)
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 
@@ -10,7 +11,8 @@ namespace Ambry.Router;
 /// without any, the next best grade is used. A blob gets its preferred kind of partition, coded or replicated, unless
 /// only the other kind has a quorum up. Thread safe; <c>_gate</c> guards everything.
 /// </summary>
-internal sealed class PartitionChooser(RouterServices services)
+/// <param name="groups">The sync groups of each view, which the choosers of a router share.</param>
+internal sealed class PartitionChooser(RouterServices services, ConditionalWeakTable<ClusterView, SyncGroup[]> groups)
 {
     /// <summary>
     /// How long grades stay valid while a replica is down or a partition sealed, since back-offs end silently.
@@ -100,8 +102,6 @@ internal sealed class PartitionChooser(RouterServices services)
             _sealedUntil[partition] = until;
             _regradeAt = 0;
         }
-
-        Log.PartitionSealed(services.Logger, partition);
     }
 
     /// <summary>Ends that early, because the partition has taken a blob.</summary>
@@ -117,15 +117,18 @@ internal sealed class PartitionChooser(RouterServices services)
     private PartitionChoice JoinLocked(int dealt, IReadOnlyList<PartitionId> excluded)
     {
         SyncGroup group = _groups[dealt];
-        if (!group.IsOpen
-            || _grades[group.Current] != _grades[dealt]
-            || excluded.Contains(_candidates[group.Current].Id))
+        lock (group.Gate)
         {
-            group.MoveTo(dealt);
-        }
+            if (!group.IsOpen
+                || _grades[group.Current] != _grades[dealt]
+                || excluded.Contains(_candidates[group.Current].Id))
+            {
+                group.MoveTo(dealt);
+            }
 
-        group.Enter();
-        return new PartitionChoice(_candidates[group.Current], RouterError.None, group);
+            group.Enter();
+            return new PartitionChoice(_candidates[group.Current], RouterError.None, group);
+        }
     }
 
     private RouterError GetShortageLocked() => Array.Exists(_grades, grade => grade == Grade.TooFew)
@@ -148,7 +151,7 @@ internal sealed class PartitionChooser(RouterServices services)
             _isCoded = Array.ConvertAll(_candidates, p => p.ServesFragments);
             _hasBothKinds = _isCoded.Contains(true) && _isCoded.Contains(false);
             _grades = new Grade[_candidates.Length];
-            _groups = SyncGroup.Of(_candidates);
+            _groups = groups.GetValue(view, _ => SyncGroup.Of(_candidates));
             _deck = Enumerable.Range(0, _candidates.Length).ToArray();
             _dealt = 0;
         }

@@ -22,7 +22,7 @@ internal enum ReadSize
 /// responses with content count. Those that lost a race count too, or slow samples would be missing. Thread safe; holds
 /// a few numbers per node.
 /// </summary>
-internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
+internal sealed class ReadLatencies(RouterOptions options, TimeProvider time, IInProcessNodes? nodes = null)
 {
     /// <summary>Fixed delays apply until there are this many samples.</summary>
     private const int SamplesMin = 100;
@@ -56,7 +56,12 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
 
     public void Record(DataNodeId node, bool isLocal, ReadSize size, TimeSpan latency)
     {
-        (isLocal ? _local : _remote)[(int)size].Record(latency);
+        // A hedge crosses the network, so reads within this process must not set its delay.
+        if (nodes?.IsInProcess(node) != true)
+        {
+            (isLocal ? _local : _remote)[(int)size].Record(latency);
+        }
+
         _nodes.GetOrAdd((node, size), static _ => new NodeLatency()).Record(latency, time.GetTimestamp());
     }
 
@@ -103,31 +108,24 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time)
     private TimeSpan? Find(DataNodeId node, ReadSize size) =>
         _nodes.TryGetValue((node, size), out NodeLatency? latency) ? latency.Get(time, NodeKept) : null;
 
-    /// <summary>A moving average; guarded by its own lock.</summary>
+    /// <summary>A moving average. Of two samples at the same moment, one may be lost.</summary>
     private sealed class NodeLatency
     {
         private const double Weight = 0.2;
 
-        private readonly Lock _gate = new();
         private double _seconds = -1;
         private long _at;
 
         public void Record(TimeSpan latency, long now)
         {
-            lock (_gate)
-            {
-                double seconds = latency.TotalSeconds;
-                _seconds = _seconds < 0 ? seconds : _seconds + (Weight * (seconds - _seconds));
-                _at = now;
-            }
+            (double usual, double seconds) = (Volatile.Read(ref _seconds), latency.TotalSeconds);
+            Volatile.Write(ref _at, now);
+            Volatile.Write(ref _seconds, usual < 0 ? seconds : usual + (Weight * (seconds - usual)));
         }
 
-        public TimeSpan? Get(TimeProvider time, TimeSpan kept)
-        {
-            lock (_gate)
-            {
-                return _seconds < 0 || time.GetElapsedTime(_at) > kept ? null : TimeSpan.FromSeconds(_seconds);
-            }
-        }
+        public TimeSpan? Get(TimeProvider time, TimeSpan kept) =>
+            Volatile.Read(ref _seconds) is >= 0 and double usual && time.GetElapsedTime(Volatile.Read(ref _at)) <= kept
+                ? TimeSpan.FromSeconds(usual)
+                : null;
     }
 }

@@ -7,8 +7,8 @@ namespace Ambry.Router;
 internal sealed class ReplicaSelector(RouterServices services)
 {
     /// <summary>
-    /// One in this many reads does not avoid a slow node, so that its recovery is detected. These reads are too few to
-    /// affect the 99th percentile, and are hedged like any other.
+    /// One in this many reads neither avoids a slow node nor prefers this process, so that all latencies stay known.
+    /// These reads are too few to affect the 99th percentile, and are hedged like any other.
     /// </summary>
     private const int ExploreOneIn = 128;
 
@@ -24,7 +24,7 @@ internal sealed class ReplicaSelector(RouterServices services)
     /// <summary>
     /// Orders all replicas that may hold the blob: healthy local ones, the origin data centre, other data centres,
     /// those that a change of the blob is still on its way to, those marked down, and offline ones. Within a data
-    /// centre, much slower nodes come last. Ties are shuffled.
+    /// centre, much slower nodes come last. A replica in this process wins a tie; other ties are shuffled.
     /// </summary>
     /// <param name="sizeClass">The response's size class, within which latencies are compared.</param>
     public IReadOnlyList<Replica> ForGet(ClusterView view, Partition partition, BlobId id, ReadSize sizeClass)
@@ -35,9 +35,9 @@ internal sealed class ReplicaSelector(RouterServices services)
         }
 
         Replica[] replicas = partition.Replicas.Where(IsReadable).ToArray();
-        TimeSpan slowFrom = !services.Options.AvoidSlowNodes || services.Ids.NextInt(ExploreOneIn) == 0
-            ? TimeSpan.MaxValue
-            : services.Latencies.GetSlowFrom(partition.LocalReplicas, sizeClass);
+        bool explores = !services.Options.AvoidSlowNodes || services.Ids.NextInt(ExploreOneIn) == 0;
+        TimeSpan slowFrom =
+            explores ? TimeSpan.MaxValue : services.Latencies.GetSlowFrom(partition.LocalReplicas, sizeClass);
         int[] ranks = new int[replicas.Length];
         for (int i = 0; i < ranks.Length; i++)
         {
@@ -49,7 +49,8 @@ internal sealed class ReplicaSelector(RouterServices services)
             rank += services.PendingChanges.Contains(id, replica) ? Behind : 0;
             rank += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? Down : 0;
             rank += ReplicaEligibility.AllowsLastResortGet(replica.State) ? Offline : 0;
-            ranks[i] = (rank << 16) | services.Ids.NextInt(1 << 16);
+            int hops = !explores && services.IsInProcess(replica.Node) ? 0 : 1;
+            ranks[i] = (rank << 17) | (hops << 16) | services.Ids.NextInt(1 << 16);
         }
 
         Array.Sort(ranks, replicas);

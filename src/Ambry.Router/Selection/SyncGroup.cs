@@ -4,7 +4,7 @@ namespace Ambry.Router;
 
 /// <summary>
 /// The partitions whose local replicas are on the same disks. Each has its own log, and one sync covers one log, so
-/// concurrent small blobs go to one of them at a time. The load of the disks stays the same. The chooser's lock guards
+/// concurrent small blobs go to one of them at a time. The load of the disks stays the same. <see cref="Gate"/> guards
 /// everything but <see cref="Leave"/>.
 /// </summary>
 internal sealed class SyncGroup
@@ -17,6 +17,9 @@ internal sealed class SyncGroup
 
     private int _writing;
     private int _blobs;
+
+    /// <summary>Taken under a chooser's lock.</summary>
+    public Lock Gate { get; } = new();
 
     /// <summary>The chooser's index of the partition in use.</summary>
     public int Current { get; private set; }

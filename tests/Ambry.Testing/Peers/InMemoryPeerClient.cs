@@ -11,7 +11,7 @@ namespace Ambry.Testing.Peers;
 /// ranges, no replica where the view has none. Faults, lost answers and waits are programmable for each call. Thread
 /// safe.
 /// </summary>
-public sealed class InMemoryPeerClient(ClusterView view, MemoryPool<byte> pool) : IPeerClient
+public sealed class InMemoryPeerClient(ClusterView view, MemoryPool<byte> pool) : IPeerClient, IInProcessNodes
 {
     private readonly ConcurrentDictionary<(DataNodeId Node, BlobId Id), StoredBlob> _blobs = new();
     private readonly ConcurrentQueue<PeerCall> _calls = new();
@@ -72,6 +72,10 @@ public sealed class InMemoryPeerClient(ClusterView view, MemoryPool<byte> pool) 
 
     /// <summary>Takes one copy away without a trace, as a compaction or a lost disk does.</summary>
     public void Forget(DataNodeId node, BlobId id) => _blobs.TryRemove((node, id), out _);
+
+    public DataNodeId? OwnNode { get; set; }
+
+    public bool IsInProcess(DataNodeId node) => node == OwnNode;
 
     public void ClearCalls() => _calls.Clear();
 

@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Router;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -23,7 +24,7 @@ public class PartitionChooserTests
     public void Each_partition_is_dealt_once_before_any_is_dealt_again_in_another_order_each_time()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
         uint[] first = Deal(chooser, view, Partitions);
         uint[] second = Deal(chooser, view, Partitions);
 
@@ -36,7 +37,7 @@ public class PartitionChooserTests
     public void Concurrent_small_blobs_share_a_partition_for_a_while_and_fill_all_in_the_end()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 4);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
 
         var rows = Enumerable.Range(0, 100 * SyncGroup.BlobsInARow)
             .Select(_ => chooser.Pick(view, [], isSmall: true).Partition!.Id.Value)
@@ -51,7 +52,7 @@ public class PartitionChooserTests
     public void Small_blobs_one_after_the_other_are_dealt_like_large_ones()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
         var dealt = new HashSet<PartitionId>();
         for (int i = 0; i < Partitions; i++)
         {
@@ -64,7 +65,7 @@ public class PartitionChooserTests
     public void Sharing_a_partition_leaves_the_load_of_each_node_as_it_is()
     {
         ClusterView view = RouterWorld.CreateView(Nodes, 3, Partitions);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
 
         var written = Enumerable.Range(0, Partitions).Select(_ => chooser.Pick(view, [], isSmall: true).Partition!);
 
@@ -77,7 +78,7 @@ public class PartitionChooserTests
     public void A_small_blob_does_not_follow_others_into_a_partition_that_refused()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 4);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
         PartitionId first = chooser.Pick(view, [], isSmall: true).Partition!.Id;
 
         PartitionId second = chooser.Pick(view, [first], isSmall: true).Partition!.Id;
@@ -92,7 +93,7 @@ public class PartitionChooserTests
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
         RouterServices services = Services(view);
-        var chooser = new PartitionChooser(services);
+        var chooser = new PartitionChooser(services, []);
 
         // Up, then down for good with probes that fail.
         uint[] dealt = Deal(chooser, view, Puts / 2);
@@ -133,7 +134,7 @@ public class PartitionChooserTests
     {
         ClusterView view = RouterWorld.CreateView(Nodes, 3, Partitions);
         RouterServices services = Services(view);
-        var chooser = new PartitionChooser(services);
+        var chooser = new PartitionChooser(services, []);
         TakeDown(services, view, Nodes[0]);
         uint[] whole = view.Partitions.Where(p => p.Replicas.All(r => r.Node != Nodes[0]))
             .Select(p => p.Id.Value).ToArray();
@@ -149,7 +150,7 @@ public class PartitionChooserTests
     {
         ClusterView view = RouterWorld.CreateView(Nodes, 3, Partitions);
         RouterServices services = Services(view);
-        var chooser = new PartitionChooser(services);
+        var chooser = new PartitionChooser(services, []);
         TakeDown(services, view, Nodes[0]);
         Deal(chooser, view, 1);
         _time.Advance(TimeSpan.FromSeconds(1.2));
@@ -171,14 +172,14 @@ public class PartitionChooserTests
         var view = new ClusterView(
             three with { PartitionLayout = three.PartitionLayout with { Partitions = entries } }, new DataCenterId(1));
 
-        Deal(new PartitionChooser(Services(view)), view, 4).Order().ShouldBe([0u, 1u, 2u, 3u]);
+        Deal(new PartitionChooser(Services(view), []), view, 4).Order().ShouldBe([0u, 1u, 2u, 3u]);
     }
 
     [Fact]
     public void A_sealed_partition_is_the_last_choice_for_a_while()
     {
         ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 2);
-        var chooser = new PartitionChooser(Services(view));
+        var chooser = new PartitionChooser(Services(view), []);
         chooser.MarkSealed(new PartitionId(0));
         Deal(chooser, view, 10).ShouldAllBe(p => p == 1);
         chooser.MarkSealed(new PartitionId(1));
@@ -196,8 +197,42 @@ public class PartitionChooserTests
         ClusterView view = RouterWorld.CreateView(
             Nodes[..3], 3, 2, n => n == 0 ? ReplicaState.Standby : ReplicaState.Inactive);
 
-        new PartitionChooser(Services(view)).Pick(view, [])
+        new PartitionChooser(Services(view), []).Pick(view, [])
             .ShouldBe(new PartitionChoice(null, RouterError.Unavailable));
+    }
+
+    [Fact]
+    public void The_choosers_of_a_large_machine_share_syncs_and_sealed_partitions()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, Partitions);
+        var choosers = new PartitionChoosers(Services(view) with { Options = new RouterOptions { Scale = 16 } });
+        var used = new PartitionChooser[32];
+        Racing.Run(used.Length, thread => used[thread] = choosers.OfThread);
+        used.Distinct().Count().ShouldBeGreaterThan(1);
+
+        PartitionId shared = used.Select(one => one.Pick(view, [], isSmall: true).Partition!.Id)
+            .Distinct().ToList().ShouldHaveSingleItem();
+        choosers.MarkSealed(shared);
+
+        used.SelectMany(one => Deal(one, view, 2 * Partitions)).ShouldNotContain(shared.Value);
+    }
+
+    [Fact]
+    public void Reads_prefer_the_replica_in_this_process_until_it_is_slow_or_down()
+    {
+        ClusterView view = RouterWorld.CreateView(Nodes[..3], 3, 1);
+        RouterServices services = Services(view);
+        ((InMemoryPeerClient)services.Peers).OwnNode = Nodes[1];
+        var selector = new ReplicaSelector(services);
+        int CountOwn(ReadSize size) => Enumerable.Range(0, 2000)
+            .Count(_ => selector.ForGet(view, view.Partitions[0], default, size)[0].Node == Nodes[1]);
+
+        CountOwn(ReadSize.Small).ShouldBeInRange(1950, 1999, "a few reads keep measuring the others");
+        services.Latencies.Record(Nodes[0], isLocal: true, ReadSize.Small, TimeSpan.FromMilliseconds(1));
+        services.Latencies.Record(Nodes[1], isLocal: true, ReadSize.Small, TimeSpan.FromMilliseconds(50));
+        CountOwn(ReadSize.Small).ShouldBeLessThan(50);
+        TakeDown(services, view, Nodes[1]);
+        CountOwn(ReadSize.Large).ShouldBe(0);
     }
 
     private static void TakeDown(RouterServices services, ClusterView view, DataNodeId node)
