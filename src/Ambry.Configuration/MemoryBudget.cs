@@ -1,14 +1,15 @@
 using Ambry.Disks;
+using Ambry.Network;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Configuration;
 
 /// <summary>
-/// Derives the default sizes of buffers and caches from the limit of the heap; see ADR 0048. The runtime sets that
-/// limit to three quarters of a container's. Immutable.
+/// Derives the default sizes of buffers and caches from the limit of the heap; see ADR 0048 and 0084. The runtime
+/// sets that limit to three quarters of a container's. Immutable.
 /// </summary>
 /// <param name="HeapBytes">The heap's limit, or the machine's memory if it has none.</param>
-internal sealed record MemoryBudget(long HeapBytes)
+internal sealed record MemoryBudget(long HeapBytes, int Cores = 1)
 {
     /// <summary>The heap in a container of 256 MiB. The budgets shrink no further below it.</summary>
     public const long HeapBytesMin = 192 * Mebibyte;
@@ -30,13 +31,29 @@ internal sealed record MemoryBudget(long HeapBytes)
     /// <summary>The most queues over which Kestrel spreads connections. Each has its own pool.</summary>
     private const int SocketQueuesMax = 16;
 
-    public static MemoryBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static MemoryBudget OfProcess { get; } =
+        new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount);
 
     /// <summary>The fraction of its full size that each budget gets: from an eighth to one.</summary>
     public double Share => Math.Min(1, (double)(Math.Max(HeapBytes, HeapBytesMin) - FixedBytes) / FullBytes);
 
+    /// <summary>The data disks of the process, as far as they are known.</summary>
+    public int Disks { get; init; }
+
+    /// <summary>
+    /// The factor of the limits on work in flight: one for every four cores or for every three disks, from 1 to 16.
+    /// Each needs 2 GiB, so that the budgets leave three quarters of the memory to the page cache.
+    /// </summary>
+    public int Growth => (int)Math.Clamp(Math.Min(Math.Max(Cores / 4, Disks / 3), HeapBytes / (4 * FullBytes)), 1, 16);
+
     /// <summary>Content in flight between nodes. It has room for two of the largest frames.</summary>
-    public long PeerContentBytes => Math.Max(16 * Mebibyte, Scale(64 * Mebibyte));
+    public long PeerContentBytes => Math.Max(16 * Mebibyte, Scale(64 * Mebibyte)) * Growth;
+
+    /// <summary>The connections to each peer for large requests. One thread at a time reads a connection.</summary>
+    public int BulkConnections => Math.Min(2 * Growth, TcpPeerClientOptions.BulkConnectionsMax);
+
+    /// <summary>What a large store may add to its metadata cache, and again to its memtables.</summary>
+    public long MetadataGrowthBytes => Math.Max(0, HeapBytes - FixedBytes - (FullBytes * Growth)) / 16;
 
     public int ConnectionsMax => Scale(S3ConnectionsMax);
 
@@ -49,6 +66,9 @@ internal sealed record MemoryBudget(long HeapBytes)
 
     /// <summary>The default of a key that sizes a budget.</summary>
     public long DefaultOf(SettingsKey<long> key) => Scale(key.Absent) / Mebibyte * Mebibyte;
+
+    /// <summary>The default of `router.memory` in a cluster or disk set.</summary>
+    public long RouterBytes => DefaultOf(ServerSettings.RouterMemory) * Growth;
 
     public FileDiskOptions DiskOptions(bool writesDirectly) =>
         new() { WritesDirectly = writesDirectly, DirectBufferBytes = Scale(new FileDiskOptions().DirectBufferBytes) };

@@ -5,6 +5,9 @@ namespace Ambry.Network;
 /// <summary>Settings of a process's connections to its peers.</summary>
 public sealed record TcpPeerClientOptions
 {
+    /// <summary>The most <see cref="BulkConnections"/> of each node that a listener plans for.</summary>
+    public const int BulkConnectionsMax = 8;
+
     /// <summary>Null: plain connections.</summary>
     public PeerTls? Tls { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Configuration;
 using Ambry.Network;
 using Ambry.Protocol;
 
@@ -6,8 +7,9 @@ namespace Ambry.Node.Peers;
 
 /// <summary>
 /// Calls this process's storage node directly and other nodes through <paramref name="remote"/>. The local replica is
-/// one of several, so it is isolated like a remote one: calls time out and can be abandoned, and content is copied. A
-/// hung disk thus cannot pin the router's memory, and a slow client cannot hold the node's admission. Thread safe.
+/// one of several, so it is isolated like a remote one: calls time out and can be abandoned, and a put's content is
+/// copied. A hung disk thus cannot pin the router's memory. A slow client cannot hold the node's admission.
+/// Thread safe.
 /// </summary>
 /// <param name="copyBytesMax">The limit on the content of unfinished calls. Further calls use the transport.</param>
 internal sealed class LocalFirstPeerClient(
@@ -16,12 +18,17 @@ internal sealed class LocalFirstPeerClient(
     IPeerClient remote,
     MemoryPool<byte> pool,
     long copyBytesMax,
-    TimeProvider time) : IPeerClient
+    TimeProvider time) : IPeerClient, IInProcessNodes
 {
+    /// <summary>A store reads whole blocks, so a shorter range would keep much more memory than it has bytes.</summary>
+    private const int UncopiedRangeBytesMin = 4 * PeerContent.BlockSizeBytes;
+
     private static readonly TcpPeerClientOptions Limits = new();
 
-    private readonly LocalCalls _calls =
-        new(Limits.SmallConnections * Limits.SmallRequestsPerConnection, copyBytesMax, time);
+    private readonly LocalCalls _calls = new(
+        Limits.SmallConnections * Limits.SmallRequestsPerConnection * MemoryBudget.OfProcess.Growth,
+        copyBytesMax,
+        time);
 
     public ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token) =>
         TryBegin(node, request.Content.Length) is { } call
@@ -30,7 +37,7 @@ internal sealed class LocalFirstPeerClient(
 
     public ValueTask<GetBlobResponse> GetAsync(DataNodeId node, GetBlobRequest request, CancellationToken token) =>
         TryBegin(node, request.Length ?? BlobLimits.MaxContentBytes) is { } call
-            ? GetCopyAsync(call, request, token)
+            ? GetLocalAsync(call, request, token)
             : remote.GetAsync(node, request, token);
 
     public ValueTask<PeerError> DeleteAsync(DataNodeId node, DeleteBlobRequest request, CancellationToken token) =>
@@ -47,6 +54,8 @@ internal sealed class LocalFirstPeerClient(
         TryBegin(node, 0) is { } call
             ? WaitAsync(call, local.UndeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
             : remote.UndeleteAsync(node, request, token);
+
+    public bool IsInProcess(DataNodeId node) => node == self;
 
     private LocalCalls.Call? TryBegin(DataNodeId node, int bytes) => node == self ? _calls.TryBegin(bytes) : null;
 
@@ -69,7 +78,7 @@ internal sealed class LocalFirstPeerClient(
         return await local.PutAsync(self, request, CancellationToken.None);
     }
 
-    private async ValueTask<GetBlobResponse> GetCopyAsync(
+    private async ValueTask<GetBlobResponse> GetLocalAsync(
         LocalCalls.Call call, GetBlobRequest request, CancellationToken token)
     {
         Task<GetBlobResponse> read = local.GetAsync(self, request, token).AsTask();
@@ -86,10 +95,18 @@ internal sealed class LocalFirstPeerClient(
                 return new GetBlobResponse(response.Error);
             }
 
-            IMemoryOwner<byte> copy = pool.Rent(response.Content.Length);
-            response.Content.CopyTo(copy.Memory);
-            return new GetBlobResponse(
-                response.Properties!, response.UserMetadata.ToArray(), copy, copy.Memory[..response.Content.Length]);
+            int length = response.Content.Length;
+            if (length < UncopiedRangeBytesMin && length != response.Properties!.SizeBytes)
+            {
+                IMemoryOwner<byte> copy = pool.Rent(length);
+                response.Content.CopyTo(copy.Memory);
+                return new(response.Properties, response.UserMetadata.ToArray(), copy, copy.Memory[..length]);
+            }
+
+            // The router's budget covers the content from here on.
+            IMemoryOwner<byte>? memory = response.DetachOwner();
+            (memory as IAdmittedMemory)?.EndAdmission();
+            return new GetBlobResponse(response.Properties!, response.UserMetadata, memory, response.Content);
         }
         finally
         {

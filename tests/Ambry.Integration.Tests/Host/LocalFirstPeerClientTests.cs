@@ -1,6 +1,7 @@
 using System.Buffers;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
+using Ambry.Server;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Host;
@@ -88,6 +89,23 @@ public sealed class LocalFirstPeerClientTests
             _time.Advance(TimeSpan.FromSeconds(5));
             (await read).Error.ShouldBe(expected);
         }
+    }
+
+    [Fact]
+    public async Task A_slow_client_holds_the_read_bytes_but_not_the_nodes_admission()
+    {
+        var gate = new AdmissionGate(16, 100);
+        gate.TryEnter(1, 3, hasContent: true).ShouldBeTrue();
+        using var memory = new MemoryStream();
+        byte[] content = [1, 2, 3];
+        _local.Read.SetResult(new(Properties, default, new Admitted(gate, 1, 3).Holding(memory), content));
+
+        GetBlobResponse response = await _client.GetAsync(Self, new GetBlobRequest(default, 0, 3), default);
+
+        response.Content.Equals(content).ShouldBeTrue("the content is not copied");
+        (gate.Requests, memory.CanRead).ShouldBe((0, true));
+        response.Dispose();
+        (gate.Requests, memory.CanRead).ShouldBe((0, false));
     }
 
     private static PutBlobRequest Put(byte[] content) => new(default, Properties, default, content);
