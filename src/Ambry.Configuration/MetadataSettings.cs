@@ -59,7 +59,7 @@ internal sealed record MetadataSettings(
         null,
         "Memory for recently read keys, about 150 bytes each; each shard has 2 MiB at least. Others are read "
         + "from the disk, which costs a request some 50 microseconds of a processor, and a listing of 1,000 about a "
-        + "millisecond.") with
+        + "millisecond. Unless this is set, it [grows with the store](operations/memory.md#large-stores).") with
     {
         FormerFlag = "--name-cache",
     };
@@ -99,6 +99,9 @@ internal sealed record MetadataSettings(
     /// <summary>The per-owner limits that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = DefaultLimits;
 
+    /// <summary>Whether the operator has set the cache's size.</summary>
+    public bool IsCacheFixed { get; init; }
+
     /// <summary>The size of new segments of the node log.</summary>
     public int SegmentBytes { get; init; } = SegmentBytesDefault;
 
@@ -121,6 +124,7 @@ internal sealed record MetadataSettings(
             settings.Get(ElectionTimeoutKey))
         {
             PeerTimeouts = PeerTimeouts.Read(settings),
+            IsCacheFixed = settings.IsGiven(CacheKey.Name),
             SegmentBytes = settings.Get(ModeSettings.MetadataSegment),
             Limits = DefaultLimits with
             {
@@ -137,6 +141,8 @@ internal sealed record MetadataSettings(
         ShardCount = Shards,
         BucketShardCount = BucketShards,
         CacheBytes = CacheBytes,
+        CacheGrowthBytes = IsCacheFixed ? 0 : MemoryBudget.OfProcess.MetadataGrowthBytes,
+        MemtableGrowthBytes = Place == MetadataPlace.Local ? MemoryBudget.OfProcess.MetadataGrowthBytes : 0,
         Limits = Limits,
     };
 }

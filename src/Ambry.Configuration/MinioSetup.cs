@@ -112,7 +112,7 @@ internal sealed class MinioSetup(
         settings.SetDefault(ModeSettings.Folders, [.. folders.Select(MinioFolder.ToFullPath)]);
 
         // As in a cluster: the copies on their way to the nodes need memory too, and a slow peer must not stop a pull.
-        settings.SetDefault(ServerSettings.RouterMemory, MemoryBudget.OfProcess.DefaultOf(ServerSettings.RouterMemory));
+        settings.SetDefault(ServerSettings.RouterMemory, ModeSettings.MemoryOf(settings).RouterBytes);
         settings.SetDefault(PeerSettings.WorkersWithin, 2);
         if (variables.Find(Variable) is not { } text)
         {

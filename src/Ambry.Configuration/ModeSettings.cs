@@ -37,18 +37,23 @@ internal static class ModeSettings
     public static readonly SettingsKey<int> MetadataSegment =
         SettingsKeys.Unlisted("metadataSegment", MetadataSettings.SegmentBytesDefault);
 
+    /// <summary>The budgets of the process with the folders of its disk set.</summary>
+    public static MemoryBudget MemoryOf(SettingsReader settings) =>
+        MemoryBudget.OfProcess with { Disks = settings.Get(Folders)?.Count ?? 0 };
+
     public static void AddDefaults(SettingsReader settings)
     {
         MemoryBudget memory = MemoryBudget.OfProcess;
         settings.SetDefault(MetadataSettings.CacheKey, memory.DefaultOf(MetadataSettings.CacheKey));
         if (settings.Mode == ServerMode.Cluster)
         {
-            settings.SetDefault(ServerSettings.RouterMemory, memory.DefaultOf(ServerSettings.RouterMemory));
+            settings.SetDefault(ServerSettings.RouterMemory, memory.RouterBytes);
             return;
         }
 
         // More than in a cluster, where connections to peers need memory too.
-        settings.SetDefault(ServerSettings.RouterMemory, memory.Scale(new RouterOptions().MemoryBudgetBytes));
+        settings.SetDefault(
+            ServerSettings.RouterMemory, memory.Scale(new RouterOptions().MemoryBudgetBytes) * memory.Growth);
         settings.SetDefault(ServerSettings.Roles, [NodeRole.Data, NodeRole.Gateway, NodeRole.Metadata]);
         settings.SetDefault(ServerSettings.NodeHost, SingleNode.Host);
         settings.SetDefault(ServerSettings.NodePort, SingleNode.Port);

@@ -253,8 +253,12 @@ internal static class ServerSettings
         return new DataNodeId(settings.Require(NodeHost, why) ?? "", settings.Require(NodePort, why));
     }
 
-    private static RouterOptions ReadRouter(SettingsReader settings) =>
-        new() { MemoryBudgetBytes = settings.Get(RouterMemory), CodeFromBytes = (int)settings.Get(CodeFrom) };
+    private static RouterOptions ReadRouter(SettingsReader settings) => new()
+    {
+        MemoryBudgetBytes = settings.Get(RouterMemory),
+        CodeFromBytes = (int)settings.Get(CodeFrom),
+        Scale = ModeSettings.MemoryOf(settings).Growth,
+    };
 
     /// <summary>Binds an IP address as given. A host name may resolve to any address.</summary>
     private static ListenAddress ToListen(DataNodeId node) =>

@@ -1,5 +1,11 @@
 using Ambry.Host;
 
 var (parsed, error) = CommandLine.Parse(args);
-ProcessRuntime.Apply(error is null ? ProcessRuntime.ProfileOf(parsed) : RuntimeProfile.Default);
+var profile = error is null ? ProcessRuntime.ProfileOf(parsed) : RuntimeProfile.Default;
+if (profile != RuntimeProfile.Default)
+{
+    CollectorChoice.Apply(args);
+}
+
+ProcessRuntime.Apply(profile);
 return await CommandLine.InvokeAsync(parsed, error);

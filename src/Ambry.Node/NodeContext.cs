@@ -9,8 +9,8 @@ namespace Ambry.Node;
 /// <summary>The options and services that all components of a node share. Immutable.</summary>
 internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IMeterFactory? meters)
 {
-    /// <summary>The content memory limit of the peer listener.</summary>
-    public static long PeerContentBytes => MemoryBudget.OfProcess.PeerContentBytes;
+    /// <summary>The budgets of the process with the folders of its disk set.</summary>
+    public MemoryBudget Memory { get; } = MemoryOf(options);
 
     public ServerOptions Options { get; private set; } = options;
 
@@ -26,7 +26,7 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
 
     public RandomIdSource Ids { get; } = new();
 
-    public ContentPool Content { get; } = new(PoolBytesOf(options));
+    public ContentPool Content { get; } = new(PoolBytesOf(options), MemoryBudget.OfProcess.Growth);
 
     public ILogger WorkerLog { get; } = logs.CreateLogger("Ambry.Host.Workers");
 
@@ -50,9 +50,15 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     public void Drive(string name, Func<CancellationToken, ValueTask<int>> runOnce, LoopInterval interval) =>
         Lifetime.Drive(name, runOnce, interval, Time, WorkerLog);
 
-    /// <summary>`ambry dev` keeps 1.5 times its budget, because allocations do not fill the slabs completely.</summary>
+    private static MemoryBudget MemoryOf(ServerOptions options) =>
+        MemoryBudget.OfProcess with { Disks = options.DiskSet?.Folders.Count ?? 0 };
+
+    /// <summary>
+    /// `ambry dev` keeps 1.5 times its budget, because allocations do not fill the slabs completely. A node learns its
+    /// disks from the map later, so its pool allows for the most; it keeps only slabs that were needed.
+    /// </summary>
     private static long PoolBytesOf(ServerOptions options) => options.IsDev
-        ? (options.RouterMemoryBytes * 3 / 2) + (options.DiskSet is null ? 0 : PeerContentBytes)
-        : (options.Node is null ? 0 : PeerContentBytes)
+        ? (options.RouterMemoryBytes * 3 / 2) + (options.DiskSet is null ? 0 : MemoryOf(options).PeerContentBytes)
+        : (options.Node is null ? 0 : (MemoryOf(options) with { Disks = int.MaxValue }).PeerContentBytes)
             + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0);
 }

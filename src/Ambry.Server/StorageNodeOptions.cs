@@ -49,6 +49,16 @@ public sealed class StorageNodeOptions
     /// <summary>Entries of an index segment; fewer only in tests.</summary>
     internal int IndexRollEntries { get; set; } = 10_000;
 
+    /// <summary>Raises the limits on work in flight for a large machine, and returns these options.</summary>
+    public StorageNodeOptions Multiply(int factor)
+    {
+        RequestsInFlightMax *= factor;
+        BytesInFlightMax *= factor;
+        ReplicationRequestsInFlightMax *= factor;
+        ReplicationBytesInFlightMax *= factor;
+        return this;
+    }
+
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(SegmentBytesMax, SegmentBytesMin);

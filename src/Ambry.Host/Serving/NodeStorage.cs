@@ -23,8 +23,10 @@ internal sealed class NodeStorage(NodeContext node, ClusterMapStore maps, NodeFe
         MountRegister? mounts = _options.IsDev ? null : await MountRegister.OpenAsync(dataFolder, node.Ids, token);
         ClusterView first = maps.Live.Current;
         fence.Content.Begin(first, fence.Metadata);
+        int disks = first.ReplicasOf(_options.Node!.Value).DistinctBy(replica => replica.MountPath).Count();
+        StorageNodeOptions limits = ToStorageOptions().Multiply((node.Memory with { Disks = disks }).Growth);
         var setup = new StorageNodeSetup(
-            first, _options.Node!.Value, ToStorageOptions(), node.Ids, node.Time, node.Logs.CreateLogger<StorageNode>())
+            first, _options.Node.Value, limits, node.Ids, node.Time, node.Logs.CreateLogger<StorageNode>())
         {
             Meters = node.Meters,
             Pool = node.Content,

@@ -226,7 +226,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 
         await (isMember ? OpenMetadataAsync(layer(disk), fence, token) : Task.CompletedTask);
         await fence.AdvanceFromAsync(MetadataStore, Storage, token);
-        _network?.Listen(Storage, MetadataStore.Member, () => Maps.Live.Current.NodeCount);
+        _network?.Listen(Storage, MetadataStore.Member, () => Maps.Live.Current.NodeCount, Storage?.Disks.Count ?? 0);
         FollowSettings();
         await OpenServicesAsync(token);
     }
@@ -431,7 +431,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
         (null, _) => LocalClient(),
         (_, null) => _network.Client,
         _ => new LocalFirstPeerClient(
-            Storage.Id, LocalClient(), _network.Client, _node.Content, NodeContext.PeerContentBytes, _node.Time),
+            Storage.Id, LocalClient(), _network.Client, _node.Content, _node.Memory.PeerContentBytes, _node.Time),
     };
 
     private IReplicationClient ReplicationClient() =>

@@ -14,8 +14,8 @@ public sealed class PeerListener : IAsyncDisposable
     /// <summary>Linux's default maximum. Members connect once for each shard when they start.</summary>
     private const int Backlog = 4096;
 
-    /// <summary>Two small and two bulk connections each for blobs and for metadata, and two for audits.</summary>
-    private const int ConnectionsPerNode = 10;
+    /// <summary>Two small and the bulk connections each for blobs and for metadata, and two for audits.</summary>
+    private const int ConnectionsPerNode = (2 * (2 + TcpPeerClientOptions.BulkConnectionsMax)) + 2;
 
     /// <summary>The timeout resolution, and how often a drain checks for completion.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(100);

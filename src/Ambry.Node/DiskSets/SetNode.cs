@@ -226,7 +226,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
             new InProcessPeerClient(_ => Storage),
             new InProcessPeerClient(_ => _content?.Stall >= StallMax ? null : Storage),
             _node.Content,
-            Math.Max(CopyBytesMin, NodeContext.PeerContentBytes / _set.Roster.Disks.Count),
+            Math.Max(CopyBytesMin, _node.Memory.PeerContentBytes / _set.Roster.Disks.Count),
             _node.Time);
     }
 
@@ -251,6 +251,8 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
                     {
                         ShardCount = roster.Shards > 0 ? roster.Shards : options.ShardCount,
                         CacheBytes = options.CacheBytes / sharers,
+                        CacheGrowthBytes = options.CacheGrowthBytes / sharers,
+                        MemtableGrowthBytes = 0,
                         MemoryShare = Math.Max(options.MemoryShare / sharers, Math.Min(options.MemoryShare, 0.125)),
                         Workers = _node.Lifetime.Workers,
                     },

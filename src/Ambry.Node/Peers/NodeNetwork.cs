@@ -22,8 +22,13 @@ internal sealed class NodeNetwork
         {
             Pool = node.Content,
         };
-        var options =
-            new TcpPeerClientOptions { Tls = identity.Tls, Secrets = identity.Secrets, Routes = node.Options.Routes };
+        var options = new TcpPeerClientOptions
+        {
+            Tls = identity.Tls,
+            Secrets = identity.Secrets,
+            Routes = node.Options.Routes,
+            BulkConnections = node.Memory.BulkConnections,
+        };
         Client = node.Lifetime.Own(new TcpPeerClient(Timeouts.Apply(options), _services));
     }
 
@@ -48,18 +53,22 @@ internal sealed class NodeNetwork
 
     /// <summary>Starts serving peers, if the node has an address for them.</summary>
     /// <exception cref="StartupException">The address cannot be used.</exception>
-    public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
+    public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount, int disks)
     {
         if (_node.Options.PeerListen is { } listen)
         {
-            Listen(_node, listen, blobs, metadata, nodeCount);
+            Listen(_node, listen, blobs, metadata, nodeCount, _node.Memory with { Disks = disks });
         }
     }
 
     /// <summary>Serves the peers of one disk of a set at the S3 listener's host, until that disk closes.</summary>
     /// <exception cref="StartupException">The address cannot be used.</exception>
-    public void ListenFor(NodeContext disk, IPeerService blobs, IMetadataService metadata, Func<int> nodeCount) =>
-        Listen(disk, new(disk.Options.S3!.Listen.Host, disk.Options.Node!.Value.Port), blobs, metadata, nodeCount);
+    public void ListenFor(NodeContext disk, IPeerService blobs, IMetadataService metadata, Func<int> nodeCount)
+    {
+        // Each disk has a listener, so each gets the limits of a small machine.
+        var listen = new ListenAddress(disk.Options.S3!.Listen.Host, disk.Options.Node!.Value.Port);
+        Listen(disk, listen, blobs, metadata, nodeCount, new MemoryBudget(_node.Memory.HeapBytes));
+    }
 
     public ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token) =>
         Client.GetReportAsync(node, hasDetails, token);
@@ -72,7 +81,12 @@ internal sealed class NodeNetwork
         Task.WhenAll(_listeners.Keys.Select(listener => listener.DrainAsync(CancellationToken.None)));
 
     private void Listen(
-        NodeContext owner, ListenAddress listen, IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount)
+        NodeContext owner,
+        ListenAddress listen,
+        IPeerService? blobs,
+        IMetadataService? metadata,
+        Func<int> nodeCount,
+        MemoryBudget memory)
     {
         PeerListenerOptions options = Timeouts.Apply(new PeerListenerOptions
         {
@@ -80,7 +94,7 @@ internal sealed class NodeNetwork
             Tls = _identity.Tls,
             Secrets = _identity.Secrets,
             Node = owner.Options.Node,
-            MaxBytesInFlight = NodeContext.PeerContentBytes,
+            MaxBytesInFlight = memory.PeerContentBytes,
             NodeCount = nodeCount,
             Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
             Auditor = (json, token) => Auditor?.Invoke(json, token) ?? Task.FromResult(new PeerReport(PeerError.Busy)),

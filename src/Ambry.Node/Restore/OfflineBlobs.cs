@@ -138,7 +138,7 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
         IPeerClient client = network is null ? local
             : storage is null ? network.Client
             : new LocalFirstPeerClient(
-                storage.Id, local, network.Client, _node.Content, NodeContext.PeerContentBytes, _node.Time);
+                storage.Id, local, network.Client, _node.Content, _node.Memory.PeerContentBytes, _node.Time);
         Router = new BlobRouter(
             maps.Live, client, new RouterOptions(), _node.Ids, _node.Time, NullLogger<BlobRouter>.Instance);
         _own = new ClusterBlobListing(maps.Live, local);

@@ -46,6 +46,9 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
     public string[]? CommandLine { get; set; }
 
+    /// <summary>Whether to start `ambry` itself, and not `dotnet ambry.dll`.</summary>
+    public bool UsesExecutable { get; set; }
+
     /// <summary>Everything the process said on both streams so far.</summary>
     public OutputLog Output { get; } = new();
 
@@ -111,7 +114,7 @@ public sealed class AmbryProcess : IAsyncDisposable
 
     private void Launch(string[] moreWords)
     {
-        var start = new ProcessStartInfo("dotnet")
+        var start = new ProcessStartInfo(UsesExecutable ? Path.Combine(AppContext.BaseDirectory, "ambry") : "dotnet")
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -126,7 +129,7 @@ public sealed class AmbryProcess : IAsyncDisposable
             "--domain", Domain,
         ];
         string[] words = [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), .. CommandLine ?? dev, .. moreWords];
-        foreach (string word in words)
+        foreach (string word in words.Skip(UsesExecutable ? 1 : 0))
         {
             start.ArgumentList.Add(word);
         }
