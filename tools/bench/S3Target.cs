@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace Ambry.Bench;
 
 /// <summary>Where requests go, and the keys that sign them.</summary>
@@ -7,6 +9,25 @@ internal sealed record S3Target(Uri Endpoint, string AccessKey, string SecretKey
     /// <exception cref="InvalidOperationException">One is not set.</exception>
     public static S3Target FromEnvironment(Uri endpoint) => new(
         endpoint, Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"), Variable("AWS_REGION"));
+
+    /// <summary>The file with the certificate of a server that the benchmark started with TLS.</summary>
+    public string? Certificate { get; init; }
+
+    public SocketsHttpHandler CreateHandler()
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        if (Certificate is not null)
+        {
+            var policy = handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            policy.CustomTrustStore.ImportFromPemFile(Certificate);
+        }
+
+        return handler;
+    }
 
     public HeaderSigner ToSigner() => new(AccessKey, SecretKey, Region, Endpoint.Authority);
 

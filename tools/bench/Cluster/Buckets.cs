@@ -27,7 +27,7 @@ internal static class Buckets
     private static async Task SendAsync(
         S3Target target, HttpMethod method, string path, HttpContent? content, CancellationToken token)
     {
-        using var handler = new SocketsHttpHandler { UseProxy = false };
+        using var handler = target.CreateHandler();
         using var http = new HttpMessageInvoker(handler);
         using var request = new HttpRequestMessage(method, new Uri(target.Endpoint, path)) { Content = content };
         target.ToSigner().Sign(

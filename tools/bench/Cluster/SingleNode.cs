@@ -33,6 +33,9 @@ internal sealed class SingleNode : IAsyncDisposable
     /// <summary>The time from process start until it reported ready.</summary>
     public TimeSpan Start { get; }
 
+    /// <summary>Whether disposing leaves the folder.</summary>
+    public bool KeepsFolder { get; set; }
+
     public int ProcessId => _process.Id;
 
     /// <summary>The executable of a source tree's Release build.</summary>
@@ -92,7 +95,10 @@ internal sealed class SingleNode : IAsyncDisposable
         if (!_isStopped)
         {
             await StopAsync("TERM");
-            Directory.Delete(_folder, recursive: true);
+            if (!KeepsFolder)
+            {
+                Directory.Delete(_folder, recursive: true);
+            }
         }
     }
 }

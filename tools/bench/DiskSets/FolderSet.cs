@@ -49,19 +49,6 @@ internal sealed class FolderSet(string name, string program, string folder, para
         _server = null;
     }
 
-    private PeerProcess Start()
-    {
-        int port = LocalCluster.FreePort();
-        return _server = new PeerProcess(
-            folder,
-            port,
-            [program, "server", $"{folder}/data{{1...{Count}}}", "--address", $"127.0.0.1:{port}", .. options],
-            ("MINIO_ROOT_USER", PeerProcess.AccessKey),
-            ("MINIO_ROOT_PASSWORD", PeerProcess.SecretKey),
-            ("MINIO_BROWSER", "off"),
-            ("MINIO_UPDATE", "off"),
-
-            // MinIO otherwise refuses folders on the root file system.
-            ("MINIO_CI_CD", "on"));
-    }
+    private PeerProcess Start() =>
+        _server = Minio.Start(program, folder, LocalCluster.FreePort(), [$"{folder}/data{{1...{Count}}}", .. options]);
 }

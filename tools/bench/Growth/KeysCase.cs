@@ -5,9 +5,10 @@ using Ambry.Bench.S3;
 namespace Ambry.Bench.Growth;
 
 /// <summary>
-/// A bucket of many small objects beside one with a tenth of them, each in its own process, in alternating rounds.
+/// A bucket of many small objects beside one with a tenth of them, each in its own process.
 /// </summary>
-internal sealed class KeysCase : IS3Case
+/// <param name="kept">A folder that keeps the stores between runs; null for new ones.</param>
+internal sealed class KeysCase(string? kept = null) : IS3Case
 {
     private const string Folder = "keys";
     private const int BodyBytes = 100;
@@ -25,16 +26,11 @@ internal sealed class KeysCase : IS3Case
         Store[] stores = [new(sizes[0], small), new(sizes[1], large)];
         await CompareAsync(context, stores, new("LIST 1,000 after a random key", 1), Listing.PageAfter, token);
         await CompareAsync(context, stores, new("GET of a random key", 32), path => new Ask("GET", path), token);
-        var overwrites = new LoadShape("PUT over a random key", 32, BodyBytes);
-        await CompareAsync(context, stores, overwrites, path => new Ask("PUT", path), token);
-        foreach (var store in stores)
-        {
-            await RunAsync(context, store, overwrites, path => new Ask("PUT", path), context.Rounds + 1, token);
-            double resident = ProcessUse.Of(store.Node.ProcessId).ResidentMebibytes;
-            await store.Node.StopAsync("KILL");
-            context.Report.Add(Name, $"{store.Keys:N0} keys, resident under load", "MiB", [resident]);
-            await RestartAsync(context, store.Keys, token);
-        }
+        LoadRow[] rows =
+            [await OverwriteAsync(context, stores[0], token), await OverwriteAsync(context, stores[1], token)];
+        Report(context, rows);
+        double[] requests = [.. rows.Select(row => row.Samples.Sum(sample => sample.Result.Requests))];
+        context.Report.Add(Name, "the same over all rounds", "×", [requests[1] / requests[0]], Target.Above(0.8));
     }
 
     private static async Task<LoadRow> RunAsync(
@@ -47,18 +43,70 @@ internal sealed class KeysCase : IS3Case
         return (await S3Loads.RunAsync(context with { Rounds = 1, Loads = [] }, load, [.. asks], token, subject))[0];
     }
 
+    /// <summary>After a start, compaction scans the whole index once. Waits for ten minutes at most.</summary>
+    private static async Task WaitUntilIdleAsync(SingleNode node, CancellationToken token)
+    {
+        var (step, used) = (TimeSpan.FromSeconds(2), TimeSpan.MaxValue);
+        for (int turn = 0; turn < 300 && used > step / 5; turn++)
+        {
+            var before = ProcessUse.Of(node.ProcessId).Processor;
+            await Task.Delay(step, token);
+            used = ProcessUse.Of(node.ProcessId).Processor - before;
+        }
+    }
+
     private static int HashOf(string name) => name.Sum(letter => letter) * 1000;
+
+    /// <summary>
+    /// A flush follows its writes by up to a minute. So the rounds are long and do not alternate, and the store is
+    /// gone before the next one begins.
+    /// </summary>
+    private async Task<LoadRow> OverwriteAsync(S3Context context, Store store, CancellationToken token)
+    {
+        var load = new LoadShape("PUT over a random key", 32, BodyBytes);
+        var all = new LoadRow(load.Name, $"{store.Keys:N0} keys", load.Connections);
+        var timed = context with { Length = context.WarmUp * 4 / 3 };
+        for (int round = 0; round <= context.Rounds; round++)
+        {
+            var row = await RunAsync(timed, store, load, path => new Ask("PUT", path), round, token);
+            all.Samples.AddRange(round == 0 ? [] : row.Samples);
+        }
+
+        double resident = ProcessUse.Of(store.Node.ProcessId).ResidentMebibytes;
+        await store.Node.StopAsync("KILL");
+        context.Report.Add(Name, $"{store.Keys:N0} keys, resident under load", "MiB", [resident]);
+        await RestartAsync(context, store.Keys, token);
+        return all;
+    }
+
+    private string FolderOf(S3Context context, int keys) => Path.Combine(kept ?? context.Folder, $"{Name}-{keys}");
+
+    private async Task<SingleNode> StartAsync(S3Context context, int keys, CancellationToken token)
+    {
+        var node = await SingleNode.StartAsync(context.Binary, FolderOf(context, keys), token);
+        node.KeepsFolder = kept is not null;
+        return node;
+    }
 
     private async Task<SingleNode> FillAsync(S3Context context, int keys, CancellationToken token)
     {
-        var node = await context.StartAsync($"{Name}-{keys}", token);
+        var node = await StartAsync(context, keys, token);
+        string mark = $"{FolderOf(context, keys)}.filled";
         try
         {
+            if (File.Exists(mark))
+            {
+                await WaitUntilIdleAsync(node, token);
+                return node;
+            }
+
+            await Buckets.CreateAsync(node.Target, S3Context.Bucket, token);
             long start = TimeProvider.System.GetTimestamp();
             var paths = Enumerable.Range(0, keys).Select(number => Names.Of(Folder, number));
             await Filling.PutAsync(node.Target, paths, S3Loads.Content(BodyBytes), token, connections: 256);
             double seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
             context.Report.Add(Name, $"{keys:N0} keys, put one by one", "/s", [keys / seconds]);
+            await File.WriteAllTextAsync(mark, "", token);
             return node;
         }
         catch
@@ -77,19 +125,25 @@ internal sealed class KeysCase : IS3Case
         {
             for (int i = 0; i < stores.Length; i++)
             {
-                var row = await RunAsync(context, stores[i], load, askFor, round, token);
+                var timed = round == 0 && load.Connections > 1 ? context with { Length = context.WarmUp } : context;
+                var row = await RunAsync(timed, stores[i], load, askFor, round, token);
                 rows[i].Samples.AddRange(round == 0 ? [] : row.Samples);
             }
         }
 
+        Report(context, rows);
+    }
+
+    private void Report(S3Context context, LoadRow[] rows)
+    {
         context.Loads.AddRange(rows);
-        context.Report.Add(
-            Name, $"{load.Name}, {rows[1].Server} / {rows[0].Server}", "×", Comparison.Ratios(rows[1], rows[0]));
+        string figure = $"{rows[0].Load}, {rows[1].Server} / {rows[0].Server}";
+        context.Report.Add(Name, figure, "×", Comparison.Ratios(rows[1], rows[0]), Target.Above(0.8));
     }
 
     private async Task RestartAsync(S3Context context, int keys, CancellationToken token)
     {
-        await using var node = await SingleNode.StartAsync(context.Binary, context.NewFolder($"{Name}-{keys}"), token);
+        await using var node = await StartAsync(context, keys, token);
         context.Report.Add(Name, $"{keys:N0} keys, start after kill -9", "s", [node.Start.TotalSeconds]);
         long start = TimeProvider.System.GetTimestamp();
         int listed = await Listing.CountAsync(node.Target, S3Context.Bucket, token);

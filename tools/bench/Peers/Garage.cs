@@ -2,7 +2,7 @@ using Ambry.Bench.Cluster;
 
 namespace Ambry.Bench.Peers;
 
-internal sealed class Garage : IPeer
+internal sealed class Garage(int copies = 1) : IPeer
 {
     public string Name => "Garage";
 
@@ -23,7 +23,7 @@ internal sealed class Garage : IPeer
             $"""
             metadata_dir = "{folder}/meta"
             data_dir = "{folder}/data"
-            replication_factor = 1
+            replication_factor = {copies}
             data_fsync = {syncs}
             metadata_fsync = {syncs}
             rpc_bind_addr = "{peers}"
@@ -42,16 +42,29 @@ internal sealed class Garage : IPeer
 
     public async Task PrepareAsync(PeerProcess server, string folder, bool isSynced, CancellationToken token)
     {
-        Task<string> RunAsync(params string[] arguments) =>
+        await ConnectAsync([(server, folder)], token);
+        await server.CreateBucketAsync(token);
+    }
+
+    /// <summary>Makes a cluster of started nodes, each in a zone of its own, that accepts the keys.</summary>
+    public async Task ConnectAsync(IReadOnlyList<(PeerProcess Server, string Folder)> nodes, CancellationToken token)
+    {
+        Task<string> RunAsync(string folder, params string[] arguments) =>
             PeerProcess.RunAsync([Program, "-c", ConfigurationOf(folder), .. arguments], token);
 
-        await server.RetryAsync(() => RunAsync("status"), token);
-        string node = (await RunAsync("node", "id", "-q")).Split('@')[0];
-        await RunAsync("layout", "assign", "-z", "one", "-c", "100G", node);
-        await RunAsync("layout", "apply", "--version", "1");
-        await RunAsync("key", "import", "--yes", PeerProcess.AccessKey, PeerProcess.SecretKey);
-        await RunAsync("key", "allow", "--create-bucket", PeerProcess.AccessKey);
-        await server.CreateBucketAsync(token);
+        string first = nodes[0].Folder;
+        foreach (var (server, folder) in nodes)
+        {
+            await server.RetryAsync(() => RunAsync(folder, "status"), token);
+            string address = (await RunAsync(folder, "node", "id", "-q")).Trim();
+            string id = address.Split('@')[0];
+            await (folder == first ? Task.CompletedTask : RunAsync(first, "node", "connect", address));
+            await server.RetryAsync(() => RunAsync(first, "layout", "assign", "-z", id[..8], "-c", "100G", id), token);
+        }
+
+        await RunAsync(first, "layout", "apply", "--version", "1");
+        await RunAsync(first, "key", "import", "--yes", PeerProcess.AccessKey, PeerProcess.SecretKey);
+        await RunAsync(first, "key", "allow", "--create-bucket", PeerProcess.AccessKey);
     }
 
     private static string ConfigurationOf(string folder) => Path.Combine(folder, "garage.toml");

@@ -25,6 +25,8 @@ internal sealed class PeerProcess : IAsyncDisposable
             WorkingDirectory = folder,
         };
         start.Environment["HOME"] = folder;
+        start.Environment.Remove("AMBRY_ACCESS_KEY");
+        start.Environment.Remove("AMBRY_SECRET_KEY");
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;
@@ -34,9 +36,13 @@ internal sealed class PeerProcess : IAsyncDisposable
         Target = new S3Target(new Uri($"http://127.0.0.1:{port}"), AccessKey, SecretKey, Region);
     }
 
-    public S3Target Target { get; }
+    public S3Target Target { get; private set; }
 
     public int ProcessId => _process.Id;
+
+    /// <summary>Makes <see cref="Target"/> use TLS and trust the server's certificate.</summary>
+    public void UseTls(string certificate) =>
+        Target = Target with { Endpoint = new Uri($"https://{Target.Endpoint.Authority}"), Certificate = certificate };
 
     /// <summary>Runs a command to its end and returns its output.</summary>
     /// <exception cref="InvalidOperationException">It failed.</exception>

@@ -11,6 +11,9 @@ internal sealed class PeersCase : IS3Case
 {
     private static readonly IPeer[] Peers = [new Minio(), new SeaweedFs(), new Garage()];
 
+    private static readonly Dictionary<string, int> AllocationTargets =
+        new() { ["GET 4 KiB"] = 2_000, ["PUT 4 KiB"] = 8_000 };
+
     public string Name => "peers";
 
     public async Task RunAsync(S3Context context, CancellationToken token)
@@ -124,6 +127,12 @@ internal sealed class PeersCase : IS3Case
     {
         await Comparison.OptimizeAsync(context, load, stores[0], token);
         var rows = await Comparison.RunAsync(context, load, [.. stores, .. files], token);
+        if (AllocationTargets.TryGetValue(load.Shape.Name, out int bytes))
+        {
+            var allocated = rows[0].Samples.Select(sample => sample.Allocated);
+            context.Report.Add(Name, $"{load.Shape.Name}, allocated", "bytes", allocated, Target.Below(bytes));
+        }
+
         if (rows.Take(stores.Length).Skip(1).MaxBy(row => row.PerSecond) is { } best)
         {
             context.Report.Add(

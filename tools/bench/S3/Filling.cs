@@ -31,7 +31,8 @@ internal static class Filling
         CancellationToken token)
     {
         var signer = target.ToSigner();
-        using var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections, UseProxy = false };
+        using var handler = target.CreateHandler();
+        handler.MaxConnectionsPerServer = connections;
         using var http = new HttpMessageInvoker(handler);
         var options = new ParallelOptions { MaxDegreeOfParallelism = connections, CancellationToken = token };
         int done = 0;

@@ -31,7 +31,7 @@ internal static class S3Command
 
     private static readonly Option<string?> Baseline = new("--baseline")
     {
-        Description = "Another ambry, such as an earlier commit's, for the cases 'baseline' and 'access-log'.",
+        Description = "Another ambry, such as an earlier commit's, for the cases that compare builds.",
     };
 
     private static readonly Option<double> Seconds = new("--seconds")
@@ -55,6 +55,11 @@ internal static class S3Command
     {
         Description = "Objects of the case 'keys'.",
         DefaultValueFactory = _ => 10_000_000,
+    };
+
+    private static readonly Option<string?> Stores = new("--stores")
+    {
+        Description = "A folder that keeps the filled stores of the case 'keys' for later runs.",
     };
 
     private static readonly Option<int> Gigabytes = new("--gigabytes")
@@ -90,15 +95,32 @@ internal static class S3Command
 
     public static Command CreatePeers()
     {
-        var command = new Command("peers", "One process beside MinIO, SeaweedFS, Garage and nginx. Needs wrk.")
+        var only = BenchOptions.Only(["peers", "tls", "cluster", "first", "encryption", "sync", "keys"]);
+        var command = new Command("peers", "Ambry beside MinIO, SeaweedFS, Garage and nginx. Needs wrk.")
         {
-            Dir, Binary, Quick, Rounds, Seconds, OneCore, Json,
+            Dir, Binary, Baseline, Quick, only, Rounds, Seconds, OneCore, GrownKeys, Stores, Json,
         };
-        command.SetAction((parsed, token) => RunAsync(
-            [new PeersCase()],
-            ContextOf(parsed) with { IsOneCore = parsed.GetValue(OneCore) },
-            parsed.GetValue(Json),
-            token));
+        command.SetAction((parsed, token) =>
+        {
+            bool quick = parsed.GetValue(Quick);
+            IS3Case[] cases =
+            [
+                new PeersCase(), new SecureCase(), new NodesCase(), new FirstSecondsCase(), new EncryptionCase(),
+                new SyncCase(quick ? 20 : 600), new KeysCase(parsed.GetValue(Stores)),
+            ];
+            var context = ContextOf(parsed) with
+            {
+                IsOneCore = parsed.GetValue(OneCore),
+                Keys = quick ? 20_000 : parsed.GetValue(GrownKeys),
+                Baseline = parsed.GetValue(Baseline) is { } baseline ? Path.GetFullPath(baseline) : null,
+            };
+            string[]? names = context.IsOneCore ? ["peers"] : parsed.GetValue(only);
+            return RunAsync(
+                cases.Where(one => names is not [_, ..] || names.Contains(one.Name)),
+                context,
+                parsed.GetValue(Json),
+                token);
+        });
         return command;
     }
 
@@ -175,6 +197,11 @@ internal static class S3Command
             {
                 Console.Error.WriteLine($"{one.Name}:");
                 await one.RunAsync(context, token);
+            }
+
+            foreach (var row in context.Loads.Where(row => row.Samples.Exists(sample => sample.Result.Errors > 0)))
+            {
+                context.Report.Note($"{row.Load} had errors at {row.Server}, so its rate and ratios are not valid.");
             }
 
             context.Report.Note($"Load average at the end: {Machine.Load()}.");

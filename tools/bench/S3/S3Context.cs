@@ -20,6 +20,11 @@ internal sealed record S3Context(
     /// <summary>Another `ambry` to compare with.</summary>
     public string? Baseline { get; init; }
 
+    /// <summary>The measured build, and the baseline if there is one.</summary>
+    public (string Name, string Binary)[] Builds => Baseline is { } baseline
+        ? [("ambry", Binary), ("baseline", baseline)]
+        : [("ambry", Binary)];
+
     /// <summary>How long a load runs before the runtime has optimized its code.</summary>
     public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(15);
 
@@ -57,6 +62,9 @@ internal sealed record Subject(string Name, Uri Endpoint, int ProcessId, UrlSign
 {
     /// <summary>The admin listener that reports allocations; null for other servers.</summary>
     public Uri? Admin { get; init; }
+
+    /// <summary>The user who sends <see cref="SdkRequests"/> in place of presigned URLs.</summary>
+    public S3Target? SdkUser { get; init; }
 
     /// <summary>The processes behind a gateway.</summary>
     public IReadOnlyList<int> Nodes { get; init; } = [];

@@ -14,7 +14,6 @@ internal static class S3Loads
         params Subject[] subjects)
     {
         string folder = context.NewFolder("load");
-        await File.WriteAllBytesAsync(BodyOf(folder), Content(load.BodyBytes), token);
         LoadRow[] rows = [.. subjects.Select(subject => new LoadRow(load.Name, subject.Name, load.Connections))];
         for (int round = 0; round < context.Rounds; round++)
         {
@@ -22,7 +21,7 @@ internal static class S3Loads
             {
                 // A server that does not sync would leave its writes to the next one's round.
                 await (load.BodyBytes > 0 && subjects.Length > 1 ? Tools.SyncAsync(token) : Task.CompletedTask);
-                rows[i].Samples.Add(await RunAsync(context, subjects[i], load.Connections, asks, folder, token));
+                rows[i].Samples.Add(await RunAsync(context, subjects[i], load, asks, folder, token));
             }
         }
 
@@ -43,19 +42,22 @@ internal static class S3Loads
     private static async Task<LoadSample> RunAsync(
         S3Context context,
         Subject subject,
-        int connections,
+        LoadShape load,
         IReadOnlyList<Ask> asks,
         string folder,
         CancellationToken token)
     {
         string targets = Path.Combine(folder, "targets");
-        await File.WriteAllLinesAsync(targets, asks.Select(ask => Line(subject, ask)), token);
+        byte[] content = Content(load.BodyBytes);
+        var sdk = subject.SdkUser is { } user ? new SdkRequests(user, content) : null;
+        await File.WriteAllBytesAsync(BodyOf(folder), sdk?.Body ?? content, token);
+        await File.WriteAllLinesAsync(targets, asks.Select(ask => Line(subject, sdk, ask)), token);
         using var admin = subject.Admin is { } endpoint ? new NodeAdmin(endpoint) : null;
         double allocated = await AllocatedAsync(admin, token);
         var before = ProcessUse.Of(subject.ProcessId);
         double nodesBefore = MicrosecondsOf(subject.Nodes);
         var result = await Wrk.RunAsync(
-            subject.Endpoint, targets, BodyOf(folder), connections, context.Length, token);
+            subject.Endpoint, targets, BodyOf(folder), load.Connections, context.Length, token);
         var after = ProcessUse.Of(subject.ProcessId);
         long requests = Math.Max(1, result.Requests);
         return new LoadSample(
@@ -74,10 +76,12 @@ internal static class S3Loads
 
     private static string BodyOf(string folder) => Path.Combine(folder, "body");
 
-    private static string Line(Subject subject, Ask ask)
+    private static string Line(Subject subject, SdkRequests? sdk, Ask ask)
     {
         string unsigned = ask.Query.Length == 0 ? ask.Path : $"{ask.Path}?{ask.Query}";
-        return $"{ask.Method} {subject.Signer?.Sign(ask.Method, ask.Path, ask.Query) ?? unsigned}";
+        return sdk is null
+            ? $"{ask.Method} {subject.Signer?.Sign(ask.Method, ask.Path, ask.Query) ?? unsigned}"
+            : string.Join('\t', [$"{ask.Method} {unsigned}", .. sdk.HeadersOf(ask)]);
     }
 }
 

@@ -8,7 +8,8 @@ internal static class Wrk
 {
     // A single request is built once. Each of many PUTs begins its body with its own number, because some servers store
     // equal content only once. Joining a head and a megabyte would cost wrk more than sending them, so head and number
-    // are written into one string in place. wrk copies that string before it asks for the next.
+    // are written into one string in place. wrk copies that string before it asks for the next. A request with
+    // headers of its own has a checksum, so its body stays as it is.
     private const string Script = """
         local ffi = require("ffi")
         local heads, index, requests = {}, 0, {}
@@ -21,13 +22,14 @@ internal static class Wrk
         end
 
         function init(args)
-          local body = read(BODY)
+          local body, numbered = read(BODY), 0
           for line in io.lines(TARGETS) do
-            local method, target = line:match("^(%u+) (.+)$")
+            local method, target, headers = line:match("^(%u+) ([^\t]+)(.*)$")
             local put = method == "PUT"
             local length = put and ("Content-Length: " .. #body .. "\r\n") or ""
             wrk.method, wrk.path, wrk.body = method, target, put and body or nil
-            local host = "Host: " .. wrk.headers["Host"] .. "\r\n"
+            local host = "Host: " .. wrk.headers["Host"] .. headers:gsub("\t", "\r\n") .. "\r\n"
+            numbered = headers == "" and #body or 0
             heads[#heads + 1] = { method .. " " .. target .. " HTTP/1.1\r\n" .. host .. length .. "\r\n", put }
           end
 
@@ -42,7 +44,7 @@ internal static class Wrk
 
               sent = sent + 1
               requests[#head] = requests[#head] or string.rep(" ", #head) .. body
-              local start = head .. string.format("%016.0f", sent):sub(1, #body)
+              local start = head .. string.format("%016.0f", sent):sub(1, numbered)
               ffi.copy(ffi.cast("char *", requests[#head]), start, #start)
               return requests[#head]
             end
@@ -58,7 +60,7 @@ internal static class Wrk
         """;
 
     /// <summary>Sends the requests of a file in turn, again from the first after the last.</summary>
-    /// <param name="targets">A line each: method, path and query.</param>
+    /// <param name="targets">A line each: method, path and query, and any headers behind tabs.</param>
     /// <param name="body">The file with the body of each PUT.</param>
     public static async Task<WrkResult> RunAsync(
         Uri endpoint, string targets, string body, int connections, TimeSpan length, CancellationToken token)
