@@ -6,12 +6,12 @@ import { run } from "../node/checks.mjs";
 import { browser, card, checkPages, click, inspect, newPage, see, signIn, submit, visit } from "./browser.mjs";
 import { allow, policy, s3 } from "./store.mjs";
 
-const { COMPAT_ROOT, COMPAT_ADMIN_PORT, VARNISH_PORT } = process.env;
+const { COMPAT_AMBRYCTL, COMPAT_ADMIN_PORT, VARNISH_PORT } = process.env;
 const admin = `127.0.0.1:${COMPAT_ADMIN_PORT}`;
 const cache = `endpoint=http://127.0.0.1:${VARNISH_PORT}`;
 const ODD = "a (1)+é.html";
 const ctl = (...words) =>
-    execFileSync(`${COMPAT_ROOT}/tools/ambryctl/bin/Release/net10.0/ambryctl`, [...words, "--admin", admin], {
+    execFileSync(COMPAT_AMBRYCTL, [...words, "--admin", admin], {
         encoding: "utf8",
         stdio: "pipe",
     });

@@ -5,7 +5,7 @@ run_feed_suite() {
   [ -z "${COMPAT_EXTERNAL:-}" ] || { echo "skip $1: it starts its own servers"; exit 0; }
   [ -n "${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q -clp:NoSummary >&2 || exit 1
   AMBRY=$(server_binary)
-  export AMBRY AMBRYCTL=$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl PYTHONPATH=$PYTHONPATH:$COMPAT_HERE/import
+  export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL PYTHONPATH=$PYTHONPATH:$COMPAT_HERE/import
   { mkdir "$COMPAT_SCRATCH/feed-$1" && cd "$COMPAT_SCRATCH/feed-$1"; } || exit 1
   exec "$PYTHON" -u "$COMPAT_HERE/feed" "$1"
 }

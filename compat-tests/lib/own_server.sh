@@ -10,4 +10,4 @@ server_use_tls || exit 1
 trap server_stop EXIT
 [ -n "${COMPAT_BINARY:-}${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q >&2
 
-ctl() { "$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl" "$@" --admin "127.0.0.1:$COMPAT_ADMIN_PORT"; }
+ctl() { "$COMPAT_AMBRYCTL" "$@" --admin "127.0.0.1:$COMPAT_ADMIN_PORT"; }

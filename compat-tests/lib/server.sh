@@ -82,7 +82,7 @@ cluster_start() {
   server_pick_ports
   export COMPAT_CLUSTER=$COMPAT_SCRATCH/cluster AWS_REGION=us-east-1
   "$COMPAT_ROOT/tools/local-cluster" start ${COMPAT_NO_BUILD:+--no-build} --nodes 3 --dir "$COMPAT_CLUSTER" \
-    --listen "127.0.0.1:$COMPAT_PORT" || return 1
+    ${COMPAT_PROGRAMS:+--bin "$COMPAT_PROGRAMS"} --listen "127.0.0.1:$COMPAT_PORT" || return 1
   AWS_ACCESS_KEY_ID=$(cluster_key accessKey) AWS_SECRET_ACCESS_KEY=$(cluster_key secretKey)
   export AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
 }

@@ -14,7 +14,7 @@ if ! losetup --find >/dev/null 2>&1 || ! unshare --mount --net --pid --fork --mo
 fi
 [ -n "${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q -clp:NoSummary >&2 || exit 1
 AMBRY=$(server_binary)
-export AMBRY AMBRYCTL=$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl
+export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL
 export AMBRY_ADMIN_TOKEN=compat-admin-token-of-disks
 
 # Mounts, links and servers end with these namespaces. The parts mostly wait, so they run side by side.

@@ -7,7 +7,7 @@ set -o pipefail
 need_boto3
 [ -n "${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q -clp:NoSummary >&2 || exit 1
 AMBRY=$(server_binary)
-export AMBRY AMBRYCTL=$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl
+export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL
 
 need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
 

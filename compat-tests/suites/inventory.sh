@@ -8,4 +8,4 @@ command -v duckdb >/dev/null || { echo "not ok duckdb is not installed: .ci/inst
 server_start "$PWD/data" --segment-size 8MiB || exit 1
 ctl kms create reports >&2 || exit 1
 "$PYTHON" "$COMPAT_HERE/suites/inventory_suite.py" \
-  "$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl" "127.0.0.1:$COMPAT_ADMIN_PORT"
+  "$COMPAT_AMBRYCTL" "127.0.0.1:$COMPAT_ADMIN_PORT"

@@ -78,5 +78,5 @@ server_start "$PWD/data" --scan-bytes-max 20MiB --scan-timeout 15s \
   --scanner "away=clamd://$sockets/none" --scanner "misspelt=icap://127.0.0.1:$icap_port/none" \
   --handle-listen "127.0.0.1:$handle_port" --handle-scanner socket || exit 1
 CONSOLE_URL=http://127.0.0.1:$COMPAT_ADMIN_PORT/console/ node "$COMPAT_HERE/console/scan.mjs" || exit 1
-"$PYTHON" "$COMPAT_HERE/suites/scan_suite.py" "$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl" \
+"$PYTHON" "$COMPAT_HERE/suites/scan_suite.py" "$COMPAT_AMBRYCTL" \
   "127.0.0.1:$COMPAT_ADMIN_PORT" "http://127.0.0.1:$handle_port" "${scanners[0]}"

@@ -10,7 +10,7 @@ done
 need_boto3
 [ -n "${COMPAT_NO_BUILD:-}" ] || dotnet build "$COMPAT_ROOT/tools/ambryctl" -c Release -nologo -v q -clp:NoSummary >&2 || exit 1
 AMBRY=$(server_binary)
-export AMBRY AMBRYCTL=${AMBRYCTL:-$COMPAT_ROOT/tools/ambryctl/bin/Release/net10.0/ambryctl}
+export AMBRY AMBRYCTL=${AMBRYCTL:-$COMPAT_AMBRYCTL}
 export AMBRY_ADMIN_TOKEN=compat-admin-token-of-sites PYTHONPATH=$PYTHONPATH:$COMPAT_HERE/disks:$COMPAT_HERE/import
 
 # Mounts, links and servers end with these namespaces.
