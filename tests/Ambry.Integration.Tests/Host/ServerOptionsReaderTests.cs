@@ -103,7 +103,10 @@ public sealed class ServerOptionsReaderTests
         options.S3.Tls.ShouldBeNull();
         options.S3.Gateway.LogsRequests.ShouldBeFalse();
         options.MetadataStore.ShouldBe(
-            new MetadataSettings(MetadataPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1)));
+            new MetadataSettings(MetadataPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1))
+            {
+                IsCacheFixed = true,
+            });
         options.RouterMemoryBytes.ShouldBe(32L << 20);
         options.Handle!.Accounts.Single().Containers.Single().Cacheable.ShouldBeTrue();
         options.Node.ShouldBeNull();
