@@ -160,17 +160,17 @@ internal sealed partial class BlobIndex
         {
             // One more than fits shows whether the file has a rest.
             int wanted = Math.Min(left, file.Count) + 1;
-            IndexEntry[] entries = [];
-            if (!await TryReadAsync(
-                file, async held => entries = await held.ReadSinceAsync(lsn, wanted, token), budget, token))
+            int before = target.Count;
+            if (!await TryReadAsync(file, held => held.CollectSinceAsync(lsn, wanted, target, token), budget, token))
             {
                 return null;
             }
 
-            int count = Math.Min(left, entries.Length);
-            target.AddRange(entries.AsSpan(0, count));
+            int count = Math.Min(left, target.Count - before);
+            int rest = target.Count - before - count;
+            target.RemoveRange(before + count, rest);
             left -= count;
-            coveredTo = count < entries.Length ? entries[count - 1].Lsn : file.LastLsn;
+            coveredTo = rest > 0 ? target[^1].Lsn : file.LastLsn;
             if (left == 0)
             {
                 return coveredTo;

@@ -1,28 +1,35 @@
+using System.Runtime.InteropServices;
+
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// Keeps the entries with the lowest LSNs above a start, from entries in any order. The scrubber and replication ask
-/// for a few hundred of a file's many thousands at a time. Not thread safe.
+/// Appends the entries with the lowest LSNs of a range to a list, from entries in any order. The scrubber and
+/// replication ask for a few hundred of a file's many thousands at a time. The list is also the working space, so a
+/// scan that reuses it leaves no garbage. Not thread safe.
 /// </summary>
 /// <param name="wanted">At least this many are kept, if there are that many, and fewer than twice as many.</param>
-/// <param name="expectedMax">An upper bound on the entries above the start.</param>
-internal sealed class FirstEntries(long afterLsn, int wanted, int expectedMax)
+internal sealed class FirstEntries(long afterLsn, long lastLsn, int wanted, List<IndexEntry> target)
 {
-    private long _lastLsn = long.MaxValue;
-
-    /// <summary>Unordered, and complete up to its highest LSN.</summary>
-    public List<IndexEntry> Kept { get; } = new((int)Math.Min(expectedMax, 2L * wanted));
+    private readonly int _start = target.Count;
+    private long _lastLsn = lastLsn;
 
     public bool Wants(long lsn) => lsn > afterLsn && lsn <= _lastLsn;
 
     public void Add(in IndexEntry entry)
     {
-        Kept.Add(entry);
-        if (Kept.Count == 2L * wanted)
+        target.Add(entry);
+        if (target.Count - _start == 2L * wanted)
         {
-            Kept.Sort(static (left, right) => left.Lsn.CompareTo(right.Lsn));
-            Kept.RemoveRange(wanted, wanted);
-            _lastLsn = Kept[^1].Lsn;
+            _lastLsn = Sort()[wanted - 1].Lsn;
+            target.RemoveRange(_start + wanted, wanted);
         }
+    }
+
+    /// <summary>Orders the appended entries by LSN and returns them. They are complete up to the last one.</summary>
+    public ReadOnlySpan<IndexEntry> Sort()
+    {
+        Span<IndexEntry> kept = CollectionsMarshal.AsSpan(target)[_start..];
+        kept.Sort(static (left, right) => left.Lsn.CompareTo(right.Lsn));
+        return kept;
     }
 }

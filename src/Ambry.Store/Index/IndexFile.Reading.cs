@@ -72,34 +72,29 @@ internal sealed partial class IndexFile
 
     /// <summary>All entries above an LSN, in LSN order. Reads the whole file.</summary>
     /// <exception cref="IndexDamageException">A page is damaged.</exception>
-    public ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, CancellationToken token) =>
-        ReadSinceAsync(lsn, Count, token);
+    public async ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, CancellationToken token)
+    {
+        var all = new List<IndexEntry>((int)Math.Clamp(LastLsn - lsn, 0, Count));
+        await ReadAsync(new FirstEntries(lsn, long.MaxValue, Count, all), token);
+        return [.. all];
+    }
 
     /// <summary>
-    /// The first entries above an LSN, in LSN order: all, or between once and twice the wanted number. Reads the whole
-    /// file, but holds only that many.
+    /// Adds the first entries above an LSN, in LSN order: all, or between once and twice the wanted number. Reads the
+    /// whole file, but holds only that many.
     /// </summary>
-    /// <exception cref="IndexDamageException">A page is damaged.</exception>
-    public async ValueTask<IndexEntry[]> ReadSinceAsync(long lsn, int wanted, CancellationToken token)
+    /// <exception cref="IndexDamageException">A page is damaged. The caller must discard the added entries.</exception>
+    public async ValueTask CollectSinceAsync(long lsn, int wanted, List<IndexEntry> target, CancellationToken token)
     {
-        var entries = new FirstEntries(lsn, wanted, (int)Math.Clamp(LastLsn - lsn, 0, Count));
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(PagesPerRead * IndexPage.Bytes);
-        try
+        // Even if all gaps of the file lie among the wanted entries, these end here.
+        long gaps = LastLsn - FirstLsn + 1 - Count;
+        long lastLsn = Math.Max(lsn, FirstLsn - 1) + wanted + gaps;
+        int before = target.Count;
+        await ReadAsync(new FirstEntries(lsn, lastLsn < LastLsn ? lastLsn : long.MaxValue, wanted, target), token);
+        if (lastLsn < LastLsn && target.Count - before < wanted)
         {
-            for (int first = 0; first < _header.Pages; first += PagesPerRead)
-            {
-                int pages = Math.Min(PagesPerRead, _header.Pages - first);
-                Memory<byte> bytes = buffer.AsMemory(0, pages * IndexPage.Bytes);
-                await ReadPagesAsync(first, bytes, token);
-                DecodeInto(entries, first, bytes.Span);
-            }
+            throw Damage("it lacks entries that its header counts");
         }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-
-        return InOrder(entries.Kept);
     }
 
     /// <summary>Rereads and verifies every byte.</summary>
@@ -151,28 +146,32 @@ internal sealed partial class IndexFile
         }
     }
 
-    private IndexEntry[] InOrder(List<IndexEntry> entries)
+    private async ValueTask ReadAsync(FirstEntries entries, CancellationToken token)
     {
-        long[] lsns = new long[entries.Count];
-        int[] order = new int[entries.Count];
-        for (int i = 0; i < order.Length; i++)
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(PagesPerRead * IndexPage.Bytes);
+        try
         {
-            (lsns[i], order[i]) = (entries[i].Lsn, i);
-        }
-
-        Array.Sort(lsns, order);
-        var sorted = new IndexEntry[order.Length];
-        for (int i = 0; i < order.Length; i++)
-        {
-            if (i > 0 && lsns[i] == lsns[i - 1])
+            for (int first = 0; first < _header.Pages; first += PagesPerRead)
             {
-                throw Damage($"LSN {lsns[i]} comes twice");
+                int pages = Math.Min(PagesPerRead, _header.Pages - first);
+                Memory<byte> bytes = buffer.AsMemory(0, pages * IndexPage.Bytes);
+                await ReadPagesAsync(first, bytes, token);
+                DecodeInto(entries, first, bytes.Span);
             }
-
-            sorted[i] = entries[order[i]];
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        return sorted;
+        ReadOnlySpan<IndexEntry> sorted = entries.Sort();
+        for (int i = 1; i < sorted.Length; i++)
+        {
+            if (sorted[i].Lsn == sorted[i - 1].Lsn)
+            {
+                throw Damage($"LSN {sorted[i].Lsn} comes twice");
+            }
+        }
     }
 
     /// <summary>The last page that begins at or below an id; -1 when all begin above.</summary>

@@ -121,7 +121,7 @@ internal sealed class MemorySegment(long firstLsn, int expected = 0)
         {
             int from = CountUpToLocked(lsn);
             int count = Math.Min(max, _entries.Count - from);
-            target.AddRange(_entries.GetRange(from, count));
+            target.AddRange(CollectionsMarshal.AsSpan(_entries).Slice(from, count));
             return from + count < _entries.Count ? target[^1].Lsn : LastLsnLocked;
         }
     }

@@ -17,15 +17,16 @@ public sealed class FirstEntriesTests
         long[] lsns = [.. Enumerable.Range(1, 1000).Select(number => 3L * number)];
         long[] due = [.. lsns.Where(lsn => lsn > afterLsn)];
         new Random(1).Shuffle(lsns);
-        var first = new FirstEntries(afterLsn, wanted, lsns.Length);
+        var kept = new List<IndexEntry>((int)Math.Min(lsns.Length, 2L * wanted));
+        var first = new FirstEntries(afterLsn, long.MaxValue, wanted, kept);
 
         foreach (long lsn in lsns.Where(first.Wants))
         {
             first.Add(default(IndexEntry) with { Lsn = lsn });
         }
 
-        first.Kept.Count.ShouldBeGreaterThanOrEqualTo(Math.Min(wanted, due.Length));
-        first.Kept.Select(entry => entry.Lsn).Order().ShouldBe(due[..first.Kept.Count]);
-        ((long)first.Kept.Capacity).ShouldBeLessThanOrEqualTo(2L * wanted);
+        kept.Count.ShouldBeGreaterThanOrEqualTo(Math.Min(wanted, due.Length));
+        kept.Select(entry => entry.Lsn).Order().ShouldBe(due[..kept.Count]);
+        ((long)kept.Capacity).ShouldBeLessThanOrEqualTo(2L * wanted);
     }
 }
