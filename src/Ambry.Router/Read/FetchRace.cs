@@ -268,8 +268,11 @@ internal sealed class FetchRace
         TimeSpan left = _services.Latencies.GetPatience(slow.IsLocal, _request.Size)
             - _services.Time.GetElapsedTime(slow.StartedAt);
         bool isHanging = left <= TimeSpan.Zero;
-        bool hasSpent = !slow.IsProbe && _services.Hedging.TrySpend(isHanging);
-        if (!slow.IsProbe && !hasSpent)
+
+        // The allowance covers a replica that gets its share of the reads. One in this process gets nearly all.
+        bool isExempt = slow.IsProbe || (isHanging && _services.IsInProcess(slow.Replica.Node));
+        bool hasSpent = !isExempt && _services.Hedging.TrySpend(isHanging);
+        if (!isExempt && !hasSpent)
         {
             WaitOn(isHanging ? null : left);
             return;

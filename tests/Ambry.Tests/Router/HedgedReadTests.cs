@@ -125,6 +125,28 @@ public class HedgedReadTests
     }
 
     [Fact]
+    public void Every_read_leaves_a_hung_replica_in_this_process_although_nearly_all_begin_there()
+    {
+        var world = new RouterWorld();
+        world.Run(async () =>
+        {
+            BlobId id = await world.PutAsync(RouterWorld.Bytes(100));
+            await world.SettleAsync(Millisecond);
+            world.Peers.OwnNode = world.Nodes[0];
+            world.Peers.Delay = world.Hang(world.Nodes[0]);
+            var reads = new List<Task<TimeSpan>>();
+            for (int i = 0; i < 300; i++)
+            {
+                reads.Add(world.TimeAsync(() => world.ReadAsync(id, 0, 100)));
+                await world.WaitAsync(5 * Millisecond);
+            }
+
+            (await Task.WhenAll(reads)).Max().ShouldBeLessThan(600 * Millisecond);
+            await world.SettleAsync(TimeSpan.FromSeconds(3));
+        });
+    }
+
+    [Fact]
     public void A_node_that_hung_is_asked_again_seconds_after_it_came_back()
     {
         var world = new RouterWorld();
