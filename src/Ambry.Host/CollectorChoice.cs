@@ -12,6 +12,9 @@ internal static class CollectorChoice
 {
     private const string Variable = "DOTNET_gcServer";
 
+    /// <summary>AT_EXECFN in getauxval(3): the path that started the process, with its links unresolved.</summary>
+    private const nuint StartedPath = 31;
+
     /// <summary>Call before anything is opened. Returns only if the collector stays.</summary>
     public static void Apply(string[] arguments)
     {
@@ -27,6 +30,9 @@ internal static class CollectorChoice
         if (SetVariable(Variable, "1", overwrites: 1) == 0)
         {
             RemoveDiagnosticSocket();
+
+            // A server that was started as `minio` keeps that name for `pgrep` and `pidof`.
+            program = Marshal.PtrToStringUTF8(GetAuxiliaryValue(StartedPath)) ?? program;
             _ = Execute(program, [program, .. arguments, null]);
         }
 
@@ -50,6 +56,9 @@ internal static class CollectorChoice
         }
 #pragma warning restore RS0030
     }
+
+    [DllImport("libc", EntryPoint = "getauxval")]
+    private static extern nint GetAuxiliaryValue(nuint type);
 
     [DllImport("libc", EntryPoint = "setenv", SetLastError = true, BestFitMapping = false)]
     private static extern int SetVariable(string name, string value, int overwrites);

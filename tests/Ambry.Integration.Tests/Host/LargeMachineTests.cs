@@ -40,10 +40,13 @@ public sealed class LargeMachineTests
             ambry.Variables["DOTNET_gcServer"] = choice;
         }
 
-        ambry.UsesExecutable = true;
+        DirectoryInfo links = Directory.CreateTempSubdirectory("ambry-link-");
+        ambry.Executable = File.CreateSymbolicLink($"{links}/minio", $"{AppContext.BaseDirectory}/ambry").FullName;
         await ambry.StartAsync();
+        links.Delete(recursive: true);
 
         Directory.GetDirectories($"/proc/{ambry.ProcessId}/task").Any(IsOfParallelCollector).ShouldBe(isParallel);
+        (await File.ReadAllTextAsync($"/proc/{ambry.ProcessId}/comm")).ShouldBe("minio\n");
         var client = new SignedClient(ambry);
         byte[] content = TestContent.Bytes(1, 9 << 20);
         (await client.SendAsync("PUT", "/large")).Status.ShouldBe(200);

@@ -46,8 +46,8 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
     public string[]? CommandLine { get; set; }
 
-    /// <summary>Whether to start `ambry` itself, and not `dotnet ambry.dll`.</summary>
-    public bool UsesExecutable { get; set; }
+    /// <summary>The program to start in place of `dotnet ambry.dll`.</summary>
+    public string? Executable { get; set; }
 
     /// <summary>Everything the process said on both streams so far.</summary>
     public OutputLog Output { get; } = new();
@@ -114,7 +114,7 @@ public sealed class AmbryProcess : IAsyncDisposable
 
     private void Launch(string[] moreWords)
     {
-        var start = new ProcessStartInfo(UsesExecutable ? Path.Combine(AppContext.BaseDirectory, "ambry") : "dotnet")
+        var start = new ProcessStartInfo(Executable ?? "dotnet")
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -129,7 +129,7 @@ public sealed class AmbryProcess : IAsyncDisposable
             "--domain", Domain,
         ];
         string[] words = [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), .. CommandLine ?? dev, .. moreWords];
-        foreach (string word in words.Skip(UsesExecutable ? 1 : 0))
+        foreach (string word in words.Skip(Executable is null ? 0 : 1))
         {
             start.ArgumentList.Add(word);
         }
