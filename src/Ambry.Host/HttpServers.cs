@@ -205,7 +205,7 @@ internal static class HttpServers
     {
         if (isDirect)
         {
-            listen.Use(next => connection => DirectWriter.ServeAsync(connection, next));
+            listen.Use(next => connection => DirectWriter.InstallAsync(connection, next));
         }
 
         if (limits is null)

@@ -11,7 +11,7 @@ namespace Ambry.Host.Connections;
 /// the socket while that pipe is empty; see ADR 0030. The transport must complete a flush only when it has sent all
 /// bytes. One response uses it at a time.
 /// </summary>
-internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter, IDirectOutput
+internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : ForwardingWriter(pipe), IDirectOutput
 {
     /// <summary>The transport's MaxWriteBufferSize at which a flush waits for its last byte.</summary>
     public const int PipeBytesMax = 1;
@@ -25,33 +25,21 @@ internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter,
 
     private bool _isFast;
 
-    public override bool CanGetUnflushedBytes => true;
-
-    public override long UnflushedBytes => pipe.UnflushedBytes;
-
-    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    public static Task InstallAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        IDuplexPipe transport = connection.Transport;
-        if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket && TryStopBlocking(socket))
+        if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is not { } socket || !TryStopBlocking(socket))
         {
-            var output = new DirectWriter(transport.Output, socket);
-            connection.Transport = new Duplex(transport.Input, output);
-            connection.Features.Set<IDirectOutput>(output);
+            return next(connection);
         }
 
-        try
-        {
-            await next(connection);
-        }
-        finally
-        {
-            connection.Transport = transport;
-        }
+        var output = new DirectWriter(connection.Transport.Output, socket);
+        connection.Features.Set<IDirectOutput>(output);
+        return output.ServeAsync(connection, next);
     }
 
     public int TrySend(PipeWriter body, ReadOnlySpan<byte> content)
     {
-        if (!_isPipeEmpty || pipe.UnflushedBytes > 0)
+        if (!_isPipeEmpty || UnflushedBytes > 0)
         {
             return 0;
         }
@@ -93,31 +81,33 @@ internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter,
     public override Memory<byte> GetMemory(int sizeHint = 0)
     {
         _wasAsked = true;
-        return _isSending ? default : pipe.GetMemory(sizeHint);
+        return _isSending ? default : base.GetMemory(sizeHint);
     }
-
-    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override void Advance(int bytes)
     {
         if (!_isSending)
         {
-            pipe.Advance(bytes);
+            base.Advance(bytes);
         }
     }
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         _isPipeEmpty = false;
-        return ObserveAsync(pipe.FlushAsync(cancellationToken));
+        return ObserveAsync(base.FlushAsync(cancellationToken));
     }
-
-    public override void CancelPendingFlush() => pipe.CancelPendingFlush();
 
     public override void Complete(Exception? exception = null)
     {
         _isPipeEmpty = false;
-        pipe.Complete(exception);
+        base.Complete(exception);
+    }
+
+    public override ValueTask CompleteAsync(Exception? exception = null)
+    {
+        _isPipeEmpty = false;
+        return base.CompleteAsync(exception);
     }
 
     /// <summary>False if the connection has been closed already.</summary>
@@ -153,6 +143,4 @@ internal sealed class DirectWriter(PipeWriter pipe, Socket socket) : PipeWriter,
             return 0;
         }
     }
-
-    private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }
