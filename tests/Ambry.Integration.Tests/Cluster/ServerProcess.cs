@@ -57,7 +57,6 @@ internal sealed class ServerProcess : IAsyncDisposable
         }
 
         // Eight of them share this machine with the tests.
-        start.Environment["DOTNET_GCConserveMemory"] = "5";
         start.Environment["DOTNET_TieredPGO"] = "0";
         start.Environment["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey;

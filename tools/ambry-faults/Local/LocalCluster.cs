@@ -97,7 +97,6 @@ internal sealed class LocalCluster : IFaultTarget
     {
         // Several processes share this machine: small heaps rather than fast collections.
         ["DOTNET_gcServer"] = "0",
-        ["DOTNET_GCConserveMemory"] = "5",
         ["DOTNET_GCgen0MaxBudget"] = "2000000",
         ["DOTNET_TieredPGO"] = "0",
         ["AMBRY_ACCESS_KEY"] = s3.AccessKey,
