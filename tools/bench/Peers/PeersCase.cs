@@ -22,6 +22,11 @@ internal sealed class PeersCase : IS3Case
         await (context.IsOneCore ? Task.CompletedTask : FirstListings.MeasureAsync(context, Name, token));
         await using var node = await context.StartAsync("ambry", token);
         await using var nginx = await Nginx.TryStartAsync(context.NewFolder("nginx"), token);
+        if (nginx is null)
+        {
+            context.Report.Note("nginx is left out: it is not installed below /usr.");
+        }
+
         var servers = new List<PeerProcess>();
         try
         {
