@@ -7,6 +7,9 @@ namespace Ambry.Tests.Gateway;
 internal sealed record Answer(
     int Status, IReadOnlyList<(string Name, string Value)> Headers, byte[] Body, bool WasContinued, bool IsWhole)
 {
+    /// <summary>Identifies the connection; set by <see cref="RawClient.SendAsync"/>.</summary>
+    public int ClientPort { get; init; }
+
     public string Text => Encoding.UTF8.GetString(Body);
 
     public XElement Xml => XDocument.Parse(Text).Root!;

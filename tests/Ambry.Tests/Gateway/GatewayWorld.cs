@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Ambry.Access;
@@ -8,9 +9,11 @@ using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
 using Ambry.Testing;
+using Ambry.Tests.Network;
 using Ambry.Tests.S3.Auth;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
@@ -34,6 +37,9 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     private readonly WebApplication _app;
     private readonly S3Gateway _gateway;
 
+    // By the port of the client.
+    private readonly ConcurrentDictionary<int, Task> _handlers = new();
+
     private GatewayWorld(GatewayOptions options, HttpProtocols protocols, IMetadataStore? shards)
     {
         Options = options;
@@ -50,8 +56,7 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         });
         _app = builder.Build();
         _gateway = new S3Gateway(Store.Objects, this, Time, new RandomIdSource(), Logger, options);
-        _app.Run(http =>
-            WebsiteDomains is { } domains ? _gateway.InvokeWebsiteAsync(http, domains) : _gateway.InvokeAsync(http));
+        _app.Run(HandleAsync);
     }
 
     public S3Gateway Gateway => _gateway;
@@ -114,15 +119,22 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         .Select(who => new S3Owner(id, who.Name, who.AccountNumber!))
         .FirstOrDefault();
 
-    /// <summary>Signs and sends; the path and the parameters are given decoded.</summary>
-    public Task<Answer> SendAsync(
+    /// <summary>
+    /// Signs and sends; the path and the parameters are given decoded. Returns when the handler has ended, because it
+    /// closes readers, logs and counts after the last byte of the response.
+    /// </summary>
+    public async Task<Answer> SendAsync(
         string method,
         string path,
         IReadOnlyList<(string Name, string Value)>? query = null,
         IReadOnlyList<(string Name, string Value)>? headers = null,
         byte[]? body = null,
-        string accessKey = AccessKey) =>
-        RawClient.SendAsync(Address, Signed(method, path, query, headers, body, accessKey), body);
+        string accessKey = AccessKey)
+    {
+        var answer = await RawClient.SendAsync(Address, Signed(method, path, query, headers, body, accessKey), body);
+        await _handlers.GetValueOrDefault(answer.ClientPort, Task.CompletedTask).InTimeAsync();
+        return answer;
+    }
 
     /// <summary>The head of a signed request, as it goes on the wire.</summary>
     public byte[] Signed(
@@ -184,5 +196,19 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         await _app.StopAsync();
         await _app.DisposeAsync();
         _gateway.Dispose();
+    }
+
+    private async Task HandleAsync(HttpContext http)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _handlers[http.Connection.RemotePort] = ended.Task;
+        try
+        {
+            await (WebsiteDomains is { } names ? _gateway.InvokeWebsiteAsync(http, names) : _gateway.InvokeAsync(http));
+        }
+        finally
+        {
+            ended.SetResult();
+        }
     }
 }

@@ -13,6 +13,7 @@ internal static class RawClient
     {
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(address);
+        var port = ((IPEndPoint)client.Client.LocalEndPoint!).Port;
         var stream = client.GetStream();
         await stream.WriteAsync(head);
         if (body is not null)
@@ -20,7 +21,7 @@ internal static class RawClient
             await stream.WriteAsync(body);
         }
 
-        return await ReadAsync(stream, Encoding.ASCII.GetString(head).StartsWith("HEAD ", StringComparison.Ordinal));
+        return await ReadAsync(stream, isHead: head.AsSpan().StartsWith("HEAD "u8)) with { ClientPort = port };
     }
 
     /// <summary>Sends the head, and the body only when the server has asked for it.</summary>
