@@ -62,6 +62,8 @@ internal interface INodeComponents
 
     IamServices? Iam { get; }
 
+    AccessFollower? Access => null;
+
     NodeKms? Kms { get; }
 
     LifecycleServices? Lifecycle { get; }

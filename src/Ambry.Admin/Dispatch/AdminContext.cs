@@ -12,4 +12,8 @@ internal sealed record AdminContext(Principal Caller, ProcessView Process, Cance
 
     /// <summary>Whether the response failed after its first byte.</summary>
     public bool IsCutOff { get; set; }
+
+    /// <inheritdoc cref="Identity.Iam.AccessFollower.ApplyOwnAsync"/>
+    public ValueTask ApplyAccessAsync(IReadOnlyList<string> names) =>
+        Process.Node.Access?.ApplyOwnAsync(names, Token) ?? default;
 }

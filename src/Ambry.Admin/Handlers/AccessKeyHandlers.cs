@@ -46,17 +46,18 @@ internal static class AccessKeyHandlers
         }
 
         call.Note = $"access key {key.AccessKey} of {owner}";
+        await call.ApplyAccessAsync([CredentialRecord.Prefix + key.AccessKey]);
         return new CreatedAccessKey(key.AccessKey, key.SecretKey);
     });
 
-    public static readonly AdminHandler Enable = AdminHandler.Of(AccessKeyApi.Enable, async (call, request) =>
-        Confirm(request, "enabled", await ServiceOf(call).EnableAsync(request.Key, isEnabled: true, call.Token)));
+    public static readonly AdminHandler Enable = AdminHandler.Of(AccessKeyApi.Enable, (call, request) =>
+        ConfirmAsync(call, request, "enabled", ServiceOf(call).EnableAsync(request.Key, true, call.Token)));
 
-    public static readonly AdminHandler Disable = AdminHandler.Of(AccessKeyApi.Disable, async (call, request) =>
-        Confirm(request, "disabled", await ServiceOf(call).EnableAsync(request.Key, isEnabled: false, call.Token)));
+    public static readonly AdminHandler Disable = AdminHandler.Of(AccessKeyApi.Disable, (call, request) =>
+        ConfirmAsync(call, request, "disabled", ServiceOf(call).EnableAsync(request.Key, false, call.Token)));
 
-    public static readonly AdminHandler Delete = AdminHandler.Of(AccessKeyApi.Delete, async (call, request) =>
-        Confirm(request, "deleted", await ServiceOf(call).DeleteAsync(request.Key, call.Token)));
+    public static readonly AdminHandler Delete = AdminHandler.Of(AccessKeyApi.Delete, (call, request) =>
+        ConfirmAsync(call, request, "deleted", ServiceOf(call).DeleteAsync(request.Key, call.Token)));
 
     public static readonly AdminHandler Seal = AdminHandler.Of(AccessKeyApi.Seal, async (call, _) =>
     {
@@ -88,11 +89,18 @@ internal static class AccessKeyHandlers
         use?.At,
         use?.Service);
 
-    private static AdminResult<TextLine> Confirm(AccessKeyRequest request, string done, MetadataError error) =>
-        error switch
+    private static async Task<AdminResult<TextLine>> ConfirmAsync(
+        AdminContext call, AccessKeyRequest request, string done, ValueTask<MetadataError> change)
+    {
+        switch (await change)
         {
-            MetadataError.None => new TextLine($"{request.Key} {done}"),
-            MetadataError.NoSuchKey => AdminError.NotFound("there is no such access key"),
-            _ => ToError(ServiceResult.Of(error)),
-        };
+            case MetadataError.None:
+                await call.ApplyAccessAsync([CredentialRecord.Prefix + request.Key]);
+                return new TextLine($"{request.Key} {done}");
+            case MetadataError.NoSuchKey:
+                return AdminError.NotFound("there is no such access key");
+            case var error:
+                return ToError(ServiceResult.Of(error));
+        }
+    }
 }

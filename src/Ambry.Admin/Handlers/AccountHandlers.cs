@@ -27,13 +27,21 @@ internal static class AccountHandlers
         }
 
         call.Note = $"user {made.Id} with access key {key.AccessKey}";
+        await call.ApplyAccessAsync([made.SettingName, CredentialRecord.Prefix + key.AccessKey]);
         return new CreatedAccount(made.Id, made.Name, made.Email, made.AccountId, key.AccessKey, key.SecretKey);
     });
 
     public static readonly AdminHandler Delete = AdminHandler.Of(AccountApi.Delete, async (call, request) =>
     {
         ServiceResult answer = await ServiceOf(call).RemoveAsync(request.Id, Given(request.BucketsTo), call.Token);
-        return answer.Fault is null ? new TextLine($"{request.Id} removed") : ToError(answer);
+        if (answer.Fault is not null)
+        {
+            return ToError(answer);
+        }
+
+        // A key without its account is refused.
+        await call.ApplyAccessAsync([UserRecord.Prefix + request.Id]);
+        return new TextLine($"{request.Id} removed");
     });
 
     private static UserService ServiceOf(AdminContext call) =>

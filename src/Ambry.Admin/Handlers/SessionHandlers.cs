@@ -29,6 +29,7 @@ internal static class SessionHandlers
             await new SessionStore(iam.Settings, iam.Seal).RevokeAsync(source, iam.Time.GetUtcNow(), call.Token);
         }
 
+        await call.ApplyAccessAsync([SessionState.SettingName]);
         return new TextLine($"the sessions of {name} are revoked");
     });
 
@@ -36,6 +37,7 @@ internal static class SessionHandlers
     {
         IamServices iam = call.Process.OfGateway(node => node.Iam, AccessHandlers.NoGateway);
         await new SessionStore(iam.Settings, iam.Seal).RevokeAllAsync(call.Token);
+        await call.ApplyAccessAsync([SessionState.SettingName]);
         return new TextLine("all sessions are revoked");
     });
 

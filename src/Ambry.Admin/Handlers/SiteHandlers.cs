@@ -86,6 +86,7 @@ internal static class SiteHandlers
         string key = KeyOf(request);
         await RequireGroupAsync(call);
         await BlockedKeys.BlockAsync(call.Process.Store.Settings, key, call.Token);
+        await call.ApplyAccessAsync([BlockedKeys.Prefix + key]);
         return new TextLine($"{request.Key} is blocked at this site only");
     });
 
@@ -98,6 +99,7 @@ internal static class SiteHandlers
         }
 
         await BlockedKeys.UnblockAsync(settings, request.Key, call.Token);
+        await call.ApplyAccessAsync([BlockedKeys.Prefix + request.Key]);
         return new TextLine($"{request.Key} is no longer blocked");
     });
 

@@ -26,7 +26,6 @@ internal sealed class NodeSecrets
     private readonly NodeContext _node;
     private readonly ISecretFolder _disk;
     private readonly KeyRingFile _ring;
-    private readonly AccessFollower? _access;
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SecretMaintenance? _maintenance;
     private AccessFileWatcher? _deferredFile;
@@ -43,8 +42,8 @@ internal sealed class NodeSecrets
         {
             ILogger logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
             Accounts = S3Component.OpenAccounts(root, seal, node.Logs);
-            _access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
-            Credentials = new SessionCredentials(Accounts, Accounts.Iam, SessionKeys, _access);
+            Access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
+            Credentials = new SessionCredentials(Accounts, Accounts.Iam, SessionKeys, Access);
         }
     }
 
@@ -58,6 +57,9 @@ internal sealed class NodeSecrets
 
     /// <summary>Null without an S3 listener.</summary>
     public CredentialCache? Accounts { get; }
+
+    /// <summary>Null without an S3 listener.</summary>
+    public AccessFollower? Access { get; }
 
     /// <summary>Finds the credentials of requests; null without an S3 listener.</summary>
     public SessionCredentials? Credentials { get; }
@@ -130,16 +132,16 @@ internal sealed class NodeSecrets
 
     /// <summary>Call it with an S3 listener, once the metadata store is available.</summary>
     public QuerySetup QuerySetupOf(ProcessMetadata metadata) =>
-        new(FindIam(metadata)!, SessionKeys, Credentials!, _access!, _node.Options.Identity.PrivateOrigins);
+        new(FindIam(metadata)!, SessionKeys, Credentials!, Access!, _node.Options.Identity.PrivateOrigins);
 
     /// <summary>Subscribes to accounts, IAM and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
     public void Follow(ProcessMetadata metadata)
     {
-        if (_access is not null)
+        if (Access is not null)
         {
             metadata.Follow(prefix: "", async (settings, _, stop) =>
             {
-                await _access.RefreshAsync(settings, stop);
+                await Access.RefreshAsync(settings, stop);
                 _loaded.TrySetResult();
             });
         }

@@ -79,6 +79,8 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
     public IamServices? Iam => Secrets.FindIam(MetadataStore);
 
+    public AccessFollower? Access => Secrets.Access;
+
     /// <summary>Long-running admin jobs.</summary>
     public AdminJobs Jobs { get; private set; } = null!;
 

@@ -111,6 +111,22 @@ internal sealed class AccessFollower(IKeyCache keys, SessionKeys sessions, TimeP
         }
     }
 
+    /// <summary>Applies a change that this process has just stored, so that it holds for the next request.</summary>
+    /// <param name="names">The settings of accounts, access keys, their blocks or sessions.</param>
+    public async ValueTask ApplyOwnAsync(IReadOnlyList<string> names, CancellationToken token)
+    {
+        try
+        {
+            await ReadKeysAsync(names, token);
+        }
+        catch (IOException fault)
+        {
+            // The change is stored, and its response may hold the only copy of a secret. The next refresh applies
+            // the change, or the copies expire.
+            Log.OwnChangeUnread(logger, fault.Message);
+        }
+    }
+
     private static string[]? Below(IReadOnlyList<string>? names, params string[] prefixes) => names?
         .Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
 
@@ -155,8 +171,7 @@ internal sealed class AccessFollower(IKeyCache keys, SessionKeys sessions, TimeP
         }
     }
 
-    /// <param name="names">Null if any setting may have changed.</param>
-    private async ValueTask ApplyAsync(IReadOnlyList<string>? names, CancellationToken token)
+    private async ValueTask ReadKeysAsync(IReadOnlyList<string>? names, CancellationToken token)
     {
         if (Below(names, UserRecord.Prefix, CredentialRecord.Prefix, BlockedKeys.Prefix) is not [] and var keyNames)
         {
@@ -167,6 +182,12 @@ internal sealed class AccessFollower(IKeyCache keys, SessionKeys sessions, TimeP
         {
             await sessions.RefreshAsync(Settings, token);
         }
+    }
+
+    /// <param name="names">Null if any setting may have changed.</param>
+    private async ValueTask ApplyAsync(IReadOnlyList<string>? names, CancellationToken token)
+    {
+        await ReadKeysAsync(names, token);
 
         // A changed account keeps the old expiry until it has been read.
         string[]? heads = Below(names, IamDirectory.Prefix);

@@ -17,4 +17,7 @@ internal static partial class Log
 
     [LoggerMessage(7553, LogLevel.Information, "Import from {Source}: created {Kind} {Name}")]
     public static partial void EntityImported(ILogger logger, string source, string kind, string name);
+
+    [LoggerMessage(7554, LogLevel.Warning, "A stored change of access applies here with the next refresh: {Reason}")]
+    public static partial void OwnChangeUnread(ILogger logger, string reason);
 }
