@@ -98,7 +98,7 @@ public class BlobStoreCrashTests(ITestOutputHelper output)
     public void Nothing_acknowledged_is_lost_wherever_the_disk_fails_for_good()
     {
         int calls = CrashPoint.Record().Points[^1].Call;
-        Parallel.For(1, calls, call =>
+        Parallel.For(1, calls, Cores.OneThreadEach, call =>
         {
             var disk = new SimDisk { StopAtCall = call };
             var script = new CrashScript(disk);
@@ -123,6 +123,6 @@ public class BlobStoreCrashTests(ITestOutputHelper output)
     }
 
     private static void ForEach(List<CrashPoint> points, int seeds, Func<CrashPoint, int, Task> check) =>
-        Parallel.For(0, points.Count * seeds, i =>
+        Parallel.For(0, points.Count * seeds, Cores.OneThreadEach, i =>
             OneThread.Run(() => check(points[i / seeds], i % seeds)));
 }

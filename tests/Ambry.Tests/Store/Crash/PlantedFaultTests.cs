@@ -22,7 +22,7 @@ public class PlantedFaultTests(ITestOutputHelper output)
         var check = new CrashCheck(script.Model);
         int found = 0;
         string? first = null;
-        Parallel.For(0, points.Count * seeds, i =>
+        Parallel.For(0, points.Count * seeds, Cores.OneThreadEach, i =>
         {
             CrashPoint point = points[i / seeds];
             string? wrong = TryCheck(check, point, i % seeds);

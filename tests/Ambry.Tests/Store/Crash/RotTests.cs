@@ -107,7 +107,7 @@ public class RotTests(ITestOutputHelper output)
         foreach (string file in files)
         {
             List<int> offsets = OffsetsOf(world.Disk.Contents(file));
-            Parallel.ForEach(offsets, offset =>
+            Parallel.ForEach(offsets, Cores.OneThreadEach, offset =>
             {
                 int bit = (offset / Stride) % 8;
                 string what = $"bit {bit} of byte {offset} of {file}";
