@@ -20,10 +20,10 @@ public sealed class ReplicaPositions(IEnumerable<KeyValuePair<PartitionId, Recor
     public IReadOnlyList<KeyValuePair<PartitionId, RecordedPosition>> All =>
         [.. _positions.ToArray().OrderBy(entry => entry.Key.Value)];
 
+    public void Forget(PartitionId partition) => _positions.TryRemove(partition, out _);
+
     internal RecordedPosition? Find(PartitionId partition) =>
         _positions.TryGetValue(partition, out RecordedPosition position) ? position : null;
-
-    internal void Forget(PartitionId partition) => _positions.TryRemove(partition, out _);
 
     /// <summary>Records the stores that opened, and forgets the replicas that the layout no longer has.</summary>
     internal void Update(HostedSet hosted)

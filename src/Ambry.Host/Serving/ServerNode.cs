@@ -460,6 +460,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 
     private string? FaultOfStorage() => Storage switch
     {
+        _ when Disks?.Content.Fault is { } loss => loss,
         _ when Disks is { Nodes: [] } => $"no disk serves: {string.Join("; ", Disks.Warnings)}",
 
         // `ambry dev` has one disk, so further faults repeat the first.

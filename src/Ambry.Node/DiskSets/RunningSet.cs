@@ -28,6 +28,8 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
         _accepted = node.Options.AcceptedLoss;
         IsAlone = plan.Files.Find(SharedFiles.ClusterSecret) is null;
         Fence = new SetFence(this, node.Time);
+        Content = new SetContentCheck(
+            [.. plan.Roster.Nodes], [.. slots.Select(slot => slot.Entry?.Node).OfType<DataNodeId>()]);
     }
 
     public IReadOnlyList<SetSlot> Slots { get; }
@@ -41,6 +43,8 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
     public bool IsAlone { get; }
 
     public IProcessFence Fence { get; }
+
+    public SetContentCheck Content { get; }
 
     /// <summary>The operator's flag, until the start has ended: it does not cover a later loss.</summary>
     public AcceptedLoss AcceptedLoss => Started.IsCompleted ? AcceptedLoss.None : _accepted;

@@ -113,6 +113,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
         }
         catch
         {
+            set.Content.Leave(id);
             await node.DisposeAsync();
             throw;
         }
@@ -199,6 +200,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
         ServerOptions options = _node.Options;
         ClusterView first = _services.Maps.Live.Current;
         Fence.Content.Begin(first, Fence.Metadata);
+        await _set.Content.BeginAsync(options, Fence.Content, first, _folder, token);
         var storage = new StorageNodeOptions
         {
             DurabilityMode = options.Durability,
@@ -218,6 +220,7 @@ internal sealed class SetNode : IMetadataService, IFencedMetadata, IAsyncDisposa
             ReplicationOptions = options.Replication,
         };
         Storage = _node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));
+        await _set.Content.EndAsync(options, Fence.Content, Storage, token);
         Fence.Content.End(Storage);
         _loops = new StorageLoops(Storage, _node.Lifetime.Workers, _node.Time, _node.WorkerLog, Closing);
         _node.Lifetime.Own(new LoopsCloser(this));

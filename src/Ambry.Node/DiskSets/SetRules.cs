@@ -100,24 +100,23 @@ internal static class SetRules
     /// <summary>Why the other nodes cannot refill the replaced ones; null when they can.</summary>
     /// <param name="lost">All nodes without their data, the replaced ones too.</param>
     public static string? FindContentLoss(
-        ClusterLayout layout, IReadOnlyCollection<DataNodeId> replaced, IReadOnlyCollection<DataNodeId> lost)
-    {
-        foreach (PartitionEntry partition in layout.PartitionLayout.Partitions)
-        {
-            // The target of a move may still be empty, and so may fragments while a full replica serves.
-            bool servesFull = partition.Replicas.Any(
-                replica => replica is { Fragment: null, ReplicaState: not ReplicaState.Inactive });
-            ReplicaEntry[] left = [.. partition.Replicas.Where(replica => !lost.Contains(NodeOf(replica))
-                && replica.Replaces is null && (replica.Fragment is null || !servesFull))];
-            if (partition.Replicas.Any(replica => replaced.Contains(NodeOf(replica)))
-                && !Array.Exists(left, replica => replica.Fragment is null)
-                && left.DistinctBy(replica => replica.Fragment).Count() < (partition.Coding?.Data ?? 1))
-            {
-                return $"the remaining disks cannot rebuild partition {partition.Id}";
-            }
-        }
+        ClusterLayout layout, IReadOnlyCollection<DataNodeId> replaced, IReadOnlyCollection<DataNodeId> lost) =>
+        layout.PartitionLayout.Partitions.FirstOrDefault(partition =>
+            partition.Replicas.Any(replica => replaced.Contains(NodeOf(replica)))
+            && !CanRebuild(partition, node => !lost.Contains(node))) is { } first
+            ? $"the remaining disks cannot rebuild partition {first.Id}"
+            : null;
 
-        return null;
+    /// <summary>Whether the complete replicas hold all data of the partition.</summary>
+    public static bool CanRebuild(PartitionEntry partition, Func<DataNodeId, bool> isComplete)
+    {
+        // The target of a move may still be empty, and so may fragments while a full replica serves.
+        bool servesFull = partition.Replicas.Any(
+            replica => replica is { Fragment: null, ReplicaState: not ReplicaState.Inactive });
+        ReplicaEntry[] left = [.. partition.Replicas.Where(replica => isComplete(NodeOf(replica))
+            && replica.Replaces is null && (replica.Fragment is null || !servesFull))];
+        return Array.Exists(left, replica => replica.Fragment is null)
+            || left.DistinctBy(replica => replica.Fragment).Count() >= (partition.Coding?.Data ?? 1);
     }
 
     /// <summary>The number of metadata replicas on a machine with this many disks.</summary>

@@ -20,13 +20,18 @@ internal sealed class SetSupervision(RunningSet set, SetServices services) : IAs
 
     private readonly DiskSupervisor[] _disks = [.. set.Slots.Select(slot => new DiskSupervisor(set, slot, services))];
 
-    /// <exception cref="StartupException">Too few metadata replicas open.</exception>
+    /// <exception cref="StartupException">Content is lost, or too few metadata replicas open.</exception>
     public async Task StartAsync(CancellationToken token)
     {
         NodeContext process = services.Process;
         await Task.WhenAll(_disks.Select(disk => disk.StartAsync(process.Lifetime.Stopping)))
             .WaitAsync(OpenLimit, process.Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
+        if (set.Content.Fault is { } loss)
+        {
+            throw new StartupException(loss);
+        }
+
         DataNodeId[] lost = [.. set.Roster.Nodes.Where(node => !set.Slots.Any(slot => slot.Has(node)))];
         if (SetRules.FindMetadataLoss(set.Roster, lost) is not null)
         {

@@ -48,7 +48,7 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
             .. storage.Replicas
                 .Where(replica => storage.View.FindPartition(replica.Partition) is { Redundancy.IsOnlyCopy: true }
                     && _onlyCopies.TryGetValue(replica.Partition, out RecordedPosition had)
-                    && (replica.IsDamaged || IsBehind(replica, had)))
+                    && HasLess(replica, had))
                 .OrderBy(replica => replica.Partition.Value),
         ];
         if (lost is [var first, .. var more])
@@ -61,11 +61,12 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         }
     }
 
-    /// <summary>Such a replica serves only if its loss is accepted.</summary>
-    private static bool IsBehind(ReplicaStatus replica, RecordedPosition had) =>
-        replica.IsServing && (replica.Incarnation != had.Incarnation || replica.LastLsn < had.Lsn);
+    /// <summary>Whether the replica opened damaged, as another store or as an older copy.</summary>
+    public static bool HasLess(ReplicaStatus replica, RecordedPosition had) => replica.IsDamaged
+        || (replica.IsServing && (replica.Incarnation != had.Incarnation || replica.LastLsn < had.Lsn));
 
-    private void AcceptOrThrow(string loss, string remedy)
+    /// <exception cref="StartupException">The operator has not accepted a loss of content.</exception>
+    public void AcceptOrThrow(string loss, string remedy)
     {
         if (!options.AcceptedLoss.HasFlag(AcceptedLoss.Content))
         {

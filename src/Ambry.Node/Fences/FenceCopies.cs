@@ -14,8 +14,7 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
 {
     public const string FileName = "fence";
     public const string DiskFileName = "ambry.fence";
-
-    private const string PartitionsFolder = "partitions";
+    public const string PartitionsFolder = "partitions";
 
     /// <summary>Some 70 bytes for each replica.</summary>
     private const int FileBytesMax = 16 << 20;
