@@ -8,8 +8,7 @@ namespace Ambry.Faults.Load;
 /// Writers and readers that run through all faults and track the expected content of every key. A request that gets no
 /// response or 503 is retried until it succeeds; every other error is a fault. Each key has one writer. Thread safe.
 /// </summary>
-internal sealed class ObjectLoad(
-    S3Client s3, string bucket, int seed, long liveBytesMax, WaitMeter waits, TimeProvider time)
+internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options, WaitMeter waits, TimeProvider time)
 {
     private const int Writers = 4;
     private const int Readers = 4;
@@ -30,7 +29,7 @@ internal sealed class ObjectLoad(
     private readonly List<string> _keys = [];
     private readonly Lock _gate = new();
     private readonly ConcurrentQueue<string> _faults = [];
-    private readonly long _sharePerWriter = liveBytesMax / Writers;
+    private readonly long _sharePerWriter = options.LiveBytesMax / Writers;
     private int _retries;
 
     /// <summary>The pause before each retry; a request that needs more retries is a fault. Null for no limit.</summary>
@@ -57,8 +56,8 @@ internal sealed class ObjectLoad(
     {
         int done = 0;
         int wrong = 0;
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Verifiers, CancellationToken = token };
-        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), options, async (pair, stop) =>
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = Verifiers, CancellationToken = token };
+        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), parallel, async (pair, stop) =>
         {
             if (!await IsRightAsync(pair.Key, pair.Value, stop))
             {
@@ -72,7 +71,7 @@ internal sealed class ObjectLoad(
 
     private async Task WriteAsync(int writer, CancellationToken stop)
     {
-        var random = new Random(seed + writer);
+        var random = new Random(options.Seed + writer);
         var own = new OwnKeys(random);
         for (int number = 0; !stop.IsCancellationRequested; number++)
         {
@@ -94,7 +93,7 @@ internal sealed class ObjectLoad(
                 await PutAsync(key, random.Next(), size, stop);
             }
 
-            await WaitAsync(Think);
+            await WaitAsync(options.ThinkTime ?? Think);
         }
     }
 
@@ -157,7 +156,7 @@ internal sealed class ObjectLoad(
 
     private async Task ReadAsync(int reader, CancellationToken stop)
     {
-        var random = new Random(seed + 1000 + reader);
+        var random = new Random(options.Seed + 1000 + reader);
         while (!stop.IsCancellationRequested)
         {
             string? key;
@@ -171,7 +170,7 @@ internal sealed class ObjectLoad(
                 await IsRightAsync(key, state, stop);
             }
 
-            await WaitAsync(Think);
+            await WaitAsync(options.ThinkTime ?? Think);
         }
     }
 
