@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Runs checks and adds up their results in the folder $work. A check counts as failed from its start until it has
 # reported, so one that is killed cannot pass. Checks may run side by side.
-mkdir -p "${work:?}/tally" "$work/logs"
+mkdir -p "${work:?}/tally" "$work/logs" "$work/times"
 
 record() { echo "$2 $3 $4" >"$work/tally/$1"; }
 
@@ -10,13 +10,19 @@ begin() {
   echo "--- $1 starts ($(date +%T))"
 }
 
+# timed NAME COMMAND…: joins the command's two streams, and notes its seconds.
+timed() {
+  local TIMEFORMAT='%0R s; processor: %0U s user, %0S s system'
+  { time "${@:2}" 2>&1; } 2>"$work/times/$1"
+}
+
 # report NAME: prints a check's output in one piece.
-report() { printf '\n=== %s (%s)\n%s\n' "$1" "$(date +%T)" "$(cat "$work/logs/$1")"; }
+report() { printf '\n=== %s (%s, %s)\n%s\n' "$1" "$(date +%T)" "$(cat "$work/times/$1")" "$(cat "$work/logs/$1")"; }
 
 # check NAME COMMAND…: one check, which passes if the command succeeds.
 check() {
   begin "$1"
-  "${@:2}" >"$work/logs/$1" 2>&1 && record "$1" 1 0 0
+  timed "$@" >"$work/logs/$1" && record "$1" 1 0 0
   report "$1"
 }
 
@@ -29,7 +35,7 @@ skip() {
 # count NAME COMMAND…: many checks. The command ends with the line "N passed, N failed[, N skipped]".
 count() {
   begin "$1"
-  "${@:2}" >"$work/logs/$1" 2>&1
+  timed "$@" >"$work/logs/$1"
   take_counts "$1" $?
   report "$1"
 }
@@ -37,7 +43,7 @@ count() {
 # As count, but shows the output as it comes.
 count_live() {
   begin "$1"
-  "${@:2}" 2>&1 | tee "$work/logs/$1"
+  timed "$@" | tee "$work/logs/$1"
   take_counts "$1" "${PIPESTATUS[0]}"
 }
 
@@ -59,6 +65,7 @@ has_failures() { [ "$(total 2)" -gt 0 ]; }
 finish() {
   local file failed
   printf '\n=== done after %d minutes\n' $((SECONDS / 60))
+  for file in "$work"/times/*; do echo "$(cat "$file"): ${file##*/}"; done | sort -rn
   grep -hE '^(skip|flaky|why|not ok) ' "$work"/logs/*
   for file in "$work"/tally/*; do
     read -r _ failed _ <"$file"
