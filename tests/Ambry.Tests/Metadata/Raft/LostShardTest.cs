@@ -22,7 +22,7 @@ public abstract class LostShardTest(ITestOutputHelper output)
 
     private int _next;
 
-    private protected MetadataCluster NewCluster() => new(output.WriteLine)
+    private protected MetadataCluster NewCluster(TimeSpan? flushAge = null) => new(output.WriteLine)
     {
         Options = new MetadataOptions
         {
@@ -34,7 +34,7 @@ public abstract class LostShardTest(ITestOutputHelper output)
         LogOptions = new RaftLogOptions { RetainBytes = 0 },
         Engine = new ShardEngineOptions
         {
-            FlushAgeMax = TimeSpan.FromMilliseconds(200),
+            FlushAgeMax = flushAge ?? TimeSpan.FromMilliseconds(200),
             JournalPreallocateBytes = 64 * 1024,
         },
     };

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;
@@ -98,13 +99,21 @@ public sealed class LostShardTests(ITestOutputHelper output) : LostShardTest(out
     [Fact]
     public async Task A_leader_whose_copy_stops_while_nobody_writes_gives_way()
     {
-        await using var cluster = NewCluster();
+        // The test flushes by itself. A timer could flush the leader's first entry, and stop the copy before the write.
+        await using var cluster = NewCluster(flushAge: TimeSpan.FromHours(1));
         await cluster.OpenAllAsync(3);
+
+        // A member that leads both shards hands one over.
+        await cluster.UntilAsync(
+            () => cluster.Nodes.Values.Count(node => node.Leads(0) != node.Leads(Shard)) == 2, "two leaders");
+        (await SubmitAsync(cluster, Shard)).Error.ShouldBe(MetadataError.None);
+        await ExpectSameAsync(cluster);
         var victim = (await cluster.LeaderAsync(Shard)).Self;
+        var state = (SwappableShardState)cluster.Nodes[victim].Shards[Shard].State;
         var disk = (SimDisk)cluster.DiskOf(victim);
         disk.WriteFault = path => path.StartsWith(Folder, StringComparison.Ordinal) ? new IOException("EIO") : null;
-        (await SubmitAsync(cluster, Shard)).Error.ShouldBe(MetadataError.None);
-        await cluster.UntilAsync(() => cluster.Nodes[victim].Shards[Shard].State.HasFailed, "the copy to stop");
+        await Should.ThrowAsync<IOException>(async () => await state.FlushAsync(default));
+        await cluster.UntilAsync(() => state.HasFailed, "the copy to stop");
 
         (await cluster.LeaderAsync(Shard, victim)).ShouldNotBeNull();
 
