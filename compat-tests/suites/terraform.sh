@@ -26,7 +26,7 @@ imports_a_key() {
 
 check "init" terraform init -plugin-dir "$TERRAFORM_PLUGINS"
 
-# Without an override, each command first hashes the provider's gigabyte, which takes half of its time.
+# Without an override, each command first hashes the provider's gigabyte.
 provider=$(dirname "$(find -L "$PWD/.terraform" -name 'terraform-provider-aws*' -type f -print -quit)")
 printf 'provider_installation {\n  dev_overrides {\n    "hashicorp/aws" = "%s"\n  }\n}\n' "$provider" >override.tfrc
 export TF_CLI_CONFIG_FILE=$PWD/override.tfrc
