@@ -19,9 +19,6 @@ internal static class FaultsCommand
     private const int Failed = 1;
     private const int UsageError = 2;
 
-    /// <summary>Slower clients would send no request during a short fault.</summary>
-    private const int ThinkMillisecondsMax = 1000;
-
     private static readonly Option<string> Length = new("--for")
     {
         Description = "How long faults are injected, such as 90s, 10m or 1h.",
@@ -89,12 +86,6 @@ internal static class FaultsCommand
         DefaultValueFactory = _ => "1GiB",
     };
 
-    private static readonly Option<int> ThinkMilliseconds = new("--think-ms")
-    {
-        Description = "How many milliseconds each client waits between requests. Else 10, or 25 for the clients "
-            + "that check the order of operations.",
-    };
-
     public static async Task<int> InvokeAsync(string[] args)
     {
         var disks = new DiskSwitch();
@@ -105,7 +96,7 @@ internal static class FaultsCommand
             + "and that all that clients saw has one order.")
         {
             server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeWithSecret, Dir, DataNodes, MetadataNodes,
-            LiveBytes, Code, ThinkMilliseconds,
+            LiveBytes, Code,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -283,14 +274,9 @@ internal static class FaultsCommand
                 line.GetValue(Seed),
                 kinds.Count == 0 ? FaultKinds.All : kinds,
                 bytes,
-                ToThinkTime(line),
                 Environment.GetEnvironmentVariable("AMBRY_ADMIN_TOKEN"))
             : throw new UsageFault("--objects takes a size such as 1GiB.");
     }
-
-    private static TimeSpan? ToThinkTime(ParseResult line) => line.GetResult(ThinkMilliseconds) is null
-        ? null
-        : TimeSpan.FromMilliseconds(Between(line, ThinkMilliseconds, ThinkMillisecondsMax));
 
     private static int Between(ParseResult line, Option<int> option, int most) =>
         line.GetValue(option) is int value && value >= 1 && value <= most

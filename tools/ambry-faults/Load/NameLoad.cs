@@ -7,7 +7,7 @@ namespace Ambry.Faults.Load;
 /// Clients that conditionally update a few keys, then check that the history is linearizable. They switch to new keys
 /// every minute, so that each history stays short enough to search. Used once.
 /// </summary>
-internal sealed class NameLoad(S3Client s3, string bucket, RunOptions options, WaitMeter waits, TimeProvider time)
+internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter waits, TimeProvider time)
 {
     private const int ViolationsMax = 10;
     private const int OpenOutcomesMax = 12;
@@ -34,9 +34,9 @@ internal sealed class NameLoad(S3Client s3, string bucket, RunOptions options, W
         Task checking = Task.CompletedTask;
         for (int number = 0; !stop.IsCancellationRequested; number++)
         {
-            var load = new RegisterLoad(store, options.Seed + (number * 100), $"names/{number:D4}/")
+            var load = new RegisterLoad(store, seed + (number * 100), $"names/{number:D4}/")
             {
-                Think = options.ThinkTime ?? Think,
+                Think = Think,
                 OpenOutcomesMax = OpenOutcomesMax,
                 Answered = waits.Note,
             };

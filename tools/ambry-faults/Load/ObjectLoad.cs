@@ -8,7 +8,8 @@ namespace Ambry.Faults.Load;
 /// Writers and readers that run through all faults and track the expected content of every key. A request that gets no
 /// response or 503 is retried until it succeeds; every other error is a fault. Each key has one writer. Thread safe.
 /// </summary>
-internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options, WaitMeter waits, TimeProvider time)
+internal sealed class ObjectLoad(
+    S3Client s3, string bucket, int seed, long liveBytesMax, WaitMeter waits, TimeProvider time)
 {
     private const int Writers = 4;
     private const int Readers = 4;
@@ -29,7 +30,7 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
     private readonly List<string> _keys = [];
     private readonly Lock _gate = new();
     private readonly ConcurrentQueue<string> _faults = [];
-    private readonly long _sharePerWriter = options.LiveBytesMax / Writers;
+    private readonly long _sharePerWriter = liveBytesMax / Writers;
     private int _retries;
 
     /// <summary>The pause before each retry; a request that needs more retries is a fault. Null for no limit.</summary>
@@ -56,8 +57,8 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
     {
         int done = 0;
         int wrong = 0;
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = Verifiers, CancellationToken = token };
-        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), parallel, async (pair, stop) =>
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Verifiers, CancellationToken = token };
+        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), options, async (pair, stop) =>
         {
             if (!await IsRightAsync(pair.Key, pair.Value, stop))
             {
@@ -71,7 +72,7 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
 
     private async Task WriteAsync(int writer, CancellationToken stop)
     {
-        var random = new Random(options.Seed + writer);
+        var random = new Random(seed + writer);
         var own = new OwnKeys(random);
         for (int number = 0; !stop.IsCancellationRequested; number++)
         {
@@ -93,7 +94,7 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
                 await PutAsync(key, random.Next(), size, stop);
             }
 
-            await WaitAsync(options.ThinkTime ?? Think);
+            await WaitAsync(Think);
         }
     }
 
@@ -156,7 +157,7 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
 
     private async Task ReadAsync(int reader, CancellationToken stop)
     {
-        var random = new Random(options.Seed + 1000 + reader);
+        var random = new Random(seed + 1000 + reader);
         while (!stop.IsCancellationRequested)
         {
             string? key;
@@ -170,7 +171,7 @@ internal sealed class ObjectLoad(S3Client s3, string bucket, RunOptions options,
                 await IsRightAsync(key, state, stop);
             }
 
-            await WaitAsync(options.ThinkTime ?? Think);
+            await WaitAsync(Think);
         }
     }
 

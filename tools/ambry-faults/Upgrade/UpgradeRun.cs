@@ -38,11 +38,11 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
         Require(await s3.SendAsync(HttpMethod.Put, $"/{Bucket}"));
         Require(await s3.SendAsync(HttpMethod.Put, Probe, body: "probe"u8.ToArray()));
 
-        var objects = new ObjectLoad(s3, Bucket, options, _waits, time)
+        var objects = new ObjectLoad(s3, Bucket, options.Seed, options.LiveBytesMax, _waits, time)
         {
             RetryPauses = RetryPauses,
         };
-        var names = new NameLoad(s3, Bucket, options, _waits, time);
+        var names = new NameLoad(s3, Bucket, options.Seed, _waits, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task load = Task.WhenAll(objects.RunAsync(stop.Token), names.RunAsync(stop.Token));
         string? failure = await FailureOfAsync(UpgradeAsync(health, token));
