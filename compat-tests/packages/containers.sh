@@ -33,6 +33,7 @@ compose() {
   export MINIO_ROOT_PASSWORD=$AWS_SECRET_ACCESS_KEY
   start composed compose "$COMPAT_PACKAGES/compose.yaml"
   same "$(runc exec composed id -u)" 10001
+  runc exec --cwd /usr/lib/ambry composed mc ready local
   runc exec composed curl --fail --silent http://localhost:9000/minio/health/live
   runc exec composed timeout 5s bash -c ':> /dev/tcp/127.0.0.1/9000'
   runc exec composed /usr/bin/docker-entrypoint.sh minio --version

@@ -7,6 +7,7 @@ archive() {
   test ! -e "$debian/usr/share/dotnet"
   mount -t proc proc "$debian/proc"
   chroot "$debian" /opt/ambry/ambryctl --version
+  chroot "$debian" sh -c 'cd /opt/ambry && ./ambryctl --version'
   serves chroot "$debian" /opt/ambry/ambry dev --data /tmp/data
 }
 

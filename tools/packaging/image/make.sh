@@ -25,7 +25,7 @@ make_programs_layer() {
   build publish "$root/tools/mc" -r "linux-$arch" --self-contained -o "$work/mc-$arch"
   install -m 644 "$work/mc-$arch"/{mc.*,Ambry.S3.Client.dll} "$tree/usr/lib/ambry"
   # Like ambryctl, it must find every part of the server's composite image; see Publish.targets.
-  rm "$tree/usr/lib/ambry/mc.deps.json"
+  cp "$programs/ambry.deps.json" "$tree/usr/lib/ambry/mc.deps.json"
   install -m 755 "$work/mc-$arch/mc" "$tree/usr/lib/ambry"
   ln -s ../lib/ambry/mc "$tree/usr/bin"
   pack -C "$tree" opt usr >"$1"
