@@ -24,7 +24,7 @@ internal static class AuditCommand
         DefaultValueFactory = _ => AuditApi.CopiesDefault,
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("audit")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("audit", "List the blobs that a replica lacks. Exit 0 when all copies exist.")

@@ -21,7 +21,7 @@ internal static class CompactCommand
         Description = "The result is JSON with or without this option.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("compact")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -18,19 +18,27 @@ internal static class ControlLine
     /// <summary>The shell's exit code for a command ended by Ctrl-C.</summary>
     private const int Interrupted = 130;
 
-    public static RootCommand CreateRoot(ControlStreams io)
+    private static readonly SortedDictionary<string, MethodInfo> Verbs = new(
+        typeof(ControlLine).Assembly.GetTypes()
+            .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
+            .Where(method => method.IsDefined(typeof(TopLevelVerbAttribute)))
+            .ToDictionary(method => method.GetCustomAttribute<TopLevelVerbAttribute>()!.Name),
+        StringComparer.Ordinal);
+
+    /// <summary>
+    /// Creates only the verb that the first word names, or else all verbs. A shared option keeps a list of every
+    /// command that ever had it, so whole trees slow down a process that runs many command lines.
+    /// </summary>
+    public static RootCommand CreateRoot(ControlStreams io, string firstWord = "")
     {
         var root = new RootCommand("Operates Ambry.S3: a node through its admin listener, files where they lie.")
         {
             AdminLink.Ca,
         };
-        var verbs = typeof(ControlLine).Assembly.GetTypes()
-            .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static))
-            .Where(method => method.IsDefined(typeof(TopLevelVerbAttribute)))
-            .Select(method => (Command)method.Invoke(null, [io])!);
-        foreach (Command verb in verbs.OrderBy(verb => verb.Name, StringComparer.Ordinal))
+        IEnumerable<MethodInfo> verbs = Verbs.TryGetValue(firstWord, out MethodInfo? named) ? [named] : Verbs.Values;
+        foreach (MethodInfo verb in verbs)
         {
-            root.Subcommands.Add(verb);
+            root.Subcommands.Add((Command)verb.Invoke(null, [io])!);
         }
 
         io.Result.AddOptionTo(root);
@@ -40,7 +48,8 @@ internal static class ControlLine
     public static async Task<int> RunAsync(string[] args, ControlStreams io, CancellationToken token)
     {
         // Disable response files: an argument that begins with @, such as a token, is literal.
-        var parsed = CreateRoot(io).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = CreateRoot(io, args.FirstOrDefault(""))
+            .Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (UsageErrors.Find(parsed) is { } error)
         {
             await io.Error.WriteLineAsync($"ambryctl: {error} Try 'ambryctl --help'.");

@@ -12,7 +12,7 @@ internal static class DiskCommand
         Description = "The mount path, as in the cluster map. --admin names the node that has it.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("disk")]
     public static Command Create(ControlStreams io)
     {
         var replace = new Command("replace", "Use the disk that is now mounted at the path of a failed one.")

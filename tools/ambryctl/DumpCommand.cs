@@ -50,7 +50,7 @@ internal static class DumpCommand
         Description = "Also records that are not live any more, where they are still in the files.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("dump")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("dump", "Print what the files of a store hold." + Beside);

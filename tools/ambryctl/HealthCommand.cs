@@ -31,7 +31,7 @@ internal static class HealthCommand
         Description = "Also require that one more disk, or machine, may fail. This needs the right to read.",
     }.AcceptOnlyFromAmong("disk", "machine");
 
-    [TopLevelVerb]
+    [TopLevelVerb("health")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("health", "Check whether a node is ready; exit 0 when it is, 1 when not.")

@@ -25,7 +25,7 @@ internal static class StoreStatusCommand
         HelpName = "DURATION",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("status")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("status", "Check the whole store and print what to do. Exit 0 when all is well.")

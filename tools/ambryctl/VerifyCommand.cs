@@ -21,7 +21,7 @@ internal static class VerifyCommand
         Description = "One JSON object for all of it.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("verify")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -13,7 +13,7 @@ internal static class WorkersCommand
         Description = "As one JSON object.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("workers")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

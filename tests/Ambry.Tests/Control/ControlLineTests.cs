@@ -38,6 +38,19 @@ public sealed class ControlLineTests
         }
     }
 
+    [Fact]
+    public void A_first_word_creates_only_its_own_verb()
+    {
+        var io = new ControlStreams(TextWriter.Null, TextWriter.Null, ErrorIsTerminal: false, TimeProvider.System);
+        string[] words = [.. ControlLine.CreateRoot(io).Subcommands.Select(verb => verb.Name)];
+
+        words.ShouldContain("health");
+        foreach (string word in words)
+        {
+            ControlLine.CreateRoot(io, word).Subcommands.ShouldHaveSingleItem(word).Name.ShouldBe(word);
+        }
+    }
+
     [Theory]
     [InlineData("helth", "Unknown command 'helth'. Did you mean 'health'?")]
     [InlineData("cluster sohw --map m", "Did you mean 'show'?")]

@@ -16,7 +16,7 @@ internal static class LogCommand
     private static readonly Option<string> Until = new("--until") { Description = "Only before this age or time." };
     private static readonly Option<int?> Limit = ActivityOptions.Number("--limit", "The most lines; 100.", 1_000_000);
 
-    [TopLevelVerb]
+    [TopLevelVerb("log")]
     public static Command Create(ControlStreams io)
     {
         Command command = ActivityOptions.CreateCommand(

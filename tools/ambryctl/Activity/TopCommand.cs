@@ -26,7 +26,7 @@ internal static class TopCommand
     private static readonly Option<int?> Count =
         ActivityOptions.Number("--count", "Stop after this many tables.", int.MaxValue);
 
-    [TopLevelVerb]
+    [TopLevelVerb("top")]
     public static Command Create(ControlStreams io)
     {
         Command command = ActivityOptions.CreateCommand(

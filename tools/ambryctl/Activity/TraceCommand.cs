@@ -11,7 +11,7 @@ internal static class TraceCommand
     private static readonly Option<int?> Count =
         ActivityOptions.Number("--count", "Stop after this many lines.", int.MaxValue);
 
-    [TopLevelVerb]
+    [TopLevelVerb("trace")]
     public static Command Create(ControlStreams io)
     {
         Command command = ActivityOptions.CreateCommand("trace", "Print requests as they finish, until Ctrl-C.", Count);

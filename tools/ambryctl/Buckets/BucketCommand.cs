@@ -8,7 +8,7 @@ namespace Ambry.Control.Buckets;
 /// <summary>`ambryctl bucket`: shows the buckets of all accounts. They are created and changed through S3.</summary>
 internal static class BucketCommand
 {
-    [TopLevelVerb]
+    [TopLevelVerb("bucket")]
     public static Command Create(ControlStreams io)
     {
         var list = new Command("list", "Show each bucket with its owner, creation time and versioning.")

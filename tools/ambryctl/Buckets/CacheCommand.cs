@@ -22,7 +22,7 @@ internal static class CacheCommand
 
     private static readonly Argument<string> Value = new("VALUE") { Description = "Such as max-age=3600." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("cache")]
     public static Command Create(ControlStreams io) =>
         new("cache", "The Cache-Control that anonymous readers get for objects that have none.")
         {

@@ -23,7 +23,7 @@ internal static class CorsCommand
         Required = true,
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("cors")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command("cors", "Which web pages may use a bucket.");

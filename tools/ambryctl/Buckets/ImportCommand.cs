@@ -76,7 +76,7 @@ internal static class ImportCommand
 
     private static readonly Argument<string> Import = new("NAME") { Description = "The import." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("import")]
     public static Command Create(ControlStreams io) => new("import", "Move in from MinIO, any S3 or a folder.")
     {
         CreateStart(io),

@@ -22,7 +22,7 @@ internal static class InventoryCommand
         Required = true,
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("inventory")]
     public static Command Create(ControlStreams io) =>
         new("inventory", "The reports of a bucket's inventories.") { CreateStatus(io), CreateRun(io) };
 

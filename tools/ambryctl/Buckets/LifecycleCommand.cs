@@ -27,7 +27,7 @@ internal static class LifecycleCommand
         Description = "Treat disabled rules as enabled, to try them before they delete.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("lifecycle")]
     public static Command Create(ControlStreams io) => new("lifecycle", "The effect of a bucket's lifecycle rules.")
     {
         JobVerbs.Verb(

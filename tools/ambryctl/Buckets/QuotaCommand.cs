@@ -19,7 +19,7 @@ internal static class QuotaCommand
         HelpName = "COUNT",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("quota")]
     public static Command Create(ControlStreams io)
     {
         var set = new Command("set", "Replace a quota. A limit that is left out is lifted.")

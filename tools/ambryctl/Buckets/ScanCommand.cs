@@ -19,7 +19,7 @@ internal static class ScanCommand
     private static readonly Option<bool> AcceptTooLarge =
         new("--accept-too-large") { Description = "Accept content unscanned if it exceeds a size limit." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("scan")]
     public static Command Create(ControlStreams io) =>
         new("scan", "Upload checks by clamd or an ICAP service.") { Enable(io), Disable(io), Status(io) };
 

@@ -18,7 +18,7 @@ internal static class UsageCommand
         HelpName = "ID",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("usage")]
     public static Command Create(ControlStreams io) => Create(io, "usage");
 
     public static Command Create(ControlStreams io, string name)

@@ -48,7 +48,7 @@ internal static class CanaryCommand
     private static readonly Option<bool> Insecure =
         new("--insecure") { Description = "Accept any TLS certificate. --ca names a private authority instead." };
 
-    [TopLevelVerb]
+    [TopLevelVerb(Name)]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

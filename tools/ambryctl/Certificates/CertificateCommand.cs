@@ -62,7 +62,7 @@ internal static class CertificateCommand
         HelpName = "DAYS",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("cert")]
     public static Command Create(ControlStreams io)
     {
         var init = new Command("init", "Make an authority: authority.pem for every node, authority.key for none.")

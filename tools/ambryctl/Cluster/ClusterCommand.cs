@@ -5,7 +5,7 @@ namespace Ambry.Control.Cluster;
 /// <summary>`ambryctl cluster`: the verbs about the cluster map.</summary>
 internal static class ClusterCommand
 {
-    [TopLevelVerb]
+    [TopLevelVerb("cluster")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

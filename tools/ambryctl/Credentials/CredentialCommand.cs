@@ -25,7 +25,7 @@ internal static class CredentialCommand
         HelpName = "ID",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("credential")]
     public static Command Create(ControlStreams io) => Create(io, "credential");
 
     public static Command Create(ControlStreams io, string name)

@@ -18,7 +18,7 @@ internal static class SessionCommand
         Description = "Every session of the store, by replacing the key of session tokens.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("session")]
     public static Command Create(ControlStreams io)
     {
         var revoke = new Command("revoke", "End the sessions that stem from an identity or key; new ones can start.")

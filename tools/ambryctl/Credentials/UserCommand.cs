@@ -42,7 +42,7 @@ internal static class UserCommand
         HelpName = "ID",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("user")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

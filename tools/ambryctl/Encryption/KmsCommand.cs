@@ -25,7 +25,7 @@ internal static class KmsCommand
         DefaultValueFactory = _ => 30,
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("kms")]
     public static Command Create(ControlStreams io) =>
         new("kms", "Master keys for server-side encryption. --admin must name a gateway.")
         {

@@ -21,7 +21,7 @@ internal static class FeedCommand
 
     private static readonly Option<bool> Lines = new("--json") { Description = "One JSON object per line." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("feed")]
     public static Command Create(ControlStreams io) => new("feed", "Read the changes of all buckets.")
     {
         CreateStatus(io),

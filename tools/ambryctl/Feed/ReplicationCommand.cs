@@ -13,7 +13,7 @@ internal static class ReplicationCommand
 
     private static readonly Argument<string> Target = new("TARGET") { Description = "A target of the type s3." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("replication")]
     public static Command Create(ControlStreams io) => new("replication", "Follow the copying of buckets to targets.")
     {
         FeedVerbs.Calling(

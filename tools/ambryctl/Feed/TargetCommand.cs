@@ -24,7 +24,7 @@ internal static class TargetCommand
         Description = "The bucket that the test event names, or one to list at an S3 target.",
     };
 
-    [TopLevelVerb]
+    [TopLevelVerb("target")]
     public static Command Create(ControlStreams io) => new("target", "Define where events and replicas go.")
     {
         FeedVerbs.Printing(

@@ -39,7 +39,7 @@ internal static class JobCommand
         return command;
     }
 
-    [TopLevelVerb]
+    [TopLevelVerb("jobs")]
     public static Command CreateList(ControlStreams io)
     {
         var command = new Command("jobs", "List the running jobs of a process and its last results, newest first.")

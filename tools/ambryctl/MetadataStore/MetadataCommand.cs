@@ -5,7 +5,7 @@ namespace Ambry.Control.MetadataStore;
 /// <summary>`ambryctl mapping`: the verbs for the metadata store, which maps keys to blobs.</summary>
 internal static class MetadataCommand
 {
-    [TopLevelVerb]
+    [TopLevelVerb("mapping")]
     public static Command Create(ControlStreams io)
     {
         var command = new Command(

@@ -5,7 +5,7 @@ namespace Ambry.Control.Policies;
 /// <summary>`ambryctl access`: the verbs for permissions.</summary>
 internal static class AccessCommand
 {
-    [TopLevelVerb]
+    [TopLevelVerb("access")]
     public static Command Create(ControlStreams io) => new("access", "Permissions, and IAM entities as code.")
     {
         ExplainCommand.Create(io), WhoCommand.Create(io),

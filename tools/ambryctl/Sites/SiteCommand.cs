@@ -49,7 +49,7 @@ internal static class SiteCommand
 
     private static readonly Option<bool> Yes = new("--yes") { Description = "Needed, as it cannot be undone." };
 
-    [TopLevelVerb]
+    [TopLevelVerb("site")]
     public static Command Create(ControlStreams io) => new("site", "Run one store at several sites, which all write.")
     {
         CreateAdd(io),
