@@ -5,7 +5,7 @@ need terraform "micromamba create -y -p /tmp/terraform -c conda-forge terraform 
 [ -d "${TERRAFORM_PLUGINS:-}" ] || { echo "skip TERRAFORM_PLUGINS names no folder with the AWS provider"; exit 0; }
 
 # Terraform must not look for updates.
-export CHECKPOINT_DISABLE=1 TF_IN_AUTOMATION=1 TF_INPUT=0 TF_CLI_ARGS=-no-color TF_VAR_endpoint=$AWS_ENDPOINT_URL
+export CHECKPOINT_DISABLE=1 TF_IN_AUTOMATION=1 TF_INPUT=0 TF_CLI_ARGS=-no-color
 mkdir -p "$COMPAT_SCRATCH/terraform"
 cd "$COMPAT_SCRATCH/terraform" || exit 1
 cp "$COMPAT_HERE/suites/terraform.tf" main.tf

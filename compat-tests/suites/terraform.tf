@@ -1,13 +1,9 @@
 # Every attribute that depends on `stage` changes in place.
 variable "stage" {}
-variable "endpoint" {}
 
+# The address comes from AWS_ENDPOINT_URL. With a block `endpoints`, the provider takes seconds for each validation.
 provider "aws" {
   skip_metadata_api_check = true
-  endpoints {
-    iam = var.endpoint
-    sts = var.endpoint
-  }
 }
 
 locals {
