@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests;
 
@@ -49,9 +50,8 @@ public sealed class BenchTests
         string folder = Directory.CreateTempSubdirectory("ambry-bench-").FullName;
         try
         {
-            string ambry = Built("src/Ambry.Host", "ambry");
             (int exit, string output) = await RunAsync(
-                "s3", "--quick", "--only", "names", "--dir", folder, "--binary", ambry);
+                "s3", "--quick", "--only", "names", "--dir", folder, "--binary", Server);
 
             exit.ShouldBe(0, output);
             string[] rows = [.. output.Split('\n').Where(line => line.Contains("| ambry |", StringComparison.Ordinal))];
@@ -71,7 +71,7 @@ public sealed class BenchTests
     {
         Skip.IfNot(File.Exists("/usr/bin/wrk"), "wrk is not installed.");
         (int exit, string output) = await RunAsync(
-            "sites", "--quick", "--dir", Path.GetTempPath(), "--binary", Built("src/Ambry.Host", "ambry"));
+            "sites", "--quick", "--dir", Path.GetTempPath(), "--binary", Server);
 
         exit.ShouldBe(0, output);
         output.ShouldContain("| catch-up | catching up / local PUTs |");
@@ -82,9 +82,8 @@ public sealed class BenchTests
     [Fact]
     public async Task A_large_object_is_uploaded_and_read_back()
     {
-        string ambry = Built("src/Ambry.Host", "ambry");
         (int exit, string output) = await RunAsync(
-            "growth", "--quick", "--only", "object", "--dir", Path.GetTempPath(), "--binary", ambry);
+            "growth", "--quick", "--only", "object", "--dir", Path.GetTempPath(), "--binary", Server);
 
         exit.ShouldBe(0, output);
         output.ShouldContain("| object | 0.10 GB, read and compared |");
@@ -97,9 +96,8 @@ public sealed class BenchTests
     [InlineData("markers", "listing, with / without")]
     public async Task Many_parts_versions_and_delete_markers_are_listed_and_deleted(string only, string figure)
     {
-        string ambry = Built("src/Ambry.Host", "ambry");
         (int exit, string output) = await RunAsync(
-            "listings", "--quick", "--only", only, "--dir", Path.GetTempPath(), "--binary", ambry);
+            "listings", "--quick", "--only", only, "--dir", Path.GetTempPath(), "--binary", Server);
 
         exit.ShouldBe(0, output);
         output.ShouldContain($"| {only} | {figure} |");
@@ -116,7 +114,7 @@ public sealed class BenchTests
         try
         {
             (int exit, string output) = await RunAsync(
-                "crowd", "--quick", "--only", crowd, "--dir", folder, "--binary", Built("src/Ambry.Host", "ambry"));
+                "crowd", "--quick", "--only", crowd, "--dir", folder, "--binary", Server);
 
             exit.ShouldBe(0, output);
             output.ShouldContain($"| {crowd} | requests that failed | 0.00 |");
@@ -129,6 +127,8 @@ public sealed class BenchTests
             Directory.Delete(folder, recursive: true);
         }
     }
+
+    private static string Server => Path.Combine(Programs.Folder, "ambry");
 
     // This test's folder is <root>/tests/<project>/bin/<configuration>/<framework>.
     private static string Built(string project, string file)

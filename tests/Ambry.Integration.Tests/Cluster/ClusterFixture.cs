@@ -7,7 +7,7 @@ using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
-/// <summary>Three data nodes and a gateway, started by tools/local-cluster out of this project's build.</summary>
+/// <summary>Three data nodes and a gateway, started by tools/local-cluster.</summary>
 public sealed class ClusterFixture : IAsyncLifetime
 {
     private static readonly TimeSpan ScriptLimit = TimeSpan.FromSeconds(90);
@@ -104,7 +104,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>`ambryctl` with these words.</summary>
     internal static async Task<string> ControlAsync(params string[] words)
     {
-        (int code, string output) = await RunAsync("dotnet", [Path.Combine(Binaries, "ambryctl.dll"), .. words]);
+        (int code, string output) = await RunAsync(Programs.ToStart("ambryctl", words));
         code.ShouldBe(0, output);
         return output;
     }
@@ -127,15 +127,13 @@ public sealed class ClusterFixture : IAsyncLifetime
         (await RunAsync("sh", "-c", $"kill {signal} {process}")).ShouldBe((0, ""));
     }
 
-    private static string Binaries => AppContext.BaseDirectory;
+    private static string Binaries => Programs.Folder;
 
-    private static async Task<(int Code, string Output)> RunAsync(string program, params string[] words)
+    private static Task<(int Code, string Output)> RunAsync(string program, params string[] words) =>
+        RunAsync(new ProcessStartInfo(program, words) { RedirectStandardOutput = true, RedirectStandardError = true });
+
+    private static async Task<(int Code, string Output)> RunAsync(ProcessStartInfo start)
     {
-        var start = new ProcessStartInfo(program, words)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
         start.Environment["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey;
         using var process = Process.Start(start)!;

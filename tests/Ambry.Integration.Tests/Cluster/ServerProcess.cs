@@ -44,17 +44,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         settings["logLevel"] = "information";
         string file = Path.Combine(_folder, "node.json");
         await File.WriteAllTextAsync(file, settings.ToJsonString(new JsonSerializerOptions { WriteIndented = true }));
-        var start = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        foreach (string word in (string[])
-            [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), "server", "--config", file])
-        {
-            start.ArgumentList.Add(word);
-        }
+        ProcessStartInfo start = Programs.ToStart("ambry", "server", "--config", file);
 
         // Eight of them share this machine with the tests.
         start.Environment["DOTNET_TieredPGO"] = "0";

@@ -41,7 +41,7 @@ public sealed class LargeMachineTests
         }
 
         DirectoryInfo links = Directory.CreateTempSubdirectory("ambry-link-");
-        ambry.Executable = File.CreateSymbolicLink($"{links}/minio", $"{AppContext.BaseDirectory}/ambry").FullName;
+        ambry.Executable = File.CreateSymbolicLink($"{links}/minio", $"{Programs.Folder}/ambry").FullName;
         await ambry.StartAsync();
         links.Delete(recursive: true);
 

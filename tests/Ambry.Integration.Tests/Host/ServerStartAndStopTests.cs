@@ -126,13 +126,7 @@ public sealed class ServerStartAndStopTests : IDisposable
             File.WriteAllText(file, configuration);
         }
 
-        var start = new ProcessStartInfo(
-            "dotnet", [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), "server", "--config", file])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        Process process = Process.Start(start)!;
+        Process process = Process.Start(Programs.ToStart("ambry", "server", "--config", file))!;
         process.OutputDataReceived += (_, line) => _output.Add(line.Data);
         process.ErrorDataReceived += (_, line) => _output.Add(line.Data);
         process.BeginOutputReadLine();

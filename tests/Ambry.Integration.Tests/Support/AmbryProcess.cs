@@ -46,7 +46,7 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
     public string[]? CommandLine { get; set; }
 
-    /// <summary>The program to start in place of `dotnet ambry.dll`.</summary>
+    /// <summary>The program to start in place of `ambry`.</summary>
     public string? Executable { get; set; }
 
     /// <summary>Everything the process said on both streams so far.</summary>
@@ -114,12 +114,6 @@ public sealed class AmbryProcess : IAsyncDisposable
 
     private void Launch(string[] moreWords)
     {
-        var start = new ProcessStartInfo(Executable ?? "dotnet")
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
         string[] dev =
         [
             "dev",
@@ -128,12 +122,10 @@ public sealed class AmbryProcess : IAsyncDisposable
             "--admin", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{AdminPort}"),
             "--domain", Domain,
         ];
-        string[] words = [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), .. CommandLine ?? dev, .. moreWords];
-        foreach (string word in words.Skip(Executable is null ? 0 : 1))
-        {
-            start.ArgumentList.Add(word);
-        }
-
+        string[] words = [.. CommandLine ?? dev, .. moreWords];
+        ProcessStartInfo start = Executable is null
+            ? Programs.ToStart("ambry", words)
+            : new(Executable, words) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["AMBRY_ACCESS_KEY"] = CommandLine is null ? AccessKey : null;
         start.Environment["AMBRY_SECRET_KEY"] = CommandLine is null ? SecretKey : null;
         foreach ((string name, string value) in Variables)

@@ -3,19 +3,30 @@ using Ambry.Control;
 
 namespace Ambry.Integration.Tests.Support;
 
-/// <summary>Runs a command of the product to its end, and returns its exit code and both of its outputs.</summary>
+/// <summary>Runs the product's programs: those of this build, or those of the folder in AMBRY_TEST_PROGRAMS.</summary>
 internal static class Programs
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
+    private static readonly string? Published =
+        Environment.GetEnvironmentVariable("AMBRY_TEST_PROGRAMS") is { Length: > 0 } folder ? folder : null;
+
+    public static string Folder => Published ?? AppContext.BaseDirectory;
+
+    /// <summary>Describes a start of `ambry` or `ambryctl` with both outputs redirected.</summary>
+    public static ProcessStartInfo ToStart(string program, params string[] words)
+    {
+        string path = Path.Combine(Folder, program);
+        ProcessStartInfo start = Published is null ? new("dotnet", [path + ".dll", .. words]) : new(path, words);
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        return start;
+    }
+
+    /// <summary>Runs `ambry` to its end, and returns its exit code and both of its outputs.</summary>
     public static async Task<(int Exit, string Output)> AmbryAsync(params string[] words)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "ambry.dll"), .. words])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process process = Process.Start(start)!;
+        using Process process = Process.Start(ToStart("ambry", words))!;
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> error = process.StandardError.ReadToEndAsync();
         using var limit = new CancellationTokenSource(Limit);
