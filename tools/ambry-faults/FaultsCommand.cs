@@ -51,6 +51,13 @@ internal static class FaultsCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<string?> UpgradeTo = new("--upgrade-to")
+    {
+        Description = "The `ambry` executable that replaces the older one, such as a package's. Else this program's "
+            + "own server.",
+        HelpName = "FILE",
+    };
+
     private static readonly Option<bool> UpgradeWithSecret = new("--upgrade-with-secret")
     {
         Description = "The older release requires the cluster secret already, so each node restarts only once.",
@@ -95,8 +102,8 @@ internal static class FaultsCommand
             "Puts a cluster under load, harms its nodes by a seeded plan, and checks that nothing acknowledged is lost "
             + "and that all that clients saw has one order.")
         {
-            server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeWithSecret, Dir, DataNodes, MetadataNodes,
-            LiveBytes, Code,
+            server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeTo, UpgradeWithSecret, Dir, DataNodes,
+            MetadataNodes, LiveBytes, Code,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -176,7 +183,10 @@ internal static class FaultsCommand
         string oldProgram, ParseResult line, RunOptions options, string folder, CancellationToken token)
     {
         SecretUse oldSecret = line.GetValue(UpgradeWithSecret) ? SecretUse.Required : SecretUse.None;
-        await using var cluster = new UpgradeCluster(folder, ToShape(line), oldProgram, oldSecret);
+        await using var cluster = new UpgradeCluster(folder, ToShape(line), oldProgram, oldSecret)
+        {
+            NewProgram = line.GetValue(UpgradeTo) is { } program ? Path.GetFullPath(program) : null,
+        };
         return await new UpgradeRun(cluster, options, Console.Out, TimeProvider.System).RunAsync(token);
     }
 
@@ -209,12 +219,22 @@ internal static class FaultsCommand
                 throw new UsageFault("--upgrade-with-secret needs --upgrade-from.");
             }
 
+            if (line.GetValue(UpgradeTo) is not null)
+            {
+                throw new UsageFault("--upgrade-to needs --upgrade-from.");
+            }
+
             return;
         }
 
         if (!File.Exists(old))
         {
             throw new UsageFault($"--upgrade-from takes an `ambry` executable; there is no file {old}.");
+        }
+
+        if (line.GetValue(UpgradeTo) is { } program && !File.Exists(program))
+        {
+            throw new UsageFault($"--upgrade-to takes an `ambry` executable; there is no file {program}.");
         }
 
         Option[] others = [Cluster, Kinds, Length, Code];

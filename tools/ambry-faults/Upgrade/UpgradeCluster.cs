@@ -37,6 +37,9 @@ internal sealed class UpgradeCluster : IAsyncDisposable
         _environment = LocalCluster.ToEnvironment(EndpointOf(Stranger));
     }
 
+    /// <summary>The `ambry` executable of this release; null for this program's own server.</summary>
+    public string? NewProgram { get; init; }
+
     /// <summary>How the processes of the old release use the cluster secret.</summary>
     public SecretUse OldSecret { get; }
 
@@ -74,7 +77,7 @@ internal sealed class UpgradeCluster : IAsyncDisposable
     {
         await node.StopAsync(token);
         await _settings.WriteAsync(node, secret, token);
-        node.Start(_environment);
+        node.Start(_environment, NewProgram);
     }
 
     public async ValueTask DisposeAsync()
