@@ -59,6 +59,12 @@ take_counts() {
 
 total() { cat "$work"/tally/* | awk -v column="$1" '{ sum += $column } END { print sum + 0 }'; }
 
+# has_passed NAME…
+has_passed() {
+  local name
+  for name; do [ "$(cat "$work/tally/$name")" = "1 0 0" ] || return; done
+}
+
 has_failures() { [ "$(total 2)" -gt 0 ]; }
 
 # Prints the summary and exits.
