@@ -8,7 +8,7 @@ import checks
 from client import in_parallel
 from link import EAST, WEST, Link
 from server import until
-from stores import Site
+from stores import Site, last_warnings
 from uploads import make_bucket
 from writes import MASTER_KEY, PLAIN, SPECIAL, VERSIONED, Model, assert_read
 
@@ -30,7 +30,11 @@ def step(function):
         assert not unfinished, f"it needs {unfinished[0]}"
         unfinished.append(function.__name__)
         began = time.monotonic()
-        function()
+        try:
+            function()
+        except Exception:
+            print(*(f"    {line}" for line in last_warnings()), sep="\n")
+            raise
         print(f"    {time.monotonic() - began:.0f} s")
         unfinished.clear()
 

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -11,6 +12,13 @@ from link import address_of
 from server import Server, until
 
 KEYS = os.environ["AWS_ACCESS_KEY_ID"], os.environ["AWS_SECRET_ACCESS_KEY"]
+
+
+def last_warnings(count=25):
+    """Of all servers, in the order of time. The response to a failed request does not name its cause."""
+    lines = [(line, log.stem) for log in Path().glob("*-node*.log") for line in log.read_text(errors="replace").splitlines()
+             if re.match(r"\S+ (warn|fail|crit):", line)]
+    return [f"{server} {line[:300]}" for line, server in sorted(lines)[-count:]]
 
 
 class Site:
