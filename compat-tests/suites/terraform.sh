@@ -24,6 +24,13 @@ imports_a_key() {
   terraform plan -detailed-exitcode -var stage=two
 }
 
+# The plan reads every resource, and only the block names the store.
+reads_through_a_block_of_endpoints() {
+  trap 'rm endpoints_override.tf' EXIT
+  printf 'provider "aws" {\n  endpoints {\n    iam = "%s"\n    sts = "%s"\n  }\n}\n' "$AWS_ENDPOINT_URL"{,} >endpoints_override.tf
+  env -u AWS_ENDPOINT_URL terraform plan -detailed-exitcode -var stage=two
+}
+
 check "init" terraform init -plugin-dir "$TERRAFORM_PLUGINS"
 
 # Without an override, each command first hashes the provider's gigabyte.
@@ -33,5 +40,6 @@ export TF_CLI_CONFIG_FILE=$PWD/override.tfrc
 
 check "create" converges one
 check "change in place" converges two
+check "endpoints in the provider's block" reads_through_a_block_of_endpoints
 check "import an access key" imports_a_key
 check "destroy" terraform destroy -auto-approve -var stage=two
