@@ -5,6 +5,7 @@ using Ambry.Sites.Control;
 using Ambry.Sites.Group;
 using Ambry.Sites.Pulling;
 using Ambry.Sites.Serving;
+using Ambry.Sites.Wire;
 
 namespace Ambry.Sites;
 
@@ -23,6 +24,7 @@ public sealed class SiteNode : IAsyncDisposable
     private readonly Membership _membership;
     private readonly SiteReports _reports;
     private readonly WorkLease _lease;
+    private readonly PeerGreetings _greetings;
     private readonly CancellationTokenSource _stop = new();
     private Task<bool> _working = Task.FromResult(false);
     private volatile SiteWorker? _worker;
@@ -41,6 +43,7 @@ public sealed class SiteNode : IAsyncDisposable
         Repair = new SiteRepair(services, _membership);
         _lease = new WorkLease(
             services.Metadata.Settings, "site/lease", services.Ids.NextId(), services.Time, services.Options.IsShared);
+        _greetings = new PeerGreetings(services, _stop.Token);
         services.Metadata.Control.Use(control);
     }
 
@@ -90,6 +93,7 @@ public sealed class SiteNode : IAsyncDisposable
             return 0;
         }
 
+        _greetings.Renew(view.Peers);
         if (_working.IsCompleted)
         {
             string? lost = _working.Exception?.GetBaseException().Message;
@@ -114,6 +118,7 @@ public sealed class SiteNode : IAsyncDisposable
     {
         _stop.Cancel();
         await Lanes.EndOfAsync(_working);
+        await _greetings.Ended;
         _stop.Dispose();
     }
 

@@ -38,6 +38,26 @@ internal sealed class SiteClient(SiteServices services, SiteMember member)
             && Interlocked.CompareExchange(ref _probedAt, services.Time.GetTimestamp(), last) == last);
     }
 
+    /// <summary>
+    /// Asks for no version, and returns whether the peer has answered. A failure moves on to the next address, but
+    /// keeps no client's request from trying.
+    /// </summary>
+    public async ValueTask<bool> GreetAsync(CancellationToken token)
+    {
+        int tried = Volatile.Read(ref _address);
+        var apart = new SiteClient(services, _member) { _address = tried };
+        try
+        {
+            await apart.CallAsync(SiteCalls.Find, new FindRequest([]), token);
+            return true;
+        }
+        catch (IOException)
+        {
+            Interlocked.CompareExchange(ref _address, apart._address, tried);
+            return false;
+        }
+    }
+
     public ValueTask<TReply> CallAsync<TRequest, TReply>(
         SiteCall<TRequest, TReply> call, TRequest request, CancellationToken token) =>
         CallAsync(call, request, TimeSpan.FromSeconds(call.LimitSeconds), token);

@@ -27,6 +27,21 @@ public sealed class SiteRequestTests
     });
 
     [Fact]
+    public void An_idle_gateway_uses_the_connection_for_reads_once_a_minute() => RunWithTwo(async (world, _, _) =>
+    {
+        int finds = 0;
+        world.Network.BreaksAt = (operation, _) =>
+        {
+            finds += operation == "find" ? 1 : 0;
+            return null;
+        };
+
+        await world.PassAsync(seconds: 600);
+
+        finds.ShouldBeInRange(2 * 9, 2 * 11);
+    });
+
+    [Fact]
     public void A_read_does_not_find_a_version_that_was_deleted_here() => RunWithTwo(async (world, a, b) =>
     {
         await a.PutAsync(Plain, "deleted");
