@@ -9,22 +9,23 @@ namespace Ambry.Testing.Network;
 /// </summary>
 public static class FreePorts
 {
-    private const int First = 12_000;
-    private const int Count = 8_000;
-
     private static readonly Lock Gate = new();
 
     // Runs beside each other begin at different places.
-    private static int _next = Environment.ProcessId * 64 % Count;
+    private static int _next = Environment.ProcessId * 64;
 
-    public static int Next()
+    public static int Next() => Next(first: 12_000, count: 8_000);
+
+    /// <summary>For a program that tests start: it must not take the port of a stopped server of theirs.</summary>
+    public static int NextApart() => Next(first: 10_000, count: 2_000);
+
+    private static int Next(int first, int count)
     {
         lock (Gate)
         {
-            for (int tries = 0; tries < Count; tries++)
+            for (int tries = 0; tries < count; tries++)
             {
-                int port = First + _next;
-                _next = (_next + 1) % Count;
+                int port = first + (_next++ % count);
                 if (IsFree(port))
                 {
                     return port;

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
+using Ambry.Testing.Network;
 
 namespace Ambry.Bench.Cluster;
 
@@ -67,12 +66,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         return new LocalCluster(script, folder, target, admin, process, [.. others.Except([process])]);
     }
 
-    public static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
-    }
+    public static int FreePort() => FreePorts.NextApart();
 
     public async ValueTask DisposeAsync()
     {
