@@ -142,13 +142,15 @@ public sealed class BenchTests
     private static async Task<(int Exit, string Output)> RunAsync(params string[] words)
     {
         string[] all = [Built("tools/bench", "bench.dll"), .. words];
-        using Process process = Process.Start(new ProcessStartInfo("dotnet", all) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo("dotnet", all) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using Process process = Process.Start(start)!;
         using var limit = new CancellationTokenSource(Limit);
         try
         {
+            Task<string> errors = process.StandardError.ReadToEndAsync(limit.Token);
             string output = await process.StandardOutput.ReadToEndAsync(limit.Token);
             await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, output);
+            return (process.ExitCode, process.ExitCode == 0 ? output : output + await errors);
         }
         finally
         {
