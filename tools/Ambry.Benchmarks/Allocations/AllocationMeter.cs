@@ -67,30 +67,12 @@ internal static class AllocationMeter
         var callAsync = method.CreateDelegate<Func<ValueTask<int>>>(instance);
         long least = long.MaxValue;
         await CountAsync(callAsync, CallsToWarmUp);
-        if (instance is RequestBenchmarks)
-        {
-            return await MedianAsync(callAsync);
-        }
-
         for (int round = 0; round < Rounds; round++)
         {
             least = Math.Min(least, await CountAsync(callAsync, CallsInRound));
         }
 
         return least;
-    }
-
-    /// <summary>A running store adds up to 100 KB to a few calls in a hundred, so no round need be without.</summary>
-    private static async Task<long> MedianAsync(Func<ValueTask<int>> call)
-    {
-        long[] bytes = new long[Rounds * CallsInRound];
-        for (int i = 0; i < bytes.Length; i++)
-        {
-            bytes[i] = await CountAsync(call, calls: 1);
-        }
-
-        Array.Sort(bytes);
-        return bytes[bytes.Length / 2];
     }
 
     private static long Least(Func<long> count)
