@@ -93,7 +93,7 @@ public sealed class SiteNode : IAsyncDisposable
             return 0;
         }
 
-        _greetings.Renew(view.Peers);
+        string? greetingFault = _greetings.Renew(view.Peers);
         if (_working.IsCompleted)
         {
             string? lost = _working.Exception?.GetBaseException().Message;
@@ -110,6 +110,7 @@ public sealed class SiteNode : IAsyncDisposable
 
         Fail(_worker?.Fault ?? last.Report.Peers.Where(peer => peer.Fault is not null)
             .Select(peer => $"the site {peer.Name} cannot be followed: {peer.Fault}").FirstOrDefault());
+        Fail(greetingFault);
         return 0;
     }
 

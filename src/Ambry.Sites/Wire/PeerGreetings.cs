@@ -16,12 +16,17 @@ internal sealed class PeerGreetings(SiteServices services, CancellationToken sto
     public Task Ended => Task.WhenAll(_rounds.Values.Select(Lanes.EndOfAsync));
 
     /// <summary>Calls the peers that are due, and waits for none.</summary>
-    public void Renew(IEnumerable<SiteClient> peers)
+    /// <returns>The cause if an earlier call has failed for another reason than the link or the peer.</returns>
+    public string? Renew(IEnumerable<SiteClient> peers)
     {
+        string? fault = null;
         foreach (var peer in peers.Where(one => !_rounds.TryGetValue(one, out var round) || round.IsCompleted))
         {
+            fault ??= _rounds.GetValueOrDefault(peer)?.Exception?.GetBaseException().Message;
             _rounds[peer] = GreetAsync(peer);
         }
+
+        return fault;
     }
 
     private async Task GreetAsync(SiteClient peer) =>
