@@ -9,7 +9,8 @@ namespace Ambry.Benchmarks.Allocations;
 /// </summary>
 internal static class AllocationMeter
 {
-    private const int CallsToWarmUp = 20;
+    // A new store grows its tables and buffers during the first few hundred writes.
+    private const int CallsToWarmUp = 500;
     private const int CallsInRound = 100;
 
     // A timer or a shard flush may allocate in some rounds, so the minimum counts.
