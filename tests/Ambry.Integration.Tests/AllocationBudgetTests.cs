@@ -3,6 +3,9 @@ using System.Diagnostics;
 namespace Ambry.Integration.Tests;
 
 /// <summary>What a call on a hot path may allocate stands in tools/Ambry.Benchmarks/benchmarks.json.</summary>
+/// <remarks>It runs alone: a store's timers allocate too, and fire more often per call on a busy machine.</remarks>
+[CollectionDefinition(nameof(AllocationBudgetTests), DisableParallelization = true)]
+[Collection(nameof(AllocationBudgetTests))]
 public sealed class AllocationBudgetTests
 {
     private const string Tool = "tools/Ambry.Benchmarks";
