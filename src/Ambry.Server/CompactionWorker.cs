@@ -7,8 +7,8 @@ namespace Ambry.Server;
 
 /// <summary>
 /// Compacts the stores of one disk sequentially. It gives the policy fresh statistics and runs cycles until the policy
-/// chooses nothing more. A store is rescanned when its next garbage is due. A second concurrent round is refused.
-/// On a disk that is filling up, it shortens the retention of deleted objects and runs more often.
+/// chooses nothing more, or newer garbage is due. The next round rescans such a store. A second concurrent round is
+/// refused. On a disk that is filling up, it shortens the retention of deleted objects and runs more often.
 /// </summary>
 public sealed class CompactionWorker
 {
@@ -238,7 +238,8 @@ public sealed class CompactionWorker
                 _looks.Remove(replica);
             }
 
-            if (done.Error != PeerError.None || done.Cycles == cycles)
+            // Newer garbage waits for the next round. A steady supply of it would keep the other stores waiting.
+            if (done.Error != PeerError.None || done.Cycles == cycles || IsDue(replica, store))
             {
                 break;
             }

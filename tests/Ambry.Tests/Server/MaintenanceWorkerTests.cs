@@ -102,6 +102,40 @@ public class MaintenanceWorkerTests
     }
 
     [Fact]
+    public async Task A_store_with_a_steady_supply_of_garbage_does_not_hold_up_the_others()
+    {
+        var policy = new AnHourPerScan(_time);
+        await using StorageNode node = await OpenAsync(OneDisk(), policy: policy);
+        await FillAsync(node);
+        await DeleteMostAsync(node);
+        for (int hour = 0; hour < 20; hour++)
+        {
+            _time.Advance(TimeSpan.FromHours(1));
+            for (int number = 1000 + (hour * Blobs); number < 1000 + ((hour + 1) * Blobs); number++)
+            {
+                (await node.PutAsync(Put(0, number), default)).ShouldBe(PeerError.None);
+                var request = new DeleteBlobRequest(IdOf(0, number), _time.GetUtcNow());
+                (await node.DeleteAsync(request, default)).ShouldBe(PeerError.None);
+            }
+        }
+
+        // From now on, the retention of further blobs of partition 0 ends during each of its scans.
+        _time.Advance(TimeSpan.FromHours(4.5));
+        DateTimeOffset started = _time.GetUtcNow();
+        long[] used = Used(node);
+        CompactionWorker worker = node.Maintenance.Compaction[0];
+        await worker.RunOnceAsync(default);
+        Used(node)[1].ShouldBeLessThan(used[1] / 2);
+        (_time.GetUtcNow() - started).ShouldBeLessThan(TimeSpan.FromHours(5));
+
+        // The next round takes the rest.
+        _time.Advance(TimeSpan.FromDays(1));
+        await worker.RunOnceAsync(default);
+        Used(node)[0].ShouldBeLessThan(used[0] / 10);
+        await ShouldHoldAsync(node);
+    }
+
+    [Fact]
     public async Task Two_disks_are_compacted_side_by_side_and_one_that_is_full_fails_alone()
     {
         await using StorageNode node = await OpenAsync(TwoDisks(), retention: TimeSpan.Zero);
@@ -405,6 +439,18 @@ public class MaintenanceWorkerTests
                 [.. statistics.Segments.Where(s => s.CanBeCompacted && s.ValidBytes < s.UsedBytes / 2).Take(1)];
             Chosen += due.Length;
             return due.Length == 0 ? null : new CompactionRange(due[0].FirstLsn, due[0].LastLsn);
+        }
+    }
+
+    /// <summary>The default policy on a disk where a scan and its cycles take an hour.</summary>
+    private sealed class AnHourPerScan(FakeTimeProvider time) : ICompactionPolicy
+    {
+        private readonly StatsBasedPolicy _policy = new();
+
+        public CompactionRange? Choose(StoreStatistics statistics)
+        {
+            time.Advance(TimeSpan.FromHours(statistics.Segments.Any(s => s.IsExcluded) ? 0 : 1));
+            return _policy.Choose(statistics);
         }
     }
 
