@@ -1,0 +1,85 @@
+"""Runs one part of the suite `release3` in the namespaces that release3.sh creates, and prints "ok" or "not ok"."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+from format2_answers import decode
+from parts import PARTS
+
+SAMPLES = Path(os.environ["COMPAT_ROOT"], "tests/Ambry.Integration.Tests/Formats/release-0.3")
+# A later release may add fields to these JSON documents.
+MAY_GROW = ("/admin/", "/accounts/", "/delivered/events/")
+SHOWN_MAX = 20
+
+
+def differences(where, recorded, actual):
+    if isinstance(recorded, dict) and isinstance(actual, dict):
+        for name, value in recorded.items():
+            if name in actual:
+                yield from differences(f"{where}/{name}", value, actual[name])
+            else:
+                yield f"{where}/{name} is missing"
+        if not any(section in where for section in MAY_GROW):
+            yield from (f"{where}/{name}: {value!r:.160} is unexpected" for name, value in actual.items() if name not in recorded)
+    elif isinstance(recorded, list) and isinstance(actual, list):
+        if len(recorded) != len(actual):
+            yield f"{where}: {len(actual)} items instead of {len(recorded)}"
+        for place, (one, other) in enumerate(zip(recorded, actual, strict=False)):
+            key = f" {decode(one['key'])!a:.60}" if where.endswith(("/versions", "/uploads")) else ""
+            yield from differences(f"{where}/{place}{key}", one, other)
+    elif recorded != actual:
+        yield f"{where}: {actual!r:.160} instead of {recorded!r:.160}"
+
+
+class Comparison:
+    def __init__(self, manifest):
+        self.manifest = manifest
+        self.different = []
+        self.versions = 0
+
+    def expect(self, path, actual):
+        recorded = self.manifest
+        for name in path.split("/"):
+            recorded = recorded[name]
+        self.different += differences(f"/{path}", recorded, actual)
+        self.versions += json.dumps(actual).count('"marker": ')
+
+
+def log_ends():
+    return [f"{log}: {line}" for log in sorted(Path().glob("*.log")) for line in log.read_text().splitlines()[-5:]]
+
+
+def run(part):
+    began = time.monotonic()
+    sample, steps, fact = PARTS[part]
+    manifest = json.loads(subprocess.check_output(["zstd", "-dc", SAMPLES / f"{sample}.json.zst"]))
+    subprocess.run(["tar", "--no-same-owner", "-xf", SAMPLES / f"{sample}.tar.zst"], check=True)
+    comparison, fault = Comparison(manifest), []
+    try:
+        steps(manifest["given"], comparison.expect)
+    except Exception:
+        fault = traceback.format_exc().splitlines()[-8:] + log_ends()
+    problems = comparison.different[:SHOWN_MAX] + fault
+    summary = f"{comparison.versions} versions, {len(comparison.different)} differences, {time.monotonic() - began:.0f} s"
+    print("\n    ".join([f"{'not ok' if problems else 'ok'} {part}: {fact}", summary, *problems]))
+
+
+def main(part):
+    if part not in PARTS:
+        sys.exit(f"COMPAT_PARTS: '{part}' is not one of {', '.join(PARTS)}")
+    # The first process of a namespace ignores a signal that has no handler.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    with tempfile.TemporaryDirectory(prefix=f"release3-{part}-", dir=os.environ["COMPAT_SCRATCH"]) as folder:
+        os.chdir(folder)
+        run(part)
+
+
+main(*sys.argv[1:])

@@ -1,0 +1,83 @@
+"""Each part runs in an unpacked sample, and passes `expect` a path in the manifest with the answer for it."""
+
+import shutil
+
+import servers
+from format2_answers import ask
+from questions import Store
+from servers import running, until
+
+
+def open_set(given, expect):
+    server, target = servers.disk_set(), servers.replication_target()
+    with running(server):
+        store = Store(server, given)
+        stored = store.everything()
+        expect("stored", stored)
+        expect("feed", store.feed())
+        expect("visits", store.visits())
+        with running(target):
+            expect("delivered", store.deliver_events())
+            expect("replicated", store.await_replication())
+            expect("finished", store.finish(stored["buckets"]))
+            expect("replicas", Store(target, given).replicas())
+
+
+def open_degraded(given, expect):
+    server = servers.disk_set()
+    shutil.rmtree(server.folder / "d1")
+    with running(server):
+        expect("stored/buckets/coded", Store(server, given).bucket("coded"))
+
+
+def open_restored(given, expect):
+    server = servers.disk_set()
+    for folder in server.folder.glob("*/mapping"):
+        shutil.rmtree(folder)
+    servers.restore_disk_set()
+    with running(server):
+        store = Store(server, given)
+        expect("stored/buckets", store.buckets())
+        expect("stored/accounts/root", store.account("root"))
+
+
+def open_sites(given, expect):
+    east_server, west_server = servers.sites()
+    with running(east_server):
+        expect("east", Store(east_server, given).everything())
+    with running(west_server):
+        west = Store(west_server, given)
+        expect("west", west.everything())
+        with running(east_server):
+            east = Store(east_server, given)
+            until(lambda: east.has_caught_up() and west.has_caught_up(), "the sites have caught up")
+            expect("merged/buckets", east.buckets())
+            expect("merged/buckets", west.buckets())
+            expect("at west", {
+                "late key": west.rights(west.keys[given["lateKey"]]),
+                "new bucket": ask(west.s3.create_bucket, Bucket="through-the-primary"),
+                "write": ask(west.s3.put_object, Bucket="east-writes", Key="k"),
+            })
+
+
+def open_cluster(given, expect):
+    first, second, third = servers.cluster()
+    with running(first, second, third):
+        stored = Store(first, given).everything()
+        expect("stored", stored)
+        second.kill()
+        store = Store(third, given)
+        until(lambda: "error" not in ask(store.s3.list_objects_v2, Bucket="coded"), "two machines serve")
+        expect("stored/buckets/coded", store.bucket("coded"))
+        expect("delivered", store.deliver_events())
+        expect("finished", store.finish(stored["buckets"]))
+
+
+# The sample, the steps and the fact of each part.
+PARTS = {
+    "set": ("set", open_set, "a disk set of 0.3.0 opens whole and delivers its backlog"),
+    "degraded": ("set", open_degraded, "a disk set of 0.3.0 serves its coded objects without one disk"),
+    "restored": ("set", open_restored, "a disk set of 0.3.0 restores from the backup on its disks"),
+    "sites": ("sites", open_sites, "two sites of 0.3.0 open whole and merge their changes"),
+    "cluster": ("cluster", open_cluster, "a cluster of 0.3.0 opens whole and serves without one machine"),
+}
