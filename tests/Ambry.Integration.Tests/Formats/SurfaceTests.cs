@@ -1,91 +1,68 @@
-using System.CommandLine;
-using System.Text.RegularExpressions;
-using Ambry.Configuration;
-using Ambry.Control;
-using Ambry.Host;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Formats;
 
-/// <summary>Every verb, flag, key, route and metric of an earlier release is still there; see surface.txt.</summary>
-public sealed partial class SurfaceTests
+/// <summary>surface.txt lists exactly the names that programs can rely on, so no release loses one unnoticed.</summary>
+public sealed class SurfaceTests
 {
-    private static readonly string[] Kinds = ["verb", "flag", "key", "metric", "series", "route"];
-
-    private static readonly string[] Promised =
-        [.. ReadLines("surface.txt").Where(line => !line.StartsWith('#'))];
+    private const string AddVariable = "AMBRY_ADD_SURFACE";
+    private const string Gone = "Programs rely on these items. Restore them; a renamed item keeps its old name too.";
 
     [Fact]
-    public void Every_line_is_of_a_kind_that_a_test_checks() =>
-        Promised.Select(line => line.Split(' ')[0]).Distinct().ShouldBe(Kinds, ignoreOrder: true);
+    public void No_listed_item_is_gone() =>
+        Surface.ReadListed().Except(Listed("series")).Except(Surface.FindDeclared()).ShouldBeEmpty(Gone);
 
     [Fact]
-    public void No_verb_or_flag_is_gone()
+    public void Every_declared_item_is_listed()
     {
-        var streams = new ControlStreams(TextWriter.Null, TextWriter.Null, false, TimeProvider.System);
-        Command server = CommandLine.Parse(["--help"]).Parsed.RootCommandResult.Command;
+        List<string> declared = Surface.FindDeclared();
+        if (Environment.GetEnvironmentVariable(AddVariable) == "1")
+        {
+            Surface.Add(declared);
+        }
 
-        List<string> present =
-            [.. Describe("ambry", server, []), .. Describe("ambryctl", ControlLine.CreateRoot(streams), [])];
-
-        Of("verb").Concat(Of("flag")).Except(present).ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void No_configuration_key_is_gone() =>
-        Of("key").Except(ServerSettings.All.Select(key => $"key {key.Name}")).ShouldBeEmpty();
-
-    /// <summary>An architecture test keeps the page equal to the instruments.</summary>
-    [Fact]
-    public void No_metric_or_label_is_gone()
-    {
-        var present = ReadLines("metrics.md")
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
-            .Select(line => line.Replace("`", "").Split('|', StringSplitOptions.TrimEntries))
-            .SelectMany(cells => cells[4].Split(", ").Append("").Select(label => $"metric {cells[1]} {label}".Trim()));
-
-        Of("metric").Except(present).ShouldBeEmpty();
+        declared.Except(Surface.ReadListed()).ShouldBeEmpty(
+            $"Add these lines to {Surface.FileName}, or run this test with {AddVariable}=1, which adds them. "
+            + "Check the names first: every later release must keep them.");
     }
 
     [Fact]
     public async Task No_route_or_exported_series_is_gone()
     {
         await using var ambry = new AmbryProcess();
-        await ambry.StartAsync();
+
+        // The series of backups appear with the worker's second run.
+        await ambry.StartAsync("--metadata-backup-interval", "1s");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var present = new List<string>();
 
         // No route has the method PATCH, so the answer lists the methods of the path, and nothing changes.
-        foreach (string path in Of("route").Select(line => line.Split(' ')[2]).Distinct())
+        foreach (string path in Listed("route").Select(line => line.Split(' ')[2]).Distinct())
         {
-            using var answer = await http.PatchAsync(ambry.AdminEndpoint + Placeholder().Replace(path, "0"), null);
+            using var answer = await http.PatchAsync(ambry.AdminEndpoint + path.Replace('*', '0'), null);
             present.AddRange(answer.Content.Headers.Allow.Select(method => $"route {method} {path}"));
         }
 
-        string metrics = await http.GetStringAsync(ambry.AdminEndpoint + "/metrics");
-        present.AddRange(metrics.Split('\n')
-            .Where(line => line.StartsWith("# TYPE ", StringComparison.Ordinal))
-            .Select(line => $"series {line.Split(' ')[2]}"));
-
-        Of("route").Concat(Of("series")).Except(present).ShouldBeEmpty();
+        Listed("route").Except(present).ShouldBeEmpty(Gone);
+        (await FindMissingSeriesAsync(http, ambry.AdminEndpoint)).ShouldBeEmpty(Gone);
     }
 
-    private static IEnumerable<string> ReadLines(string name) =>
-        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Formats", name));
-
-    private static IEnumerable<string> Of(string kind) =>
-        Promised.Where(line => line.StartsWith(kind + ' ', StringComparison.Ordinal));
-
-    private static IEnumerable<string> Describe(string verb, Command command, IEnumerable<Option> inherited)
+    /// <summary>Waits for the workers that create their instruments after the start.</summary>
+    private static async Task<List<string>> FindMissingSeriesAsync(HttpClient http, string admin)
     {
-        List<Option> options = [.. inherited, .. command.Options];
-        var flags = options.SelectMany(option => option.Aliases.Append(option.Name));
-        var below = command.Subcommands.SelectMany(
-            inner => inner.Aliases.Append(inner.Name),
-            (inner, name) => Describe($"{verb} {name}", inner, options.Where(option => option.Recursive)));
-        return [$"verb {verb}", .. flags.Select(flag => $"flag {verb} {flag}"), .. below.SelectMany(lines => lines)];
+        List<string> missing = [.. Listed("series")];
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        do
+        {
+            string metrics = await http.GetStringAsync(admin + "/metrics");
+            missing.RemoveAll(line => metrics.Contains($"# TYPE {line.Split(' ')[1]} ", StringComparison.Ordinal));
+        }
+        while (missing.Count > 0 && !limit.IsCancellationRequested && await timer.WaitForNextTickAsync());
+
+        return missing;
     }
 
-    [GeneratedRegex("[A-Z]+")]
-    private static partial Regex Placeholder();
+    private static IEnumerable<string> Listed(string kind) =>
+        Surface.ReadListed().Where(line => line.StartsWith(kind + ' ', StringComparison.Ordinal));
 }
