@@ -42,7 +42,7 @@ backup() {
 cluster() {
   local node handle pids=()
   unpack cluster
-  read -r COMPAT_PORT COMPAT_ADMIN_PORT handle < <("$PYTHON" "$COMPAT_HERE/suites/format2_ports.py" cluster)
+  read -r COMPAT_PORT COMPAT_ADMIN_PORT handle < <("$PYTHON" "$COMPAT_HERE/suites/format2_ports.py" cluster "$(hold_ports 9)")
   export AWS_ENDPOINT_URL=http://127.0.0.1:$COMPAT_PORT
   for node in data1 data2 data3 gateway; do
     "$(server_binary)" server --config "cluster/$node/node.json" >>ambry.log 2>&1 &
@@ -51,7 +51,7 @@ cluster() {
   # shellcheck disable=SC2064 # The list is complete now, and gone when the trap runs.
   trap "kill -KILL ${pids[*]}; wait" EXIT
   echo "${pids[3]}" >ambry.pid
-  server_wait_ready || server_wait_ready
+  server_wait_ready
   compare cluster "http://127.0.0.1:$handle"
 }
 

@@ -1,24 +1,15 @@
-"""Moves the listeners of an unpacked sample cluster to free ports, and prints the gateway's: S3, admin, handle API.
+"""Moves the listeners of an unpacked sample cluster to the given ports, and prints the gateway's: S3, admin, handle API.
+
+    format2_ports.py FOLDER "PORT..."
 
 The stored addresses name the nodes and must stay, so routes lead from them to the new ports.
 """
 
 import json
-import random
-import socket
 import sys
 from pathlib import Path
 
-
-def free_ports():
-    """Below the ephemeral range, so that no client socket takes one."""
-    for port in random.sample(range(20000, 32000), 500):
-        with socket.socket() as probe:
-            if probe.connect_ex(("127.0.0.1", port)) != 0:
-                yield port
-
-
-ports = free_ports()
+ports = iter(sys.argv[2].split())
 files = {file: json.loads(file.read_text()) for file in Path(sys.argv[1]).glob("*/node.json")}
 nodes = [settings["node"] for settings in files.values() if "node" in settings]
 for node in nodes:
