@@ -21,7 +21,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pika
-from processes import QUIET, Server, free_port, run, until
+from ports import hold_port
+from processes import QUIET, Server, run, until
 
 
 def parse_lines(text):
@@ -36,7 +37,7 @@ class Webhook:
 
     def __init__(self, token=None):
         """With a token it expects that instead of a signature."""
-        self._port, self._token, self._server = free_port(), token, None
+        self._port, self._token, self._server = hold_port(), token, None
         self._messages, self.unauthorized = [], 0
         self.url = f"http://127.0.0.1:{self._port}/events"
         self.settings = {"endpoint": self.url, "secret": f"whsec_{base64.b64encode(self.SECRET).decode()}"}
@@ -163,7 +164,7 @@ class Rabbit(Broker):
 
     def __init__(self):
         super().__init__()
-        self._messages, mapper = [], str(free_port())
+        self._messages, mapper = [], str(hold_port())
         # Erlang would start a port mapper that outlives the server.
         start_helper("epmd", "-address", "127.0.0.1", "-port", mapper)
         (self.folder / "rabbitmq.conf").write_text(f"listeners.tcp.1 = {self.address}\ndistribution.listener.interface = 127.0.0.1\n")
@@ -171,7 +172,7 @@ class Rabbit(Broker):
         self.command = [Path(shutil.which("rabbitmq-server")).resolve().with_name("rabbitmq-server")]
         self.variables = {
             "HOME": str(self.folder), "LANG": "C.UTF-8", "ERL_EPMD_ADDRESS": "127.0.0.1", "ERL_EPMD_PORT": mapper,
-            "RABBITMQ_NODENAME": "events@localhost", "RABBITMQ_DIST_PORT": str(free_port()),
+            "RABBITMQ_NODENAME": "events@localhost", "RABBITMQ_DIST_PORT": str(hold_port()),
             "RABBITMQ_CONFIG_FILE": f"{self.folder}/rabbitmq.conf", "RABBITMQ_MNESIA_BASE": f"{self.folder}/data",
             "RABBITMQ_LOG_BASE": f"{self.folder}/log", "RABBITMQ_ENABLED_PLUGINS_FILE": f"{self.folder}/plugins",
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none"}

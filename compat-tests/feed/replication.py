@@ -12,7 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from checks import check
 from client import base64_of, in_parallel
-from processes import Server, free_port, until
+from ports import hold_port
+from processes import Server, until
 from replicas import Writer, assert_equal, count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned
@@ -28,7 +29,7 @@ class Proxy(Server):
 
     def __init__(self, *servers):
         super().__init__("haproxy")
-        self.ports = {server: free_port() for server in servers}
+        self.ports = {server: hold_port() for server in servers}
         text = "global\n nbthread 1\n maxconn 400\ndefaults\n mode tcp\n timeout connect 5s\n timeout client 5m\n timeout server 5m\n"
         for server, port in self.ports.items():
             text += f"listen {server.name}\n bind 127.0.0.1:{port}\n server only 127.0.0.1:{server.port}\n"

@@ -1,39 +1,18 @@
-"""Server processes on free ports of the loopback. All of them end with this program."""
+"""Server processes on held ports of the loopback. All of them end with this program."""
 
 import atexit
 import os
-import random
-import socket
 import subprocess
 import time
 from pathlib import Path
 
 from client import NO_ANSWER
+from ports import hold_port
 
 # No program looks for updates, and none reads the settings of the person at the keyboard.
 QUIET = {"MINIO_UPDATE": "off", "MC_UPDATE": "off", "MC_DISABLE_PAGER": "1", "HOME": os.getcwd()} | {
     name: value for name, value in os.environ.items() if name == "PATH" or name.startswith("DOTNET_")
 }
-
-_reservations = []
-
-
-def free_port():
-    """
-    Below the ports of the other suites and of client sockets. A UDP socket of the same number keeps the parts of this
-    suite from taking the port while its server is down.
-    """
-    for port in random.sample(range(10000, 20000), 200):
-        reservation = socket.socket(type=socket.SOCK_DGRAM)
-        try:
-            reservation.bind(("127.0.0.1", port))
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            reservation.close()
-            continue
-        _reservations.append(reservation)
-        return port
-    raise AssertionError("no port is free")
 
 
 def until(condition, what, seconds=120, pause=0.1):
@@ -56,7 +35,7 @@ class Server:
     def __init__(self, name):
         self.name, self.folder, self.log = name, Path(name).resolve(), Path(f"{name}.log")
         self.folder.mkdir()
-        self.port = free_port()
+        self.port = hold_port()
         self.url = f"http://127.0.0.1:{self.port}"
         self.command, self.variables, self.s3, self.process = [], {}, None, None
         atexit.register(self.kill)

@@ -6,7 +6,8 @@ import subprocess
 from pathlib import Path
 
 from client import Client, base64_of
-from processes import QUIET, Server, free_port, run
+from ports import hold_port
+from processes import QUIET, Server, run
 
 KMS_KEY = "old-key"
 
@@ -56,9 +57,9 @@ class Seaweed(Source):
         users.write_text(json.dumps({"identities": [{
             "name": "root", "credentials": [{"accessKey": keys[0], "secretKey": keys[1]}],
             "actions": ["Admin", "Read", "List", "Tagging", "Write"]}]}))
-        self._grpc = {name: free_port() for name in ("master", "volume", "filer", "s3")}
+        self._grpc = {name: hold_port() for name in ("master", "volume", "filer", "s3")}
         ports = [f"-{name}.port.grpc={port}" for name, port in self._grpc.items()]
-        ports += [f"-{name}.port={free_port()}" for name in ("master", "volume", "filer")]
+        ports += [f"-{name}.port={hold_port()}" for name in ("master", "volume", "filer")]
         self.command = ["weed", "server", f"-dir={self.folder}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
                         "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=200", "-volume.minFreeSpace=100MiB",
                         "-s3", f"-s3.port={self.port}", "-s3.port.iceberg=0", f"-s3.config={users}", *ports,
@@ -80,7 +81,7 @@ class Garage(Source):
 
     def __init__(self):
         super().__init__("garage")
-        rpc = f"127.0.0.1:{free_port()}"
+        rpc = f"127.0.0.1:{hold_port()}"
         (self.folder / "garage.toml").write_text(f"""
             metadata_dir = "{self.folder}/meta"
             data_dir = "{self.folder}/data"

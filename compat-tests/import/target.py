@@ -10,7 +10,8 @@ import urllib.request
 from pathlib import Path
 
 from client import NO_ANSWER, Client
-from processes import QUIET, Server, free_port, until
+from ports import hold_port
+from processes import QUIET, Server, until
 from scale import patience_seconds
 
 
@@ -18,7 +19,7 @@ class Ambry(Server):
     def __init__(self, *flags, name="ambry"):
         super().__init__(name)
         keys = ("new-root", "the-new-root-password")
-        self.admin = f"127.0.0.1:{free_port()}"
+        self.admin = f"127.0.0.1:{hold_port()}"
         self.command = [os.environ["AMBRY"], "server", self.folder, "--address", f"127.0.0.1:{self.port}",
                         "--console-address", self.admin, *flags]
         self.variables = {"MINIO_ROOT_USER": keys[0], "MINIO_ROOT_PASSWORD": keys[1]}

@@ -7,14 +7,13 @@ server_build() {
   dotnet build "$COMPAT_ROOT/src/Ambry.Host" -c Release -nologo -v q -clp:NoSummary || return 1
 }
 
-# Two ports that nothing listens at, below the ephemeral range so that no client socket takes them.
+# hold_ports COUNT: prints ports that belong to this run until it ends.
+hold_ports() { python3 -S "$COMPAT_HERE/lib/ports.py" "$1"; }
+
 server_pick_ports() {
-  local port found=()
-  for port in $(shuf -i 20000-32000 -n 200); do
-    (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null || found+=("$port")
-    [ ${#found[@]} -eq 2 ] && break
-  done
-  export COMPAT_PORT=${found[0]} COMPAT_ADMIN_PORT=${found[1]}
+  local ports
+  ports=$(hold_ports 2) || exit 1
+  export COMPAT_PORT=${ports% *} COMPAT_ADMIN_PORT=${ports#* }
   export AWS_ENDPOINT_URL=http://127.0.0.1:$COMPAT_PORT
 }
 
@@ -88,5 +87,3 @@ cluster_start() {
 }
 
 cluster_key() { sed -nE "s/.*\"$1\": *\"([^\"]*)\".*/\1/p" "$COMPAT_CLUSTER/credentials.json"; }
-
-cluster_stop() { "$COMPAT_ROOT/tools/local-cluster" stop --dir "$COMPAT_CLUSTER"; }

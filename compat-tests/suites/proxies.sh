@@ -71,7 +71,7 @@ make_files
 check "make a bucket" aws s3 mb "s3://$bucket"
 for proxy in caddy traefik nginx haproxy; do
   command -v $proxy >/dev/null || { echo "skip $proxy is not installed: see compat-tests/README.md"; continue; }
-  read -r plain secure < <(server_pick_ports; echo "$COMPAT_PORT $COMPAT_ADMIN_PORT")
+  read -r plain secure < <(hold_ports 2)
   "run_$proxy" >proxy.log 2>&1 &
   proxy_pid=$!
   for url in "http://127.0.0.1:$plain" "https://127.0.0.1:$secure"; do

@@ -4,6 +4,7 @@
 ambry=$(server_binary)
 dir=$COMPAT_SCRATCH/start
 mkdir -p "$dir"
+read -r port admin_port < <(hold_ports 2)
 
 # fails_with CODE WORD COMMAND…: the exit code, and exactly one line on stderr with the word in it.
 fails_with() {
@@ -28,12 +29,12 @@ health() {
 
 unusable_folder() {
   : >"$dir/a-file"
-  fails_with 1 a-file "$ambry" dev --data "$dir/a-file/below" --listen 127.0.0.1:19998 --admin 127.0.0.1:19999
+  fails_with 1 a-file "$ambry" dev --data "$dir/a-file/below" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port"
 }
 
 makes_credentials() {
   local pid
-  env -u AMBRY_ACCESS_KEY -u AMBRY_SECRET_KEY "$ambry" dev --data "$dir/fresh" --listen 127.0.0.1:19996 --admin 127.0.0.1:19997 \
+  env -u AMBRY_ACCESS_KEY -u AMBRY_SECRET_KEY "$ambry" dev --data "$dir/fresh" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port" \
     >"$dir/fresh.out" 2>&1 &
   pid=$!
   for _ in $(seq 200); do grep -q AWS_SECRET_ACCESS_KEY "$dir/fresh.out" && break; sleep 0.1; done
@@ -49,7 +50,7 @@ makes_credentials() {
 
 term_drains() {
   local pid status=0
-  "$ambry" --data "$dir/drain" --listen 127.0.0.1:19994 --admin 127.0.0.1:19995 >"$dir/drain.out" 2>&1 &
+  "$ambry" --data "$dir/drain" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port" >"$dir/drain.out" 2>&1 &
   pid=$!
   for _ in $(seq 200); do grep -q ready "$dir/drain.out" && break; sleep 0.1; done
   kill -TERM $pid
@@ -63,13 +64,13 @@ check "an unknown option is one line and exit 2" fails_with 2 --no-such "$ambry"
 check "a bad address is one line and exit 2" fails_with 2 --listen "$ambry" dev --listen nowhere
 check "a bad durability mode is one line and exit 2" fails_with 2 durability "$ambry" dev --durability sometimes
 check "half a key pair is one line" fails_with 1 AMBRY_SECRET_KEY env -u AMBRY_SECRET_KEY AMBRY_ACCESS_KEY=only \
-  "$ambry" dev --data "$dir/half" --listen 127.0.0.1:19998 --admin 127.0.0.1:19999
+  "$ambry" dev --data "$dir/half" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port"
 check "a folder another process holds is one line" fails_with 1 "$COMPAT_SCRATCH/data" \
-  "$ambry" dev --data "$COMPAT_SCRATCH/data" --listen 127.0.0.1:19998 --admin 127.0.0.1:19999
+  "$ambry" dev --data "$COMPAT_SCRATCH/data" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port"
 check "an unusable folder is one line" unusable_folder
 check "a taken S3 port is one line" fails_with 1 "$COMPAT_PORT" \
-  "$ambry" dev --data "$dir/other" --listen "127.0.0.1:$COMPAT_PORT" --admin 127.0.0.1:19999
+  "$ambry" dev --data "$dir/other" --listen "127.0.0.1:$COMPAT_PORT" --admin "127.0.0.1:$admin_port"
 check "a taken admin port is one line" fails_with 1 "$COMPAT_ADMIN_PORT" \
-  "$ambry" dev --data "$dir/other" --listen 127.0.0.1:19998 --admin "127.0.0.1:$COMPAT_ADMIN_PORT"
+  "$ambry" dev --data "$dir/other" --listen "127.0.0.1:$port" --admin "127.0.0.1:$COMPAT_ADMIN_PORT"
 check "first start makes credentials for the owner alone, and the printed block works" makes_credentials
 check "SIGTERM drains and exits 0" term_drains

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { createServer } from "node:net";
+import { execFileSync, spawn } from "node:child_process";
 import { content, credentials, endpoint, MIB } from "../../node/checks.mjs";
 import { click, consoleUrl, finished, follow, newPage, see, settled, signIn, tick, visit } from "../browser.mjs";
 import { choose, downloaded, folderWith, unzip } from "../files.mjs";
@@ -31,10 +29,7 @@ async function press(page, role, name, key = "Enter") {
 async function startProxy() {
     const { host, protocol } = new URL(consoleUrl);
     const tls = protocol === "https:" ? "ssl verify none" : "";
-    const listener = createServer().listen(0, "127.0.0.1");
-    await once(listener, "listening");
-    const { port } = listener.address();
-    listener.close();
+    const port = Number(execFileSync("python3", [`${process.env.COMPAT_HERE}/lib/ports.py`, "1"]));
     const configuration = `global\n maxconn 100\nlisten console\n mode http\n bind 127.0.0.1:${port}\n acl own path_beg /tools/storage/ /console/
     http-request deny if !{ path_beg /tools/storage/ } { hdr_beg(host) intranet }\n use_backend s3 if !own
     http-request replace-path /tools/storage/(.*) /console/\\1\n server ambry ${host} ${tls}\nbackend s3\n mode http\n server s3 ${endpoint.host} ${tls}\n`;
