@@ -1,21 +1,29 @@
 # check NAME COMMAND…: runs the command in a subshell with -e, prints "ok NAME" or "not ok NAME" with the end of what it said.
 # The runner counts those lines.
+# A command that fails in a pipe or in "$(…)" fails the check too. Bash still ignores `! a`, and the `a` of `a && b`:
+# use `refuses` or `lacks`, and one command a line.
 set -u
 . "$COMPAT_HERE/lib/server.sh"
 
 check() {
-  local name=$1 out=$COMPAT_SCRATCH/check.out status
+  local name=$1 out=$COMPAT_SCRATCH/check.out status check_failures=$COMPAT_SCRATCH/check.failures
   shift
   # Not as the condition of an if or beside a ||: there bash ignores -e, and only the last command would count.
-  (set -e; "$@") >"$out" 2>&1
+  (
+    : >"$check_failures"
+    set -eE -o pipefail
+    # The exit code of a substitution in an argument is lost, but its subshell inherits this trap.
+    trap 'echo "exit code $? in ${FUNCNAME[0]:-}: $BASH_COMMAND" >>"$check_failures"' ERR
+    "$@"
+  ) >"$out" 2>&1
   status=$?
-  if [ $status -eq 0 ]; then
+  if [ $status -eq 0 ] && [ ! -s "$check_failures" ]; then
     echo "ok $name"
   elif [ -n "${COMPAT_MAY_LACK:-}" ] && grep -q NotImplemented "$out"; then
     echo "skip $name: the store lacks an operation"
   else
     echo "not ok $name"
-    tail -n 12 "$out" | sed 's/^/    /'
+    { tail -n 12 "$out"; head -n 1 "$check_failures"; } | sed 's/^/    /'
   fi
 }
 
@@ -55,6 +63,10 @@ need_chromium() {
 
 same() { [ "$1" = "$2" ] || { echo "expected: $2"; echo "but got:  $1"; return 1; }; }
 
+# Both take the arguments of grep. They read all input, because `grep -q` would break the pipe of a client that still writes.
+contains() { [ "$(grep -c "$@" || true)" -gt 0 ] || { echo "no line matches: $*"; return 1; }; }
+lacks() { [ "$(grep -c "$@" || true)" -eq 0 ] || { echo "a line matches: $*"; return 1; }; }
+
 # Fails, loudly, unless the command fails and says so.
 refuses() {
   local word=$1 said
@@ -69,7 +81,7 @@ refuses() {
 # make_file PATH BYTES: pseudo-random content that differs by path and is the same in every run.
 make_file() {
   mkdir -p "$(dirname "$1")"
-  head -c "$2" < <(openssl enc -aes-128-ctr -nosalt -pass "pass:$(basename "$1")" -pbkdf2 -iter 1 </dev/zero 2>/dev/null) >"$1"
+  head -c "$2" /dev/zero | openssl enc -aes-128-ctr -nosalt -pass "pass:$(basename "$1")" -pbkdf2 -iter 1 >"$1"
 }
 
 unique_bucket() { echo "compat-$1-$$-$RANDOM"; }

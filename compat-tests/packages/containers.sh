@@ -55,7 +55,7 @@ values() {
   refuses consoleIngress render --set consoleIngress.enabled=true
   render --set existingSecret=mine >"$dir/existing.yaml"
   grep -q 'name: "mine", key: rootPassword' "$dir/existing.yaml"
-  test -z "$(grep 'rootPassword: ' "$dir/existing.yaml")"
+  lacks 'rootPassword: ' "$dir/existing.yaml"
 }
 
 # rendered KIND EXPRESSION [options]: the value of a Python expression of that object, `it`.
@@ -94,12 +94,12 @@ chart() {
 
   eventually signed --user $writer -T "$dir/file" "$s3/assets/file"
   curl --fail --silent "$s3/assets/file" | cmp - "$dir/file"
-  signed --user $writer "$s3/backups?object-lock=" | grep -q Enabled
+  signed --user $writer "$s3/backups?object-lock=" | contains Enabled
   signed --user $reporter "$s3/backups?prefix=reports%2Fa"
   refuses AccessDenied signed --user $reporter "$s3/backups?prefix=other"
-  curl --fail --silent "$s3/minio/v2/metrics/cluster" | grep -q ambry_ready
-  curl --silent --head --header 'Origin: https://app.example' "$s3/assets/file" | grep -qi '^access-control-allow-origin'
-  test -z "$(curl --silent --head --header 'Origin: https://other.example' "$s3/assets/file" | grep -i ^access-control-allow)"
+  curl --fail --silent "$s3/minio/v2/metrics/cluster" | contains ambry_ready
+  curl --silent --head --header 'Origin: https://app.example' "$s3/assets/file" | contains -i '^access-control-allow-origin'
+  curl --silent --head --header 'Origin: https://other.example' "$s3/assets/file" | lacks -i ^access-control-allow
   stop charted
 }
 

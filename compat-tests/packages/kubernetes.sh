@@ -70,7 +70,7 @@ END
 }
 
 small=(pods -l app.kubernetes.io/instance=small)
-is_kept_apart() { kubectl get "${small[@]}" -o json | grep -q "match pod anti-affinity rules"; }
+is_kept_apart() { kubectl get "${small[@]}" -o json | contains "match pod anti-affinity rules"; }
 
 spreads() {
   add_node one

@@ -45,7 +45,7 @@ tools() {
 }
 
 # Runs a command in the booted Debian system.
-inside() { nsenter --target "$(pgrep --parent "$(cat "$dir/nspawn.pid")" | head -n 1)" --mount --pid --root --wd "$@"; }
+inside() { nsenter --target "$(pgrep --parent "$(cat "$dir/nspawn.pid")" | sed -n 1p)" --mount --pid --root --wd "$@"; }
 
 boot() {
   umount "$debian/proc" || true

@@ -59,7 +59,7 @@ stdin_upload() {
 
 ranges() {
   aws s3api get-object --bucket "$bucket" --key small --range bytes=10-19 "$dir/range"
-  cmp "$dir/range" <(tail -c +11 "$dir/small" | head -c 10)
+  cmp "$dir/range" <(head -c 20 "$dir/small" | tail -c 10)
   refuses InvalidRange aws s3api get-object --bucket "$bucket" --key small --range bytes=5000- "$dir/range"
 }
 
@@ -70,10 +70,14 @@ conditional_writes() {
 
 checksums() {
   for algorithm in CRC32 CRC32C CRC64NVME SHA1 SHA256; do
-    aws s3api put-object --bucket "$bucket" --key "sum-$algorithm" --body "$dir/small" --checksum-algorithm $algorithm >"$dir/sum.json" \
-      || { [ $algorithm = CRC64NVME ] || [ $algorithm = CRC32C ]; continue; }
+    if ! aws s3api put-object --bucket "$bucket" --key "sum-$algorithm" --body "$dir/small" --checksum-algorithm $algorithm >"$dir/sum.json" 2>&1; then
+      cat "$dir/sum.json"
+      [ $algorithm = CRC64NVME ] || [ $algorithm = CRC32C ]
+      contains -iE 'Missing Dependency|Unsupported checksum algorithm|Invalid choice' "$dir/sum.json"
+      continue
+    fi
     grep -q "Checksum$algorithm" "$dir/sum.json"
-    aws s3api head-object --bucket "$bucket" --key "sum-$algorithm" --checksum-mode ENABLED | grep -q "Checksum$algorithm"
+    aws s3api head-object --bucket "$bucket" --key "sum-$algorithm" --checksum-mode ENABLED | contains "Checksum$algorithm"
   done
 }
 
@@ -87,9 +91,9 @@ errors() {
 
 remove() {
   aws s3 rm "s3://$bucket" --recursive
-  same "$(aws s3 ls "s3://$bucket" --recursive | wc -l)" 0
+  same "$(aws s3api list-objects-v2 --bucket "$bucket" --no-paginate --query KeyCount)" 0
   aws s3 rb "s3://$bucket"
-  ! aws s3 ls | grep -q "$bucket"
+  aws s3 ls | lacks "$bucket"
 }
 
 check "aws s3 mb" aws s3 mb "s3://$bucket"

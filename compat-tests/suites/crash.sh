@@ -48,6 +48,7 @@ listed_read_back_whole() {
 
 finish() { aws s3 sync "$SDK_FOLDER" "s3://$bucket/sdk" --no-progress --only-show-errors; }
 compare() {
+  rm -rf "$dir/back"
   aws s3 sync "s3://$bucket/sdk" "$dir/back" --no-progress --only-show-errors
   diff -r "$SDK_FOLDER" "$dir/back"
 }

@@ -46,9 +46,11 @@ copies() {
   mc cp small large local/media/
   mc cp --attr 'colour=red' --tags 'kind=test' small 'local/media/dir/with space+ü'
   mc cp local/media/large local/plain/large
-  mc cp local/plain/large back && cmp back large
+  mc cp local/plain/large back
+  cmp back large
   mc put --checksum CRC32C large local/media/put
-  mc get local/media/put got && cmp got large
+  mc get local/media/put got
+  cmp got large
   mc cp --checksum SHA256 small local/media/summed
   mc cp --preserve small local/media/preserved
   mc mv local/media/put local/media/moved
@@ -69,7 +71,8 @@ trees() {
   rm tree/a
   mc mirror --remove --overwrite tree local/media/tree
   mc mirror local/media/tree local/plain/tree
-  mc cp --recursive local/plain/tree/ restored && diff -r tree restored
+  mc cp --recursive local/plain/tree/ restored
+  diff -r tree restored
   same "$(count mc ls --recursive local/media/tree)" 3
   same "$(mc find local/media/tree --name d)" local/media/tree/sub/deep/d
   has "3 objects" mc du local/media/tree
@@ -176,7 +179,7 @@ trace() {
   kill "$all" "$errors"
   has '200 OK.* s3\..*plain/traced' cat all.trace
   has 'GET /plain/traced' cat errors.trace
-  same "$(grep -c '200 OK\|Signature' errors.trace)" 0
+  lacks '200 OK\|Signature' errors.trace
   mc admin user add local viewer the-secret-of-viewer
   mc alias set viewer "$url" viewer the-secret-of-viewer
   # mc does not show the body of this refusal.
@@ -197,7 +200,9 @@ missing() {
 restart() {
   mc anonymous set none local/open
   server_stop
-  mkdir certs && cp tls.crt certs/public.crt && cp tls.key certs/private.key
+  mkdir certs
+  cp tls.crt certs/public.crt
+  cp tls.key certs/private.key
   url=https://127.0.0.1:$COMPAT_PORT
   MINIO_PROMETHEUS_AUTH_TYPE=public MINIO_SITE_REGION=eu-north-1 start --certs-dir certs
   has '`private`' mc anonymous get local/open

@@ -38,7 +38,7 @@ eventually() {
 }
 
 is_ready() { curl --fail --silent --show-error http://127.0.0.1:9001/health/ready; }
-is_stopped() { ! curl --silent http://127.0.0.1:9000; }
+is_stopped() { refuses '(7)' curl --silent --show-error http://127.0.0.1:9000; }
 signed() { curl --fail-with-body -sS --aws-sigv4 aws:amz:us-east-1:s3 -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' "$@"; }
 as_root() { signed --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "$@"; }
 has_file() { as_root "$AWS_ENDPOINT_URL/first/file" | cmp - "$dir/file"; }

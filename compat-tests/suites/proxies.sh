@@ -32,7 +32,7 @@ make_files() {
 wait_for_store() {
   local i
   for i in $(seq 300); do
-    curl -sI "$1" | grep -qi '^x-amz-request-id' && return 0
+    curl -sI "$1" | contains -i '^x-amz-request-id' && return 0
     kill -0 "$proxy_pid" || break
     sleep 0.1
   done

@@ -28,7 +28,7 @@ verify() { rclone check --download "$dir/tree" "ambry:$bucket/tree"; }
 hashes() { rclone check "$dir/tree" "ambry:$bucket/tree"; }
 down() { rclone copy "ambry:$bucket/tree" "$dir/back" && diff -r "$dir/tree" "$dir/back"; }
 server_copy() { rclone copyto "ambry:$bucket/tree/top" "ambry:$bucket/copy" && rclone cat "ambry:$bucket/copy" | cmp - "$dir/tree/top"; }
-server_move() { rclone moveto "ambry:$bucket/copy" "ambry:$bucket/moved" && ! rclone lsf "ambry:$bucket" | grep -qx copy; }
+server_move() { rclone moveto "ambry:$bucket/copy" "ambry:$bucket/moved" && rclone lsf "ambry:$bucket" | lacks -x copy; }
 listing() { same "$(rclone lsf -R --files-only "ambry:$bucket/tree" | wc -l)" 6; }
 streamed() { rclone rcat "ambry:$bucket/streamed" <"$dir/tree/large" && rclone cat "ambry:$bucket/streamed" | cmp - "$dir/tree/large"; }
 
@@ -36,7 +36,7 @@ streamed() { rclone rcat "ambry:$bucket/streamed" <"$dir/tree/large" && rclone c
 by_checksum() {
   touch -d 2020-02-02 "$dir/tree/top"
   rclone sync --checksum -v "$dir/tree" "ambry:$bucket/tree" 2>"$dir/sync.log"
-  same "$(grep -c Copied "$dir/sync.log")" 0
+  lacks Copied "$dir/sync.log"
 }
 
 # Every write and the deletion stay readable by their time in the name, until they are cleaned up.

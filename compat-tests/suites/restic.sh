@@ -30,7 +30,7 @@ restore() {
 
 restore_both() {
   restore latest "$dir/tree"
-  restore "$(restic snapshots --json | grep -o '"short_id":"[^"]*"' | head -n 1 | cut -d '"' -f 4)" "$dir/first"
+  restore "$(restic snapshots --json | grep -o '"short_id":"[^"]*"' | sed -n 1p | cut -d '"' -f 4)" "$dir/first"
 }
 
 forget_and_prune() {

@@ -27,8 +27,8 @@ round_trip() {
 }
 listing() {
   s3 put "$dir/small" "s3://$bucket/folder/with space+plus"
-  s3 ls "s3://$bucket/" | grep -q "DIR.*folder/"
-  s3 ls -r "s3://$bucket/" | grep -qF "folder/with space+plus"
+  s3 ls "s3://$bucket/" | contains "DIR.*folder/"
+  s3 ls -r "s3://$bucket/" | contains -F "folder/with space+plus"
 }
 copy_move() {
   s3 cp "s3://$bucket/small" "s3://$bucket/copied"
@@ -59,7 +59,7 @@ public_acl() {
   same "$(anonymous "$open/small")" 403
   s3 rb --recursive --force "s3://$open"
 }
-information() { s3 info "s3://$bucket/small" | grep -q "File size: 4321"; }
+information() { s3 info "s3://$bucket/small" | contains "File size: 4321"; }
 
 check "s3cmd mb" s3 mb "s3://$bucket"
 check "put and get a small file" round_trip small

@@ -17,8 +17,8 @@ fails_with() {
 }
 
 help_everywhere() {
-  "$ambry" --help | grep -q dev
-  for option in --data --listen --admin --domain --region --durability; do "$ambry" dev --help | grep -q -- $option; done
+  "$ambry" --help | contains dev
+  for option in --data --listen --admin --domain --region --durability; do "$ambry" dev --help | contains -- $option; done
 }
 
 health() {
@@ -42,6 +42,7 @@ makes_credentials() {
   (
     unset AWS_ENDPOINT_URL AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
     eval "$(grep '^  export' "$dir/fresh.out")"
+    same "$AWS_ENDPOINT_URL" "http://127.0.0.1:$port"
     ! command -v aws >/dev/null || aws s3 mb s3://pasted
   )
   kill -TERM $pid
