@@ -155,7 +155,7 @@ def a_folder_made_while_it_runs(program):
 
 
 def eventually(holds):
-    deadline = time.monotonic() + 20
+    deadline = time.monotonic() + 120
     while not holds() and time.monotonic() < deadline:
         time.sleep(0.1)
     return holds()

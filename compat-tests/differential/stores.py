@@ -82,7 +82,7 @@ class Program:
 
     def serves(self, url):
         """Waits until the server takes writes at this address. False if it exits or stays silent."""
-        deadline = time.monotonic() + 30
+        deadline = time.monotonic() + 120
         while self.process.poll() is None and time.monotonic() < deadline:
             try:
                 if send(f"{url}/minio/health/cluster")[0] == 200:

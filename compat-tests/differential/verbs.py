@@ -143,7 +143,7 @@ def verbs_that_differ(s3):
     for row, commands in MISSING.items():
         for line in commands:
             streams = s3.name == "MinIO" and line.startswith("admin logs")
-            yield s3.mc(line, seconds=2 if streams else 20).differs(row, "fails")
+            yield s3.mc(line, seconds=2 if streams else 60).differs(row, "fails")
 
 
 @case

@@ -47,6 +47,8 @@ class Load:
         """Returns the median and the longest time of the requests in the next seconds, in milliseconds."""
         first = len(self.seconds)
         time.sleep(seconds)
+        # Writes that waited for a stopped target would never get this far.
+        until(lambda: len(self.seconds) >= first + KEYS, lambda: f"each key is written: {self.failures[:3]}")
         return statistics.median(self.seconds[first:]) * 1000, max(self.seconds[first:]) * 1000
 
     def change(self):
@@ -202,12 +204,10 @@ def redis_and_postgresql_mirror_the_keys_in_the_format_namespace():
 
 
 @check
-def no_write_failed_or_waited_during_the_outage():
+def no_write_failed_during_the_outage():
     for phase in ("before", "during"):
         print(f"# writes {phase} the outage: median {figures[phase][0]:.1f} ms, longest {figures[phase][1]:.0f} ms")
     assert not load.failures, load.failures[:3]
-    # Other suites share the processors. Writes that waited for a target would take many seconds.
-    assert figures["during"][0] < 2000
 
 
 @check

@@ -54,7 +54,7 @@ def assert_no_wrong_answer():
 
 def let_clients_work(steps):
     goal = tally().total() + steps
-    until(lambda: assert_no_wrong_answer() or tally().total() >= goal, f"the clients have made {steps} more steps", seconds=60)
+    until(lambda: assert_no_wrong_answer() or tally().total() >= goal, f"the clients have made {steps} more steps")
 
 
 @check
@@ -102,7 +102,7 @@ def a_source_that_is_away_gives_503_and_never_404():
     finally:
         minio.start()
         try:
-            until(lambda: all(response.expect(200, 503).ok for response in ask("HEAD")), "Ambry reaches the source again", seconds=20)
+            until(lambda: all(response.expect(200, 503).ok for response in ask("HEAD")), "Ambry reaches the source again")
         finally:
             outage.end = time.monotonic()
     assert {response.status for response in responses} in ({503}, {200, 503}), [str(response) for response in responses]

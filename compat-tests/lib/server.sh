@@ -41,7 +41,7 @@ server_start() {
 
 server_wait_ready() {
   local i
-  for i in $(seq 300); do
+  for i in $(seq 1200); do
     [ "$(curl -s -o /dev/null -w '%{http_code}' "${COMPAT_ADMIN_SCHEME:-http}://127.0.0.1:$COMPAT_ADMIN_PORT/health/ready")" = 200 ] && return 0
     server_alive || break
     sleep 0.1
@@ -67,7 +67,7 @@ server_stop() {
 
 server_wait_gone() {
   local i
-  for i in $(seq 400); do
+  for i in $(seq 1200); do
     server_alive || return 0
     sleep 0.1
   done

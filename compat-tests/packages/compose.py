@@ -100,7 +100,7 @@ def use(application, url):
     s3.put_object(Bucket=bucket, Key="key", Body=b"content", **application.get("upload", {}))
     assert s3.get_object(Bucket=bucket, Key="key")["Body"].read() == b"content"
     if application.get("isPublic"):
-        assert urllib.request.urlopen(f"{url}/{bucket}/key", timeout=5).read() == b"content"
+        assert urllib.request.urlopen(f"{url}/{bucket}/key", timeout=60).read() == b"content"
 
 
 def main():

@@ -45,7 +45,7 @@ class Link:
                            stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=True)
             self._filter = subprocess.Popen(["wirefilter", "-v", f"{hub}:tap://west-tap", "-d", str(round_trip_ms // 2)],
                                             stdin=subprocess.PIPE, stdout=log, stderr=log)
-        until(self._ping, lambda: f"the link works: {Path('link.log').read_text()}", seconds=20)
+        until(self._ping, lambda: f"the link works: {Path('link.log').read_text()}")
 
     def cut(self):
         """Packets vanish, so the sites get no answer, not even a refusal."""
@@ -54,7 +54,7 @@ class Link:
 
     def heal(self):
         run("ip", "link", "set", "east-tap", "master", "east")
-        until(self._ping, "the link works again", seconds=20)
+        until(self._ping, "the link works again")
 
     def round_trip_ms(self):
         """The least of five, because busy processors add to it."""

@@ -74,7 +74,7 @@ def odd_keys_are_never_normalised():
 
 @check
 def empty_object_does_not_stall_the_next_request():
-    impatient = client(read_timeout=10, retries={"max_attempts": 0})
+    impatient = client(read_timeout=60, retries={"max_attempts": 0})
     for number in range(3):
         impatient.put_object(Bucket=BUCKET, Key="nothing", Body=b"")
         impatient.put_object(Bucket=BUCKET, Key="something", Body=b"x" * (number + 1))

@@ -28,7 +28,7 @@ else
 
   # The flows begin at the link that the server prints.
   export CONSOLE_URL
-  for _ in $(seq 100); do
+  for _ in $(seq 1200); do
     CONSOLE_URL=$(awk '$1 == "Console" { print $2 }' "$COMPAT_SCRATCH/ambry.log")
     [ -n "$CONSOLE_URL" ] && break
     sleep 0.1

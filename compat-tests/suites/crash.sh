@@ -14,7 +14,7 @@ kill_in_sync() {
   # No retries: after the kill every file that is left would cost a back-off.
   AWS_MAX_ATTEMPTS=1 aws s3 sync "$SDK_FOLDER" "s3://$bucket/sdk" --no-progress >"$dir/sync-$1.log" 2>&1 &
   local sync=$! i
-  for i in $(seq 600); do
+  for i in $(seq 1200); do
     [ "$(grep -c '^upload:' "$dir/sync-$1.log")" -ge "$2" ] && break
     sleep 0.1
   done

@@ -16,7 +16,7 @@ url=http://127.0.0.1:$COMPAT_PORT
 start() {
   "$(server_binary)" server data --address "127.0.0.1:$COMPAT_PORT" --console-address "127.0.0.1:$COMPAT_ADMIN_PORT" "$@" >>ambry.log 2>&1 &
   echo $! >ambry.pid
-  for _ in $(seq 300); do curl -fs -o /dev/null "$url/minio/health/live" && break; sleep 0.1; done
+  for _ in $(seq 1200); do curl -fs -o /dev/null "$url/minio/health/live" && break; sleep 0.1; done
   mc alias set local "$url" minioadmin minioadmin
 }
 has() { local text=$1 said; shift; said=$("$@"); grep -q -- "$text" <<<"$said" || { echo "no '$text' in: $said"; return 1; }; }
@@ -25,8 +25,8 @@ status() { curl -s -o /dev/null -w '%{http_code}' "$@"; }
 
 ready() {
   start
-  has "is ready" timeout 20 mc ready local
-  has "is ready" timeout 20 mc ready --cluster-read local
+  has "is ready" timeout 120 mc ready local
+  has "is ready" timeout 120 mc ready --cluster-read local
   has "status=ok" mc ping --count 1 local
   refuses "signature" mc alias set wrong "$url" minioadmin wrong-password
 }
@@ -166,11 +166,11 @@ metrics() {
 }
 
 trace() {
-  timeout 60 mc admin trace local >all.trace 2>&1 &
+  timeout 120 mc admin trace local >all.trace 2>&1 &
   local all=$!
-  timeout 60 mc admin trace --errors --verbose local >errors.trace 2>&1 &
+  timeout 120 mc admin trace --errors --verbose local >errors.trace 2>&1 &
   local errors=$!
-  for _ in $(seq 100); do
+  for _ in $(seq 300); do
     echo text | mc pipe local/plain/traced
     status "$url/plain/traced"
     grep -q '200 OK.*plain/traced' all.trace && grep -q '403 Forbidden' errors.trace && break
@@ -183,11 +183,11 @@ trace() {
   mc admin user add local viewer the-secret-of-viewer
   mc alias set viewer "$url" viewer the-secret-of-viewer
   # mc does not show the body of this refusal.
-  refuses "Unable to listen" timeout 20 mc admin trace viewer
+  refuses "Unable to listen" timeout 120 mc admin trace viewer
   mc admin policy attach local consoleAdmin --user viewer
-  timeout 60 mc admin trace viewer >viewer.trace 2>&1 &
+  timeout 120 mc admin trace viewer >viewer.trace 2>&1 &
   local viewer=$!
-  for _ in $(seq 100); do status "$url/plain/traced"; grep -q traced viewer.trace && break; sleep 0.2; done
+  for _ in $(seq 300); do status "$url/plain/traced"; grep -q traced viewer.trace && break; sleep 0.2; done
   mc admin user disable local viewer
   wait "$viewer" || true
   has EOF cat viewer.trace

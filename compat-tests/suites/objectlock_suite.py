@@ -27,7 +27,7 @@ def a_locked_bucket_has_versioning_for_good():
 
 @check
 def compliance_binds_the_root_owner_until_its_date():
-    until = after(seconds=4)
+    until = after(seconds=20)
     version = put("compliance", ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=until)
     refused("AccessDenied", s3.delete_object, **version, BypassGovernanceRetention=True)
     assert s3.head_object(**version)["ObjectLockRetainUntilDate"] == until

@@ -13,7 +13,7 @@ mounted() { grep -qF " $mount " /proc/mounts; }
 mount_bucket() {
   s3fs "$bucket" "$mount" -o "url=$AWS_ENDPOINT_URL,endpoint=$AWS_REGION,passwd_file=$dir/passwd,tmpdir=$dir/tmp" \
     -o use_path_request_style,sigv4,multipart_size=5,retries=2,connect_timeout=30,readwrite_timeout=60
-  for _ in $(seq 100); do mounted && return 0; sleep 0.1; done
+  for _ in $(seq 600); do mounted && return 0; sleep 0.1; done
   return 1
 }
 

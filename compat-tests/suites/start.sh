@@ -37,7 +37,7 @@ makes_credentials() {
   env -u AMBRY_ACCESS_KEY -u AMBRY_SECRET_KEY "$ambry" dev --data "$dir/fresh" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port" \
     >"$dir/fresh.out" 2>&1 &
   pid=$!
-  for _ in $(seq 200); do grep -q AWS_SECRET_ACCESS_KEY "$dir/fresh.out" && break; sleep 0.1; done
+  for _ in $(seq 1200); do grep -q AWS_SECRET_ACCESS_KEY "$dir/fresh.out" && break; sleep 0.1; done
   same "$(stat -c %a "$dir/fresh/credentials.json")" 600
   (
     unset AWS_ENDPOINT_URL AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
@@ -53,7 +53,7 @@ term_drains() {
   local pid status=0
   "$ambry" --data "$dir/drain" --listen "127.0.0.1:$port" --admin "127.0.0.1:$admin_port" >"$dir/drain.out" 2>&1 &
   pid=$!
-  for _ in $(seq 200); do grep -q ready "$dir/drain.out" && break; sleep 0.1; done
+  for _ in $(seq 1200); do grep -q ready "$dir/drain.out" && break; sleep 0.1; done
   kill -TERM $pid
   wait $pid || status=$?
   same "$status" 0

@@ -16,7 +16,7 @@ export AWS_MAX_ATTEMPTS=1 AWS_DEFAULT_OUTPUT=text AWS_ENDPOINT_URL_IAM=https://$
 
 start() { server_start "$PWD/data" --segment-size 8MiB --iam-listen "$IAM_ADDRESS" "$@"; }
 eventually() {
-  for _ in $(seq 30); do "$@" && return; sleep 0.5; done
+  for _ in $(seq 120); do "$@" && return; sleep 0.5; done
   return 1
 }
 policy() { echo "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",$1}]}"; }

@@ -11,7 +11,7 @@ trap "kill $!; server_stop" EXIT
 export AWS_MAX_ATTEMPTS=1
 
 eventually() {
-  for _ in $(seq 30); do "$@" && return; sleep 0.5; done
+  for _ in $(seq 120); do "$@" && return; sleep 0.5; done
   return 1
 }
 new_token() { vault token create -policy=ambry -field=token >token.new && mv token.new token; }

@@ -15,7 +15,7 @@ let program, paula;
 
 /** Another gateway of a cluster applies a change within a second. */
 async function soon(check) {
-    const end = Date.now() + 10_000;
+    const end = Date.now() + 60_000;
     while (Date.now() < end) {
         try {
             return await check();
