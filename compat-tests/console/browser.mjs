@@ -9,6 +9,9 @@ const { CONSOLE_SCREENSHOTS: screenshots, CONSOLE_SOURCES: usesSources, COMPAT_T
 const WIDE = { width: 1440, height: 900 };
 const NARROW = { width: 360, height: 740 };
 
+export const isShort = Boolean(process.env.COMPAT_SHORT);
+const audited = new WeakSet();
+
 export const consoleUrl = process.env.CONSOLE_URL;
 
 export const browser = await chromium.launch({
@@ -160,6 +163,9 @@ export async function inspect(page, name) {
     await settled(page);
     // TLS changes no page, and a cluster only those about health.
     if (isTls || (process.env.COMPAT_CLUSTER && !name.startsWith("health"))) return;
+    // The short form audits only the first page of each tab.
+    if (isShort && audited.has(page)) return;
+    audited.add(page);
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
     const more = screenshots
         ? [

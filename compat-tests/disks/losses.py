@@ -4,7 +4,7 @@ import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
-from checks import MIB, check, content
+from checks import IS_SHORT, MIB, check, content, long_check
 from hardware import Disk, Network, run
 from load import BUCKET, Load
 from server import AMBRY, Server, until
@@ -13,7 +13,7 @@ LINE = "http://node{1...3}/mnt/data{1...2}"
 
 
 @check
-def each_of_four_disks_fails_and_is_replaced_under_load():
+def disks_of_a_set_of_four_fail_and_are_replaced_under_load():
     disks = [Disk(f"disk{number}") for number in range(1, 5)]
     endpoint = "http://127.0.0.1:9000"
     with Server("disks", [f"{Path.cwd()}/disk{{1...4}}"]) as server:
@@ -24,7 +24,8 @@ def each_of_four_disks_fails_and_is_replaced_under_load():
         load.advance(18)
 
         # The first three disks hold the metadata store. Without the fourth, any one of them may still fail.
-        for disk, tolerated in zip(disks, (0, 0, 0, 1), strict=True):
+        losses = list(zip(disks, (0, 0, 0, 1), strict=True))
+        for disk, tolerated in losses[1:2] if IS_SHORT else losses:
             disk.fail()
             load.advance(6)
             until(lambda disk=disk: server.names_in_finding(disk.folder), f"the status names {disk.folder}")
@@ -35,7 +36,7 @@ def each_of_four_disks_fails_and_is_replaced_under_load():
             server.wait_tolerance(state="protected", disks=1)
         load.stop()
 
-        # No disk of the first start is left, and the process has only these to start from.
+        # The refilled disks must now stand in for another one. In the long form, no disk of the first start is left.
         server.kill()
         disks[0].replace()
         server.start()
@@ -58,7 +59,7 @@ def no_store_is_created_on_the_mount_points_of_unmounted_disks():
     assert not list(Path.cwd().glob("bare*"))
 
 
-@check
+@long_check
 def a_single_folder_follows_its_file_system_beyond_16_tib():
     Path("large").mkdir()
     run("mount", "-t", "tmpfs", "-o", "size=10T", "none", "large")
@@ -98,7 +99,7 @@ def assert_space(s3, folders):
     assert 1.49 < ratio <= 1.53, ratio
 
 
-@check
+@long_check
 def one_of_three_machines_is_lost_for_good_under_load():
     network = Network(4)
     with ExitStack() as stack:

@@ -13,14 +13,14 @@ from urllib.parse import unquote_plus
 
 import boto3
 from botocore.client import Config
-from checks import check, refused
+from checks import IS_SHORT, check, long_check, refused
 from client import in_parallel
 from processes import until
 from receivers import Kafka, Mosquitto, Nats, Postgres, Rabbit, Redis, Webhook, parse_lines, start_helper
 from sources import mc
 from store import Store, create_versioned
 
-OUTAGE_SECONDS = int(os.environ.get("COMPAT_OUTAGE_SECONDS", 15))
+OUTAGE_SECONDS = int(os.environ.get("COMPAT_OUTAGE_SECONDS", 2 if IS_SHORT else 15))
 REQUESTS_PER_SECOND = 20
 KEYS = 37
 BUCKET = "load"
@@ -112,7 +112,7 @@ def assert_delivered():
 def assert_mirrored():
     wait_for_backlogs()
     wanted = {key: version for key, version in load.current.items() if version}
-    for receiver in (redis, postgres):
+    for receiver in mirrors:
         found = {key: changes_in(message)[0][1] for key, message in receiver.read_namespace().items()}
         assert found == wanted, f"{receiver.kind} differs in {set(found.items()) ^ set(wanted.items())}"
 
@@ -130,8 +130,8 @@ def wait_for_message(hook, bucket, count=1):
     return until(find, f"{count} events of {bucket} arrive")
 
 
-receivers = in_parallel(lambda kind: kind().start(), [Webhook, Kafka, Rabbit, Nats, Mosquitto, Redis, Postgres])
-webhook, redis, postgres = receivers[0], receivers[-2], receivers[-1]
+receivers = in_parallel(lambda kind: kind().start(), [Webhook] if IS_SHORT else [Webhook, Kafka, Rabbit, Nats, Mosquitto, Redis, Postgres])
+webhook, mirrors = receivers[0], [one for one in receivers if isinstance(one, Redis | Postgres)]
 minio_hook = Webhook(token="the-token").start()
 store = Store()
 store.variables |= {"MINIO_NOTIFY_WEBHOOK_ENABLE_PRIMARY": "on", "MINIO_NOTIFY_WEBHOOK_ENDPOINT_PRIMARY": minio_hook.url,
@@ -140,7 +140,7 @@ store.start()
 sdk = boto3.client("s3", endpoint_url=store.url, aws_access_key_id=store.s3.keys[0], aws_secret_access_key=store.s3.keys[1],
                    region_name="us-east-1", config=Config(s3={"addressing_style": "path"}))
 TARGETS = {one.kind: (one.kind, one.settings) for one in receivers} | {
-    f"{one.kind}-keys": (one.kind, one.namespace_settings) for one in (redis, postgres)}
+    f"{one.kind}-keys": (one.kind, one.namespace_settings) for one in mirrors}
 load = Load()
 figures = {}
 
@@ -198,7 +198,7 @@ def every_event_arrives_after_the_outage_in_the_order_of_its_key():
     assert_delivered()
 
 
-@check
+@long_check
 def redis_and_postgresql_mirror_the_keys_in_the_format_namespace():
     assert_mirrored()
 
@@ -210,7 +210,7 @@ def no_write_failed_during_the_outage():
     assert not load.failures, load.failures[:3]
 
 
-@check
+@long_check
 def memory_and_the_feed_stay_bounded():
     (before, during), feed = figures["memory"], store.ask("/feed")
     print(f"# anonymous memory: {before} MiB before, {during} MiB after {OUTAGE_SECONDS} s of outage, {store.memory_mib()} MiB now")
@@ -221,7 +221,7 @@ def memory_and_the_feed_stay_bounded():
 
 @check
 def a_backlog_survives_a_kill_of_the_server():
-    stopped = [webhook, redis, postgres]
+    stopped = [webhook, *mirrors]
     in_parallel(lambda receiver: receiver.stop(), stopped)
     try:
         for _ in range(150):
@@ -347,6 +347,8 @@ def every_request_to_a_webhook_had_its_signature_or_token():
 
 @check
 def target_remove_drops_a_target():
+    name = "webhook" if IS_SHORT else "kafka"
     notify(BUCKET)
-    store.ctl("target", "remove", "kafka").exits(0)
-    until(lambda: "kafka" not in store.targets(), "the target is gone")
+    notify("aws")
+    store.ctl("target", "remove", name).exits(0)
+    until(lambda: name not in store.targets(), "the target is gone")

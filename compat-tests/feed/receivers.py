@@ -20,7 +20,6 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-import pika
 from ports import hold_port
 from processes import QUIET, Server, run, until
 
@@ -180,6 +179,8 @@ class Rabbit(Broker):
                          "routing_key": "bucket", "durable": "on"}
 
     def connect(self):
+        import pika  # The short form runs without it.
+
         return pika.BlockingConnection(pika.URLParameters(self.settings["url"]))
 
     def prepare(self):

@@ -10,7 +10,7 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from checks import check
+from checks import IS_SHORT, check, long_check
 from client import base64_of, in_parallel
 from ports import hold_port
 from processes import Server, until
@@ -18,7 +18,8 @@ from replicas import Writer, assert_equal, count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned
 
-OBJECTS = int(os.environ.get("COMPAT_OBJECTS", 1500))
+OBJECTS = int(os.environ.get("COMPAT_OBJECTS", 200 if IS_SHORT else 1500))
+CUTS = 1 if IS_SHORT else 3
 PATIENCE_SECONDS = 120 + OBJECTS // 50
 BUCKET = "objects"
 STATUS = "x-amz-replication-status"
@@ -121,7 +122,7 @@ def a_bucket_with_objects_gets_rules_for_two_targets():
     for server in (source, other, minio):
         create_versioned(server.s3, BUCKET, locks=True)
     began = time.monotonic()
-    writer.write_all(range(OBJECTS // 4))
+    writer.write_all(range(OBJECTS // (CUTS + 1)))
     writer.write_parts("parts/existing", {"content-type": "video/mp4"})
     report("written before the rules", len(writer.versions), began)
     for server in (other, minio):
@@ -132,12 +133,12 @@ def a_bucket_with_objects_gets_rules_for_two_targets():
 
 
 @check
-def writes_go_on_through_three_network_cuts():
+def writes_go_on_through_network_cuts():
     def faults():
         return [fault for _, fault in source.backlogs().values() if fault]
 
-    for cut in (1, 2, 3):
-        numbers = range(OBJECTS * cut // 4, OBJECTS * (cut + 1) // 4)
+    for cut in range(1, CUTS + 1):
+        numbers = range(OBJECTS * cut // (CUTS + 1), OBJECTS * (cut + 1) // (CUTS + 1))
         with ThreadPoolExecutor() as pool:
             writes = [pool.submit(writer.write_all, numbers),
                       pool.submit(writer.write_parts, f"parts/{cut}", {"content-type": "video/mp4", "x-amz-tagging": f"cut={cut}"})]
@@ -209,7 +210,7 @@ def an_object_with_a_customer_key_fails_with_a_reason():
     other.s3.send("HEAD", "statuses", "secret").expect(404)
 
 
-@check
+@long_check
 def two_stores_that_replicate_to_each_other_become_equal():
     stores = (source, other)
     for store in stores:
@@ -230,7 +231,7 @@ def two_stores_that_replicate_to_each_other_become_equal():
             len(own.versions), shared["both"] - len(own.versions), 0), counts
 
 
-@check
+@long_check
 def no_change_goes_round_in_a_loop():
     before = [store.ask("/feed")["cursor"] for store in (source, other)]
     time.sleep(5)

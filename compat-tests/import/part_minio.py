@@ -5,7 +5,7 @@ import time
 
 import accounts
 import seed
-from checks import check
+from checks import IS_SHORT, check, long_check
 from client import base64_of, tagging
 from compare import assert_none, inventory, object_differences, setting_differences
 from processes import until
@@ -45,11 +45,12 @@ def a_dry_run_counts_everything_and_changes_nothing():
 
 
 @check
-def the_import_ends_well_after_three_kills_of_Ambry_and_two_of_MinIO():
+def the_import_ends_well_after_kills_of_Ambry_and_of_MinIO():
     seconds = max(20, version_count // 1000)
     command, job = ambry.follow_import(minio, "--bandwidth", f"{byte_count // seconds // KIB}KiB")
     done = 0
-    for victim, percent in [(ambry, 8), (minio, 18), (ambry, 28), (ambry, 38), (minio, 48)]:
+    kills = [(ambry, 8), (minio, 18), (ambry, 28), (ambry, 38), (minio, 48)]
+    for victim, percent in kills[:2] if IS_SHORT else kills:
         goal = max(done + 1, byte_count * percent // 100)
         job.wait_for(lambda counters, goal=goal: counters["bytes done"] >= goal, f"{goal} bytes are done")
         assert job.is_copying(), job
@@ -115,7 +116,7 @@ def the_source_is_unchanged():
     assert inventory(minio) == before
 
 
-@check
+@long_check
 def a_run_after_changes_copies_only_them_and_removes_only_when_asked():
     def oldest(bucket, key):
         return [entry.version for entry in before[bucket] if entry.key == key][-1]
@@ -147,7 +148,7 @@ def every_key_decides_50_requests_as_at_MinIO():
     assert_none(accounts.decision_differences(decided, accounts.decisions(ambry)))
 
 
-@check
+@long_check
 def a_member_of_a_disabled_group_is_reported_and_gains_no_rights():
     accounts.seed_disabled_group(minio)
     members = sorted(accounts.IN_DISABLED_GROUP)
@@ -156,7 +157,7 @@ def a_member_of_a_disabled_group_is_reported_and_gains_no_rights():
     assert_none(accounts.decision_differences(accounts.decisions(minio, members), accounts.decisions(ambry, members)))
 
 
-@check
+@long_check
 def lifecycle_rules_wait_until_the_import_is_complete():
     """A day lasts a second at Ambry, so the rule is due there and not at MinIO."""
     def present():
@@ -184,7 +185,7 @@ def lifecycle_rules_wait_until_the_import_is_complete():
     until(lambda: not present(), "the objects expire", pause=0.3)
 
 
-@check
+@long_check
 def an_object_with_a_customer_key_is_named_and_the_exit_code_is_1():
     key = bytes(range(32))
     prefix = "x-amz-server-side-encryption-customer-"

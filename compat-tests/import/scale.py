@@ -2,7 +2,9 @@
 
 import os
 
-VERSIONS = int(os.environ.get("COMPAT_VERSIONS", 1500))
+from checks import IS_SHORT
+
+VERSIONS = int(os.environ.get("COMPAT_VERSIONS", 150 if IS_SHORT else 1500))
 KEYS = int(os.environ.get("COMPAT_KEYS", 1_000_000))
 SEED = int(os.environ.get("COMPAT_SEED", 2026))
 

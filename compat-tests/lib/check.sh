@@ -27,6 +27,14 @@ check() {
   fi
 }
 
+is_short() { [ -n "${COMPAT_SHORT:-}" ]; }
+
+# A check that --short leaves out.
+long_check() { if ! is_short; then check "$@"; fi; }
+
+# sized LONG SHORT: prints the value for this run.
+sized() { if is_short; then echo "$2"; else echo "$1"; fi; }
+
 # need COMMAND HOW: ends the suite with a skip line when a client is not installed.
 need() {
   command -v "$1" >/dev/null 2>&1 && return 0
@@ -87,3 +95,13 @@ make_file() {
 unique_bucket() { echo "compat-$1-$$-$RANDOM"; }
 
 SDK_FOLDER=$(dirname "$(dotnet --list-sdks | tail -n 1 | sed 's/.*\[\(.*\)\]/\1/')")/sdk
+
+# Sets TREE to a tree of real files: the .NET SDK, or with --short about 30 MB of it and a file that goes in parts.
+need_tree() {
+  TREE=$SDK_FOLDER
+  is_short || return 0
+  TREE=$COMPAT_SCRATCH/tree
+  [ ! -d "$TREE" ] || return 0
+  make_file "$TREE/large" $((17 * 1024 * 1024))
+  (cd "$SDK_FOLDER" && find . -type f -size -1000k | sort | awk 'NR % 8 == 0 && ++taken <= 300' | xargs -d '\n' cp --parents -t "$TREE") || exit 1
+}

@@ -10,6 +10,7 @@ from botocore.exceptions import ClientError, ParamValidationError
 
 ENDPOINT = os.environ["AWS_ENDPOINT_URL"]
 MIB = 1024 * 1024
+IS_SHORT = bool(os.environ.get("COMPAT_SHORT"))
 
 _checks = []
 
@@ -26,6 +27,11 @@ def unique_bucket(suite):
 def check(function):
     _checks.append(function)
     return function
+
+
+def long_check(function):
+    """A check that --short leaves out."""
+    return function if IS_SHORT else check(function)
 
 
 def content(size, seed):

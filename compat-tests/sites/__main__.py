@@ -5,6 +5,7 @@ import os
 import time
 
 import checks
+from checks import IS_SHORT
 from client import in_parallel
 from link import EAST, WEST, Link
 from server import until
@@ -12,14 +13,15 @@ from stores import Site, last_warnings
 from uploads import make_bucket
 from writes import MASTER_KEY, PLAIN, SPECIAL, VERSIONED, Model, assert_read
 
-OBJECTS = int(os.environ.get("COMPAT_OBJECTS", 3000))
+OBJECTS = int(os.environ.get("COMPAT_OBJECTS", 150 if IS_SHORT else 3000))
 CUT_SECONDS_MIN = float(os.environ.get("COMPAT_CUT_SECONDS", 5))
 CATCH_UP_SECONDS = 120 + OBJECTS // 50
-CUTS = 3
+CUTS = 1 if IS_SHORT else 3
+MACHINES = 1 if IS_SHORT else 3
 
 link = Link(round_trip_ms=100)
 round_trip_ms = link.round_trip_ms()
-east, west = Site("east", EAST), Site("west", WEST)
+east, west = Site("east", EAST[:MACHINES]), Site("west", WEST[:MACHINES])
 model = Model()
 unfinished = []
 
@@ -64,11 +66,11 @@ def write_on_both_sides_of_the_cut():
     for bucket in (VERSIONED, PLAIN):
         for number in range(10):
             for site in (east, west) if number % 2 else (west, east):
-                model.put(site.clients[number % 3], bucket, f"both/{number}", "contested")
+                model.put(site.clients[number % MACHINES], bucket, f"both/{number}", "contested")
                 time.sleep(0.01)
         model.erase(west.clients[0], bucket, "early/erased")
-        model.delete(west.clients[1], bucket, "early/deleted")
-        model.rename(west.clients[2], bucket, "early/renamed", "early/renamed-new")
+        model.delete(west.clients[1 % MACHINES], bucket, "early/deleted")
+        model.rename(west.clients[-1], bucket, "early/renamed", "early/renamed-new")
 
 
 def write_through_a_cut(number):
@@ -78,9 +80,9 @@ def write_through_a_cut(number):
     for site, other in ((east, west), (west, east)):
         key = f"{site.name}/large/{number}"
         model.put_large(site.clients[0], key, ("multipart", "sse-s3", "sse-kms")[number - 1])
-        assert_read(site.clients[1], VERSIONED, key, model.versions[VERSIONED, key][0])
+        assert_read(site.clients[1 % MACHINES], VERSIONED, key, model.versions[VERSIONED, key][0])
         other.clients[0].send("GET", VERSIONED, key).expect(404)
-    if number == 2:
+    if number == min(2, CUTS):
         write_on_both_sides_of_the_cut()
     time.sleep(max(0, began + CUT_SECONDS_MIN - time.monotonic()))
     print(f"    cut {number}: {len(share(2 * number - 1))} objects in {time.monotonic() - began:.0f} s")
@@ -88,7 +90,7 @@ def write_through_a_cut(number):
 
 
 @step
-def a_cluster_joins_another_over_a_round_trip_of_100_ms():
+def a_site_joins_another_over_a_round_trip_of_100_ms():
     print(f"    the round trip takes {round_trip_ms:.1f} ms")
     assert 99 <= round_trip_ms < float("inf"), round_trip_ms
     east.wait_ready()
@@ -112,12 +114,12 @@ def a_write_is_readable_at_the_other_site_at_once():
     for site, other in ((east, west), (west, east)):
         for turn, kind in enumerate(("small", "sse-s3", "sse-kms", "sse-c") * 2):
             key = f"{site.name}/at-once/{turn}"
-            model.put(site.clients[turn % 3], VERSIONED, key, kind)
-            assert_read(other.clients[turn % 3], VERSIONED, key, model.versions[VERSIONED, key][0], by_id=turn < 4)
+            model.put(site.clients[turn % MACHINES], VERSIONED, key, kind)
+            assert_read(other.clients[turn % MACHINES], VERSIONED, key, model.versions[VERSIONED, key][0], by_id=turn < 4)
 
 
 @step
-def no_request_fails_on_either_side_of_three_cuts():
+def no_request_fails_on_either_side_of_a_cut():
     model.write_many((east, west), share(0))
     for number in range(1, CUTS + 1):
         write_through_a_cut(number)

@@ -99,13 +99,13 @@ remove() {
 check "aws s3 mb" aws s3 mb "s3://$bucket"
 check "aws s3 cp of a small file, both ways" round_trip small
 check "aws s3 cp of 64 MiB in parts, both ways" round_trip large
-check "aws s3 cp from a pipe" stdin_upload
-check "listing with and without a delimiter" list_with_delimiter
-check "copy and move on the server" copy_and_move
+long_check "aws s3 cp from a pipe" stdin_upload
+long_check "listing with and without a delimiter" list_with_delimiter
+long_check "copy and move on the server" copy_and_move
 check "presign and fetch with curl" presign
-check "headers and metadata round-trip" metadata
-check "ranges" ranges
-check "put --if-none-match" conditional_writes
-check "checksums of every algorithm the client has" checksums
-check "errors carry their codes" errors
+long_check "headers and metadata round-trip" metadata
+long_check "ranges" ranges
+long_check "put --if-none-match" conditional_writes
+long_check "checksums of every algorithm the client has" checksums
+long_check "errors carry their codes" errors
 check "aws s3 rm --recursive and rb" remove

@@ -18,7 +18,7 @@ export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL
 export AMBRY_ADMIN_TOKEN=compat-admin-token-of-disks
 
 # Mounts, links and servers end with these namespaces. The parts mostly wait, so they run side by side.
-for part in ${COMPAT_PARTS:-losses growth}; do
+for part in ${COMPAT_PARTS:-$(sized "losses growth" losses)}; do
   mkdir "$COMPAT_SCRATCH/$part" && cd "$COMPAT_SCRATCH/$part" || exit 1
   unshare --mount --net --pid --fork --kill-child --mount-proc "$PYTHON" "$COMPAT_HERE/disks/suite.py" "$part" ||
     echo "not ok $part ended with $?" &

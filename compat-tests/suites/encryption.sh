@@ -54,7 +54,7 @@ rebuild() {
 start || exit 1
 check "ambryctl creates a key" ctl kms create first
 boto write data || exit 1
-check "aws s3 cp with --sse and --sse-c" cli
+long_check "aws s3 cp with --sse and --sse-c" cli
 if command -v rclone >/dev/null; then check "rclone with SSE-KMS" with_rclone; else echo "skip rclone is not installed"; fi
 check "a key rotates, and is not deleted while it is needed" keys
 check "a restore needs the ring, and reads everything" restore

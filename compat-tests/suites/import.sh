@@ -23,7 +23,7 @@ run_part() (
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
-for part in ${COMPAT_PARTS:-minio peers fallback folder}; do
+for part in ${COMPAT_PARTS:-$(sized "minio peers fallback folder" "minio folder")}; do
   case $part in
     speed | memory) wait; run_part "$part" ;;
     *) run_part "$part" & ;;

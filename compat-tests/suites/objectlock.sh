@@ -37,8 +37,8 @@ remove() {
   aws s3api delete-bucket --bucket "$bucket"
 }
 
-check "aws creates a bucket with a default retention" configure
-check "aws locks a version and cannot delete it" locked_put
-check "restic backs up under the default retention" back_up
-check "aws removes everything with the bypass" remove
+long_check "aws creates a bucket with a default retention" configure
+long_check "aws locks a version and cannot delete it" locked_put
+long_check "restic backs up under the default retention" back_up
+long_check "aws removes everything with the bypass" remove
 rm -rf "$dir"

@@ -3,7 +3,7 @@
 import time
 from datetime import datetime, timedelta, timezone
 
-from checks import check, client, refused, run, unique_bucket
+from checks import check, client, long_check, refused, run, unique_bucket
 
 BUCKET = unique_bucket("objectlock")
 s3 = client()
@@ -25,7 +25,7 @@ def a_locked_bucket_has_versioning_for_good():
     refused("InvalidBucketState", s3.put_bucket_versioning, Bucket=BUCKET, VersioningConfiguration={"Status": "Suspended"})
 
 
-@check
+@long_check
 def compliance_binds_the_root_owner_until_its_date():
     until = after(seconds=20)
     version = put("compliance", ObjectLockMode="COMPLIANCE", ObjectLockRetainUntilDate=until)

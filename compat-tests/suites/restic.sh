@@ -42,11 +42,11 @@ forget_and_prune() {
 
 check "restic init makes the bucket and the repository" restic init
 check "back up a tree" restic backup "$dir/tree"
-check "the bucket encrypts from now on" aws s3api put-bucket-encryption --bucket "$bucket" \
+long_check "the bucket encrypts from now on" aws s3api put-bucket-encryption --bucket "$bucket" \
   --server-side-encryption-configuration '{"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}'
-check "back up what changed" second_backup
-check "check" restic check
-check "restore both snapshots" restore_both
+long_check "back up what changed" second_backup
+long_check "check" restic check
+long_check "restore both snapshots" restore_both
 check "forget --prune, check every byte, restore" forget_and_prune
 check "remove it" aws s3 rb --force "s3://$bucket"
 rm -rf "$dir"

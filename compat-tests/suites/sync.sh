@@ -4,21 +4,23 @@ need aws "apt-get install awscli"
 dir=$COMPAT_SCRATCH/sync
 bucket=$(unique_bucket sync)
 mkdir -p "$dir"
+need_tree
+files=$(sized 3000 300) megabytes=$(sized 300 20)
 
 tree_is_large_enough() {
-  [ "$(find "$SDK_FOLDER" -type f | wc -l)" -ge 3000 ]
-  [ "$(du -sm "$SDK_FOLDER" | cut -f1)" -ge 300 ]
+  [ "$(find "$TREE" -type f | wc -l)" -ge "$files" ]
+  [ "$(du -sm "$TREE" | cut -f1)" -ge "$megabytes" ]
 }
 
-up() { aws s3 sync "$SDK_FOLDER" "s3://$bucket/sdk" --no-progress --only-show-errors; }
-again() { same "$(aws s3 sync "$SDK_FOLDER" "s3://$bucket/sdk" --no-progress | wc -l)" 0; }
+up() { aws s3 sync "$TREE" "s3://$bucket/sdk" --no-progress --only-show-errors; }
+again() { same "$(aws s3 sync "$TREE" "s3://$bucket/sdk" --no-progress | wc -l)" 0; }
 down() {
   aws s3 sync "s3://$bucket/sdk" "$dir/back" --no-progress --only-show-errors
-  diff -r "$SDK_FOLDER" "$dir/back"
+  diff -r "$TREE" "$dir/back"
 }
-count() { same "$(aws s3 ls "s3://$bucket/sdk/" --recursive | wc -l)" "$(find "$SDK_FOLDER" -type f | wc -l)"; }
+count() { same "$(aws s3 ls "s3://$bucket/sdk/" --recursive | wc -l)" "$(find "$TREE" -type f | wc -l)"; }
 
-check "the tree has 3,000 files and 300 MB" tree_is_large_enough
+check "the tree has $files files and $megabytes MB" tree_is_large_enough
 check "make a bucket" aws s3 mb "s3://$bucket"
 check "sync the tree up" up
 check "list it whole" count
