@@ -10,7 +10,8 @@ const WIDE = { width: 1440, height: 900 };
 const NARROW = { width: 360, height: 740 };
 
 export const isShort = Boolean(process.env.COMPAT_SHORT);
-const audited = new WeakSet();
+// Between them these have a table, a dialog, cards and a form.
+const AUDITED_IN_SHORT = ["folder", "create-bucket", "bucket-settings", "sign-in"];
 
 export const consoleUrl = process.env.CONSOLE_URL;
 
@@ -159,13 +160,13 @@ async function audit(page, label) {
 }
 
 /** Runs axe-core on the page as it is: light and wide, then dark and narrow. With CONSOLE_SCREENSHOTS it takes four pictures. */
-export async function inspect(page, name) {
+export async function inspect(page, name, { isRefused } = {}) {
     await settled(page);
+    // The console catches a page's exception, and draws a notice that axe-core would pass.
+    if (!isRefused) assert.doesNotMatch(await page.title(), /^(This page did not load|Not found) /, name);
     // TLS changes no page, and a cluster only those about health.
     if (isTls || (process.env.COMPAT_CLUSTER && !name.startsWith("health"))) return;
-    // The short form audits only the first page of each tab.
-    if (isShort && audited.has(page)) return;
-    audited.add(page);
+    if (isShort && !AUDITED_IN_SHORT.includes(name)) return;
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
     const more = screenshots
         ? [

@@ -42,7 +42,7 @@ export default {
     async "typed addresses outside the prefix show nothing"() {
         await visit(page, `buckets/${Bucket}`, { prefix: "other/" });
         await see(page, "You may not list this folder.");
-        await inspect(page, "refused-folder");
+        await inspect(page, "refused-folder", { isRefused: true });
         await visit(page, `buckets/${Bucket}/object`, { key: "other/diary" });
         await see(page, "You may not read this object");
         await visit(page, "health");

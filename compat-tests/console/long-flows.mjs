@@ -1,0 +1,13 @@
+// The flows that --short leaves out, by file and by the start of their names. Each is slow, opens only pages that
+// other flows open too, and prepares nothing for a later flow.
+export default {
+    activity: ["a user without the right"],
+    audit: ["a user with only S3 rights"],
+    "first-steps": ["the keyboard alone", "it works behind HAProxy"],
+    health: ["the keyboard chooses", "a long job", "a lost connection", "a watcher"],
+    import: ["an import with fall-back", "a watcher"],
+    objects: ["a long folder", "more than a page"],
+    oidc: ["an administrator's role", "a person without a role"],
+    people: ["a reader of IAM", "a user manages"],
+    targets: ["a watcher"],
+};
