@@ -9,7 +9,6 @@ boto() { "$PYTHON" "$COMPAT_HERE/suites/encryption_suite.py" "$@"; }
 
 cli() {
   local key=0123456789abcdef0123456789abcdef
-  make_file file 100000
   aws s3 cp file s3://encrypted/cli --sse
   aws s3 cp s3://encrypted/cli s3://encrypted/cli-c --sse-c --sse-c-key $key
   aws s3 cp s3://encrypted/cli-c - --sse-c --sse-c-key $key | cmp - file
@@ -51,6 +50,7 @@ rebuild() {
   boto read
 }
 
+make_file file 100000
 start || exit 1
 check "ambryctl creates a key" ctl kms create first
 boto write data || exit 1
