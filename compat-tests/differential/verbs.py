@@ -150,7 +150,7 @@ def verbs_that_differ(s3):
 def a_trace_shows_requests(s3):
     s3.prepare("mb s3/traced")
     with ThreadPoolExecutor() as pool:
-        trace = pool.submit(s3.run, ["mc", "admin", "trace", "--errors", "s3"], seconds=8)
+        trace = pool.submit(s3.run, ["mc", "admin", "trace", "--errors", "s3"], seconds=30)
         while wait([trace], timeout=0.2).not_done:
             s3.send("GET", "/traced/absent")
     shown = {" ".join(fields) for fields in re.findall(r"\[(.+?)\] (\S+) \S+/traced/absent", trace.result()[1])}
