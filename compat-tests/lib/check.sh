@@ -96,7 +96,7 @@ unique_bucket() { echo "compat-$1-$$-$RANDOM"; }
 
 SDK_FOLDER=$(dirname "$(dotnet --list-sdks | tail -n 1 | sed 's/.*\[\(.*\)\]/\1/')")/sdk
 
-# Sets TREE to a tree of real files: the .NET SDK, or with --short about 30 MB of it and a file that goes in parts.
+# Sets TREE to a tree of real files: the .NET SDK, or with --short about 35 MB of it and a file that goes in parts.
 need_tree() {
   TREE=$SDK_FOLDER
   is_short || return 0
