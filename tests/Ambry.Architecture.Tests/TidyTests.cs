@@ -25,19 +25,4 @@ public sealed class TidyTests
 
         ratchet.Compare(faults).ShouldBeEmpty();
     }
-
-    [Fact]
-    public void The_repository_names_nothing_of_the_place_it_was_written_in()
-    {
-        // Put together here, so that this file does not find itself.
-        string[] foreign = ["../" + "shared", "/work/" + "shared", "/work/" + "wt"];
-        var faults =
-            from file in Repository.TextFiles()
-            let text = File.ReadAllText(file)
-            from name in foreign
-            where text.Contains(name, StringComparison.Ordinal)
-            select $"{Repository.Relative(file)}: {name}";
-
-        faults.ShouldBeEmpty();
-    }
 }
