@@ -4,6 +4,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
+using Ambry.Node.Formation;
 using Ambry.Testing.Metadata;
 
 namespace Ambry.Integration.Tests.Formation;
@@ -16,7 +17,7 @@ public sealed class ClusterLineProcessTests : IAsyncLifetime
 
     private readonly AmbryProcess[] _machines = [new(), new(), new()];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly int _port = FreePorts.Next();
+    private readonly int _port = FreePorts.Next(NodePorts.Distance, NodePorts.Distance + 1);
 
     public Task InitializeAsync()
     {

@@ -4,29 +4,31 @@ using System.Net.Sockets;
 namespace Ambry.Testing.Network;
 
 /// <summary>
-/// Ports of the loopback that nobody listens at: none twice in a run, and none of those that the system gives to
-/// outgoing connections, or that tools/local-cluster chooses from. Thread safe.
+/// Reserves TCP ports until this process ends, also while their servers are stopped. A reservation is a bound socket
+/// that never listens. Linux lets a server with SO_REUSEADDR listen beside it, and refuses a second reservation. Thread
+/// safe.
 /// </summary>
 public static class FreePorts
 {
-    private static readonly Lock Gate = new();
+    // Below the ports of outgoing connections, and so are those that a cluster derives from them.
+    private const int First = 10_000;
+    private const int Count = 10_000;
 
-    // Runs beside each other begin at different places.
+    private static readonly Lock Gate = new();
+    private static readonly List<Socket> Held = [];
+
+    // Processes begin at different places, so that each skips few ports.
     private static int _next = Environment.ProcessId * 64;
 
-    public static int Next() => Next(first: 12_000, count: 8_000);
-
-    /// <summary>For a program that tests start: it must not take the port of a stopped server of theirs.</summary>
-    public static int NextApart() => Next(first: 10_000, count: 2_000);
-
-    private static int Next(int first, int count)
+    /// <param name="offsets">Also reserves the ports at these distances, for a server that derives them.</param>
+    public static int Next(params int[] offsets)
     {
         lock (Gate)
         {
-            for (int tries = 0; tries < count; tries++)
+            for (int tries = 0; tries < Count; tries++)
             {
-                int port = first + (_next++ % count);
-                if (IsFree(port))
+                int port = First + (_next++ % Count);
+                if (TryHold(port) && offsets.All(offset => TryHold(port + offset)))
                 {
                     return port;
                 }
@@ -36,17 +38,27 @@ public static class FreePorts
         throw new InvalidOperationException("Every port is taken.");
     }
 
-    private static bool IsFree(int port)
+    /// <summary>Fails if any process has bound the port.</summary>
+    internal static bool TryHold(int port)
     {
-        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        // With ProtocolType.Tcp, .NET would set SO_REUSEADDR before it binds, and share another reservation.
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            return true;
+            socket.Bind(new IPEndPoint(IPAddress.Any, port));
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
+            socket.Dispose();
             return false;
         }
+
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+        lock (Gate)
+        {
+            Held.Add(socket);
+        }
+
+        return true;
     }
 }

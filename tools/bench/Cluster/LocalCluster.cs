@@ -66,7 +66,7 @@ internal sealed class LocalCluster : IAsyncDisposable
         return new LocalCluster(script, folder, target, admin, process, [.. others.Except([process])]);
     }
 
-    public static int FreePort() => FreePorts.NextApart();
+    public static int FreePort() => FreePorts.Next();
 
     public async ValueTask DisposeAsync()
     {

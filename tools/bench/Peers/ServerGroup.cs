@@ -1,7 +1,7 @@
-using System.Net.NetworkInformation;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
 using Ambry.Bench.S3;
+using Ambry.Testing.Network;
 
 namespace Ambry.Bench.Peers;
 
@@ -122,13 +122,9 @@ internal sealed class ServerGroup(S3Context context) : IAsyncDisposable
             name, processes[0].Target, processes[0].ProcessId, [.. processes[1..].Select(one => one.ProcessId)]);
     }
 
-    /// <summary>Returns the first of some unused ports below the range that the kernel assigns.</summary>
-    private static int FreePort(int count = 2)
-    {
-        var used = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(one => one.Port).ToArray();
-        return Enumerable.Range(12_000, 8_000).Shuffle().First(first => !Enumerable.Range(first, count)
-            .Any(port => used.Contains(port) || used.Contains(port + NodePortOffset)));
-    }
+    /// <summary>Reserves adjacent ports and those of their nodes, and returns the first.</summary>
+    private static int FreePort(int count = 2) =>
+        FreePorts.Next([.. Enumerable.Range(1, count - 1), .. Enumerable.Range(NodePortOffset, count)]);
 
     private string NewFolder() => Directory.CreateDirectory(Path.Combine(_folder, Path.GetRandomFileName())).FullName;
 
