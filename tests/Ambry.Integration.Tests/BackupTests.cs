@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Ambry.Integration.Tests.Support;
 
@@ -7,8 +6,6 @@ namespace Ambry.Integration.Tests;
 /// <summary>A backup of the names of a running process, and the process on what was made of it.</summary>
 public sealed class BackupTests : IDisposable
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(60);
-
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-backup-").FullName;
 
     private string BackupFile => Path.Combine(_folder, "mapping.backup");
@@ -28,7 +25,7 @@ public sealed class BackupTests : IDisposable
         using var stop = new CancellationTokenSource();
         Task<int> writer = Task.Run(() => WriteAsync(client, stop.Token));
         string admin = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ambry.AdminPort}");
-        (int exit, string said) = await RunAsync("ambryctl.dll", "mapping", "backup", BackupFile, "--admin", admin);
+        (int exit, string said) = await Programs.ControlAsync("mapping", "backup", BackupFile, "--admin", admin);
         exit.ShouldBe(0, said);
         await stop.CancelAsync();
         int beside = await writer;
@@ -59,9 +56,9 @@ public sealed class BackupTests : IDisposable
         await using var ambry = new AmbryProcess();
         await ambry.StartAsync();
         string admin = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ambry.AdminPort}");
-        (int exit, string said) = await RunAsync("ambryctl.dll", "credential", "create", "--admin", admin);
+        (int exit, string said) = await Programs.ControlAsync("credential", "create", "--admin", admin);
         exit.ShouldBe(0, said);
-        (exit, said) = await RunAsync("ambryctl.dll", "mapping", "backup", BackupFile, "--admin", admin);
+        (exit, said) = await Programs.ControlAsync("mapping", "backup", BackupFile, "--admin", admin);
         exit.ShouldBe(0, said);
         said.ShouldContain("needs the key ring too");
         string data = Path.Combine(_folder, "data");
@@ -72,7 +69,7 @@ public sealed class BackupTests : IDisposable
         said.ShouldContain("which is not here. Give the key ring with --keys, or restore with --without-keys.");
         Directory.EnumerateFileSystemEntries(Path.Combine(data, "mapping")).ShouldBeEmpty();
 
-        (exit, said) = await RunAsync("ambry.dll", "restore", "--data", data, "--file", BackupFile, "--keys", keys);
+        (exit, said) = await Programs.AmbryAsync("restore", "--data", data, "--file", BackupFile, "--keys", keys);
         exit.ShouldBe(0, said);
         said.ShouldContain("warning: every revocation since");
         said.ShouldContain("1 access key(s) and 0 named KMS key(s) are enabled");
@@ -132,27 +129,5 @@ public sealed class BackupTests : IDisposable
         (await client.SendAsync("PUT", $"/kept/{key}", body: Content(seed))).Status.ShouldBe(200);
 
     private static Task<(int Exit, string Said)> RestoreAsync(string data, string file) =>
-        RunAsync("ambry.dll", "restore", "--data", data, "--file", file);
-
-    private static async Task<(int Exit, string Said)> RunAsync(string program, params string[] words)
-    {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, program));
-        foreach (string word in words)
-        {
-            start.ArgumentList.Add(word);
-        }
-
-        using Process process = Process.Start(start)!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(AnswerLimit);
-        await process.WaitForExitAsync(limit.Token);
-        return (process.ExitCode, await output + await error);
-    }
+        Programs.AmbryAsync("restore", "--data", data, "--file", file);
 }

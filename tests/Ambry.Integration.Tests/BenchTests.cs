@@ -10,8 +10,6 @@ namespace Ambry.Integration.Tests;
 /// </summary>
 public sealed class BenchTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
-
     [Theory]
     [InlineData("engine", "append", "group 4 KiB, 32 writers / own fdatasync each")]
     [InlineData("engine", "compaction", "p99 of reads, during / without")]
@@ -142,19 +140,7 @@ public sealed class BenchTests
     private static async Task<(int Exit, string Output)> RunAsync(params string[] words)
     {
         string[] all = [Built("tools/bench", "bench.dll"), .. words];
-        var start = new ProcessStartInfo("dotnet", all) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using Process process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(Limit);
-        try
-        {
-            Task<string> errors = process.StandardError.ReadToEndAsync(limit.Token);
-            string output = await process.StandardOutput.ReadToEndAsync(limit.Token);
-            await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, process.ExitCode == 0 ? output : output + await errors);
-        }
-        finally
-        {
-            process.Kill();
-        }
+        (int exit, string output, string error) = await ChildProcess.RunAsync(new ProcessStartInfo("dotnet", all));
+        return (exit, exit == 0 ? output : output + error);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Ambry.Disks;
+using Ambry.Integration.Tests.Support;
 using Ambry.Store;
 using Xunit.Abstractions;
 
@@ -80,26 +81,14 @@ public sealed class KillStoreTests(ITestOutputHelper output) : IDisposable
 
     private Process Start(int seed, int firstNumber)
     {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
         string[] words =
         [
             "exec",
-            Path.Combine(AppContext.BaseDirectory, "Ambry.Integration.Tests.dll"),
+            typeof(KillStoreChild).Assembly.Location,
             _folder,
             seed.ToString(CultureInfo.InvariantCulture),
             firstNumber.ToString(CultureInfo.InvariantCulture),
         ];
-        foreach (string word in words)
-        {
-            start.ArgumentList.Add(word);
-        }
-
-        return Process.Start(start) ?? throw new InvalidOperationException("The process did not start.");
+        return ChildProcess.Launch(new ProcessStartInfo("dotnet", words) { RedirectStandardInput = true });
     }
 }

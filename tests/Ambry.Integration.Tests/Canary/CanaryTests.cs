@@ -85,14 +85,11 @@ public sealed class CanaryTests(CanaryTests.Store store) : IClassFixture<CanaryT
             Before = request =>
                 Task.FromResult(request.Query.Any(one => one.Name == "partNumber") && reached.TrySetResult()),
         };
-        string program = Path.Combine(AppContext.BaseDirectory, "ambryctl.dll"), url = await proxy.StartAsync();
-        using Process canary = Process.Start(
-            new ProcessStartInfo("dotnet", [program, "canary", "--endpoint", url, "--rate", "100"])
-            {
-                Environment = { ["AWS_ACCESS_KEY_ID"] = Keys.AccessKey, ["AWS_SECRET_ACCESS_KEY"] = Keys.SecretKey },
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
+        string url = await proxy.StartAsync();
+        ProcessStartInfo start = Programs.ToStart("ambryctl", "canary", "--endpoint", url, "--rate", "100");
+        start.Environment["AWS_ACCESS_KEY_ID"] = Keys.AccessKey;
+        start.Environment["AWS_SECRET_ACCESS_KEY"] = Keys.SecretKey;
+        using Process canary = ChildProcess.Launch(start);
         await reached.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         using Process kill = Process.Start("sh", ["-c", $"kill -{signal} {canary.Id}"]);

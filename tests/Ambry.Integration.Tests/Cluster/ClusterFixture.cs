@@ -10,7 +10,6 @@ namespace Ambry.Integration.Tests.Cluster;
 /// <summary>Three data nodes and a gateway, started by tools/local-cluster.</summary>
 public sealed class ClusterFixture : IAsyncLifetime
 {
-    private static readonly TimeSpan ScriptLimit = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-cluster-").FullName;
@@ -130,18 +129,14 @@ public sealed class ClusterFixture : IAsyncLifetime
     private static string Binaries => Programs.Folder;
 
     private static Task<(int Code, string Output)> RunAsync(string program, params string[] words) =>
-        RunAsync(new ProcessStartInfo(program, words) { RedirectStandardOutput = true, RedirectStandardError = true });
+        RunAsync(new ProcessStartInfo(program, words));
 
     private static async Task<(int Code, string Output)> RunAsync(ProcessStartInfo start)
     {
         start.Environment["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey;
-        using var process = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(ScriptLimit);
-        var output = process.StandardOutput.ReadToEndAsync(limit.Token);
-        var errors = process.StandardError.ReadToEndAsync(limit.Token);
-        await process.WaitForExitAsync(limit.Token);
-        return (process.ExitCode, await output + await errors);
+        (int exit, string output, string error) = await ChildProcess.RunAsync(start);
+        return (exit, output + error);
     }
 
     private static string RepositoryRoot()

@@ -51,11 +51,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         start.Environment["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey;
         _process?.Dispose();
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => Output.Add(line.Data);
-        _process.ErrorDataReceived += (_, line) => Output.Add(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = ChildProcess.Launch(start, Output);
     }
 
     /// <summary>Waits until it says that it serves, and every replica it holds does.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
@@ -35,17 +34,10 @@ public sealed class FormatOneTests : IDisposable
         Unpack("dev");
         Unpack("backup");
         Directory.Delete(Path.Combine(DevFolder, "mapping"), recursive: true);
-        string[] arguments =
-        [
-            Path.Combine(AppContext.BaseDirectory, "ambry.dll"), "restore",
-            "--data", DevFolder, "--file", Path.Combine(_folder, "dev.backup"),
-        ];
 
-        using var restore = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!;
-        string errors = await restore.StandardError.ReadToEndAsync();
-        await restore.WaitForExitAsync();
+        await Programs.AmbryAsync("restore", "--data", DevFolder, "--file", Path.Combine(_folder, "dev.backup"))
+            .ShouldExitAsync(0);
 
-        restore.ExitCode.ShouldBe(0, errors);
         await DevShouldMatchAsync();
     }
 

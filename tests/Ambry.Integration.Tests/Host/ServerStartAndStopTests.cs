@@ -126,11 +126,6 @@ public sealed class ServerStartAndStopTests : IDisposable
             File.WriteAllText(file, configuration);
         }
 
-        Process process = Process.Start(Programs.ToStart("ambry", "server", "--config", file))!;
-        process.OutputDataReceived += (_, line) => _output.Add(line.Data);
-        process.ErrorDataReceived += (_, line) => _output.Add(line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        return process;
+        return ChildProcess.Launch(Programs.ToStart("ambry", "server", "--config", file), _output);
     }
 }

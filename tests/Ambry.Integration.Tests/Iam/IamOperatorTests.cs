@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Amazon.Runtime;
 using Amazon.S3;
 using Ambry.Control;
@@ -70,11 +69,7 @@ public sealed class IamOperatorTests : IAsyncLifetime
     private async Task RestoreAsync(string backup)
     {
         Directory.Delete(Path.Combine(_ambry.DataFolder, "mapping"), recursive: true);
-        string program = Path.Combine(AppContext.BaseDirectory, "ambry.dll");
-        using var restore = Process.Start(
-            "dotnet", [program, "restore", "--data", _ambry.DataFolder, "--file", backup]);
-        await restore.WaitForExitAsync();
-        restore.ExitCode.ShouldBe(0);
+        await Programs.AmbryAsync("restore", "--data", _ambry.DataFolder, "--file", backup).ShouldExitAsync(0);
     }
 
     private Task<string> ImportAsync(int exitCode, string user, string key) =>

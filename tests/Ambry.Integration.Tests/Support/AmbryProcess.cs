@@ -123,9 +123,7 @@ public sealed class AmbryProcess : IAsyncDisposable
             "--domain", Domain,
         ];
         string[] words = [.. CommandLine ?? dev, .. moreWords];
-        ProcessStartInfo start = Executable is null
-            ? Programs.ToStart("ambry", words)
-            : new(Executable, words) { RedirectStandardOutput = true, RedirectStandardError = true };
+        ProcessStartInfo start = Executable is null ? Programs.ToStart("ambry", words) : new(Executable, words);
         start.Environment["AMBRY_ACCESS_KEY"] = CommandLine is null ? AccessKey : null;
         start.Environment["AMBRY_SECRET_KEY"] = CommandLine is null ? SecretKey : null;
         foreach ((string name, string value) in Variables)
@@ -133,10 +131,7 @@ public sealed class AmbryProcess : IAsyncDisposable
             start.Environment[name] = value;
         }
 
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => Output.Add(line.Data);
-        _process.ErrorDataReceived += (_, line) => Output.Add(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process?.Dispose();
+        _process = ChildProcess.Launch(start, Output);
     }
 }

@@ -6,33 +6,23 @@ namespace Ambry.Integration.Tests.Support;
 /// <summary>Runs the product's programs: those of this build, or those of the folder in AMBRY_TEST_PROGRAMS.</summary>
 internal static class Programs
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
-
     private static readonly string? Published =
         Environment.GetEnvironmentVariable("AMBRY_TEST_PROGRAMS") is { Length: > 0 } folder ? folder : null;
 
     public static string Folder => Published ?? AppContext.BaseDirectory;
 
-    /// <summary>Describes a start of `ambry` or `ambryctl` with both outputs redirected.</summary>
+    /// <summary>Describes a start of `ambry` or `ambryctl`.</summary>
     public static ProcessStartInfo ToStart(string program, params string[] words)
     {
         string path = Path.Combine(Folder, program);
-        ProcessStartInfo start = Published is null ? new("dotnet", [path + ".dll", .. words]) : new(path, words);
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
-        return start;
+        return Published is null ? new("dotnet", [path + ".dll", .. words]) : new(path, words);
     }
 
     /// <summary>Runs `ambry` to its end, and returns its exit code and both of its outputs.</summary>
     public static async Task<(int Exit, string Output)> AmbryAsync(params string[] words)
     {
-        using Process process = Process.Start(ToStart("ambry", words))!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Limit);
-        using CancellationTokenRegistration kill = limit.Token.Register(process.Kill);
-        await process.WaitForExitAsync();
-        return (process.ExitCode, await output + await error);
+        (int exit, string output, string error) = await ChildProcess.RunAsync(ToStart("ambry", words));
+        return (exit, output + error);
     }
 
     /// <summary>Runs `ambryctl` in this process.</summary>
