@@ -28,8 +28,8 @@ public sealed class LifecycleTests(ClusterFixture cluster)
 
         await SetRuleAsync(bucket, LifecycleRuleStatus.Enabled);
         var limit = BusyMachine.Allow(TimeSpan.FromSeconds(30));
-        await ClusterFixture.UntilAsync(async () => await CountAsync() == 1, limit, "two objects expire");
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(async () => await CountAsync() == 1, limit, "two objects expire");
+        await Poll.UntilAsync(
             async () =>
                 (await ControlAsync("report")).Contains("rule 'old'  objects: 2"), limit, "the report has them");
     }

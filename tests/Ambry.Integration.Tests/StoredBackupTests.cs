@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Ambry.Disks;
 using Ambry.Host.Dev;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Restore;
@@ -40,7 +39,7 @@ public sealed class StoredBackupTests : IAsyncLifetime
 
         // The second such run began after the PUT.
         double before = (await ScrapeAsync()).GetValueOrDefault("ambry_backup_runs_total{outcome=\"unchanged\"}");
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await ScrapeAsync()).GetValueOrDefault("ambry_backup_runs_total{outcome=\"unchanged\"}")
                 >= before + 2,
             Limit,

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Admin;
@@ -15,7 +14,7 @@ public sealed class BucketCommandTests(AmbryFixture fixture) : SharedStoreTest(f
         await ControlAsync("user add --id lister --access-key lister --secret-key the-secret-of-lister", 0);
         (await ControlAsync("bucket list --user lister", 0)).Trim().ShouldBe("NAME  OWNER  CREATED  VERSIONING");
         using var lister = new AmazonS3Client("lister", "the-secret-of-lister", (AmazonS3Config)Fixture.S3.Config);
-        await ClusterFixture.UntilAsync(() => TryCreateAsync(lister), TimeSpan.FromMinutes(1), "the key is unknown");
+        await Poll.UntilAsync(() => TryCreateAsync(lister), TimeSpan.FromMinutes(1), "the key is unknown");
         await lister.PutBucketVersioningAsync(new PutBucketVersioningRequest
         {
             BucketName = "of-lister",

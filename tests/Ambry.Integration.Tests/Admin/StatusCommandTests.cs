@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Admin;
@@ -14,7 +13,7 @@ public sealed class StatusCommandTests
         await ambry.StartAsync();
         using var http = new HttpClient();
         (await http.GetAsync($"{ambry.Endpoint}/")).Dispose();
-        await ClusterFixture.UntilAsync(HasRefusalAsync, TimeSpan.FromSeconds(60), "the request is in the history");
+        await Poll.UntilAsync(HasRefusalAsync, TimeSpan.FromSeconds(60), "the request is in the history");
 
         await ambry.TerminateAsync();
         await ambry.StartAsync();

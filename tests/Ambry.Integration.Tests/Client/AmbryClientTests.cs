@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Ambry.Client;
 using Ambry.ClusterMap;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Losses;
+using Ambry.Integration.Tests.Support;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
 using Ambry.Protocol;
@@ -65,7 +65,7 @@ public sealed partial class AmbryClientTests(ClientCluster cluster) : IClassFixt
         (blob.ExpiresAt - blob.CreatedAt).ShouldBe(options.TimeToLive);
         blob.ContentType.ShouldBe("image/png");
         blob.Metadata.ShouldBe(options.Metadata, ignoreOrder: true);
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => await Record.ExceptionAsync(() => client.GetPropertiesAsync(brief)) is BlobNotFoundException,
             TestNode.Limit,
             "the blob does not expire");
@@ -110,7 +110,7 @@ public sealed partial class AmbryClientTests(ClientCluster cluster) : IClassFixt
         }
 
         // Only the second put is left: two chunks and their list.
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster.ListBlobsAsync()).Count(id => id.Account == 77) == 3,
             TestNode.Limit,
             "a chunk remains");
@@ -189,7 +189,7 @@ public sealed partial class AmbryClientTests(ClientCluster cluster) : IClassFixt
         var scan = new GarbageScan(
             cluster.Listing, node.MetadataStore.Store!, node.Router!, later, NullLogger<GarbageScan>.Instance);
         var options = new GarbageScanOptions { IsDryRun = false, BlobsPerSecond = 0, BytesPerSecond = 0 };
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster.ListBlobsAsync()).Any(blob => blob.ToString() == id), TestNode.Limit, "no copy");
 
         GarbageScanReport report = await scan.RunAsync(options, new GarbageScanProgress(), default);

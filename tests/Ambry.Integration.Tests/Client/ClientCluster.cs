@@ -6,7 +6,6 @@ using Ambry.Configuration;
 using Ambry.Control;
 using Ambry.Host.Serving;
 using Ambry.Identity.Secrets;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Losses;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Cluster;
@@ -46,7 +45,7 @@ public sealed class ClientCluster : IAsyncLifetime
     }
 
     public static Task UntilAsync(Func<bool> holds, string what) =>
-        ClusterFixture.UntilAsync(() => Task.FromResult(holds()), TestNode.Limit, what);
+        Poll.UntilAsync(() => Task.FromResult(holds()), TestNode.Limit, what);
 
     public async Task InitializeAsync()
     {

@@ -15,7 +15,7 @@ public sealed class AdminRoutesTests(ClusterFixture cluster)
         {
             (await SendAsync(node, "GET", "/health/live")).ShouldBe((HttpStatusCode.OK, "live\n"));
             // A member says 503 while one of its shards changes its leader, which it may do at any time.
-            await ClusterFixture.UntilAsync(
+            await Poll.UntilAsync(
                 async () => await SendAsync(node, "GET", "/health/ready") == (HttpStatusCode.OK, "ready\n"),
                 TimeSpan.FromSeconds(20),
                 $"{node.Name} is not ready");
@@ -28,7 +28,7 @@ public sealed class AdminRoutesTests(ClusterFixture cluster)
     {
         foreach (ClusterNode node in await cluster.NodesAsync())
         {
-            await ClusterFixture.UntilAsync(
+            await Poll.UntilAsync(
                 async () => Scrape.Parse((await SendAsync(node, "GET", "/metrics")).Text) is var series
                     && series["ambry_ready"] == 1
                     && series.GetValueOrDefault("ambry_metadata_shards") > 0

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Ambry.ClusterMap.Status;
 using Ambry.Control;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -57,7 +58,7 @@ public sealed class BelongingTests : IAsyncLifetime
 
         ServerProcess stranger = Add("stranger");
         await stranger.StartAsync(GatewaySettings(null), Map);
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             () => Task.FromResult(node.Output.ToString().Contains("does not prove that it belongs")),
             Limit,
             "The node says who was refused.");
@@ -87,7 +88,7 @@ public sealed class BelongingTests : IAsyncLifetime
         JsonObject settings = GatewaySettings(null);
         string listen = (string)settings["s3"]!["listen"]!;
         await gateway.StartAsync(settings, Map);
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             () => Task.FromResult(gateway.Output.ToString().Contains("Ready at S3")), Limit, "It listens.");
 
         using var put = new HttpRequestMessage(HttpMethod.Put, $"http://{listen}/b/k");

@@ -10,8 +10,6 @@ namespace Ambry.Integration.Tests.Cluster;
 /// <summary>Three data nodes and a gateway, started by tools/local-cluster.</summary>
 public sealed class ClusterFixture : IAsyncLifetime
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-cluster-").FullName;
     private int _buckets;
 
@@ -106,18 +104,6 @@ public sealed class ClusterFixture : IAsyncLifetime
         (int code, string output) = await RunAsync(Programs.ToStart("ambryctl", words));
         code.ShouldBe(0, output);
         return output;
-    }
-
-    /// <summary>Asks again and again; fails when it does not hold within the limit.</summary>
-    internal static async Task UntilAsync(Func<Task<bool>> holds, TimeSpan limit, string what)
-    {
-        long began = TimeProvider.System.GetTimestamp();
-        using var timer = new PeriodicTimer(PollInterval);
-        while (!await holds())
-        {
-            TimeProvider.System.GetElapsedTime(began).ShouldBeLessThan(limit, what);
-            await timer.WaitForNextTickAsync();
-        }
     }
 
     private async Task SignalAsync(string name, string signal)

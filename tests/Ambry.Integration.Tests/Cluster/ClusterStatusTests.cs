@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Cluster;
 
@@ -22,7 +23,7 @@ public sealed class ClusterStatusTests(ClusterFixture cluster) : IClassFixture<C
         (await ClusterFixture.ControlAsync("status", "--node", victim, "--admin", admin)).ShouldMatch("disk0 +serving");
 
         Task UntilAsync(Func<StatusSummary, bool> holds, string what) =>
-            ClusterFixture.UntilAsync(async () => holds(await AskAsync(admin)), TimeSpan.FromSeconds(90), what);
+            Poll.UntilAsync(async () => holds(await AskAsync(admin)), TimeSpan.FromSeconds(90), what);
     }
 
     /// <summary>The machine's own disk may be nearly full.</summary>

@@ -69,7 +69,7 @@ public sealed class LayoutChangeTests : IAsyncLifetime
         await _processes[2].KillAsync();
         await StartAsync(4);
         string[] trial = ["cluster", "replace", Node(2), Node(4), "--dry-run"];
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await TryAsync(trial, hasAdmin: true)).Code == 0,
             TimeSpan.FromSeconds(60),
             "the new node answers");

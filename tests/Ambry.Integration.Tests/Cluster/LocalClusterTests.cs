@@ -70,7 +70,7 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
         (await GetAsync(bucket, "before")).ShouldBe([1]);
         await cluster.StartNodeAsync("data2");
 
-        await ClusterFixture.UntilAsync(HoldTheSameAsync, RepairLimit, "the node that was down has what it missed");
+        await Poll.UntilAsync(HoldTheSameAsync, RepairLimit, "the node that was down has what it missed");
         for (int i = 0; i < 20; i++)
         {
             (await GetAsync(bucket, $"missed-{i}")).ShouldBe(Encoding.UTF8.GetBytes($"content {i}"));
@@ -88,14 +88,14 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
             "cluster", "add-partitions", "--admin", data[0].Admin,
             "--partitions", "2", "--partition-capacity", "64MiB");
 
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await StatusesAsync()).All(
                 s => s.Replicas.Count == before + 2 && s.Replicas.All(IsServing)),
             TimeSpan.FromSeconds(15),
             "every node serves the new partitions");
         ClusterNode gateway = nodes.Single(n => n.Is("gateway"));
         long version = (await cluster.StatusAsync(data[0])).MapVersion;
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster.StatusAsync(gateway)).MapVersion == version,
             TimeSpan.FromSeconds(10),
             "the gateway has learnt of them");

@@ -75,7 +75,7 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
     {
         var members = (await cluster.NodesAsync()).Where(node => Members.Contains(node.Name)).ToList();
         List<string?> leaders = [null];
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
             {
                 string status = await cluster.Http.GetStringAsync(

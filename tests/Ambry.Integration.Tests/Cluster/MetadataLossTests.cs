@@ -58,7 +58,7 @@ public sealed class MetadataLossTests : IAsyncLifetime
 
         // The second such run began after the PUT.
         double before = await CountUnchangedAsync();
-        await ClusterFixture.UntilAsync(async () => await CountUnchangedAsync() >= before + 2, Limit, "a backup");
+        await Poll.UntilAsync(async () => await CountUnchangedAsync() >= before + 2, Limit, "a backup");
         await Task.WhenAll(_processes.Select(process => process.KillAsync()));
         Directory.Delete(Path.Combine(_folder, "member", "data"), recursive: true);
         string[] restore = ["restore", "--config", Path.Combine(_folder, "member", "node.json")];
@@ -90,7 +90,7 @@ public sealed class MetadataLossTests : IAsyncLifetime
     }
 
     /// <summary>Waits until the handle API stores a blob.</summary>
-    private Task WaitForHandlesAsync() => ClusterFixture.UntilAsync(
+    private Task WaitForHandlesAsync() => Poll.UntilAsync(
         async () =>
         {
             using var put = new HttpRequestMessage(HttpMethod.Post, $"http://{_handles}/")

@@ -43,7 +43,7 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
             await cluster.WipeAsync(node);
             await load.WaitForProgressAsync(Requests);
             await cluster.StartNodeAsync(node);
-            await ClusterFixture.UntilAsync(
+            await Poll.UntilAsync(
                 () => IsServingAsync(node), LevelLimit, $"{node} serves after it was wiped");
         }
 
@@ -55,7 +55,7 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
         load.Faults.ShouldBeEmpty();
         load.LongestRefusal.ShouldBeLessThanOrEqualTo(BusyMachine.Allow(RefusalMax));
         await load.VerifyAsync();
-        await ClusterFixture.UntilAsync(IsInSyncAsync, LevelLimit, "no replica lacks what another one has");
+        await Poll.UntilAsync(IsInSyncAsync, LevelLimit, "no replica lacks what another one has");
         string admin = (await cluster.NodeAsync("data1")).Admin;
         output.WriteLine(await ClusterFixture.ControlAsync("verify", "cluster", "--content", "--admin", admin));
     }

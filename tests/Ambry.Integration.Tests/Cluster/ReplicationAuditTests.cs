@@ -73,7 +73,7 @@ public sealed class ReplicationAuditTests(ClusterFixture cluster, ITestOutputHel
     private async Task UntilAgeAsync(Func<double, bool> holds)
     {
         string url = $"http://{(await cluster.NodeAsync("data1")).Admin}/metrics";
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => holds(Scrape.Parse(await cluster.Http.GetStringAsync(url))
                 ["ambry_audit_oldest_age_seconds{state=\"missing\"}"]),
             AuditClient.Limit,

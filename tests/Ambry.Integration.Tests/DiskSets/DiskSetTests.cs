@@ -4,8 +4,8 @@ using Amazon.S3.Model;
 using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Host.Dev;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Losses;
+using Ambry.Integration.Tests.Support;
 using Ambry.Node.Cluster;
 using Ambry.Node.DiskSets;
 
@@ -101,7 +101,7 @@ public sealed class DiskSetTests : IAsyncLifetime
     }
 
     private static Task UntilAsync(Func<bool> holds, string failure) =>
-        ClusterFixture.UntilAsync(() => Task.FromResult(holds()), TestNode.Limit, failure);
+        Poll.UntilAsync(() => Task.FromResult(holds()), TestNode.Limit, failure);
 
     private string Folder(int number) => $"{_root}/d{number}";
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Feed;
@@ -171,7 +170,7 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
 
     /// <summary>Waits until a version in the first store has a status. A delete marker has none.</summary>
     private Task WaitForAsync(string key, ReplicationStatus status, string? version = null) =>
-        ClusterFixture.UntilAsync(
+        Poll.UntilAsync(
         async () => (await new SignedClient(stores.Here.Ambry).SendAsync(
             "HEAD", $"/{_bucket}/{key}", version is null ? [] : [("versionId", version)]))["x-amz-replication-status"]
             == status.Value,

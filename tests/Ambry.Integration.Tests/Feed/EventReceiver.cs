@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
-using Ambry.Integration.Tests.Cluster;
+using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -44,7 +44,7 @@ internal sealed class EventReceiver : IAsyncDisposable
         return receiver;
     }
 
-    public Task WaitAsync(Func<EventReceiver, bool> holds) => ClusterFixture.UntilAsync(
+    public Task WaitAsync(Func<EventReceiver, bool> holds) => Poll.UntilAsync(
         () => Task.FromResult(holds(this)), TimeSpan.FromMinutes(2), "the webhook does not get its events");
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Control;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -123,7 +122,7 @@ public sealed class FeedCommandTests(AmbryFixture store) : IClassFixture<AmbryFi
         await RunAsync(0, "target", "remove", "hook");
         (await RunAsync(0, "target", "list")).ShouldNotContain("hook (");
 
-        Task UntilPostedAsync(int times) => ClusterFixture.UntilAsync(
+        Task UntilPostedAsync(int times) => Poll.UntilAsync(
             () => Task.FromResult(posts.Count(post => post.Contains("announced")) >= times), Limit, "no event arrives");
     }
 
@@ -148,7 +147,7 @@ public sealed class FeedCommandTests(AmbryFixture store) : IClassFixture<AmbryFi
         });
         await PutAsync(source, "a");
 
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await RunAsync(0, "replication", "status", source)).Contains("1 completed, 0 pending"),
             Limit,
             "the version does not arrive");

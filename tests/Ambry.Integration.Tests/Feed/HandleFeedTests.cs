@@ -23,7 +23,7 @@ public sealed class HandleFeedTests
         using var put = await http.PostAsync("/", new ByteArrayContent([1, 2, 3]));
         string id = put.EnsureSuccessStatusCode().Headers.Location!.OriginalString.TrimStart('/');
         (await http.DeleteAsync($"/{id}")).EnsureSuccessStatusCode();
-        await Cluster.ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await ReadAsync()).Length == 2, TimeSpan.FromMinutes(1), "the changes are not recorded");
         await ambry.KillAsync();
         await ambry.StartAsync(handles);

@@ -1,7 +1,6 @@
 using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Import;
@@ -171,7 +170,7 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
     private async Task<string> StartSlowFallbackAsync(string bucket)
     {
         string job = (await ImportAsync(bucket, 0, "--fallback", "--bandwidth", "1KiB")).Split("job ")[1][..32];
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await RunAsync(0, "mapping", "job", job)).Contains("can switch now"),
             TimeSpan.FromMinutes(2),
             "the fall-back does not start");

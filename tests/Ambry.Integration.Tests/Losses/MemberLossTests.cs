@@ -2,7 +2,6 @@ using System.Text;
 using Ambry.Configuration;
 using Ambry.Control;
 using Ambry.Identity.Secrets;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -114,7 +113,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
         var third = new DataNodeId("127.0.0.1", _ports[2]);
         var admin = (IMetadataAdmin)Victim.Node.MetadataStore.Store!;
         await _nodes[2].StopAsync();
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
             {
                 await admin.RemoveMemberAsync(third, progress: null, default);
@@ -165,7 +164,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
         for (int start = 0; start < 2; start++)
         {
             await Task.WhenAll(_nodes.Select(node => node.OpenAsync()));
-            await ClusterFixture.UntilAsync(
+            await Poll.UntilAsync(
                 () => Task.FromResult(_nodes.All(node => node.Node.Fault.ShouldNotBeNull().Contains("ambry restore"))),
                 TestNode.Limit,
                 "no remedy is named");
@@ -205,7 +204,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
         await _data.PutAsync(Victim, $"later-{++_puts}", 100);
         BlobId[] wanted = [.. await ListIntactBlobsAsync(_nodes[1]), .. await ListIntactBlobsAsync(_nodes[2])];
         wanted.ShouldNotBeEmpty();
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => !wanted.Except(await ListIntactBlobsAsync(Victim)).Any(), TestNode.Limit, "blobs are missing");
     }
 

@@ -1,6 +1,5 @@
 using Ambry.Configuration;
 using Ambry.Host.Dev;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Cluster;
 using Ambry.Server;
@@ -194,7 +193,7 @@ public sealed class SetLossTests : IAsyncLifetime
         await _data.AddAsync(_set);
         await _data.PutAsync(_set, key, CodedBytes);
         IReadOnlyList<StorageNode> nodes = _set.Node.StorageNodes;
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             () => Task.FromResult(nodes.SelectMany(node => node.Replicas)
                 .GroupBy(replica => replica.Partition, replica => replica.LastLsn)
                 .All(positions => positions.Distinct().Count() == 1)),

@@ -5,7 +5,6 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host.Dev;
 using Ambry.Identity.Secrets;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
@@ -279,7 +278,7 @@ public sealed class StandaloneLossTests : IAsyncLifetime
         await PutLargeAsync("dead-1", "dead-2", "large-1");
         await _data.DeleteAsync(_node, "dead-1");
         await _data.DeleteAsync(_node, "dead-2");
-        await ClusterFixture.UntilAsync(
+        await Poll.UntilAsync(
             async () => await _node.Node.TryCompactAsync(default) is not null
                 && !File.Exists(_node.PathOf("disk0/partitions/0/log/0000000000.log")),
             TestNode.Limit,

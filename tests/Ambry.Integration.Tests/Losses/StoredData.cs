@@ -4,7 +4,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
-using Ambry.Integration.Tests.Cluster;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Losses;
 
@@ -91,7 +91,7 @@ internal sealed class StoredData
     }
 
     /// <summary>Repeats a call that meets an election.</summary>
-    private static Task RetryAsync(Func<Task> call) => ClusterFixture.UntilAsync(
+    private static Task RetryAsync(Func<Task> call) => Poll.UntilAsync(
         async () =>
         {
             try

@@ -3,7 +3,7 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
-using Ambry.Integration.Tests.Cluster;
+using Ambry.Integration.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -49,7 +49,7 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
         try
         {
             await OpenAsync(accepted);
-            await ClusterFixture.UntilAsync(
+            await Poll.UntilAsync(
                 () => Task.FromResult(NamesRemedy(refusal = Node.Fault) || (refusal is null && IsInSync())),
                 Limit,
                 "the node is neither ready nor names a remedy");

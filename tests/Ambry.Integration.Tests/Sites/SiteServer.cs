@@ -2,8 +2,8 @@ using Amazon.S3;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
-using Ambry.Integration.Tests.Cluster;
 using Ambry.Integration.Tests.Losses;
+using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Sites;
 
@@ -31,7 +31,7 @@ internal sealed class SiteServer : IAsyncDisposable
     public string S3Url => _s3.Url;
 
     public static Task UntilAsync(Func<Task<bool>> holds, string failure) =>
-        ClusterFixture.UntilAsync(holds, TimeSpan.FromSeconds(60), failure);
+        Poll.UntilAsync(holds, TimeSpan.FromSeconds(60), failure);
 
     public string PathOf(string name) => Path.Combine(_folder.FullName, name);
 

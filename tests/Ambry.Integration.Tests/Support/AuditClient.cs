@@ -1,6 +1,5 @@
 using System.Text;
 using Ambry.Admin.Api;
-using Ambry.Integration.Tests.Cluster;
 
 namespace Ambry.Integration.Tests.Support;
 
@@ -22,7 +21,7 @@ internal sealed class AuditClient(params string[] target)
         where T : class
     {
         T? report = null;
-        await ClusterFixture.UntilAsync(HoldsAsync, Limit, $"the result of audit {string.Join(' ', words)}");
+        await Poll.UntilAsync(HoldsAsync, Limit, $"the result of audit {string.Join(' ', words)}");
         return report!;
 
         async Task<bool> HoldsAsync()
