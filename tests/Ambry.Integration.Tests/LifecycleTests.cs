@@ -27,7 +27,7 @@ public sealed class LifecycleTests(ClusterFixture cluster)
         (await CountAsync()).ShouldBe(3);
 
         await SetRuleAsync(bucket, LifecycleRuleStatus.Enabled);
-        var limit = BusyMachine.Allow(TimeSpan.FromSeconds(30));
+        var limit = Poll.Limit;
         await Poll.UntilAsync(async () => await CountAsync() == 1, limit, "two objects expire");
         await Poll.UntilAsync(
             async () =>

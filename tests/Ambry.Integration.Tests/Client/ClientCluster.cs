@@ -127,7 +127,7 @@ public sealed class ClientCluster : IAsyncLifetime
             MetadataStore = options.MetadataStore with
             {
                 SegmentBytes = 10 << 20,
-                ElectionTimeout = BusyMachine.Allow(TimeSpan.FromMilliseconds(150)),
+                ElectionTimeout = TestNode.ElectionTimeout,
             },
             Variables = _ => null,
         });

@@ -17,7 +17,7 @@ public sealed class AdminRoutesTests(ClusterFixture cluster)
             // A member says 503 while one of its shards changes its leader, which it may do at any time.
             await Poll.UntilAsync(
                 async () => await SendAsync(node, "GET", "/health/ready") == (HttpStatusCode.OK, "ready\n"),
-                TimeSpan.FromSeconds(20),
+                Poll.Limit,
                 $"{node.Name} is not ready");
             (await SendAsync(node, "GET", "/metrics")).Text.ShouldContain("ambry_network_connections{");
         }
@@ -33,7 +33,7 @@ public sealed class AdminRoutesTests(ClusterFixture cluster)
                     && series["ambry_ready"] == 1
                     && series.GetValueOrDefault("ambry_metadata_shards") > 0
                     && series["ambry_metadata_shards_leaderless"] == 0,
-                TimeSpan.FromSeconds(20),
+                Poll.Limit,
                 $"{node.Name} does not report that it is ready");
         }
     }

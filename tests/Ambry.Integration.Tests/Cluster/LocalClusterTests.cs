@@ -13,8 +13,6 @@ namespace Ambry.Integration.Tests.Cluster;
 [Collection(ClusterCollection.Name)]
 public sealed class LocalClusterTests(ClusterFixture cluster)
 {
-    private static readonly TimeSpan RepairLimit = TimeSpan.FromSeconds(5);
-
     [Fact]
     public async Task Objects_of_many_chunks_come_back_as_they_were_put()
     {
@@ -57,7 +55,7 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
     }
 
     [Fact]
-    public async Task With_one_node_killed_objects_are_written_and_read_and_it_has_them_soon_after_it_is_back()
+    public async Task With_one_node_killed_objects_are_written_and_read_and_it_has_them_after_it_is_back()
     {
         string bucket = await cluster.NewBucketAsync();
         await PutAsync(bucket, "before", [1]);
@@ -70,7 +68,7 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
         (await GetAsync(bucket, "before")).ShouldBe([1]);
         await cluster.StartNodeAsync("data2");
 
-        await Poll.UntilAsync(HoldTheSameAsync, RepairLimit, "the node that was down has what it missed");
+        await Poll.UntilAsync(HoldTheSameAsync, Poll.Limit, "the node that was down has what it missed");
         for (int i = 0; i < 20; i++)
         {
             (await GetAsync(bucket, $"missed-{i}")).ShouldBe(Encoding.UTF8.GetBytes($"content {i}"));
@@ -91,13 +89,13 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
         await Poll.UntilAsync(
             async () => (await StatusesAsync()).All(
                 s => s.Replicas.Count == before + 2 && s.Replicas.All(IsServing)),
-            TimeSpan.FromSeconds(15),
+            Poll.Limit,
             "every node serves the new partitions");
         ClusterNode gateway = nodes.Single(n => n.Is("gateway"));
         long version = (await cluster.StatusAsync(data[0])).MapVersion;
         await Poll.UntilAsync(
             async () => (await cluster.StatusAsync(gateway)).MapVersion == version,
-            TimeSpan.FromSeconds(10),
+            Poll.Limit,
             "the gateway has learnt of them");
         (await cluster.NodesAsync()).ShouldBe(nodes);
     }

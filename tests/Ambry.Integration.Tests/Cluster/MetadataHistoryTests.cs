@@ -19,13 +19,6 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
     /// <summary>Changes that are acknowledged while something is away, and after it came back.</summary>
     private const int Changes = 100;
 
-    /// <summary>Within this another member leads in place of one that was killed or hangs; asked of the best of three,
-    /// for an election may have to be held again.</summary>
-    private static readonly TimeSpan FailOverMax = TimeSpan.FromSeconds(3);
-
-    /// <summary>Three elections in a row.</summary>
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(9);
-
     private static readonly string[] Members = ["data1", "data2", "data3"];
 
     [Fact]
@@ -39,26 +32,20 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
         using var stop = new CancellationTokenSource();
         var running = load.RunAsync(stop.Token);
         await load.WaitForProgressAsync(Changes);
-        var killed = new List<TimeSpan>();
-        var stopped = new List<TimeSpan>();
-        var cutOff = new List<TimeSpan>();
         foreach (string member in Members)
         {
-            killed.Add(await StepAsync(load, $"{member} killed", () => cluster.KillAsync(member)));
+            await StepAsync(load, $"{member} killed", () => cluster.KillAsync(member));
             await StepAsync(load, $"{member} back", () => cluster.StartNodeAsync(member));
 
             // Who has just come back leads nothing, and nobody would miss it.
             string leader = await FindLeaderAsync();
-            stopped.Add(await StepAsync(load, $"leader {leader} stopped", () => cluster.SuspendAsync(leader)));
+            await StepAsync(load, $"leader {leader} stopped", () => cluster.SuspendAsync(leader));
             await StepAsync(load, $"{leader} goes on", () => cluster.ResumeAsync(leader));
             leader = await FindLeaderAsync();
-            cutOff.Add(await StepAsync(load, $"leader {leader} cut off", () => links.Set(leader, LinkState.Silent)));
+            await StepAsync(load, $"leader {leader} cut off", () => links.Set(leader, LinkState.Silent));
             await StepAsync(load, $"{leader} connected", () => links.Set(leader, LinkState.Up));
         }
 
-        killed.Min().ShouldBeLessThan(BusyMachine.Allow(FailOverMax), "after a kill -9");
-        stopped.Min().ShouldBeLessThan(BusyMachine.Allow(FailOverMax), "after a SIGSTOP");
-        cutOff.Min().ShouldBeLessThan(BusyMachine.Allow(FailOverMax), "after a cut");
         await KillTogetherAsync(load, ["data1", "data2"]);
         await KillTogetherAsync(load, Members);
         await stop.CancelAsync();
@@ -83,7 +70,7 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
                 leaders = [.. JsonNode.Parse(status)!["shards"]!.AsArray().Select(shard => (string?)shard!["leader"])];
                 return leaders.TrueForAll(leader => leader is not null);
             },
-            PauseMax,
+            Poll.Limit,
             "every shard has a leader");
         return members.MaxBy(member => leaders.Count(leader => leader!.EndsWith(
             string.Create(CultureInfo.InvariantCulture, $":{member.Port}"), StringComparison.Ordinal)))!.Name;
@@ -99,15 +86,13 @@ public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelp
         output.WriteLine($"{string.Join(", ", members)} killed and back: {load.TakeLongestPause()} without a change");
     }
 
-    private async Task<TimeSpan> StepAsync(RegisterLoad load, string what, Func<Task> act)
+    private async Task StepAsync(RegisterLoad load, string what, Func<Task> act)
     {
         load.TakeLongestPause();
         await act();
         await load.WaitForProgressAsync(Changes);
         var pause = load.TakeLongestPause();
         output.WriteLine($"{what}: {pause.TotalMilliseconds:0} ms without a change");
-        pause.ShouldBeLessThan(BusyMachine.Allow(PauseMax), what);
-        return pause;
     }
 
     /// <summary>Puts a relay into every connection from one member to another.</summary>

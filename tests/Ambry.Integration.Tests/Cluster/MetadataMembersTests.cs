@@ -20,11 +20,6 @@ public sealed class MetadataMembersTests : IAsyncLifetime
     /// <summary>For a machine that runs other tests meanwhile: what fail-over takes is not asked here.</summary>
     private const string Patience = "3s";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-
-    /// <summary>Within which every gateway knows a change of access keys.</summary>
-    private static readonly TimeSpan NewsMax = TimeSpan.FromSeconds(1);
-
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-members-").FullName;
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly List<ServerProcess> _processes = [];
@@ -142,8 +137,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             {
                 _processes[2].Output.ToString().Split("fetched anew, at index").Length.ShouldBe(5, "four shards");
                 return Task.CompletedTask;
-            },
-            2 * Limit);
+            });
         await ControlAsync("mapping", "balance", "--admin", First.Admin);
         foreach (string key in passing)
         {
@@ -156,26 +150,24 @@ public sealed class MetadataMembersTests : IAsyncLifetime
                 long[] done = await Task.WhenAll(_processes.Take(3).Select(ReclaimedAsync));
                 done.Sum().ShouldBe(passing.Length);
                 done.Skip(1).Sum().ShouldBeGreaterThan(0, "leaders without data did their part");
-            },
-            2 * Limit);
+            });
         await ShouldHaveAsync(s3, "lasting");
     }
 
     [Fact]
-    public async Task An_access_key_is_good_within_a_second_and_until_it_is_disabled()
+    public async Task An_access_key_is_good_until_it_is_disabled()
     {
         await StartFirstAsync(new JsonArray(Node(0)));
         string[] made = (await ControlAsync("credential", "create", "--note", "a test", "--admin", First.Admin))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         string access = made[0].Split(' ')[^1];
         using AmazonS3Client s3 = CreateClient(access, made[1].Split(' ')[^1]);
-        await EventuallyAsync(() => s3.ListBucketsAsync(), BusyMachine.Allow(NewsMax));
+        await EventuallyAsync(() => s3.ListBucketsAsync());
 
         await ControlAsync("credential", "disable", access, "--admin", First.Admin);
         await EventuallyAsync(
             async () => (await Should.ThrowAsync<AmazonS3Exception>(() => s3.ListBucketsAsync()))
-                .ErrorCode.ShouldBe("InvalidAccessKeyId"),
-            BusyMachine.Allow(NewsMax));
+                .ErrorCode.ShouldBe("InvalidAccessKeyId"));
 
         (await ControlAsync("credential", "list", "--admin", First.Admin)).ShouldContain("disabled");
         await ControlAsync("credential", "delete", access, "--admin", First.Admin);
@@ -206,7 +198,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
     }
 
     /// <summary>Tries again until it holds.</summary>
-    private static async Task EventuallyAsync(Func<Task> holds, TimeSpan? limit = null)
+    private static async Task EventuallyAsync(Func<Task> holds)
     {
         long began = TimeProvider.System.GetTimestamp();
         while (true)
@@ -218,7 +210,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             }
             catch (Exception fault) when (
                 fault is AmazonServiceException or ShouldAssertException or HttpRequestException
-                && TimeProvider.System.GetElapsedTime(began) < (limit ?? Limit))
+                && TimeProvider.System.GetElapsedTime(began) < Poll.Limit)
             {
                 await Pauses.ForAsync(50);
             }
@@ -236,7 +228,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
                 return await request();
             }
             catch (AmazonServiceException refused) when (refused.StatusCode == HttpStatusCode.ServiceUnavailable
-                && TimeProvider.System.GetElapsedTime(began) < Limit)
+                && TimeProvider.System.GetElapsedTime(began) < Poll.Limit)
             {
                 await Pauses.ForAsync(50);
             }

@@ -6,7 +6,7 @@ namespace Ambry.Integration.Tests.Cluster;
 
 /// <summary>
 /// A cluster of three nodes under load loses each of them in turn: killed, stopped, wiped. Nothing acknowledged is
-/// lost, clients see at most a short 503, and in the end all replicas hold the same.
+/// lost, clients see no error but 503, and in the end all replicas hold the same.
 /// </summary>
 [Collection(OwnClusterCollection.Name)]
 public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper output) : IClassFixture<ClusterFixture>
@@ -15,11 +15,6 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
 
     /// <summary>Requests that succeed while a node is away, and after it came back.</summary>
     private const int Requests = 200;
-
-    /// <summary>What a client may be refused for at most.</summary>
-    private static readonly TimeSpan RefusalMax = TimeSpan.FromSeconds(2);
-
-    private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(90);
 
     [Fact]
     public async Task Each_node_killed_stopped_and_wiped_under_load_loses_nothing_acknowledged()
@@ -44,7 +39,7 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
             await load.WaitForProgressAsync(Requests);
             await cluster.StartNodeAsync(node);
             await Poll.UntilAsync(
-                () => IsServingAsync(node), LevelLimit, $"{node} serves after it was wiped");
+                () => IsServingAsync(node), Poll.Limit, $"{node} serves after it was wiped");
         }
 
         await stop.CancelAsync();
@@ -53,9 +48,8 @@ public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper outp
             $"seed {Seed}: {load.Acknowledged} objects, {load.Deleted} deleted, {load.Reads} reads; "
             + $"{load.Refusals} times 503, the longest for {load.LongestRefusal}; the slowest request {load.Slowest}");
         load.Faults.ShouldBeEmpty();
-        load.LongestRefusal.ShouldBeLessThanOrEqualTo(BusyMachine.Allow(RefusalMax));
         await load.VerifyAsync();
-        await Poll.UntilAsync(IsInSyncAsync, LevelLimit, "no replica lacks what another one has");
+        await Poll.UntilAsync(IsInSyncAsync, Poll.Limit, "no replica lacks what another one has");
         string admin = (await cluster.NodeAsync("data1")).Admin;
         output.WriteLine(await ClusterFixture.ControlAsync("verify", "cluster", "--content", "--admin", admin));
     }

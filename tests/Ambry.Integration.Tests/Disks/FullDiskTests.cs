@@ -15,8 +15,6 @@ public sealed class FullDiskTests
     private const string Fill =
         "fallocate -l $(($(stat -f -c '%a * %S' $1/mnt) * 9 / 10)) $1/mnt/filler; cat /dev/zero > $1/mnt/rest || true";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [SkippableTheory]
     [InlineData("ext4", "mkfs.ext4 -q -F -E nodiscard", false)]
     [InlineData("ext4, copied", "mkfs.ext4 -q -F -E nodiscard", true)]
@@ -58,7 +56,7 @@ public sealed class FullDiskTests
         var client = new SignedClient(ambry);
         long began = TimeProvider.System.GetTimestamp();
         RawResponse put = await client.SendAsync("PUT", "/full/new", body: Content(0));
-        while (put.Status != 200 && TimeProvider.System.GetElapsedTime(began) < BusyMachine.Allow(Patience))
+        while (put.Status != 200 && TimeProvider.System.GetElapsedTime(began) < Poll.Limit)
         {
             put = await client.SendAsync("PUT", "/full/new", body: Content(0));
         }

@@ -10,8 +10,6 @@ namespace Ambry.Integration.Tests.Host;
 /// <summary>An operator makes users with `ambryctl`, and they use the AWS SDK.</summary>
 public sealed class UserTests(AmbryFixture fixture) : SharedStoreTest(fixture)
 {
-    private static readonly TimeSpan TravelLimit = TimeSpan.FromSeconds(5);
-
     [Fact]
     public async Task A_user_has_its_own_buckets_from_the_first_moment_until_root_inherits_them()
     {
@@ -69,7 +67,7 @@ public sealed class UserTests(AmbryFixture fixture) : SharedStoreTest(fixture)
             }
             catch (Exception fault) when (
                 fault is AmazonServiceException or ShouldAssertException
-                && TimeProvider.System.GetElapsedTime(began) < TravelLimit)
+                && TimeProvider.System.GetElapsedTime(began) < Poll.Limit)
             {
                 await Task.Yield();
             }

@@ -230,7 +230,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
             MetadataStore = options.MetadataStore with
             {
                 SegmentBytes = 10 << 20,
-                ElectionTimeout = BusyMachine.Allow(TimeSpan.FromMilliseconds(150)),
+                ElectionTimeout = TestNode.ElectionTimeout,
             },
             Variables = _ => null,
         });

@@ -38,7 +38,7 @@ public sealed class SetLossTests : IAsyncLifetime
             {
                 SegmentBytes = 10 << 20,
                 Shards = 2,
-                ElectionTimeout = BusyMachine.Allow(TimeSpan.FromMilliseconds(150)),
+                ElectionTimeout = TestNode.ElectionTimeout,
             },
             Variables = _ => null,
         });

@@ -15,6 +15,9 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
 {
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
+    /// <summary>Below the product's least value, because every start waits for an election.</summary>
+    public static readonly TimeSpan ElectionTimeout = TimeSpan.FromMilliseconds(400);
+
     private ServiceProvider? _services;
     private GatewayListeners? _listeners;
     private ServerNode? _node;

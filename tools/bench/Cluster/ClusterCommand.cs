@@ -6,7 +6,8 @@ namespace Ambry.Bench.Cluster;
 /// <summary>`bench cluster`: compares a cluster of real processes on this machine with a single process.</summary>
 internal static class ClusterCommand
 {
-    private static readonly IClusterCase[] Cases = [new ThroughputCase(), new HedgingCase(), new MemoryCase()];
+    private static readonly IClusterCase[] Cases =
+        [new ThroughputCase(), new HedgingCase(), new MemoryCase(), new WaitsCase()];
 
     private static readonly Option<string> Dir = BenchOptions.Dir();
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Ambry.Testing.Network;
 
 namespace Ambry.Bench.Cluster;
@@ -68,11 +69,32 @@ internal sealed class LocalCluster : IAsyncDisposable
 
     public static int FreePort() => FreePorts.Next();
 
+    /// <summary>Returns the name of the node that leads the most shards.</summary>
+    public async Task<string> FindLeaderAsync(HttpClient http, CancellationToken token)
+    {
+        JsonNode[] nodes = await ReadNodesAsync(token);
+        var status = JsonNode.Parse(await http.GetStringAsync($"http://{nodes[0]["admin"]}/mapping/status", token))!;
+        string?[] leaders = [.. status["shards"]!.AsArray().Select(shard => (string?)shard!["leader"])];
+        return (string)nodes.MaxBy(node => leaders.Count(leader => leader == $"127.0.0.1:{node["port"]}"))!["name"]!;
+    }
+
+    public async Task SignalAsync(string name, string signal, CancellationToken token)
+    {
+        JsonNode node = (await ReadNodesAsync(token)).Single(node => (string?)node["name"] == name);
+        await RunAsync("sh", ["-c", $"kill -{signal} {node["pid"]}"], token);
+    }
+
+    public Task StartNodeAsync(string name, CancellationToken token) =>
+        RunAsync(_script, ["start-node", "--dir", _folder, "--name", name], token);
+
     public async ValueTask DisposeAsync()
     {
         await RunAsync(_script, ["stop", "--dir", _folder], CancellationToken.None);
         Directory.Delete(_folder, recursive: true);
     }
+
+    private async Task<JsonNode[]> ReadNodesAsync(CancellationToken token) =>
+        JsonSerializer.Deserialize<JsonNode[]>(await File.ReadAllTextAsync($"{_folder}/nodes.json", token))!;
 
     private static async Task RunAsync(string script, string[] arguments, CancellationToken token)
     {

@@ -260,7 +260,7 @@ public abstract class BucketBehaviour(StoreSource source) : MetadataStoreBehavio
     {
         long begun = RunningTime.Instance.GetTimestamp();
         var found = await Store.FindBucketAsync(expected.Name, Token);
-        while (found != expected && RunningTime.Instance.GetElapsedTime(begun) < TimeSpan.FromSeconds(5))
+        while (found != expected && RunningTime.Instance.GetElapsedTime(begun) < TimeSpan.FromMinutes(1))
         {
             await Task.Yield();
             found = await Store.FindBucketAsync(expected.Name, Token);

@@ -54,9 +54,9 @@ public sealed class CorsConfigurationTests
         rule.Allows(Request("a", string.Join(',', names.Append("y")))).ShouldBeFalse();
     }
 
-    /// <summary>Seven thousand names against as many patterns as a document holds took a fifth of a second.</summary>
+    /// <summary>Seven thousand names, and as many patterns as a document holds. CorsBenchmarks times this.</summary>
     [Fact]
-    public void The_dearest_question_is_cheap()
+    public void A_repeated_header_name_is_matched_once()
     {
         var patterns = Enumerable.Range(0, 1_600).Select(number => $"x-{number}-*").Append("n*").ToList();
         var rules = new CorsConfiguration([new CorsRule(["*"], ["GET"]) { Headers = patterns }]);
@@ -66,19 +66,7 @@ public sealed class CorsConfigurationTests
         var request = Request("a", asked);
 
         request.Headers.Count.ShouldBe(CorsRequest.HeadersMax, "each name meets the patterns once");
-        TimeSpan before = ProcessorTime();
-        for (var i = 0; i < 100; i++)
-        {
-            rules.Find(Request("a", asked)).ShouldNotBeNull();
-        }
-
-        (ProcessorTime() - before).ShouldBeLessThan(TimeSpan.FromSeconds(5));
-
-        // Of this thread, so that other work on the machine does not count. Only Linux tells it.
-        static TimeSpan ProcessorTime() => File.Exists("/proc/thread-self/schedstat")
-            ? TimeSpan.FromMicroseconds(
-                long.Parse(File.ReadAllText("/proc/thread-self/schedstat").Split(' ')[0], provider: null) / 1000)
-            : TimeProvider.System.GetElapsedTime(0);
+        rules.Find(request).ShouldNotBeNull();
     }
 
     [Fact]
