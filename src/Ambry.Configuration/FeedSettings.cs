@@ -1,7 +1,4 @@
-using System.Runtime.CompilerServices;
 using Ambry.Feed;
-using Ambry.Feed.Brokers;
-using Ambry.Feed.Targets;
 
 namespace Ambry.Configuration;
 
@@ -22,29 +19,11 @@ internal static class FeedSettings
         "1TiB",
         "Above this size the feed drops its oldest records, even unread ones. All gateways need the same value.");
 
-    public static IReadOnlyList<TargetType> Types => field ??= [.. FeedOptions.BuiltInTypes, .. FindBrokers()];
-
     public static FeedOptions Read(SettingsReader settings) => new()
     {
         Retention = settings.Get(RetentionKey),
         BytesMax = settings.Get(BytesMaxKey),
-        Types = Types,
+        Types = settings.Get(ModeSettings.TargetTypes)!,
         Targets = settings.Get(ModeSettings.Targets)!,
     };
-
-    private static IReadOnlyList<TargetType> FindBrokers()
-    {
-        try
-        {
-            return LoadBrokers();
-        }
-        catch (FileNotFoundException)
-        {
-            // The embedded package lacks their assembly.
-            return [];
-        }
-    }
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static IReadOnlyList<TargetType> LoadBrokers() => BrokerTypes.All;
 }

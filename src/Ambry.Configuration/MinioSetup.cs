@@ -48,9 +48,11 @@ internal sealed class MinioSetup(
         ReadOrigins(withKeys);
         ReadBrowser();
         await ReadConsoleAsync(token);
-        settings.SetDefault(ModeSettings.Targets, MinioTargets.Read(variables, settings.Warnings));
+        var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);
+        settings.SetDefault(ModeSettings.Targets, targets.Read(variables, settings.Warnings));
         settings.Warnings.AddRange(variables.Warnings);
-        settings.Warnings.AddRange([.. MinioFlags.FindUnsupported(parsed), .. UnsupportedVariables.Explain(variables)]);
+        settings.Warnings.AddRange(MinioFlags.FindUnsupported(parsed));
+        settings.Warnings.AddRange(UnsupportedVariables.Explain(variables, targets));
     }
 
     /// <summary>Returns the data folder; null when no layer names one.</summary>

@@ -7,7 +7,7 @@ namespace Ambry.Configuration;
 /// Reads the variables MINIO_NOTIFY_TYPE_KEY[_ID] into targets. A fault is a warning that quotes no value, and never
 /// stops the start.
 /// </summary>
-internal static partial class MinioTargets
+internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
 {
     public const string Prefix = "MINIO_NOTIFY_";
 
@@ -16,10 +16,9 @@ internal static partial class MinioTargets
     /// <summary>Keys that MinIO needs, but that change nothing here. They cause no warning.</summary>
     private static readonly string[] IgnoredKeys = ["COMMENT", "PUBLISHING_CONFIRMS", "PUBLISHER_CONFIRMS"];
 
-    private static IEnumerable<TargetType> Types =>
-        FeedSettings.Types.Where(type => type is { OpenAsync: not null, IsPurge: false });
+    private IEnumerable<TargetType> Types => types.Where(type => type is { OpenAsync: not null, IsPurge: false });
 
-    public static IReadOnlyList<TargetDefinition> Read(MinioVariables variables, ICollection<string> warnings)
+    public IReadOnlyList<TargetDefinition> Read(MinioVariables variables, ICollection<string> warnings)
     {
         var targets = new List<TargetDefinition>();
 
@@ -51,7 +50,7 @@ internal static partial class MinioTargets
     }
 
     /// <summary>Explains a variable that <see cref="Read"/> has left unread.</summary>
-    public static string ReasonFor(string name)
+    public string ReasonFor(string name)
     {
         if (TypeOf(name) is not { } type)
         {
@@ -78,7 +77,7 @@ internal static partial class MinioTargets
             .ToDictionary(setting => setting.Name, setting => setting.Value!));
     }
 
-    private static TargetType? TypeOf(string variable) =>
+    private TargetType? TypeOf(string variable) =>
         Types.FirstOrDefault(type => variable.StartsWith(PrefixOf(type), StringComparison.Ordinal));
 
     private static string PrefixOf(TargetType type) => $"{Prefix}{WordOf(type)}_";

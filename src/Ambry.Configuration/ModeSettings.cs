@@ -1,3 +1,4 @@
+using Ambry.Feed;
 using Ambry.Feed.Targets;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -23,6 +24,10 @@ internal static class ModeSettings
 
     public static readonly SettingsKey<IReadOnlyList<StartupBucket>> Buckets =
         SettingsKeys.Unlisted<IReadOnlyList<StartupBucket>>("startupBuckets", []);
+
+    /// <summary>The host adds the types that need a client library.</summary>
+    public static readonly SettingsKey<IReadOnlyList<TargetType>> TargetTypes =
+        SettingsKeys.Unlisted("targetTypes", FeedOptions.BuiltInTypes);
 
     /// <summary>The targets that MinIO's variables define.</summary>
     public static readonly SettingsKey<IReadOnlyList<TargetDefinition>> Targets =

@@ -23,7 +23,7 @@ internal static partial class UnsupportedVariables
 
     /// <summary>Call after all supported variables were looked up.</summary>
     /// <exception cref="StartupException">A variable asks for a protection that would be missing.</exception>
-    public static IReadOnlyList<string> Explain(MinioVariables variables)
+    public static IReadOnlyList<string> Explain(MinioVariables variables, MinioTargets targets)
     {
         if (variables.Find("MINIO_KMS_AUTO_ENCRYPTION") is { } encrypts && !IsOff(encrypts))
         {
@@ -45,15 +45,15 @@ internal static partial class UnsupportedVariables
                 .Where(pair => !(IsOff(pair.Value) && AbsentFeature().IsMatch(pair.Key)))
                 .Where(pair => !ServiceLink().IsMatch(pair.Key))
                 .Where(pair => !pair.Value.StartsWith("tcp://", StringComparison.Ordinal))
-                .Select(pair => $"{pair.Key} has no effect: {ReasonFor(pair.Key, variables.Known)}."),
+                .Select(pair => $"{pair.Key} has no effect: {ReasonFor(pair.Key, variables.Known, targets)}."),
         ];
     }
 
     public static bool IsOff(string value) =>
         value.ToLowerInvariant() is "off" or "false" or "no" or "0" or "disabled";
 
-    private static string ReasonFor(string name, IReadOnlySet<string> known) =>
-        (name.StartsWith(MinioTargets.Prefix, StringComparison.Ordinal) ? MinioTargets.ReasonFor(name) : null)
+    private static string ReasonFor(string name, IReadOnlySet<string> known, MinioTargets targets) =>
+        (name.StartsWith(MinioTargets.Prefix, StringComparison.Ordinal) ? targets.ReasonFor(name) : null)
         ?? Array.Find(Reasons, row => name.StartsWith(row.Prefix, StringComparison.Ordinal)).Reason
         ?? (Spelling.FindNearest(WithoutPrefix(name), known.Select(WithoutPrefix)) is { } nearest
             ? $"it is not supported; the nearest name is MINIO_{nearest}"

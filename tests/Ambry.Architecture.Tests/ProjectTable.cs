@@ -119,7 +119,6 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles", "Identity", "Feed",
-                "Feed.Brokers",
             ],
             ["System.CommandLine"])
         {
@@ -172,7 +171,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar",
+                "Columnar", "Feed.Brokers",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

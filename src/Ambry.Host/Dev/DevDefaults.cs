@@ -1,4 +1,5 @@
 using Ambry.Configuration;
+using Ambry.Host.Components;
 
 namespace Ambry.Host.Dev;
 
@@ -10,6 +11,7 @@ internal static class DevDefaults
     {
         var settings = new SettingsReader(ServerMode.Dev);
         settings.SetDefault(ServerSettings.DataDir, folder);
+        settings.SetDefault(ModeSettings.TargetTypes, TargetTypes.All);
         change?.Invoke(settings);
         return ServerOptionsReader.Read(settings).Require();
     }

@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using Ambry.Configuration;
+using Ambry.Host.Components;
 using Ambry.Host.Minio;
 
 namespace Ambry.Host.Serving;
@@ -61,6 +62,7 @@ internal static class ServerStart
     {
         SettingsReader settings = await SettingsLayers.ReadAsync(
             mode, parsed.GetValue(SettingsFlags.Config), environment.GetValueOrDefault, token);
+        settings.SetDefault(ModeSettings.TargetTypes, TargetTypes.All);
         SettingsFlags.Read(settings, parsed);
         if (mode == ServerMode.Minio)
         {

@@ -1,4 +1,5 @@
 using Ambry.Configuration;
+using Ambry.Host.Components;
 
 namespace Ambry.Integration.Tests.Minio;
 
@@ -55,8 +56,9 @@ public sealed class MinioTargetsTests
         var variables = await MinioVariables.LoadAsync(
             lines.Select(line => line.Split('=', 2)).ToDictionary(pair => "MINIO_NOTIFY_" + pair[0], pair => pair[1]),
             CancellationToken.None);
-        var targets = MinioTargets.Read(variables, _warnings);
-        _warnings.AddRange(UnsupportedVariables.Explain(variables));
+        var reader = new MinioTargets(TargetTypes.All);
+        var targets = reader.Read(variables, _warnings);
+        _warnings.AddRange(UnsupportedVariables.Explain(variables, reader));
         return
         [
             .. targets.Select(one => $"{one.Name} {string.Join(' ', one.Shown.Select(p => $"{p.Key}={p.Value}"))}"),

@@ -1,0 +1,28 @@
+using System.Runtime.CompilerServices;
+using Ambry.Feed;
+using Ambry.Feed.Brokers;
+using Ambry.Feed.Targets;
+
+namespace Ambry.Host.Components;
+
+/// <summary>The types of targets that this installation has. Immutable.</summary>
+internal static class TargetTypes
+{
+    public static IReadOnlyList<TargetType> All => field ??= [.. FeedOptions.BuiltInTypes, .. FindBrokers()];
+
+    private static IReadOnlyList<TargetType> FindBrokers()
+    {
+        try
+        {
+            return LoadBrokers();
+        }
+        catch (FileNotFoundException)
+        {
+            // The embedded package lacks their assembly.
+            return [];
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static IReadOnlyList<TargetType> LoadBrokers() => BrokerTypes.All;
+}
