@@ -11,7 +11,7 @@ public sealed class AbortedUploadTests
     [Fact]
     public async Task What_was_sent_of_an_aborted_upload_takes_no_room()
     {
-        await using var ambry = new AmbryProcess();
+        await using var ambry = new InProcessServer();
         await ambry.StartAsync();
         var client = new SignedClient(ambry);
         (await client.SendAsync("PUT", "/kept")).Status.ShouldBe(200);
@@ -32,7 +32,7 @@ public sealed class AbortedUploadTests
         (await client.SendAsync("GET", "/kept", [("list-type", "2")])).Values("Key").ShouldBe(["whole"]);
     }
 
-    private static long UsedBytes(AmbryProcess ambry) => Directory
+    private static long UsedBytes(TestServer ambry) => Directory
         .EnumerateFiles(ambry.DataFolder, "*", SearchOption.AllDirectories)
         .Sum(file => new FileInfo(file).Length);
 }

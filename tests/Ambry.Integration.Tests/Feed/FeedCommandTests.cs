@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Integration.Tests.Feed;
 
 /// <summary>The verbs `feed`, `target` and `replication` against a running store.</summary>
-public sealed class FeedCommandTests(AmbryFixture store) : IClassFixture<AmbryFixture>, IDisposable
+public sealed class FeedCommandTests(InProcessFixture store) : IClassFixture<InProcessFixture>, IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 

@@ -6,9 +6,9 @@ namespace Ambry.Integration.Tests.Feed;
 /// <summary>Two running stores, which the tests of the feed's consumers share.</summary>
 public sealed class FeedStores : IAsyncLifetime
 {
-    public AmbryFixture Here { get; } = new();
+    public InProcessFixture Here { get; } = new();
 
-    public AmbryFixture There { get; } = new();
+    public InProcessFixture There { get; } = new();
 
     public static Task<string> ControlAsync(AmbryFixture store, int exit, params string[] words) => Programs
         .ControlAsync([.. words, "--admin", new Uri(store.Ambry.AdminEndpoint).Authority]).ShouldExitAsync(exit);

@@ -10,7 +10,7 @@ public sealed class TelemetryOffTests(AmbryFixture fixture)
     {
         await fixture.NewBucketAsync();
 
-        string mapped = await File.ReadAllTextAsync($"/proc/{fixture.Ambry.ProcessId}/maps");
+        string mapped = await File.ReadAllTextAsync($"/proc/{((AmbryProcess)fixture.Ambry).ProcessId}/maps");
 
         mapped.ShouldContain("Ambry.Gateway.dll");
         mapped.ShouldNotContain("OpenTelemetry");

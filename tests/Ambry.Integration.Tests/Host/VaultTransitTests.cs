@@ -59,7 +59,7 @@ public sealed class VaultTransitTests : IAsyncLifetime
     [InlineData("a/../b", 1)]
     public async Task A_transit_key_may_have_dots_but_is_no_path(string key, int exit)
     {
-        await using var ambry = new AmbryProcess();
+        await using var ambry = new InProcessServer();
         string token = Path.Combine(ambry.DataFolder, "token");
         await File.WriteAllTextAsync(token, "a-token");
         await ambry.StartAsync(

@@ -197,9 +197,9 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
 
     public sealed class Stores : IAsyncLifetime
     {
-        public AmbryFixture Old { get; } = new();
+        public InProcessFixture Old { get; } = new();
 
-        public AmbryFixture New { get; } = new();
+        public InProcessFixture New { get; } = new();
 
         public Task InitializeAsync() => Task.WhenAll(Old.InitializeAsync(), New.InitializeAsync());
 

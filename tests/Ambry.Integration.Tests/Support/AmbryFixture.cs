@@ -4,15 +4,22 @@ using Amazon.S3;
 namespace Ambry.Integration.Tests.Support;
 
 /// <summary>One running store that many tests share, each in buckets of its own.</summary>
-public sealed class AmbryFixture : IAsyncLifetime
+public class AmbryFixture : IAsyncLifetime
 {
     private int _buckets;
 
-    public AmbryProcess Ambry { get; } = new();
+    public AmbryFixture()
+        : this(new AmbryProcess())
+    {
+    }
+
+    protected AmbryFixture(TestServer server) => Ambry = server;
+
+    public TestServer Ambry { get; }
 
     public AmazonS3Client S3 { get; private set; } = null!;
 
-    public static AmazonS3Client Connect(AmbryProcess ambry) => new(
+    public static AmazonS3Client Connect(TestServer ambry) => new(
         new BasicAWSCredentials(AmbryProcess.AccessKey, AmbryProcess.SecretKey),
         new AmazonS3Config
         {

@@ -1,47 +1,13 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace Ambry.Integration.Tests.Support;
 
-/// <summary>
-/// The real executable on a folder of its own, on free ports of the loopback. Start waits for the banner; dispose kills
-/// what still runs and removes the folder when this object made it.
-/// </summary>
-public sealed class AmbryProcess : IAsyncDisposable
+/// <summary>The real executable, for tests of signals, exit codes, output and metrics.</summary>
+public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFolder)
 {
-    public const string AccessKey = "integration-access";
-    public const string SecretKey = "integration-secret-key";
-    public const string Region = "us-east-1";
-    public const string Domain = "s3.localhost";
-
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
-
-    private readonly bool _ownsFolder;
     private Process? _process;
 
-    public AmbryProcess(string? dataFolder = null)
-    {
-        _ownsFolder = dataFolder is null;
-        DataFolder = dataFolder ?? Directory.CreateTempSubdirectory("ambry-it-").FullName;
-        Port = FreePorts.Next();
-        AdminPort = FreePorts.Next();
-    }
-
-    public string DataFolder { get; }
-
-    public int Port { get; }
-
-    public int AdminPort { get; }
-
-    public string Endpoint => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{Port}");
-
-    public string AdminEndpoint => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{AdminPort}");
-
     public int ProcessId => _process!.Id;
-
-    /// <summary>Variables of the environment that the process gets besides its own.</summary>
-    public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
     public string[]? CommandLine { get; set; }
@@ -52,9 +18,9 @@ public sealed class AmbryProcess : IAsyncDisposable
     /// <summary>Everything the process said on both streams so far.</summary>
     public OutputLog Output { get; } = new();
 
-    public async Task StartAsync(params string[] moreWords)
+    public override async Task StartAsync(params string[] moreWords)
     {
-        var ready = Output.WaitForAsync("Ambry.S3 is ready", StartLimit);
+        var ready = Output.WaitForAsync("Ambry.S3 is ready", Poll.Limit);
         Launch(moreWords);
         await ready;
     }
@@ -63,7 +29,7 @@ public sealed class AmbryProcess : IAsyncDisposable
     public async Task<int> RunAsync(params string[] moreWords)
     {
         Launch(moreWords);
-        using var limit = new CancellationTokenSource(StartLimit);
+        using var limit = new CancellationTokenSource(Poll.Limit);
         await _process!.WaitForExitAsync(limit.Token);
         return _process.ExitCode;
     }
@@ -92,13 +58,13 @@ public sealed class AmbryProcess : IAsyncDisposable
 
     public async Task<int> WaitForExitAsync()
     {
-        using var limit = new CancellationTokenSource(StopLimit);
+        using var limit = new CancellationTokenSource(Poll.Limit);
         await _process!.WaitForExitAsync(limit.Token);
         Output.Clear();
         return _process.ExitCode;
     }
 
-    public async ValueTask DisposeAsync()
+    protected override async Task EndAsync()
     {
         if (_process is { HasExited: false })
         {
@@ -106,23 +72,11 @@ public sealed class AmbryProcess : IAsyncDisposable
         }
 
         _process?.Dispose();
-        if (_ownsFolder)
-        {
-            Directory.Delete(DataFolder, recursive: true);
-        }
     }
 
     private void Launch(string[] moreWords)
     {
-        string[] dev =
-        [
-            "dev",
-            "--data", DataFolder,
-            "--listen", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{Port}"),
-            "--admin", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{AdminPort}"),
-            "--domain", Domain,
-        ];
-        string[] words = [.. CommandLine ?? dev, .. moreWords];
+        string[] words = [.. CommandLine ?? DevWords, .. moreWords];
         ProcessStartInfo start = Executable is null ? Programs.ToStart("ambry", words) : new(Executable, words);
         start.Environment["AMBRY_ACCESS_KEY"] = CommandLine is null ? AccessKey : null;
         start.Environment["AMBRY_SECRET_KEY"] = CommandLine is null ? SecretKey : null;

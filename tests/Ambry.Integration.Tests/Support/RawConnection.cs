@@ -17,7 +17,7 @@ public sealed class RawConnection : IAsyncDisposable
     private readonly List<byte> _pending = [];
     private NetworkStream _stream = null!;
 
-    public static Task<RawConnection> OpenAsync(AmbryProcess ambry) => OpenAsync(ambry.Port);
+    public static Task<RawConnection> OpenAsync(TestServer ambry) => OpenAsync(ambry.Port);
 
     public static async Task<RawConnection> OpenAsync(int port)
     {

@@ -9,7 +9,7 @@ namespace Ambry.Integration.Tests.Support;
 /// Sends hand-made, correctly signed requests, one connection each. Paths are given decoded; a test that wants other
 /// bytes on the wire changes the request that <see cref="Sign"/> returns.
 /// </summary>
-public sealed class SignedClient(AmbryProcess ambry)
+public sealed class SignedClient(TestServer ambry)
 {
     public string Host { get; init; } = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ambry.Port}");
 

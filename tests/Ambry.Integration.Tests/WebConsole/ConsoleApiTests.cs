@@ -134,7 +134,7 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
     [Fact]
     public async Task A_share_link_is_signed_for_the_public_address()
     {
-        await using var server = new AmbryProcess();
+        await using var server = new InProcessServer();
         await server.StartAsync("--console-s3-url", "HTTPS://Files.Example.com:443/");
         using ConsoleClient root = await ConsoleClient.SignInAsync(server);
         await root.StatusOfAsync("PUT s3?path=shared");
@@ -151,7 +151,7 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
     [Fact]
     public async Task A_console_that_is_off_is_not_served()
     {
-        await using var server = new AmbryProcess();
+        await using var server = new InProcessServer();
         await server.StartAsync("--console-enabled", "false");
         using var client = new ConsoleClient(server);
 

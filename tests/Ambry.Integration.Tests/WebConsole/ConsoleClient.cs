@@ -6,7 +6,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.Integration.Tests.WebConsole;
 
 /// <summary>Calls the console's API as its pages do.</summary>
-internal sealed class ConsoleClient(AmbryProcess server) : IDisposable
+internal sealed class ConsoleClient(TestServer server) : IDisposable
 {
     private readonly HttpClient _http = new() { BaseAddress = new Uri($"{server.AdminEndpoint}/console/api/") };
 
@@ -14,7 +14,7 @@ internal sealed class ConsoleClient(AmbryProcess server) : IDisposable
     public string? Token { get; set; } = "none";
 
     public static async Task<ConsoleClient> SignInAsync(
-        AmbryProcess server, string accessKey = AmbryProcess.AccessKey, string secretKey = AmbryProcess.SecretKey)
+        TestServer server, string accessKey = AmbryProcess.AccessKey, string secretKey = AmbryProcess.SecretKey)
     {
         var client = new ConsoleClient(server);
         client.Token = $"{(await client.ReadAsync("POST session", new { accessKey, secretKey }))["token"]}";
