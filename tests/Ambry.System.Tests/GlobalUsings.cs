@@ -1,0 +1,3 @@
+global using Ambry.Testing.Network;
+global using Shouldly;
+global using Xunit;
