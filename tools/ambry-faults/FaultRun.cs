@@ -35,8 +35,11 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
         }
 
         await ReportAsync($"seed {options.Seed}, bucket {bucket}, {target.Nodes.Count} nodes, {options.Length}");
-        var objects = new ObjectLoad(s3, bucket, options.Seed, options.LiveBytesMax, _waits, time);
-        var names = new NameLoad(s3, bucket, options.Seed, _waits, time);
+        var objects = new ObjectLoad(s3, bucket, options.Seed, options.LiveBytesMax, _waits, time)
+        {
+            Pace = options.Pace,
+        };
+        var names = new NameLoad(s3, bucket, options.Seed, _waits, time) { Pace = options.Pace };
         string? failure = null;
         using (var stop = CancellationTokenSource.CreateLinkedTokenSource(token))
         {

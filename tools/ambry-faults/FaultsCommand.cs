@@ -93,6 +93,13 @@ internal static class FaultsCommand
         DefaultValueFactory = _ => "1GiB",
     };
 
+    private static readonly Option<int> Pace = new("--pace")
+    {
+        Description = "An extra pause of each client between requests, in milliseconds. It leaves a small machine "
+            + "processor time for restarts.",
+        HelpName = "MS",
+    };
+
     public static async Task<int> InvokeAsync(string[] args)
     {
         var disks = new DiskSwitch();
@@ -103,7 +110,7 @@ internal static class FaultsCommand
             + "and that all that clients saw has one order.")
         {
             server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeTo, UpgradeWithSecret, Dir, DataNodes,
-            MetadataNodes, LiveBytes, Code,
+            MetadataNodes, LiveBytes, Code, Pace,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -288,6 +295,11 @@ internal static class FaultsCommand
             throw new UsageFault("--for takes a duration such as 90s, 10m or 1h.");
         }
 
+        if (line.GetValue(Pace) is < 0 or > 1000)
+        {
+            throw new UsageFault("--pace takes a number of milliseconds from 0 to 1000.");
+        }
+
         return Quantity.TryParseBytes(line.GetRequiredValue(LiveBytes), out long bytes) && bytes > 0
             ? new RunOptions(
                 length,
@@ -295,6 +307,9 @@ internal static class FaultsCommand
                 kinds.Count == 0 ? FaultKinds.All : kinds,
                 bytes,
                 Environment.GetEnvironmentVariable("AMBRY_ADMIN_TOKEN"))
+            {
+                Pace = TimeSpan.FromMilliseconds(line.GetValue(Pace)),
+            }
             : throw new UsageFault("--objects takes a size such as 1GiB.");
     }
 

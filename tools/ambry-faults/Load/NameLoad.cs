@@ -25,6 +25,9 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
     /// <summary>Histories that are not linearizable.</summary>
     public IReadOnlyCollection<string> Violations => _violations;
 
+    /// <inheritdoc cref="RunOptions.Pace"/>
+    public TimeSpan Pace { get; init; }
+
     public int Operations => Volatile.Read(ref _operations);
 
     /// <summary>Runs until cancelled, and completes when the last history is checked.</summary>
@@ -36,7 +39,7 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
         {
             var load = new RegisterLoad(store, seed + (number * 100), $"names/{number:D4}/")
             {
-                Think = Think,
+                Think = Think + Pace,
                 OpenOutcomesMax = OpenOutcomesMax,
                 Answered = waits.Note,
             };

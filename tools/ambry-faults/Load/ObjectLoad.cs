@@ -36,6 +36,9 @@ internal sealed class ObjectLoad(
     /// <summary>The pause before each retry; a request that needs more retries is a fault. Null for no limit.</summary>
     public IReadOnlyList<TimeSpan>? RetryPauses { get; init; }
 
+    /// <inheritdoc cref="RunOptions.Pace"/>
+    public TimeSpan Pace { get; init; }
+
     public int Retries => Volatile.Read(ref _retries);
 
     /// <summary>The first guarantee violations.</summary>
@@ -94,7 +97,7 @@ internal sealed class ObjectLoad(
                 await PutAsync(key, random.Next(), size, stop);
             }
 
-            await WaitAsync(Think);
+            await WaitAsync(Think + Pace);
         }
     }
 
@@ -171,7 +174,7 @@ internal sealed class ObjectLoad(
                 await IsRightAsync(key, state, stop);
             }
 
-            await WaitAsync(Think);
+            await WaitAsync(Think + Pace);
         }
     }
 

@@ -41,8 +41,9 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
         var objects = new ObjectLoad(s3, Bucket, options.Seed, options.LiveBytesMax, _waits, time)
         {
             RetryPauses = RetryPauses,
+            Pace = options.Pace,
         };
-        var names = new NameLoad(s3, Bucket, options.Seed, _waits, time);
+        var names = new NameLoad(s3, Bucket, options.Seed, _waits, time) { Pace = options.Pace };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task load = Task.WhenAll(objects.RunAsync(stop.Token), names.RunAsync(stop.Token));
         string? failure = await FailureOfAsync(UpgradeAsync(health, token));
