@@ -72,7 +72,7 @@ finish() {
   local file failed
   printf '\n=== done after %d minutes\n' $((SECONDS / 60))
   for file in "$work"/times/*; do echo "$(cat "$file"): ${file##*/}"; done | sort -rn
-  grep -hE '^(skip|flaky|why|not ok) ' "$work"/logs/*
+  grep -hE '^(skip|why|not ok) ' "$work"/logs/*
   for file in "$work"/tally/*; do
     read -r _ failed _ <"$file"
     [ "$failed" -eq 0 ] || echo "FAILED: ${file##*/}"

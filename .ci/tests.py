@@ -1,28 +1,26 @@
 #!/usr/bin/env python3
 """Runs `dotnet test` with the given arguments and counts the results from its .trx files.
 
-A failed test with the trait Clock=Real runs once more, alone, and is printed as flaky if it passes then. Every other
-failure stands. The last line is: N passed, N failed, N skipped.
+It prints the slowest classes. The last line is: N passed, N failed, N skipped.
 """
 
 import subprocess
 import sys
 import tempfile
+from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
-# More failures than these are no accident of timing.
-SECOND_RUNS_MAX = 3
 MESSAGE_CHARACTERS_MAX = 800
 
 
 @dataclass(frozen=True)
 class Result:
-    method: str
+    test_class: str
     name: str
     outcome: str
-    duration: str
+    seconds: float
     message: str
 
     @property
@@ -37,17 +35,19 @@ class Run:
     is_broken: bool
 
 
+def to_seconds(duration):
+    hours, minutes, seconds = map(float, duration.split(":"))
+    return hours * 3600 + minutes * 60 + seconds
+
+
 def read_results(report):
-    methods = {}
-    for test in report.iterfind(".//{*}UnitTest"):
-        method = test.find("{*}TestMethod")
-        methods[test.get("id")] = f"{method.get('className')}.{method.get('name').split('(')[0]}"
+    classes = {test.get("id"): test.find("{*}TestMethod").get("className") for test in report.iterfind(".//{*}UnitTest")}
     return [
         Result(
-            methods[result.get("testId")],
+            classes[result.get("testId")],
             result.get("testName"),
             result.get("outcome"),
-            result.get("duration", ""),
+            to_seconds(result.get("duration", "0:0:0")),
             " ".join(result.findtext(".//{*}ErrorInfo/{*}Message", "").split()),
         )
         for result in report.iterfind(".//{*}UnitTestResult")
@@ -63,9 +63,9 @@ def is_incomplete(report):
     return is_red and not any(result.is_failed for result in read_results(report))
 
 
-def run(arguments, *more):
+def run(arguments):
     with tempfile.TemporaryDirectory() as folder:
-        command = ["dotnet", "test", *arguments, "--logger", "progress", "--logger", "trx", "--results-directory", folder, *more]
+        command = ["dotnet", "test", *arguments, "--logger", "progress", "--logger", "trx", "--results-directory", folder]
         status = subprocess.run(command, check=False).returncode
         reports = [ElementTree.parse(file) for file in Path(folder).glob("*.trx")]
     results = [result for report in reports for result in read_results(report)]
@@ -74,41 +74,35 @@ def run(arguments, *more):
 
 
 def count_projects(target):
-    return Path(target).read_text(encoding="utf-8").count('.Tests.csproj"') if target.endswith(".sln") else 1
+    return Path(target).read_text(encoding="utf-8").count('.Tests.csproj"') if target.endswith((".sln", ".slnf")) else 1
 
 
-def find_flaky(arguments, methods):
-    """The methods that carry the trait and pass now. A method without the trait does not run, and so is not returned."""
-    if not 0 < len(methods) <= SECOND_RUNS_MAX:
-        return set()
-    print("Those of the failed tests that depend on real time run once more.", flush=True)
-    names = "|".join(f"FullyQualifiedName={method}" for method in sorted(methods))
-    second = run(arguments, "--filter", f"Clock=Real&({names})")
-    passed = {result.method for result in second.results if result.outcome == "Passed"}
-    return set() if second.is_broken else passed - {result.method for result in second.results if result.outcome != "Passed"}
+def print_slowest(results):
+    seconds = Counter()
+    for result in results:
+        seconds[result.test_class] += result.seconds
+    print("The slowest classes:")
+    for name, total in seconds.most_common(20):
+        print(f"  {total:4.0f} s {name}")
 
 
 def main(arguments):
-    first = run(arguments)
-    failed = [result for result in first.results if result.is_failed]
-    skipped = [result for result in first.results if result.outcome == "NotExecuted"]
-    flaky = find_flaky(arguments, {result.method for result in failed})
+    tests = run(arguments)
+    failed = [result for result in tests.results if result.is_failed]
+    skipped = [result for result in tests.results if result.outcome == "NotExecuted"]
 
-    print("The slowest:")
-    for result in sorted(first.results, key=lambda result: result.duration, reverse=True)[:10]:
-        print(f"  {result.duration[:10]} {result.name}")
+    print_slowest(tests.results)
     for result in skipped:
         print(f"skip {result.name}")
     for result in failed:
         print("why", result.message[:MESSAGE_CHARACTERS_MAX])
-        print("flaky" if result.method in flaky else "not ok", result.name)
-    is_broken = first.is_broken or not first.results
+        print("not ok", result.name)
+    is_broken = tests.is_broken or not tests.results
     if is_broken:
         print("not ok the test run did not finish")
 
-    standing = sum(result.method not in flaky for result in failed)
-    print(f"{len(first.results) - len(skipped) - standing} passed, {standing + is_broken} failed, {len(skipped)} skipped")
-    return 1 if standing or is_broken else 0
+    print(f"{len(tests.results) - len(skipped) - len(failed)} passed, {len(failed) + is_broken} failed, {len(skipped)} skipped")
+    return 1 if failed or is_broken else 0
 
 
 if __name__ == "__main__":

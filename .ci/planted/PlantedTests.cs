@@ -6,11 +6,7 @@ namespace Planted;
 public sealed class PlantedTests
 {
     [Fact]
-    public void Unmarked() => Assert.False(Take("unmarked"));
-
-    [Fact]
-    [Trait("Clock", "Real")]
-    public void Stubborn() => Assert.False(File.Exists(PathOf("stubborn")));
+    public void FailsOnce() => Assert.False(Take("once"));
 
     [Fact]
     public void Crash()
@@ -37,12 +33,6 @@ public sealed class PlantedTests
     public sealed class Nested
     {
         [Fact]
-        public void Unmarked() => Assert.False(File.Exists(PathOf("nested")));
-
-        [Theory]
-        [Trait("Clock", "Real")]
-        [InlineData("marked")]
-        [InlineData("a (second) row")]
-        public void Marked(string name) => Assert.False(Take(name));
+        public void Fails() => Assert.False(File.Exists(PathOf("nested")));
     }
 }

@@ -20,19 +20,6 @@ public sealed partial class ContinuousIntegrationTests
             .ShouldBeEmpty();
     }
 
-    [Fact]
-    public void No_race_crash_or_kill_test_gets_a_second_run()
-    {
-        var marked = Repository.CodeFiles()
-            .SelectMany(file => MarkedMethod().Matches(File.ReadAllText(file))
-                .Select(match => $"{Path.GetFileNameWithoutExtension(file)}.{match.Groups[1].Value}"))
-            .ToList();
-
-        marked.ShouldAllBe(name => !Finding().IsMatch(name));
-        Repository.CodeFiles().Sum(file => Mark().Count(File.ReadAllText(file)))
-            .ShouldBe(marked.Count, "The trait belongs on single methods.");
-    }
-
     private static string Read(string file) => File.ReadAllText(Path.Combine(Repository.Root, file));
 
     [GeneratedRegex(@"\|\| suites=\((.*)\)")]
@@ -40,13 +27,4 @@ public sealed partial class ContinuousIntegrationTests
 
     [GeneratedRegex(@"--suite (\w+)")]
     private static partial Regex NamedSuite();
-
-    [GeneratedRegex("""Trait\("Clock",""")]
-    private static partial Regex Mark();
-
-    [GeneratedRegex("""Trait\("Clock",.*\n(?:\s*\[.*\n)*\s*public (?:async )?(?:void|Task) (\w+)""")]
-    private static partial Regex MarkedMethod();
-
-    [GeneratedRegex("Race|Crash|Kill|[._](race|crash|kill|power_cut)")]
-    private static partial Regex Finding();
 }
