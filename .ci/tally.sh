@@ -26,6 +26,13 @@ check() {
   report "$1"
 }
 
+# group NAME COMMAND…: the command runs checks. If its shell dies, the checks that it has not begun are one failure.
+group() {
+  record "the rest of $1" 0 1 0
+  "${@:2}"
+  record "the rest of $1" 0 0 0
+}
+
 # skip NAME REASON
 skip() {
   record "$1" 0 0 1
@@ -67,7 +74,7 @@ has_passed() {
 
 has_failures() { [ "$(total 2)" -gt 0 ]; }
 
-# Prints the summary and exits.
+# finish [LINE…]: prints the summary with these lines, and exits.
 finish() {
   local file failed
   printf '\n=== done after %d minutes\n' $((SECONDS / 60))
@@ -77,6 +84,7 @@ finish() {
     read -r _ failed _ <"$file"
     [ "$failed" -eq 0 ] || echo "FAILED: ${file##*/}"
   done
+  [ $# -eq 0 ] || printf '%s\n' "$@"
   echo "$(total 3) skipped"
   echo "$(total 1) passed, $(total 2) failed"
   ! has_failures && [ "$(total 1)" -gt 0 ]

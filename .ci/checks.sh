@@ -1,0 +1,193 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # It shares its variables with .ci/run.
+# The checks in their order, each with a function run_NAME below. SHORT and FULL are minutes on two cores, after the
+# build. A check without SHORT runs only with --full or by name, and one with equal minutes has one form.
+CHECKS="\
+NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
+tests       9     9     alone   anything: these are README's tests
+system      3     20    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+faults      1     3     alone   the router, replication, Raft, coding
+upgrade     1     10    alone   formats, the peer protocol, metadata commands
+clients     3     8     shared  the S3 protocol, the gateway, objects
+console     2     10    shared  the console, admin operations
+samples     2     3     shared  formats, recovery, restore
+lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
+sites       1     1     shared  sites, the change feed: two single servers
+disks       1     8     shared  disk sets, clusters from URLs, coding
+import      1     4     shared  imports, the fall-back
+replication 1     3     shared  bucket replication, the change feed
+events      0.5   3     shared  notifications, brokers, the change feed
+minio       1     8     shared  MinIO's command line, variables and admin API
+cluster     -     5     shared  the router, the metadata client
+tls         -     2     shared  listeners, signatures, body framing
+identity    -     6     shared  IAM, STS, OIDC, Vault
+proxies     -     2     shared  listeners, signatures
+scan        -     1     shared  upload checks
+inventory   -     1     shared  inventories
+website     -     1     shared  websites, purges
+site_group  -     3     alone   sites, the change feed: two clusters
+seeds       -     4     alone   the log, the store, the router, replication, objects, sites
+allocations -     1     alone   hot paths
+nuget       -     3     alone   the embedded, client and Aspire packages, project references
+manual      -     3     alone   README, the tutorial, the checklist
+packages    -     15    alone   tools/packaging, dependencies, the image, the chart"
+
+# The commits of the releases; docs/formats.md names them.
+RELEASE_1=ee0aad4 RELEASE_2=79533207 RELEASE_LAST=056943e0
+
+is_long() { [ "$form" = long ]; }
+
+# suites NAME OPTION…: compat-tests/run in the form of this check.
+suites() {
+  if is_long; then count "$1" compat-tests/run "${@:2}"; else count "$1" compat-tests/run --short "${@:2}"; fi
+}
+
+tool() { "tools/$1/bin/Release/net10.0/$1" "${@:2}"; }
+
+run_tests() { count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAnalyzers=false --tl:off --no-build; }
+
+run_system() {
+  local filter=()
+  is_long || filter=(--filter 'Form!=Long')
+  count_live system .ci/tests.py tests/Ambry.System.Tests -c Release --tl:off --no-build "${filter[@]}"
+}
+
+faults() { "$work/faults/ambry-faults" --seed 2026 "$@"; }
+
+run_faults() {
+  if is_long; then
+    check faults faults --for 60s
+    check "faults with a code" faults --for 60s --code 2+2
+  else
+    check faults faults --for 40s --pace 50
+  fi
+}
+
+upgrade_from() { build_release "$1" && faults --upgrade-from "$releases/$1/ambry" --upgrade-to "$published/ambry" "${@:2}"; }
+
+# upgrade COMMIT OPTION…
+upgrade() {
+  if has_commit "$1"; then
+    check "upgrade from $1" upgrade_from "$@"
+  else
+    skip "upgrade from $1" "this copy of the repository has no history"
+  fi
+}
+
+run_upgrade() {
+  if is_long; then
+    upgrade $RELEASE_1
+    upgrade $RELEASE_2 --upgrade-with-secret
+    upgrade $RELEASE_LAST --upgrade-with-secret
+  else
+    upgrade $RELEASE_LAST --upgrade-with-secret --pace 200
+  fi
+}
+
+run_sites() { count sites compat-tests/run --short --suite sites; }
+
+# Six servers use both cores, and no request may fail.
+run_site_group() { suites site_group --suite sites; }
+
+run_clients() { suites clients; }
+
+run_console() {
+  suites console --suite console
+  is_long || return 0
+  suites "console of a cluster" --cluster --suite console
+  suites "console over TLS" --tls --suite console
+}
+
+# The system tests open the samples of format 1. The long form opens the disk set again, degraded and restored.
+run_samples() {
+  local parts="cluster set sites"
+  if is_long; then parts+=" restored degraded"; fi
+  COMPAT_PARTS=$parts count samples compat-tests/run --suite format2 --suite release3
+}
+
+lint_scripts() {
+  shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
+    compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,website,sites,inventory,scan}.sh \
+    compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
+    ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
+      compat-tests/{differential,disks,import,feed,sites,release3} compat-tests/packages/compose.py \
+      compat-tests/suites/{inventory,scan}_suite.py compat-tests/lib
+}
+
+alert_rules() { promtool check config tools/monitoring/prometheus.yml && promtool test rules tools/monitoring/alerts.test.yml; }
+
+# The build has applied the analysers and style rules.
+run_lint() {
+  check "lint of scripts" lint_scripts
+  check "lint of the console" compat-tests/console/lint
+  check "lint of alert rules" alert_rules
+  check "lint of formatting" dotnet format whitespace --folder --exclude '**/obj' '**/node_modules' artifacts --verify-no-changes
+  check "lint of the counts" .ci/self-test
+}
+
+run_disks() {
+  if is_long; then
+    COMPAT_PARTS=losses suites "disks that are lost" --suite disks
+    COMPAT_PARTS=growth suites "disks that are added" --suite disks
+  else
+    suites disks --suite disks
+  fi
+}
+
+run_import() { suites import --suite import; }
+
+run_replication() { suites replication --suite replication; }
+
+run_events() { COMPAT_BROKERS=$programs/brokers suites events --suite events; }
+
+run_minio() {
+  if is_long; then suites minio --suite mc --suite miniogo --suite differential; else suites minio --suite mc; fi
+}
+
+# The cluster is spared the suites that test only a client's dialect.
+run_cluster() {
+  suites cluster --cluster --skip awscli --skip s3cmd --skip s3fs --skip minio --skip browser --skip start --skip encryption --skip crash
+}
+
+run_tls() { suites tls --tls --suite boto3 --suite rclone --suite dotnet --suite awsjs; }
+
+run_identity() { suites identity --suite iam --suite sts --suite terraform --suite vault; }
+
+run_proxies() { PATH=$programs/proxies/bin:$PATH suites proxies --suite proxies; }
+
+run_scan() { suites scan --suite scan; }
+
+run_inventory() { suites inventory --suite inventory; }
+
+run_website() { suites website --suite website; }
+
+# Each commit tries other seeds. A failure prints the command that repeats it.
+run_seeds() {
+  local scenario first
+  first=$((1000 + $(git rev-parse HEAD | cksum | cut -d ' ' -f 1) % 1000000))
+  for scenario in objects cluster maps coded conversion sites; do
+    check "seeds of $scenario" tool ambry-sim --scenario $scenario --seeds "$first-$((first + 39))"
+  done
+}
+
+run_allocations() { check allocations tool Ambry.Benchmarks allocations check tools/Ambry.Benchmarks/benchmarks.json; }
+
+run_nuget() {
+  check "nuget of the server and the client" compat-tests/embedded/run --no-build
+  check "nuget for Aspire" compat-tests/embedded/aspire -p:BuildProjectReferences=false
+}
+
+run_manual() { count manual compat-tests/manual; }
+
+build_packages() {
+  tools/package --out "$work/packages" --arch "$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')" && mkdir "$work/archive" &&
+    tar -xzf "$work"/packages/ambry-*.tar.gz --strip-components=1 -C "$work/archive"
+}
+
+# A release has a build of its own and a composite image, so its programs meet the clients too.
+run_packages() {
+  check "packages are built" build_packages
+  has_passed "packages are built" || return 0
+  COMPAT_PACKAGES=$work/packages suites packages --suite packages
+  COMPAT_PROGRAMS=$work/archive count "packages with clients" compat-tests/run --short
+  COMPAT_PROGRAMS=$work/archive count "packages with the tutorial" compat-tests/manual tutorial
+}

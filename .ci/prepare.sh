@@ -1,0 +1,46 @@
+# shellcheck shell=bash disable=SC2154 # .ci/run sets the variables.
+# One installation, one build and one publish, which all checks use.
+
+# Later runs use these again: installed programs, Go's compiled libraries and the builds of earlier releases.
+cache=/var/cache/ambry-ci
+programs=${AMBRY_CI_PROGRAMS:-$cache/programs} releases=$cache/releases published=$work/published
+export PATH=$programs/bin:$PATH TERRAFORM_PLUGINS=$programs/tools/plugins GOCACHE=$cache/go
+export COMPAT_NO_BUILD=1 COMPAT_PROGRAMS=$published AMBRY_TEST_PROGRAMS=$published
+
+install_programs() {
+  if [[ ${forms[*]} == *long* ]]; then .ci/install --full "$programs"; else .ci/install "$programs"; fi
+}
+
+# publish_server CHECKOUT FOLDER OPTION…
+publish_server() {
+  dotnet publish "$1/src/Ambry.Host" -c Release -v q -o "$2" -p:CustomAfterMicrosoftCommonTargets="$PWD/.ci/publish.targets" "${@:3}"
+}
+
+# Published programs are precompiled, and start in a third of the time. The fault injector is its own server, so it gets
+# the same assemblies.
+publish() {
+  publish_server . "$published" &&
+    cp -r tools/ambry-faults/bin/Release/net10.0 "$work/faults" &&
+    cp "$published"/*.dll "$work/faults"
+}
+
+has_commit() { git cat-file -e "$1^{commit}" 2>/dev/null; }
+
+build_release() {
+  if [ -d "$releases/$1" ] || ! has_commit "$1"; then return; fi
+  mkdir -p "$work/$1" "$releases" && git archive "$1" | tar -x -C "$work/$1" &&
+    publish_server "$work/$1" "$releases/$1.$$" -p:RunAnalyzers=false -p:PublishReadyToRun=true &&
+    mv -T "$releases/$1.$$" "$releases/$1"
+}
+
+# Installing mostly waits for the network, and no single build keeps two cores busy.
+prepare() {
+  {
+    check "install" install_programs
+    [ -z "${forms[upgrade]:-}" ] || check "build of the last release" build_release "$RELEASE_LAST"
+  } &
+  check "build with analysers" dotnet build Ambry.S3.sln -c Release -v q -clp:NoSummary
+  has_passed "build with analysers" && check "publish" publish
+  wait
+  ! has_failures
+}
