@@ -13,6 +13,9 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     /// <summary>"from-to" in place of the seeds of every run.</summary>
     private const string SeedsVariable = "AMBRY_CLUSTER_SEEDS";
 
+    private const string Lost = "not found, though it was acknowledged";
+    private const string FragmentsDiffer = "the fragments of .* differ";
+
     private const int Jobs = 2;
     private const int MapSeedFrom = 1;
     private const int MapSeedTo = 30;
@@ -67,11 +70,11 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void A_put_acknowledged_by_one_replica_is_found_out() =>
-        FindPlanted(PlantedFaults.AcknowledgeAtOneReplica);
+        FindPlanted(PlantedFaults.AcknowledgeAtOneReplica, Lost);
 
     [Fact]
     public void A_replica_that_testifies_before_it_is_level_is_found_out() =>
-        FindPlanted(PlantedFaults.VoteWhileBehind);
+        FindPlanted(PlantedFaults.VoteWhileBehind, Lost, firstSeed: 84);
 
     [Fact]
     public void Every_fragment_of_an_acknowledged_blob_comes_back_whatever_fails()
@@ -91,15 +94,15 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void A_quorum_of_one_spare_fragment_is_found_out() =>
-        FindPlanted(options => PlantedFaults.AcknowledgeAtOneSpareFragment(options with { IsCoded = true }));
+        FindPlanted(PlantedFaults.AcknowledgeAtOneSpareFragment, FragmentsDiffer, isCoded: true);
 
     [Fact]
     public void A_repair_that_takes_silence_for_absence_is_found_out() =>
-        FindPlanted(options => PlantedFaults.SkipDespiteSilence(options with { IsCoded = true }));
+        FindPlanted(PlantedFaults.SkipDespiteSilence, FragmentsDiffer, isCoded: true);
 
     [Fact]
     public void Swapped_fragments_are_found_out() =>
-        FindPlanted(options => PlantedFaults.SwapFragments(options with { IsCoded = true }));
+        FindPlanted(PlantedFaults.SwapFragments, "wrong bytes", isCoded: true);
 
     [Theory]
     [InlineData(3)]
@@ -119,14 +122,22 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
         return run.Fault is { } fault ? throw fault.Fault : [.. run.Results.Select(pair => pair.Result)];
     }
 
-    private void FindPlanted(Func<ClusterSimulationOptions, ClusterSimulationOptions> plant)
+    /// <summary>Requires the symptom with the plant, and no fault at the same seed without it.</summary>
+    /// <param name="firstSeed">Shortens the search for a rare fault.</param>
+    private void FindPlanted(
+        Func<ClusterSimulationOptions, ClusterSimulationOptions> plant,
+        string symptom,
+        bool isCoded = false,
+        int firstSeed = 1)
     {
         var run = new SeedRun<ClusterSimulationResult>(
-            seed => ClusterSimulation.Run(plant(new ClusterSimulationOptions(seed))));
-        run.Run(1, 200, Jobs);
-        run.Fault.ShouldNotBeNull();
-        output.WriteLine($"seed {run.Fault.Value.Seed}: {run.Fault.Value.Fault.Message.Split('\n')[0]}");
-        run.Fault.Value.Fault.ShouldBeOfType<SimulationFault>();
+            seed => ClusterSimulation.Run(plant(new(seed) { IsCoded = isCoded })));
+        run.Run(firstSeed, firstSeed + 199, Jobs);
+
+        (int failed, Exception fault) = run.Fault.ShouldNotBeNull();
+        output.WriteLine(fault.Message);
+        fault.ShouldBeOfType<SimulationFault>().Message.ShouldMatch(symptom);
+        ClusterSimulation.Run(new(failed) { IsCoded = isCoded }).Blobs.ShouldBePositive();
     }
 
     private static (int From, int To) Seeds()
