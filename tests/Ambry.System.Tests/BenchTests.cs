@@ -8,6 +8,7 @@ namespace Ambry.SystemTests;
 /// `bench engine`, `bench mapping` and `bench s3` as processes: they run and yield figures. What those come to is not
 /// for a test to say.
 /// </summary>
+[Trait("Form", "Long")]
 public sealed class BenchTests
 {
     [Theory]

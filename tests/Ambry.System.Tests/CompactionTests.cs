@@ -10,6 +10,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.SystemTests;
 
 /// <summary>The real process gives the space of deleted objects back to the file system.</summary>
+[Trait("Form", "Long")]
 public sealed class CompactionTests
 {
     private const string Bucket = "space";

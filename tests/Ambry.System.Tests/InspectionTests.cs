@@ -7,6 +7,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.SystemTests;
 
 /// <summary>`ambryctl verify` and `dump` as processes, beside a running store, after a kill and a drain.</summary>
+[Trait("Form", "Long")]
 public sealed class InspectionTests
 {
     private const int Writers = 6;

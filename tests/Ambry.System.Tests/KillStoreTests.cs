@@ -11,6 +11,7 @@ namespace Ambry.SystemTests;
 /// kill -9 of a process that writes straight to a store on a real disk: what it said was done is there, what it said
 /// was deleted stays away, and the store opens without help.
 /// </summary>
+[Trait("Form", "Long")]
 public sealed class KillStoreTests(ITestOutputHelper output) : IDisposable
 {
     private const int Rounds = 20;

@@ -4,6 +4,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.SystemTests;
 
 /// <summary>Bodies stream: what the process holds does not depend on how large they are.</summary>
+[Trait("Form", "Long")]
 public sealed class MemoryTests
 {
     private const int Uploads = 4;

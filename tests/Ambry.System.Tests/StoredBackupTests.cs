@@ -13,6 +13,7 @@ using static Ambry.Integration.Tests.Support.Programs;
 namespace Ambry.SystemTests;
 
 /// <summary>The backups that `ambry dev` keeps on its data disk, and `ambry restore` without a file.</summary>
+[Trait("Form", "Long")]
 public sealed class StoredBackupTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);

@@ -12,6 +12,7 @@ using Ambry.SystemTests.Support;
 namespace Ambry.SystemTests.Admin;
 
 /// <summary>`ambryctl audit` against one process, and the answers of peers that cannot take part.</summary>
+[Trait("Form", "Long")]
 public sealed class AuditCommandTests
 {
     private const string Bucket = "audited";

@@ -4,6 +4,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.SystemTests.Admin;
 
 /// <summary>`ambryctl status` against a real process.</summary>
+[Trait("Form", "Long")]
 public sealed class StatusCommandTests
 {
     [Fact]

@@ -55,6 +55,7 @@ public sealed class CanaryTests(CanaryTests.Store store) : IClassFixture<CanaryT
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task A_continuous_run_passes_through_a_proxy_without_a_fault_until_it_is_stopped()
     {
         using var stop = new CancellationTokenSource();
@@ -77,6 +78,7 @@ public sealed class CanaryTests(CanaryTests.Store store) : IClassFixture<CanaryT
     [Theory]
     [InlineData("TERM", 130)]
     [InlineData("KILL", 137)]
+    [Trait("Form", "Long")]
     public async Task A_signal_leaves_nothing_or_a_bucket_that_the_flag_removes(string signal, int exit)
     {
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

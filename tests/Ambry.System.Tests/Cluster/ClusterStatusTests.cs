@@ -4,6 +4,7 @@ using Ambry.Integration.Tests.Support;
 namespace Ambry.SystemTests.Cluster;
 
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class ClusterStatusTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     [Fact]

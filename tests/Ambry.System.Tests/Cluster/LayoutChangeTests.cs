@@ -45,6 +45,7 @@ public sealed class LayoutChangeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task A_conversion_outlives_a_kill_and_a_lost_node_is_replaced_by_one_command()
     {
         using var s3 = new AmazonS3Client(

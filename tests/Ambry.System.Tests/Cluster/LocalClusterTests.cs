@@ -124,6 +124,7 @@ public sealed class LocalClusterTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task What_was_stored_is_there_after_a_restart_of_everything()
     {
         string bucket = await cluster.NewBucketAsync();

@@ -11,6 +11,7 @@ namespace Ambry.SystemTests.Cluster;
 /// with conditions: whatever was acknowledged stays, and all that the clients saw has one order.
 /// </summary>
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class MetadataHistoryTests(ClusterFixture cluster, ITestOutputHelper output)
     : IClassFixture<ClusterFixture>
 {

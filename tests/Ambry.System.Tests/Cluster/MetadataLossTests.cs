@@ -10,6 +10,7 @@ namespace Ambry.SystemTests.Cluster;
 
 /// <summary>Two data nodes with a gateway, and a metadata replica of its own that loses everything.</summary>
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class MetadataLossTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);

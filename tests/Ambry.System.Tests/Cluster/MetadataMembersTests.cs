@@ -55,6 +55,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task A_mapping_grows_from_one_process_to_three_members_and_survives_the_loss_of_one()
     {
         using AmazonS3Client s3 = CreateClient(AmbryProcess.AccessKey, AmbryProcess.SecretKey);
@@ -104,6 +105,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task A_member_fetches_what_its_disk_lost_and_leaders_without_data_delete_what_was_deleted()
     {
         string[] passing = [.. Enumerable.Range(0, 40).Select(i => $"passing {i}")];

@@ -9,6 +9,7 @@ namespace Ambry.SystemTests.Cluster;
 /// lost, clients see no error but 503, and in the end all replicas hold the same.
 /// </summary>
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class NodeLossTests(ClusterFixture cluster, ITestOutputHelper output) : IClassFixture<ClusterFixture>
 {
     private const int Seed = 20_264;

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Ambry.SystemTests.Cluster;
 
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class ReplicationAuditTests(ClusterFixture cluster, ITestOutputHelper output)
     : IClassFixture<ClusterFixture>
 {

@@ -2,6 +2,7 @@ namespace Ambry.SystemTests.Cluster;
 
 /// <summary>What each data centre can do alone, and what the two do together, as clients of both see it.</summary>
 [Collection(OwnClusterCollection.Name)]
+[Trait("Form", "Long")]
 public sealed class TwoDataCentersTests(TwoDataCenters cluster) : IClassFixture<TwoDataCenters>
 {
     private const int Large = (2 * 4 * 1024 * 1024) + 12_345;

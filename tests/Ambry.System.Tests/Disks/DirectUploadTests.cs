@@ -15,6 +15,7 @@ public sealed class DirectUploadTests
     [InlineData(Ext4, false)]
     [InlineData(Ext4, true)]
     [InlineData(Xfs, false)]
+    [Trait("Form", "Long")]
     public async Task Large_content_stays_out_of_the_page_cache_unless_the_flag_asks(string format, bool isCached)
     {
         Skip.If(format == Ext4 && Environment.OSVersion.Version < new Version(5, 16), "ext4 needs Linux 5.16.");
@@ -54,6 +55,7 @@ public sealed class DirectUploadTests
     [SkippableTheory]
     [InlineData(Ext4)]
     [InlineData(Xfs)]
+    [Trait("Form", "Long")]
     public async Task Small_uploads_without_a_reader_stay_out_of_the_cache_and_survive_a_power_cut(string format)
     {
         const int Bytes = 10_001;

@@ -15,14 +15,18 @@ public sealed class FullDiskTests
     private const string Fill =
         "fallocate -l $(($(stat -f -c '%a * %S' $1/mnt) * 9 / 10)) $1/mnt/filler; cat /dev/zero > $1/mnt/rest || true";
 
+    [SkippableFact]
+    public Task Reads_and_deletes_are_answered_on_a_full_ext4() =>
+        Reads_and_deletes_are_answered_on_a_full_disk("ext4", "mkfs.ext4 -q -F -E nodiscard", isCopied: false);
+
     [SkippableTheory]
-    [InlineData("ext4", "mkfs.ext4 -q -F -E nodiscard", false)]
     [InlineData("ext4, copied", "mkfs.ext4 -q -F -E nodiscard", true)]
     [InlineData("xfs", "mkfs.xfs -q", false)]
     [InlineData("xfs, copied", "mkfs.xfs -q", true)]
     [InlineData("btrfs", "mkfs.btrfs -q", false)]
     [InlineData("btrfs, copied", "mkfs.btrfs -q", true)]
     [InlineData("ext4, with the change feed", "mkfs.ext4 -q -F -E nodiscard", false, true)]
+    [Trait("Form", "Long")]
     public async Task Reads_and_deletes_are_answered_on_a_full_disk(
         string name, string format, bool isCopied, bool hasFeed = false)
     {

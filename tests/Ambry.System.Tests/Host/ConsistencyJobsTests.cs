@@ -8,6 +8,7 @@ namespace Ambry.SystemTests.Host;
 /// <summary>
 /// The jobs that compare names with blobs, by their routes, in a store that is killed and then loses its mapping.
 /// </summary>
+[Trait("Form", "Long")]
 public sealed class ConsistencyJobsTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

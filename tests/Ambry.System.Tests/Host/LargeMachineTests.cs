@@ -28,6 +28,7 @@ public sealed class LargeMachineTests
     [InlineData("64", "0x400000000", "0", false)]
     [InlineData("64", "0x40000000", null, false)]
     [InlineData("4", "0x400000000", null, false)]
+    [Trait("Form", "Long")]
     public async Task The_machine_chooses_the_collector_unless_the_operator_does(
         string cores, string heap, string? choice, bool isParallel)
     {

@@ -25,6 +25,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task Forty_large_uploads_at_once_fit_into_a_container_of_256_mebibytes()
     {
         await using var ambry = new AmbryProcess { Variables = { [HeapLimit] = OfSmallContainer } };

@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Ambry.SystemTests.Losses;
 
 /// <summary>Starts of one of three nodes with all roles, on a folder that lacks a part or has an older copy.</summary>
+[Trait("Form", "Long")]
 public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-member-loss-").FullName;

@@ -145,6 +145,7 @@ public sealed class SetLossTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task Every_part_of_one_disk_is_recovered_or_missed()
     {
         Dictionary<string, string> missed = [];
