@@ -14,6 +14,9 @@ internal sealed class ChildProcess : Process
     {
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
+
+        // This setting of tests.runsettings would slow the start of a short-lived program.
+        start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
         var process = new ChildProcess { StartInfo = start };
         process._isStarted = process.Start();
         return process;
