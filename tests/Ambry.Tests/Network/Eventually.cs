@@ -1,9 +1,10 @@
 using Ambry.Testing;
+using Ambry.Testing.Metadata;
 using Shouldly;
 
 namespace Ambry.Tests.Network;
 
-/// <summary>Waits for what another thread or the kernel brings about, without measuring time by naps.</summary>
+/// <summary>Waits for what another thread or the kernel brings about.</summary>
 internal static class Eventually
 {
     public static async Task ShouldBeTrueAsync(Func<bool> condition, string what)
@@ -12,7 +13,7 @@ internal static class Eventually
         while (!condition())
         {
             (RunningTime.Instance.GetElapsedTime(start) < NetworkKit.Patience).ShouldBeTrue(what);
-            await Task.Yield();
+            await Pauses.ForAsync(1);
         }
     }
 

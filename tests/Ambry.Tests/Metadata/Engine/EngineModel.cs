@@ -129,10 +129,10 @@ internal sealed class EngineModel(EngineDisk disk, Random random)
         var to = random.Next(3) == 0 ? [] : Neighbour(keys[random.Next(keys.Count)]);
         var limit = random.Next(1, 60);
         var page = await engine.ScanAsync(from, to, limit, CancellationToken.None);
-        page.Select(item => Convert.ToHexString(item.Key.Span)).ShouldBe(keys
+        string.Join(' ', page.Select(item => Convert.ToHexString(item.Key.Span))).ShouldBe(string.Join(' ', keys
             .Where(key => KeyOrder.Instance.Compare(key, from) >= 0)
             .Where(key => to.Length == 0 || KeyOrder.Instance.Compare(key, to) < 0)
-            .Take(limit).Select(key => Convert.ToHexString(key)));
+            .Take(limit).Select(key => Convert.ToHexString(key))));
 
         var first = await engine.PeekAsync(from, to, CancellationToken.None);
         first.HasValue.ShouldBe(page.Count > 0);

@@ -50,7 +50,7 @@ internal static class CrashObservation
             page.Error.ShouldBe(PeerError.None, when);
             foreach (StoreEntry entry in page.Entries)
             {
-                (entry.Lsn > token).ShouldBeTrue($"{when}: {entry} follows LSN {token}");
+                (entry.Lsn > token).ShouldBeTrue($"{when}: LSN {entry.Lsn} follows LSN {token}");
                 token = entry.Lsn;
                 all.Add(entry);
             }
@@ -105,7 +105,7 @@ internal static class CrashObservation
         bool isRight = now <= state.DeletedAt + CrashKit.Rules.Retention
             ? read.Error == PeerError.None && IsWhole(read, blob)
             : read.Error == PeerError.Deleted;
-        isRight.ShouldBeTrue($"{when}: deleted blob {blob} answers {read.Error}, {state}");
+        isRight.ShouldBeTrue($"{when}: deleted blob {blob} answers {read.Error}, deleted at {state.DeletedAt:O}");
     }
 
     private static bool IsWhole(GetBlobResponse read, int blob) =>
