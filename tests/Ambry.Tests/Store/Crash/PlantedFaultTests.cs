@@ -20,20 +20,18 @@ public class PlantedFaultTests(ITestOutputHelper output)
         (CrashScript script, List<CrashPoint> points) = CrashPoint.Record(
             wrap: disk => new ForgetfulDisk(disk, IgnoresFile(which), IgnoresFolder(which)));
         var check = new CrashCheck(script.Model);
-        int found = 0;
         string? first = null;
-        Parallel.For(0, points.Count * seeds, Cores.OneThreadEach, i =>
+        Parallel.For(0, points.Count * seeds, Cores.OneThreadEach, (i, loop) =>
         {
             CrashPoint point = points[i / seeds];
             string? wrong = TryCheck(check, point, i % seeds);
             if (wrong is not null)
             {
-                Interlocked.Increment(ref found);
                 Interlocked.CompareExchange(ref first, wrong, null);
+                loop.Stop();
             }
         });
-        output.WriteLine($"{found} of {points.Count * seeds} power cuts find it, such as: {first}");
-        found.ShouldBeGreaterThan(0);
+        output.WriteLine(first.ShouldNotBeNull("No power cut finds it."));
     }
 
     private static string? TryCheck(CrashCheck check, CrashPoint point, int seed)
