@@ -3,7 +3,13 @@
 # reported, so one that is killed cannot pass. Checks may run side by side.
 mkdir -p "${work:?}/tally" "$work/logs" "$work/times"
 
-record() { echo "$2 $3 $4" >"$work/tally/$1"; }
+# A failure that a full disk keeps out of the tally would pass, so that ends the whole run.
+record() {
+  echo "$2 $3 $4" >"$work/tally/$1" && return
+  printf 'not ok the result of "%s" cannot be written to %s\n0 passed, 1 failed\n' "$1" "$work"
+  kill -TERM $$
+  exit 1
+}
 
 begin() {
   record "$1" 0 1 0
