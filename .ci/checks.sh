@@ -27,6 +27,7 @@ website     -     1     shared  websites, purges
 site_group  -     3     alone   sites, the change feed: two clusters
 seeds       -     4     alone   the log, the store, the router, replication, objects, sites
 allocations -     1     alone   hot paths
+big_import  -     20    alone   the memory of imports, the index and the metadata store
 nuget       -     3     alone   the embedded, client and Aspire packages, project references
 manual      -     3     alone   README, the tutorial, the checklist
 packages    -     15    alone   tools/packaging, dependencies, the image, the chart"
@@ -134,6 +135,8 @@ run_disks() {
 }
 
 run_import() { suites import --suite import; }
+
+run_big_import() { COMPAT_PARTS="speed memory" COMPAT_SUITE_SECONDS=7200 suites big_import --suite import; }
 
 run_replication() { suites replication --suite replication; }
 
