@@ -2,7 +2,7 @@
 # DuckDB reads inventory reports in CSV and Parquet: see inventory_suite.py.
 . "$COMPAT_HERE/lib/check.sh"
 need_boto3
-command -v duckdb >/dev/null || { echo "not ok duckdb is not installed: .ci/install"; exit 0; }
+command -v duckdb >/dev/null || { echo "not ok duckdb is not installed: .ci/install --full"; exit 0; }
 . "$COMPAT_HERE/lib/own_server.sh" inventory
 
 server_start "$PWD/data" --segment-size 8MiB || exit 1

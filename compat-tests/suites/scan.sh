@@ -5,7 +5,7 @@ need_boto3
 need_node console
 need_chromium
 for program in clamd c-icap; do
-  command -v $program >/dev/null || { echo "not ok $program is not installed: .ci/install"; exit 0; }
+  command -v $program >/dev/null || { echo "not ok $program is not installed: .ci/install --full"; exit 0; }
 done
 server_pick_ports
 clamd_port=$COMPAT_PORT icap_port=$COMPAT_ADMIN_PORT
