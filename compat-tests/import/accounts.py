@@ -1,10 +1,10 @@
 """MinIO's users, groups, policies and service accounts, and the requests that show their rights."""
 
 import json
+from datetime import date, timedelta
 from pathlib import Path
 
 from client import in_parallel, tagging
-from seed import YEAR
 from sources import mc
 from uploads import make_bucket, put
 
@@ -55,7 +55,8 @@ def seed(server):
         "policy attach s3 reports no-secrets --group analysts",
         service_account("of-alice", "alice", "--policy shop-reader.json"),
         service_account("of-carol", "carol"),
-        service_account("of-dave", "dave", f"--expiry {YEAR + 1}-01-01T23:59:59Z"),
+        # MinIO refuses an expiry that is more than a year away.
+        service_account("of-dave", "dave", f"--expiry {date.today() + timedelta(days=30)}T23:59:59Z"),
         service_account("of-root", server.s3.keys[0], "--policy reports.json"),
         service_account("of-disabled", "disabled"),
         service_account("switched-off", "alice"),
