@@ -1,12 +1,13 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # It shares its variables with .ci/run.
-# The checks in their order, each with a function run_NAME below. SHORT and FULL are minutes on two cores, after the
-# build. A check without SHORT runs only with --full or by name, and one with equal minutes has one form.
+# The checks in their order, each with a function run_NAME below.
+LEGEND="SHORT and FULL are minutes on two cores, after up to seven for the installation, the build and the publish. FULL is an estimate.
+A check without SHORT runs only with --full or by name, and one with equal minutes has one form. Three shared checks run at once."
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
-tests       9     9     alone   anything: these are README's tests
-system      3     20    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
-faults      1     3     alone   the router, replication, Raft, coding
-upgrade     1     10    alone   formats, the peer protocol, metadata commands
+tests       10    10    alone   anything: these are README's tests
+system      3.5   20    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+faults      1     3     alone   the router, replication between nodes, Raft, coding
+upgrade     1.5   10    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 console     2     10    shared  the console, admin operations
 samples     2     3     shared  formats, recovery, restore
@@ -25,7 +26,7 @@ scan        -     1     shared  upload checks
 inventory   -     1     shared  inventories
 website     -     1     shared  websites, purges
 site_group  -     3     alone   sites, the change feed: two clusters
-seeds       -     4     alone   the log, the store, the router, replication, objects, sites
+seeds       -     4     alone   the log, the store, the router, replication between nodes, objects, sites
 allocations -     1     alone   hot paths
 big_import  -     20    alone   the memory of imports, the index and the metadata store
 nuget       -     3     alone   the embedded, client and Aspire packages, project references

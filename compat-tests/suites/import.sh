@@ -19,7 +19,7 @@ run_part() (
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
   esac
   { mkdir "$COMPAT_SCRATCH/import-$1" && cd "$COMPAT_SCRATCH/import-$1"; } || exit 1
-  "$PYTHON" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok $1 ended with $?"
+  "$PYTHON" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok the import's part $1 ended with $?"
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
