@@ -78,7 +78,7 @@ for proxy in caddy traefik nginx haproxy; do
     scheme=${url%%:*}
     check "$proxy, $scheme: $FILES uploads" up "$url" "s3://$bucket/$proxy/$scheme"
     check "$proxy, $scheme: $FILES downloads, every byte compared" down "$url" "s3://$bucket/$proxy/$scheme"
-    check "$proxy, $scheme: $FILES deletes" aws --endpoint-url "$url" s3 rm "s3://$bucket/$proxy/$scheme" --recursive
+    check "$proxy, $scheme: $FILES deletes" aws --endpoint-url "$url" s3 rm "s3://$bucket/$proxy/$scheme" --recursive --only-show-errors
   done
   stop_proxy
 done
