@@ -11,6 +11,7 @@ using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 using Ambry.Node.Inventory;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
@@ -27,7 +28,7 @@ internal interface INodeComponents
 
     SharedClusterMap? SharedMap { get; }
 
-    IProcessFence Fence { get; }
+    LocalNodes Local { get; }
 
     ProcessMetadata MetadataStore { get; }
 
@@ -39,21 +40,18 @@ internal interface INodeComponents
 
     AccessLog? AccessLog { get; }
 
-    /// <summary>Null in a process with a disk set; see <see cref="StorageNodes"/>.</summary>
-    StorageNode? Storage { get; }
-
     /// <summary>All open storage nodes of the process. A disk of a set that is out of service has none.</summary>
-    IReadOnlyList<StorageNode> StorageNodes => Storage is { } only ? [only] : [];
+    IReadOnlyList<StorageNode> StorageNodes { get; }
 
     /// <summary>All disks of this process's disk set; empty without one.</summary>
-    IReadOnlyList<FolderReport> Folders => [];
+    IReadOnlyList<FolderReport> Folders { get; }
 
     /// <summary>Those of <see cref="Warnings"/> that are about the disk set.</summary>
-    IReadOnlyList<string> DiskSetWarnings => [];
+    IReadOnlyList<string> DiskSetWarnings { get; }
 
     MetadataMaintenance? Maintenance { get; }
 
-    BlobRouter? Router => null;
+    BlobRouter? Router { get; }
 
     /// <summary>Whether the node has an S3 gateway, which may still be starting.</summary>
     bool ServesS3 { get; }
@@ -62,21 +60,21 @@ internal interface INodeComponents
 
     IamServices? Iam { get; }
 
-    AccessFollower? Access => null;
+    AccessFollower? Access { get; }
 
     NodeKms? Kms { get; }
 
     LifecycleServices? Lifecycle { get; }
 
-    Scanners? Scanners => null;
+    Scanners? Scanners { get; }
 
-    InventoryWorker? Inventories => null;
+    InventoryWorker? Inventories { get; }
 
-    ImportServices? Imports => null;
+    ImportServices? Imports { get; }
 
-    TargetHost? Targets => null;
+    TargetHost? Targets { get; }
 
-    SiteNode? Sites => null;
+    SiteNode? Sites { get; }
 
     ConsistencyJobs? Consistency { get; }
 

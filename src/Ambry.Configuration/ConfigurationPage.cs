@@ -15,6 +15,7 @@ internal static class ConfigurationPage
         |---|---|---|
         | `ambry dev [--config FILE]` | a single server | `./ambry-data`, S3 on `127.0.0.1:9000`, admin on port 9001 |
         | `ambry server DIR [--config FILE]` | a single server | [as MinIO](minio.md) |
+        | `ambry server DIR…` or `URL…` | a disk set, or a machine of a cluster | the same |
         | `ambry server --config FILE` | a process of a cluster | `roles`, `dataCenter`, `dataDir`, `admin` required |
 
         With `--check` each prints the effective values and their origin, without secrets, and ends. Otherwise it lists
@@ -24,9 +25,16 @@ internal static class ConfigurationPage
         [Install](operations/install.md) shows where the Debian service, the image and the chart take their keys.
 
         A single server has all roles, 4 metadata shards, 256 MiB of `router.memory` and the `logLevel` `warning`. The
-        defaults of `router.memory` and `metadata.cache` [shrink with little memory](operations/memory.md). It refuses
-        the keys of a cluster in a file or as flags, and warns of their variables:
-        {{string.Join(", ", ServerSettings.ClusterOnly.Select(name => $"`{name}`"))}}.
+        defaults of `router.memory` and `metadata.cache` [shrink with little memory](operations/memory.md). A disk set
+        and a cluster from URLs have the same roles, shards and `logLevel`.
+
+        A process refuses the keys of another shape in a file or as flags, and warns of their variables.
+
+        | Keys | Need |
+        |---|---|
+        | {{string.Join(", ", NodePlan.NodeKeys.Select(name => $"`{name}`"))}} | a disk set or a cluster |
+        | `routes` | a cluster |
+        | {{string.Join(", ", NodePlan.OwnMapKeys.Select(name => $"`{name}`"))}} | a cluster with its own map |
 
         ## The file
 

@@ -11,11 +11,14 @@ namespace Ambry.Configuration;
 /// <summary>The validated options of a process. Immutable; contains secrets, so it is never logged.</summary>
 internal sealed record ServerOptions
 {
-    /// <summary>
-    /// Whether this is `ambry dev`: the node has no peers, and creates its cluster map, its disk and its admin token in
-    /// the data folder.
-    /// </summary>
-    public bool IsDev { get; init; }
+    /// <summary>The dialect of the command line, which decides only spellings and defaults.</summary>
+    public ServerMode Mode { get; init; }
+
+    /// <summary>The folders of a machine have a cluster secret, also when it starts without its URLs.</summary>
+    public NodePlan Plan => NodePlan.Of(Mode, DiskSet is not null, Line is not null || ClusterSecret is not null);
+
+    /// <summary>Whether other processes use the same metadata store, so that background work needs leases.</summary>
+    public bool SharesMetadata => Plan.HasPeers && MetadataStore.Place != MetadataPlace.Local;
 
     /// <summary>Null unless this is `ambry server DIR`, which is `ambry dev` with MinIO's settings.</summary>
     public MinioOptions? Minio { get; init; }
@@ -129,6 +132,10 @@ internal sealed record ServerOptions
         PeerListen is not null && PeerTls is null && ClusterSecret is not { IsRequired: true };
 
     public bool Has(NodeRole role) => Roles.Contains(role);
+
+    /// <summary>The folder of one of this node's disks.</summary>
+    public string FolderOf(string mountPath) =>
+        Path.GetFullPath(Plan.HasOwnMap ? mountPath : mountPath.TrimStart('/'), DataFolder);
 
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ServerOptions);

@@ -7,6 +7,7 @@ internal static class ServerOptionsReader
 {
     public static ServerOptionsResult Read(SettingsReader settings)
     {
+        settings.ApplyPlan();
         ServerOptions options = ServerSettings.Read(settings);
 
         // Roles can be checked against the other keys only when these were read.

@@ -156,13 +156,6 @@ internal static class ServerSettings
     public static readonly SettingsKey<string> AddressFile = SettingsKeys.Text(
         "addressFile", null, "a file", "Receives the URL of the S3 listener at the start, for a local health check.");
 
-    /// <summary>Keys and objects about peers and the cluster map. A single server has no capacity to reserve.</summary>
-    public static readonly IReadOnlyList<string> ClusterOnly =
-    [
-        "roles", "node", "dataCenter", "clusterMap", "reserveSpace", "metadata.electionTimeout", "metadata.members",
-        "clusterSecret", "peerTls", "routes", "replication", "peers",
-    ];
-
     public static IReadOnlyList<SettingsKey> All => field ??= SettingsKeys.DeclaredIn(
         typeof(ServerSettings),
         typeof(S3Settings),
@@ -184,8 +177,6 @@ internal static class ServerSettings
         typeof(PeerSettings),
         typeof(PeerTimeouts));
 
-    public static bool IsClusterOnly(SettingsKey key) => ClusterOnly.Any(name => SettingsKey.IsWithin(key.Name, name));
-
     /// <summary>The options are usable only if the reader has no errors afterwards.</summary>
     public static ServerOptions Read(SettingsReader settings)
     {
@@ -199,7 +190,7 @@ internal static class ServerSettings
         S3Options? s3 = S3Settings.Read(settings);
         return new ServerOptions
         {
-            IsDev = !isCluster,
+            Mode = settings.Mode,
             Minio = settings.Get(ModeSettings.Minio),
             DiskSet = DiskSetOptions.Read(settings),
             Line = settings.Get(ModeSettings.Line),

@@ -30,7 +30,7 @@ internal static class SettingsFlags
         Array.ForEach<Option>([Config, Check, Verbose, AcceptLossFlag.Option], command.Add);
         foreach (SettingsKey key in ServerSettings.All)
         {
-            bool applies = modes.Contains(ServerMode.Cluster) || !ServerSettings.IsClusterOnly(key);
+            bool applies = defaults.Any(mode => mode.Plan.Takes(key));
             foreach (string flag in key.Flags)
             {
                 command.Add(Create(key, flag, applies && flag == key.Flag ? Describe(key, defaults) : null));
@@ -41,6 +41,7 @@ internal static class SettingsFlags
         {
             var settings = new SettingsReader(modes[0]);
             ReadKeys(settings, result);
+            settings.ApplyPlan();
             settings.Faults.ToList().ForEach(result.AddError);
         });
     }

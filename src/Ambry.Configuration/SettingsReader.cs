@@ -10,14 +10,13 @@ namespace Ambry.Configuration;
 /// </summary>
 internal sealed class SettingsReader
 {
-    private const string ClusterOnly = "applies only to a process of a cluster, not to one that holds a whole store";
-
     private readonly Dictionary<string, object> _values = new(StringComparer.Ordinal);
 
     // Also holds the invalid keys, and the objects and unknown keys of the file.
     private readonly Dictionary<string, SettingsOrigin> _origins = new(StringComparer.Ordinal);
     private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private readonly List<string> _faults = [];
+    private readonly List<Action> _undecided = [];
 
     // Set when the file cannot be parsed; key errors are then not reported.
     private string? _unreadable;
@@ -30,6 +29,10 @@ internal sealed class SettingsReader
     }
 
     public ServerMode Mode { get; }
+
+    /// <summary>Final once the folders or URLs are read.</summary>
+    public NodePlan Plan =>
+        NodePlan.Of(Mode, Get(ModeSettings.Folders) is not null, Get(ModeSettings.Line) is not null);
 
     /// <summary>The path of the configuration file, for messages; null without one.</summary>
     public string? File { get; init; }
@@ -182,9 +185,28 @@ internal sealed class SettingsReader
 
     public void RefuseFile(string fault) => _unreadable = $"{FilePrefix}the file {fault}";
 
+    /// <summary>Accepts or refuses the values that depend on the plan. Call it after the last layer.</summary>
+    public void ApplyPlan()
+    {
+        _undecided.ForEach(decide => decide());
+        _undecided.Clear();
+    }
+
     private void Accept(SettingsKey key, object? value, string fault, SettingsOrigin origin)
     {
-        if (Mode == ServerMode.Cluster || !ServerSettings.IsClusterOnly(key))
+        if (!Plan.Takes(key) && NodePlan.Urls.Takes(key))
+        {
+            _undecided.Add(() => Decide(key, value, fault, origin));
+        }
+        else
+        {
+            Decide(key, value, fault, origin);
+        }
+    }
+
+    private void Decide(SettingsKey key, object? value, string fault, SettingsOrigin origin)
+    {
+        if (Plan.FindRefusal(key) is not { } refusal)
         {
             Offer(key.Name, value, origin);
             if (value is null)
@@ -195,11 +217,11 @@ internal sealed class SettingsReader
         else if (origin.Layer == SettingsLayer.Variable)
         {
             // A shell or a file of variables may serve a cluster too.
-            Warnings.Add($"{origin.Name} has no effect: it {ClusterOnly}.");
+            Warnings.Add($"{origin.Name} has no effect: it {refusal}.");
         }
         else
         {
-            Refuse(key.Name, ClusterOnly, origin);
+            Refuse(key.Name, refusal, origin);
         }
     }
 

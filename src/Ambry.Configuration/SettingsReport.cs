@@ -14,8 +14,7 @@ internal static class SettingsReport
     {
         foreach (SettingsKey key in ServerSettings.All)
         {
-            bool applies = settings.Mode == ServerMode.Cluster || !ServerSettings.IsClusterOnly(key);
-            if (applies && ValueOf(key, settings) is { } text)
+            if (settings.Plan.Takes(key) && ValueOf(key, settings) is { } text)
             {
                 PlainText value = text;
                 SettingsOrigin origin = settings.OriginOf(key.Name) ?? SettingsOrigin.Default;

@@ -22,13 +22,6 @@ internal static partial class Log
     public static partial void LeadershipKept(ILogger logger);
 
     [LoggerMessage(
-        8032,
-        LogLevel.Warning,
-        "The process may have {Limit} files and connections open at once, and needs {Needed} to serve many clients: "
-        + "raise 'ulimit -n', or LimitNOFILE of its systemd unit.")]
-    public static partial void FewOpenFiles(ILogger logger, long limit, long needed);
-
-    [LoggerMessage(
         8047,
         LogLevel.Information,
         "A file system cannot read from the page cache alone, so reads may block their thread. The thread pool now "

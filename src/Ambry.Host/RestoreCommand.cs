@@ -26,7 +26,6 @@ namespace Ambry.Host;
 internal static class RestoreCommand
 {
     private const int Failed = 1;
-    private const string LockFile = "lock";
 
     private static readonly Option<string[]> Data = new("--data")
     {
@@ -109,20 +108,24 @@ internal static class RestoreCommand
         using Stream? file = parsed.GetValue(BackupFile) is { } path ? File.OpenRead(Path.GetFullPath(path)) : null;
         string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
             folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
-        ServerOptions options = await ReadOptionsAsync(parsed, folders.FirstOrDefault(), token);
-        using SetRestore? set = folders.Length > 1
-            ? new SetRestore([.. folders.Select(MinioFolder.ToFullPath)], TimeProvider.System)
-            : null;
-        await (set?.OpenAsync() ?? Task.CompletedTask);
-        string data = set?.Target.Facts.Folder ?? options.DataFolder;
-        if (file is null && options.IsDev && !DevFolder.HoldsStore(data))
+        ServerOptions options = await ReadOptionsAsync(parsed, folders, token);
+        string data = options.DataFolder;
+        if (file is null && options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data))
         {
             throw new IOException(
                 $"{data} holds no store, and so no backups. Name the data folder, or a backup with {BackupFile.Name}.");
         }
 
+        await using var blobs = new OfflineBlobs(options);
+        await blobs.LockAsync();
+        if (blobs.Local.Folder?.FileExists(DiskLabel.FileName) == true)
+        {
+            throw new IOException($"{data} is one disk of a set: name all its folders.");
+        }
+
+        RunningSet? set = blobs.Local.Set;
+        data = set is null ? data : SetRestore.TargetOf(set.Plan).Facts.Folder;
         using var disk = new FileDisk(data);
-        using IDisposable? held = set is null ? Lock(disk) : null;
         RestoreSummary done;
         if (file is not null)
         {
@@ -130,9 +133,7 @@ internal static class RestoreCommand
         }
         else
         {
-            await using OfflineBlobs blobs = await (set is null
-                ? OfflineBlobs.OpenAsync(options, disk, token)
-                : OfflineBlobs.OpenAsync(options, set.Plan, token));
+            await blobs.OpenAsync(token);
             var stored = new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"));
             if (parsed.GetValue(List))
             {
@@ -148,14 +149,14 @@ internal static class RestoreCommand
 
         async Task<RestoreSummary> ToFolderAsync(Stream source)
         {
-            await (set?.BeginAsync() ?? Task.CompletedTask);
+            if (set is not null)
+            {
+                await SetRestore.BeginAsync(set);
+            }
+
             return await RestoreAsync(parsed, options, disk, source, token);
         }
     }
-
-    private static IDisposable Lock(FileDisk disk) => disk.FileExists(DiskLabel.FileName)
-        ? throw new IOException($"{disk.Name} is one disk of a set: name all its folders.")
-        : disk.TryLock(LockFile) ?? throw new IOException($"{disk.Name} is held by an ambry process: stop it first.");
 
     private static async Task<RestoreSummary> RestoreAsync(
         ParseResult parsed, ServerOptions options, FileDisk disk, Stream source, CancellationToken token)
@@ -188,8 +189,11 @@ internal static class RestoreCommand
         return done;
     }
 
-    private static async Task<ServerOptions> ReadOptionsAsync(ParseResult parsed, string? data, CancellationToken token)
+    private static async Task<ServerOptions> ReadOptionsAsync(
+        ParseResult parsed, string[] folders, CancellationToken token)
     {
+        string? data = folders.FirstOrDefault();
+
         // A restore has no admin listener, so a token for ambryctl need not be valid here.
         SettingsReader settings = await SettingsLayers.ReadAsync(
             data is null ? ServerMode.Cluster : ServerMode.Dev,
@@ -199,6 +203,11 @@ internal static class RestoreCommand
         if (data is not null)
         {
             settings.Read(ServerSettings.DataDir, [data], SettingsOrigin.Flag(Data.Name));
+        }
+
+        if (folders.Length > 1)
+        {
+            settings.SetDefault(ModeSettings.Folders, [.. folders.Select(MinioFolder.ToFullPath)]);
         }
 
         ServerOptions options = ServerOptionsReader.Read(settings).Require();

@@ -131,4 +131,11 @@ internal static partial class Log
 
     [LoggerMessage(8380, LogLevel.Warning, "The access log lost {Count} records: {Fault}")]
     public static partial void AccessRecordsDropped(ILogger logger, long count, string fault);
+
+    [LoggerMessage(
+        8032,
+        LogLevel.Warning,
+        "The process may have {Limit} files and connections open at once, and needs {Needed} to serve many clients: "
+        + "raise 'ulimit -n', or LimitNOFILE of its systemd unit.")]
+    public static partial void FewOpenFiles(ILogger logger, long limit, long needed);
 }

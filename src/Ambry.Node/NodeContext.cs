@@ -57,7 +57,7 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     /// `ambry dev` keeps 1.5 times its budget, because allocations do not fill the slabs completely. A node learns its
     /// disks from the map later, so its pool allows for the most; it keeps only slabs that were needed.
     /// </summary>
-    private static long PoolBytesOf(ServerOptions options) => options.IsDev
+    private static long PoolBytesOf(ServerOptions options) => !options.Plan.HasOwnMap
         ? (options.RouterMemoryBytes * 3 / 2) + (options.DiskSet is null ? 0 : MemoryOf(options).PeerContentBytes)
         : (options.Node is null ? 0 : (MemoryOf(options) with { Disks = int.MaxValue }).PeerContentBytes)
             + (options.Has(NodeRole.Gateway) ? options.RouterMemoryBytes : 0);

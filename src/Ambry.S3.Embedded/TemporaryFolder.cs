@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Host.Serving;
+using Ambry.Node.Local;
 
 namespace Ambry.S3.Embedded;
 
@@ -61,13 +62,13 @@ internal sealed class TemporaryFolder : IDisposable
     {
         try
         {
-            if (new FileInfo(Path.Combine(folder, ServerNode.LockFile)) is not { Exists: true, LinkTarget: null })
+            if (new FileInfo(Path.Combine(folder, LocalNodes.LockFile)) is not { Exists: true, LinkTarget: null })
             {
                 return false;
             }
 
             using var disk = new FileDisk(folder);
-            using IDisposable? held = disk.TryLock(ServerNode.LockFile);
+            using IDisposable? held = disk.TryLock(LocalNodes.LockFile);
             if (held is not null)
             {
                 Directory.Delete(folder, recursive: true);

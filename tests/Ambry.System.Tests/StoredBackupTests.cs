@@ -107,8 +107,9 @@ public sealed class StoredBackupTests : IAsyncLifetime
     {
         var backups = await TakeBackupsAsync(taken => taken.Count == 3);
         LoseMetadata();
-        using var disk = new FileDisk(_ambry.DataFolder);
-        await using var blobs = await OfflineBlobs.OpenAsync(DevDefaults.For(_ambry.DataFolder), disk, default);
+        await using var blobs = new OfflineBlobs(DevDefaults.For(_ambry.DataFolder));
+        await blobs.LockAsync();
+        await blobs.OpenAsync(default);
         List<string> warnings = [];
         var restore = new StoredBackupRestore(blobs, line =>
         {

@@ -14,8 +14,9 @@ internal static class NodeReports
     public static NodeStatus Of(INodeComponents open, Server.StorageNode? chosen = null)
     {
         long version = open.Maps.Live.Current.Layout.Version;
-        NodeStatus status = (chosen ?? open.Storage) is { } storage ? Of(storage)
+        NodeStatus status = chosen is not null ? Of(chosen)
             : open.Folders.Count > 0 ? OfSet(open, version)
+            : open.StorageNodes is [var only] ? Of(only)
             : new NodeStatus("no data node", version, [], []);
         return status with { Fault = open.Fault, Warnings = open.Warnings };
     }

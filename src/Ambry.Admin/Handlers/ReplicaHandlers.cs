@@ -29,7 +29,7 @@ internal static class ReplicaHandlers
             Array.ConvertAll(Enum.GetValues<PeerOperation>(), ToName),
             [
                 .. from node in NodesOf(call)
-                   let name = call.Process.Node.Storage is null ? node.Id.ToString() : null
+                   let name = call.Process.Node.Folders.Count > 0 ? node.Id.ToString() : null
                    from replica in node.Replicas
                    orderby replica.Partition.Value
                    from operation in replica.Disabled

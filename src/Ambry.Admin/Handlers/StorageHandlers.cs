@@ -41,7 +41,7 @@ internal static class StorageHandlers
         try
         {
             DiskReplacement outcome = await storage.ReplaceDiskAsync(path, call.Token);
-            await call.Process.Node.Fence.AdvanceAsync();
+            await call.Process.Node.Local.AdvanceFencesAsync();
             return outcome switch
             {
                 DiskReplacement.Replaced => new TextLine($"the disk at {path} is in service"),
@@ -71,7 +71,8 @@ internal static class StorageHandlers
     {
         IReadOnlyList<StorageNode> nodes = NodesOf(call);
         string open = string.Join(", ", nodes.Select(node => node.Id));
-        return (name is null ? call.Process.Node.Storage : nodes.FirstOrDefault(node => node.Id.ToString() == name))
+        bool isSet = call.Process.Node.Folders.Count > 0;
+        return nodes.FirstOrDefault(node => name is null ? !isSet : node.Id.ToString() == name)
             ?? throw new AdminException(name is null
                 ? AdminError.Invalid($"this process has several nodes: add node= with one of {open}")
                 : AdminError.NotFound($"that node does not serve here; these do: {open}"));

@@ -122,7 +122,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         DateTimeOffset now = view.Time.GetUtcNow();
 
         // `ambry dev` keeps its metadata on its one disk, which has its own finding.
-        bool hasOwnFolder = !options.IsDev && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
+        bool hasOwnFolder = options.Plan.HasOwnMap
+            && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
             DiskSetWarnings = node.DiskSetWarnings,

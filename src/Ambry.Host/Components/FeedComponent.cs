@@ -48,7 +48,7 @@ internal static class FeedComponent
             node.Time,
             node.Logs.CreateLogger(Category))
         {
-            IsShared = metadata is not LocalMetadataStore && node.Options is not { IsDev: true, Line: null },
+            IsShared = node.Options.SharesMetadata,
         });
     }
 

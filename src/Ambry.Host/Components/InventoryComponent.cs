@@ -34,8 +34,7 @@ internal static class InventoryComponent
         ComponentLifetime lifetime, NodeContext node, LifecycleServices lifecycle, S3Gateway gateway)
     {
         var logger = node.Logs.CreateLogger<InventoryWorker>();
-        bool isShared = node.Options.MetadataStore.Place != MetadataPlace.Local;
-        var worker = new InventoryWorker(lifecycle, gateway.Inventories, isShared, logger);
+        var worker = new InventoryWorker(lifecycle, gateway.Inventories, node.Options.SharesMetadata, logger);
         var pause = TimeSpan.FromSeconds(Math.Min(PollSecondsMax, lifecycle.Day.TotalSeconds / 4));
         lifetime.Drive("inventory", worker.RunOnceAsync, LoopInterval.AfterEveryRun(pause), node.Time, logger);
         return worker;

@@ -26,7 +26,7 @@ internal static class SiteComponent
         var options = new SiteOptions
         {
             ReadTimeout = node.Options.Site.ReadTimeout,
-            IsShared = metadata is not LocalMetadataStore && node.Options is not { IsDev: true, Line: null },
+            IsShared = node.Options.SharesMetadata,
         };
         SiteNode site = parts.Own(new SiteNode(new SiteServices(
             metadata,

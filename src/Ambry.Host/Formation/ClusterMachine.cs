@@ -55,8 +55,8 @@ internal sealed record ClusterMachine(
         }
 
         // The map of a former single machine does not name that machine yet.
-        IEnumerable<PeerRoute> routes = ClusterSeeds.RoutesOf(place.Layout)
-            .Select(one => new PeerRoute(one.Node, one.Address))
+        IEnumerable<PeerRoute> routes = options.Routes
+            .Concat(ClusterSeeds.RoutesOf(place.Layout).Select(one => new PeerRoute(one.Node, one.Address)))
             .Concat(place.Disks.Select(disk => new PeerRoute(disk.Node, disk.Node with { Host = self.Host })));
         return new ClusterMachine(
             options with { Routes = [.. routes.Where(one => one.To != one.Via).DistinctBy(one => one.To)] },

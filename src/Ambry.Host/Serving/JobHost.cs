@@ -21,7 +21,7 @@ internal sealed class JobHost(ServerNode node, TimeProvider time) : IJobHost
         }
 
         await node.MetadataStore.StoreAsync(token);
-        await node.Fence.WaitForMarkAsync(token);
+        await node.Local.WaitForMarkAsync(token);
         await (node.Gateway?.Opening.WaitAsync(token) ?? Task.CompletedTask);
         await Task.Delay(node.MetadataStore.Place == MetadataPlace.Local ? TimeSpan.Zero : ClusterPause, time, token);
         return (kind, node.Gateway?.S3) switch

@@ -11,6 +11,7 @@ using Ambry.Metadata.Storage;
 using Ambry.Node;
 using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
 using Ambry.S3.Auth;
@@ -89,9 +90,9 @@ internal sealed class NodeSecrets
 
     /// <summary>Checks the ring of a standalone process. The gateway of a cluster checks it when it opens.</summary>
     /// <exception cref="StartupException">The ring does not open the stored secrets.</exception>
-    public Task CheckRingAsync(ProcessMetadata metadata, IProcessFence fence, CancellationToken token)
+    public Task CheckRingAsync(ProcessMetadata metadata, LocalNodes local, CancellationToken token)
     {
-        RingCheck = new KeyRingCheck(_node, Seal, _ring, fence);
+        RingCheck = new KeyRingCheck(_node, Seal, _ring, local);
         return metadata.Place == MetadataPlace.Local
             ? RingCheck.RequireAsync(metadata.Settings!, token)
             : Task.CompletedTask;

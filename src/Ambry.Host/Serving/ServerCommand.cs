@@ -13,6 +13,7 @@ internal static class ServerCommand
     /// the disk.</param>
     public static Command Create(Func<FileDisk, IDisk>? layer = null)
     {
+        layer ??= disk => disk;
         var command = new Command(
             "server", "With DIR, run everything in MinIO's place. With --config alone, run one process of a cluster.");
         MinioFlags.AddTo(command);
@@ -20,11 +21,11 @@ internal static class ServerCommand
         command.Validators.Add(RequireOneForm);
         command.SetAction((parsed, token) => IsCluster(parsed.CommandResult)
             ? ServerStart.RunAsync(
-                ServerMode.Cluster, parsed, options => new(options) { Layer = layer ?? (disk => disk) }, token)
+                ServerMode.Cluster, parsed, options => new(options) { Layer = layer }, token)
             : ServerStart.RunAsync(
                 ServerMode.Minio,
                 parsed,
-                options => CreateMinioProcess(options, parsed.GetValue(MinioFlags.Quiet)),
+                options => CreateMinioProcess(options, layer, parsed.GetValue(MinioFlags.Quiet)),
                 token));
         return command;
     }
@@ -56,9 +57,12 @@ internal static class ServerCommand
         }
     }
 
-    private static ServerProcess CreateMinioProcess(ServerOptions options, bool isQuiet) => new(options)
-    {
-        OnReady = (_, startup) => Console.Out.WriteAsync(
-            isQuiet ? "" : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{MinioBanner.Render(options)}"),
-    };
+    private static ServerProcess CreateMinioProcess(
+        ServerOptions options, Func<FileDisk, IDisk> layer, bool isQuiet) => new(options)
+        {
+            Layer = layer,
+            OnReady = (_, startup) => Console.Out.WriteAsync(isQuiet
+                ? ""
+                : $"Ambry.S3 is ready ({startup.TotalMilliseconds:F0} ms).\n{MinioBanner.Render(options)}"),
+        };
 }

@@ -22,8 +22,10 @@ using Ambry.Node;
 using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 using Ambry.Node.Inventory;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Peers;
 using Ambry.Node.Workers;
@@ -40,10 +42,8 @@ namespace Ambry.Host.Serving;
 /// The components of one process: always the cluster map, and, by role, a storage node, a metadata store, and a router
 /// with the S3 gateway. Stop all requests before Dispose, which closes them top down.
 /// </summary>
-internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
+internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 {
-    public const string LockFile = "lock";
-
     /// <summary>How soon a gateway or a restarted node learns of a map change.</summary>
     private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
@@ -53,23 +53,21 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>After this, a standalone process starts unready and opens its gateway later.</summary>
     private static readonly TimeSpan KeysLimit = TimeSpan.FromSeconds(30);
 
-    private NodeContext _node;
+    private static readonly TimeSpan ServingPoll = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Null for `ambry dev`, which has no peers.</summary>
-    private NodeNetwork? _network;
-    private ImmutableArray<FileDisk> _disks = [];
+    private NodeContext _node;
     private IDisk? _folder;
 
     private ServerNode(NodeContext node) => _node = node;
 
-    public ClusterMapStore Maps { get; private set; } = null!;
+    public ClusterMapStore Maps => Local.Maps;
 
-    public IProcessFence Fence { get; private set; } = null!;
+    public LocalNodes Local { get; private set; } = null!;
 
     /// <summary>Null unless map edits are committed through a replicated metadata store.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
 
-    public ProcessMetadata MetadataStore { get; private set; } = null!;
+    public ProcessMetadata MetadataStore => Local.Metadata;
 
     public NodeSecrets Secrets { get; private set; } = null!;
 
@@ -88,8 +86,12 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 
     public AccessLog? AccessLog { get; private set; }
 
-    /// <summary>Null without the data role, and in a disk set.</summary>
-    public StorageNode? Storage { get; private set; }
+    /// <inheritdoc cref="LocalNodes.Set"/>
+    public RunningSet? Disks => Local.Set;
+
+    public IReadOnlyList<StorageNode> StorageNodes => Local.StorageNodes;
+
+    public IReadOnlyList<FolderReport> Folders => Disks?.Folders ?? [];
 
     /// <summary>Null without the gateway role.</summary>
     public BlobRouter? Router { get; private set; }
@@ -125,8 +127,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     public NodeKms? Kms { get; private set; }
 
     /// <summary>See <see cref="FileDisk.ReadsMayBlock"/>; true if it holds for any disk.</summary>
-    public bool ReadsMayBlock =>
-        Disks?.Nodes.Any(static node => node.ReadsMayBlock) ?? _disks.Any(static disk => disk.ReadsMayBlock);
+    public bool ReadsMayBlock => Local.All.Any(static node => node.ReadsMayBlock);
 
     /// <summary>The id generator.</summary>
     public IIdSource Ids => _node.Ids;
@@ -143,7 +144,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     public string? WriteFault => Router?.WriteFault;
 
     /// <summary>One line per problem that needs an operator's attention but does not stop serving.</summary>
-    public IReadOnlyList<string> Warnings => [.. _network?.Warnings ?? [], .. DiskSetWarnings];
+    public IReadOnlyList<string> Warnings => [.. Local.Network?.Warnings ?? [], .. DiskSetWarnings];
 
     public IReadOnlyList<string> DiskSetWarnings => Disks?.Warnings ?? [];
 
@@ -186,51 +187,60 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
         await Jobs.DisposeAsync();
         await DeliverBucketLogsAsync();
         await (Disks is { IsAlone: true } ? Task.CompletedTask : DrainMetadataAsync());
-        await (_network?.DrainAsync() ?? Task.CompletedTask);
+        await (Local.Network?.DrainAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
-    public StatusMonitor StartMonitor(ProcessView view) => StatusMonitor.Start(view, _node, _folder!, _network);
+    public StatusMonitor StartMonitor(ProcessView view) => StatusMonitor.Start(view, _node, _folder!, Local.Network);
 
     public Task DeliverBucketLogsAsync() => S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask;
 
     public ValueTask DisposeAsync() => _node.Lifetime.DisposeAsync();
 
-    private Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
+    private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
         MemoryBudget.OfProcess.Report(Options, _node.Logs.CreateLogger("Ambry.Host"));
         WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
-        return Options.DiskSet is null
-            ? OpenFolderAsync(disk => layer(Remember(disk)), token)
-            : OpenSetAsync(layer, token);
-    }
-
-    private async Task OpenFolderAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
-    {
-        FileDisk disk = LockFolder();
-        _folder = disk;
-        bool isAlone = Options.MetadataStore.Place == MetadataPlace.Local;
-        Secrets = await NodeSecrets.OpenAsync(_node, disk, isAlone, disk.FileExists(FenceCopies.FileName), token);
-        Maps = _node.Lifetime.Own(await OpenMapsAsync(disk, token));
-        NodeFence fence = _node.Lifetime.Own(await NodeFence.OpenAsync(_node, disk, Maps, token));
-        Fence = fence;
-        AccessLog = AccessLog.Open(_node);
-        _network = Options.IsDev ? null : await NodeNetwork.OpenAsync(_node, token);
-
-        // Opening a log reserves space. A delete needs the metadata log, so that log is served first on a tight disk.
-        // A Raft member opens last instead, because it calls its peers at once and must then listen.
-        bool isMember = Options.MetadataStore.Place == MetadataPlace.Member;
-        await (isMember ? Task.CompletedTask : OpenMetadataAsync(layer(disk), fence, token));
-        if (Options.Has(NodeRole.Data))
+        Local = await LocalNodes.LockAsync(_node, layer);
+        _node = Local.Process;
+        if (Options.Plan == NodePlan.OneDisk)
         {
-            Storage = await new NodeStorage(_node, Maps, fence, layer).OpenAsync(disk, ReplicationClient(), token);
+            DevFolder.Prepare(Local.Folder!, Options);
         }
 
-        await (isMember ? OpenMetadataAsync(layer(disk), fence, token) : Task.CompletedTask);
-        await fence.AdvanceFromAsync(MetadataStore, Storage, token);
-        _network?.Listen(Storage, MetadataStore.Member, () => Maps.Live.Current.NodeCount, Storage?.Disks.Count ?? 0);
+        _folder = Local.Folder ?? Local.OpenHome();
+        bool hadStore = Local.Folder?.FileExists(FenceCopies.FileName) == true;
+        Secrets = await NodeSecrets.OpenAsync(_node, Local.Secrets, !Options.SharesMetadata, hadStore, token);
+        await Local.ConnectAsync(token);
+        await Local.OpenAsync(() => Secrets.CheckRingAsync(MetadataStore, Local, token), token);
+        AccessLog = AccessLog.Open(_node, Local.OpenHome());
         FollowSettings();
+        SetGrowth? growth = Disks is null ? null : new SetGrowth(Disks, Local, () => SharedMap);
+        growth?.Drive();
         await OpenServicesAsync(token);
+        if (Options.Plan == NodePlan.DiskSet)
+        {
+            await WaitUntilServingAsync(growth!, token);
+        }
+    }
+
+    /// <summary>Like a single store, a set on one machine serves when it has opened, or refuses its key ring.</summary>
+    private async Task WaitUntilServingAsync(SetGrowth growth, CancellationToken token)
+    {
+        long started = _node.Time.GetTimestamp();
+        while (_node.Time.GetElapsedTime(started) < KeysLimit
+            && !(growth.Mapped.IsCompleted && Fault is null && IsLevel()))
+        {
+            if ((Secrets.RingCheck!.Fault ?? Local.MemberFault) is { } fault)
+            {
+                throw new StartupException(fault);
+            }
+
+            await Task.Delay(ServingPoll, _node.Time, token);
+        }
+
+        // New replicas take no writes before they have compared themselves. A refill takes longer than a start may.
+        bool IsLevel() => WriteFault is null || Disks!.Warnings.Count > 0;
     }
 
     private async Task OpenServicesAsync(CancellationToken token)
@@ -260,64 +270,11 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
         ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Jobs");
         Jobs = _node.Lifetime.Own(new AdminJobs(_folder!, new JobHost(this, _node.Time), _node.Time, Ids, logger));
         await Jobs.LoadAsync(token);
-        if (_network is not null)
+        if (Local.Network is not null)
         {
-            var poller = new ClusterMapPoller(Maps, ReplicationClient(), Options.Node, _node.Ids);
+            var poller = new ClusterMapPoller(Maps, Local.Pulls, Options.Node, _node.Ids);
             _node.Drive("cluster map", poller.RunOnceAsync, MapInterval);
         }
-    }
-
-    private FileDisk Remember(FileDisk disk)
-    {
-        ImmutableInterlocked.Update(ref _disks, disks => disks.Contains(disk) ? disks : disks.Add(disk));
-        return disk;
-    }
-
-    private FileDisk LockFolder()
-    {
-        // Followers read the log of a Raft member, so it keeps the page cache.
-        bool isDirect = !Options.CachesUploads && Options.MetadataStore.Place == MetadataPlace.Local;
-        var disk = _node.Lifetime.Own(
-            new FileDisk(Options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
-        _node.Lifetime.Own(disk.TryLock(LockFile)
-            ?? throw new StartupException($"{Options.DataFolder} is held by another ambry process."));
-        if (Options.IsDev)
-        {
-            DevFolder.Prepare(disk, Options);
-        }
-
-        return disk;
-    }
-
-    private async Task<ClusterMapStore> OpenMapsAsync(FileDisk disk, CancellationToken token)
-    {
-        ILogger logger = _node.Logs.CreateLogger("Ambry.Host.ClusterMap");
-        return Options.IsDev
-            ? ClusterMapStore.Fixed(disk, await DevLayout.LoadAsync(disk, token), logger)
-            : await ClusterMapStore.OpenAsync(disk, Options.FirstClusterMap, Options.DataCenter, logger, token);
-    }
-
-    private ProcessMetadataSetup ToMetadataSetup(IMetadataClient? peers) =>
-        new(peers, Options.Durability, Options.S3 is not null, Ids, _node.Time, _node.Logs, _node.Meters)
-        {
-            Workers = Workers,
-        };
-
-    private async Task OpenMetadataAsync(IDisk disk, NodeFence fence, CancellationToken token)
-    {
-        MetadataStore = new ProcessMetadata(
-            Options.MetadataStore, ToMetadataSetup(_network?.Client) with { Check = fence.Metadata });
-        await fence.BeforeMetadataAsync(Storage, token);
-        try
-        {
-            await MetadataStore.OpenOwnAsync(_node.Lifetime, disk, Options.Node, token);
-        }
-        catch (Exception damage) when (damage is MetadataLostException or CorruptRecordException)
-        {
-            throw fence.Metadata.Refuse(damage.Message);
-        }
-
-        await Secrets.CheckRingAsync(MetadataStore, Fence, token);
     }
 
     /// <summary>Subscribes to the access keys and the cluster map in the metadata store's settings.</summary>
@@ -355,7 +312,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 
         GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
         options = options with { Scanners = Scanners };
-        var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
+        var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {
             Leads = MetadataStore.Leads,
@@ -387,7 +344,7 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     {
         await Secrets.WaitForKeysAsync(token);
         ShardedMetadataStore store = await MetadataStore.StoreAsync(token);
-        await Fence.WaitForMarkAsync(token);
+        await Local.WaitForMarkAsync(token);
         bool isChecked = MetadataStore.Place == MetadataPlace.Local;
         await (isChecked ? Task.CompletedTask : Secrets.WaitForRingAsync(store.Settings, token));
         await FeedComponent.LearnStateAsync(store.Feed, token);
@@ -404,8 +361,8 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
 
         if (router is not null && MetadataStore.Place != MetadataPlace.None)
         {
-            var listing = new ClusterBlobListing(Maps.Live, ReplicationClient());
-            Maintenance = new MetadataMaintenance(_node, MetadataStore, router, listing, Seal, Fence);
+            var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
+            Maintenance = new MetadataMaintenance(_node, MetadataStore, router, listing, Seal, Local);
             Maintenance.Drive();
         }
     }
@@ -422,24 +379,10 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     {
         ILogger<BlobRouter> logger = _node.Logs.CreateLogger<BlobRouter>();
         var router = new BlobRouter(
-            Maps.Live, BlobClient(), Options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
+            Maps.Live, Local.Blobs, Options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
         S3Component.DriveDiscards(_node.Lifetime, router, _node.Time, _node.WorkerLog);
         return router;
     }
-
-    private IPeerClient BlobClient() => (_network, Storage) switch
-    {
-        _ when _setPeers is not null => _setPeers,
-        (null, _) => LocalClient(),
-        (_, null) => _network.Client,
-        _ => new LocalFirstPeerClient(
-            Storage.Id, LocalClient(), _network.Client, _node.Content, _node.Memory.PeerContentBytes, _node.Time),
-    };
-
-    private IReplicationClient ReplicationClient() =>
-        _setPeers ?? (IReplicationClient?)_network?.Client ?? LocalClient();
-
-    private InProcessPeerClient LocalClient() => new(id => id == Options.Node ? Storage : null);
 
     /// <summary>Leadership that is not transferred in time moves by election.</summary>
     private async Task DrainMetadataAsync()
@@ -458,13 +401,14 @@ internal sealed partial class ServerNode : INodeComponents, IAsyncDisposable
     private string? FaultOfGateway() =>
         Gateway is { IsOpen: false } ? Secrets.RingCheck?.Fault ?? "the S3 gateway is not open yet" : null;
 
-    private string? FaultOfStorage() => Storage switch
+    private string? FaultOfStorage() => (Disks is null && StorageNodes is [var only] ? only : null) switch
     {
         _ when Disks?.Content.Fault is { } loss => loss,
         _ when Disks is { Nodes: [] } => $"no disk serves: {string.Join("; ", Disks.Warnings)}",
 
         // `ambry dev` has one disk, so further faults repeat the first.
-        { Health: { IsReady: false } health } => Options.IsDev ? health.Faults[0] : string.Join("; ", health.Faults),
+        { Health: { IsReady: false } health } =>
+            string.Join("; ", Options.Plan.HasOwnMap ? health.Faults : [health.Faults[0]]),
         { Id: var id } when !IsInMap(id) => $"the cluster map has no node {id}",
         _ => null,
     };

@@ -35,8 +35,8 @@ internal sealed class ServerProcess(ServerOptions options)
     public Task<int> RunAsync(CancellationToken token) => ProcessLife.RunAsync(
         ServeAsync,
         options.DrainLimit,
-        options.IsDev ? "Run it with --verbose to see where." : "Set logLevel to debug to see where.",
-        ignoresSecondTerm: !options.IsDev,
+        !options.Plan.HasOwnMap ? "Run it with --verbose to see where." : "Set logLevel to debug to see where.",
+        ignoresSecondTerm: options.Plan.HasPeers,
         token);
 
     /// <summary>Serves until cancelled. Handles no signals, so another program can host the server.</summary>
@@ -83,7 +83,7 @@ internal sealed class ServerProcess(ServerOptions options)
         using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, logs);
         AdminEndpoint.Serve(admin, dispatcher, access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
-        if (options is { IsDev: true, DiskSet: null })
+        if (options.Plan == NodePlan.OneDisk)
         {
             DevFolder.CheckFirstStart(options);
         }
@@ -126,7 +126,7 @@ internal sealed class ServerProcess(ServerOptions options)
 
     private async Task UseGeneratedTokenAsync(AdminAccess access, ServerNode node, CancellationToken stop)
     {
-        if (options is { IsDev: true, AdminTokens: [] })
+        if (options is { Plan.HasOwnMap: false, AdminTokens: [] })
         {
             AdminTokenSetting generated = await (node.Disks is { } set
                 ? AdminTokenFile.FindAsync(set, stop)

@@ -45,10 +45,6 @@ internal sealed class AccessLog(
     /// <summary>The records that were lost since the process started.</summary>
     public long DroppedCount => _categories.Sum(category => category.Dropped);
 
-    /// <summary>The log has disk threads of its own, so that the metadata log never queues behind it.</summary>
-    public static AccessLog Open(NodeContext node) => Open(node, node.Lifetime.Own(
-        new FileDisk(node.Options.DataFolder, new FileDiskOptions { ReadThreads = 1, WriteThreads = 1 })));
-
     public static AccessLog Open(NodeContext node, IDisk disk)
     {
         var log = node.Lifetime.Own(new AccessLog(disk, node.Options.AccessLog, node.Ids, node.Time, node.WorkerLog));

@@ -3,6 +3,7 @@ using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Credentials;
@@ -23,15 +24,15 @@ internal sealed class KeyRingCheck
     private readonly NodeContext _node;
     private readonly SecretSeal _seal;
     private readonly KeyRingFile _file;
-    private readonly IProcessFence _fence;
+    private readonly LocalNodes _local;
     private readonly ILogger _logger;
     private volatile IReadOnlyList<SealedSecret> _unreadable = [];
     private volatile string? _fault;
     private volatile Count? _counted;
 
-    public KeyRingCheck(NodeContext node, SecretSeal seal, KeyRingFile file, IProcessFence fence)
+    public KeyRingCheck(NodeContext node, SecretSeal seal, KeyRingFile file, LocalNodes local)
     {
-        (_node, _seal, _file, _fence) = (node, seal, file, fence);
+        (_node, _seal, _file, _local) = (node, seal, file, local);
         _logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
         if (node.Meters is { } meters)
         {
@@ -72,7 +73,7 @@ internal sealed class KeyRingCheck
         if (_seal.Ring is null)
         {
             _seal.Ring = await _file.ReadOrMakeAsync(token);
-            if (_fence is { HadRecords: true, Restored: null } && _unreadable.Count == 0)
+            if (_local is { HadRecords: true, Restored: null } && _unreadable.Count == 0)
             {
                 Log.KeyRingRenewed(_logger, _file.Origin);
             }
@@ -97,7 +98,7 @@ internal sealed class KeyRingCheck
         }
     }
 
-    private bool IsAccepted(SealedSecret secret) => _fence.LostKeys.Contains(secret.RingKeyId);
+    private bool IsAccepted(SealedSecret secret) => _local.LostKeys.Contains(secret.RingKeyId);
 
     private async Task CountAsync(ISystemSettings settings, CancellationToken token)
     {
@@ -138,7 +139,7 @@ internal sealed class KeyRingCheck
                 + (more.Length > 0 ? $" and {more.Length} more" : "");
 
             // A restore has asked for the keys already, unless it was told to go on without them.
-            if (!_node.Options.AcceptedLoss.HasFlag(AcceptedLoss.Keys) && (_fence.Restored is not { } restore
+            if (!_node.Options.AcceptedLoss.HasFlag(AcceptedLoss.Keys) && (_local.Restored is not { } restore
                 || (restore.AreKeysChecked && lost.Any(secret => secret.IsBackedUp))))
             {
                 return $"{loss}. Put the key back from a copy, and keep the keys that the ring has. Or start once with "
@@ -149,7 +150,7 @@ internal sealed class KeyRingCheck
         }
 
         // A key that came back is missed again when it is lost again.
-        _fence.LostKeys = [.. _unreadable.Select(secret => secret.RingKeyId).Distinct()];
+        _local.LostKeys = [.. _unreadable.Select(secret => secret.RingKeyId).Distinct()];
         return null;
     }
 

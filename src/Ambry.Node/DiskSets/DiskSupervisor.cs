@@ -1,4 +1,5 @@
 using Ambry.Configuration;
+using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,7 @@ namespace Ambry.Node.DiskSets;
 /// Keeps one folder of a set in service. It closes the node of a disk that fails or is wiped, so that the disk can be
 /// unmounted, and opens a node again when the disk returns or an empty one takes its place. One caller at a time.
 /// </summary>
-internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices services)
+internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes local)
 {
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
@@ -23,8 +24,8 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
     /// <summary>How long the stop of the process waits for a disk that had failed before.</summary>
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(2);
 
-    private readonly TimeProvider _time = services.Process.Time;
-    private readonly ILogger _logger = services.Process.Logs.CreateLogger("Ambry.Host.Disks");
+    private readonly TimeProvider _time = local.Process.Time;
+    private readonly ILogger _logger = local.Process.Logs.CreateLogger("Ambry.Host.Disks");
     private Task _change = Task.CompletedTask;
     private FolderFacts? _lastFacts;
     private long? _failingSince;
@@ -85,7 +86,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
     private static Task OnOwnThreadAsync(Func<Task> work) => Task.Factory
         .StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
 
-    private string? FindFault(SetNode node, FolderFacts facts)
+    private string? FindFault(LocalNode node, FolderFacts facts)
     {
         if (facts.Fault is null && (facts.Kind != FolderKind.Labelled || facts.Label!.Node != node.Id
             || SetRules.FindStranger(set.Roster, facts.Label) is not null))
@@ -144,7 +145,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
         try
         {
             _failingSince = null;
-            slot.Open = await SetNode.OpenAsync(set, services, slot.Folder.Path, slot.Entry!.Node, token);
+            slot.Open = await LocalNode.OpenDiskAsync(local, slot.Folder.Path, slot.Entry!.Node, token);
         }
         catch (Exception fault) when (!token.IsCancellationRequested)
         {
@@ -154,9 +155,9 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, SetServices s
         }
     }
 
-    private async Task CloseAsync(SetNode node)
+    private async Task CloseAsync(LocalNode node)
     {
-        await node.DisposeAsync();
+        await node.CloseAsync();
         Release();
     }
 

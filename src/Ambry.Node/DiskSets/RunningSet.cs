@@ -4,6 +4,7 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Metadata.Raft;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
 
@@ -13,7 +14,7 @@ namespace Ambry.Node.DiskSets;
 /// The disks of a running process: which folder is which node, and the files that every disk holds. Thread safe:
 /// <c>_gate</c> orders the writes and the admission of disks.
 /// </summary>
-internal sealed class RunningSet : ISecretFolder, ILocalMembers
+internal sealed class RunningSet : ISecretFolder
 {
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -22,15 +23,18 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
     private volatile SharedFiles _files;
     private volatile ClusterLayout _layout;
 
-    private RunningSet(NodeContext node, SetPlan plan, SetSlot[] slots)
+    public RunningSet(NodeContext node, SetPlan plan, SetSlot[] slots)
     {
         (_roster, _files, _layout, Slots) = (plan.Roster, plan.Files, plan.Layout, slots);
         _accepted = node.Options.AcceptedLoss;
         IsAlone = plan.Files.Find(SharedFiles.ClusterSecret) is null;
-        Fence = new SetFence(this, node.Time);
+        Plan = plan;
         Content = new SetContentCheck(
             [.. plan.Roster.Nodes], [.. slots.Select(slot => slot.Entry?.Node).OfType<DataNodeId>()]);
     }
+
+    /// <summary>What the folders held at the start.</summary>
+    public SetPlan Plan { get; }
 
     public IReadOnlyList<SetSlot> Slots { get; }
 
@@ -41,8 +45,6 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
 
     /// <summary>Whether the whole store is on this machine.</summary>
     public bool IsAlone { get; }
-
-    public IProcessFence Fence { get; }
 
     public SetContentCheck Content { get; }
 
@@ -55,12 +57,7 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
     /// <summary>What an empty machine needs to join this store now.</summary>
     public StoreSeed Seed => SetFolders.SeedOf(new SetPlan(_roster, _layout, _files, []));
 
-    public IReadOnlyList<SetNode> Nodes => [.. Slots.Select(slot => slot.Open).OfType<SetNode>()];
-
-    public IReadOnlyList<MetadataNode> Members => [.. Nodes.Select(node => node.Member).OfType<MetadataNode>()];
-
-    public string? MemberFault =>
-        Nodes.Select(node => node.Fence.Metadata.Fault).FirstOrDefault(fault => fault is not null);
+    public IReadOnlyList<LocalNode> Nodes => [.. Slots.Select(slot => slot.Open).OfType<LocalNode>()];
 
     /// <summary>The folder of the access log, the jobs and the history; null while no disk serves.</summary>
     public string? Home => HomeSlot?.Folder.Path;
@@ -108,7 +105,7 @@ internal sealed class RunningSet : ISecretFolder, ILocalMembers
     public void OnStarted() => _started.SetResult();
 
     /// <summary>Returns null unless the node is local and serves.</summary>
-    public SetNode? Find(DataNodeId node)
+    public LocalNode? Find(DataNodeId node)
     {
         for (int i = 0; i < Slots.Count; i++)
         {

@@ -6,6 +6,7 @@ using Ambry.Disks;
 using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 
 namespace Ambry.Node.DiskSets;
@@ -16,7 +17,7 @@ namespace Ambry.Node.DiskSets;
 /// </summary>
 internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
 {
-    public const string LockFile = "lock";
+    public const string LockFile = LocalNodes.LockFile;
 
     /// <summary>The start of the name of a folder to which the remains of a wiped disk were moved.</summary>
     public const string RemainsPrefix = "ambry.remains-";

@@ -3,6 +3,7 @@ using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
 using Ambry.Node.Cluster;
+using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 
@@ -13,7 +14,7 @@ namespace Ambry.Node.DiskSets;
 /// for, and records the members in the roster. Every step can be repeated, so the next start resumes the work.
 /// </summary>
 /// <param name="sharedMap">Returns null until the metadata store is available.</param>
-internal sealed class SetGrowth(RunningSet set, SetServices services, Func<SharedClusterMap?> sharedMap)
+internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClusterMap?> sharedMap)
 {
     /// <summary>The machine of a set that has no other.</summary>
     public const string OwnMachine = "localhost";
@@ -54,8 +55,8 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
 
     public void Drive()
     {
-        services.Process.Drive("set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)));
-        services.Process.Drive("set members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
+        local.Process.Drive("set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)));
+        local.Process.Drive("set members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
     }
 
     /// <summary>The nodes that every shard has; null while a shard has no leader.</summary>
@@ -79,8 +80,8 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
         }
 
         await shared.RefreshAsync(token);
-        ClusterLayout layout = services.Maps.Live.Current.Layout;
-        ClusterLayoutResult planned = Plan(layout, set.Roster, disks, services.Process.Options, set.IsAlone);
+        ClusterLayout layout = local.Maps.Live.Current.Layout;
+        ClusterLayoutResult planned = Plan(layout, set.Roster, disks, local.Process.Options, set.IsAlone);
         ClusterLayout next = planned.Layout
             ?? throw new IOException($"the disks do not fit the cluster map: {string.Join("; ", planned.Faults)}");
         MapAnswer? answer = next == layout ? null : await shared.OfferAsync(next.ToJson(), layout.Version, token);
@@ -102,7 +103,7 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
 
     private async ValueTask<int> ChangeMembersAsync(CancellationToken token)
     {
-        if (services.Metadata.Cluster is not { } store
+        if (local.Metadata.Cluster is not { } store
             || MembersOf(await store.StatusAsync(token)) is not { Length: > 0 } members)
         {
             return 0;
@@ -117,7 +118,7 @@ internal sealed class SetGrowth(RunningSet set, SetServices services, Func<Share
                     Members = members,
                     Joining = [.. roster.Joining.Except(members)],
                 });
-        if (!set.IsAlone || set.Roster.Joining.Select(set.Find).OfType<SetNode>().FirstOrDefault() is not { } node)
+        if (!set.IsAlone || set.Roster.Joining.Select(set.Find).OfType<LocalNode>().FirstOrDefault() is not { } node)
         {
             return 0;
         }

@@ -1,4 +1,5 @@
 using Ambry.Network;
+using Ambry.Node.Local;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
 using Ambry.Server;
@@ -87,7 +88,7 @@ internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvid
             return await remote!.OpenStreamAsync(node, channel, token);
         }
 
-        SetNode local = set.Find(node) ?? throw new IOException($"The disk of node {node} is out of service.");
+        LocalNode local = set.Find(node) ?? throw new IOException($"The disk of node {node} is out of service.");
         (Stream near, Stream far) = MemoryConnection.CreatePair();
         _ = Task.Run(ServeAsync, CancellationToken.None);
         return near;

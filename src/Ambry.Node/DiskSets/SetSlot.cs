@@ -1,3 +1,4 @@
+using Ambry.Node.Local;
 using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
@@ -6,7 +7,7 @@ namespace Ambry.Node.DiskSets;
 internal sealed class SetSlot(SetFolder folder)
 {
     private volatile RosterEntry? _entry;
-    private volatile SetNode? _open;
+    private volatile LocalNode? _open;
     private volatile string? _fault;
 
     public SetFolder Folder => folder;
@@ -19,7 +20,7 @@ internal sealed class SetSlot(SetFolder folder)
     }
 
     /// <summary>Null unless the node serves.</summary>
-    public SetNode? Open
+    public LocalNode? Open
     {
         get => _open;
         set => _open = value;

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
+using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Ambry.Server;
@@ -8,7 +9,7 @@ using Ambry.Server;
 namespace Ambry.Node.DiskSets;
 
 /// <summary>Opens the nodes of a set and supervises their disks. Dispose closes all nodes at once.</summary>
-internal sealed class SetSupervision(RunningSet set, SetServices services) : IAsyncDisposable
+internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncDisposable
 {
     /// <summary>After this, the process serves without a disk that is still opening.</summary>
     private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(30);
@@ -18,15 +19,21 @@ internal sealed class SetSupervision(RunningSet set, SetServices services) : IAs
 
     private static readonly LoopInterval FilesInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5));
 
-    private readonly DiskSupervisor[] _disks = [.. set.Slots.Select(slot => new DiskSupervisor(set, slot, services))];
+    private readonly DiskSupervisor[] _disks = [.. set.Slots.Select(slot => new DiskSupervisor(set, slot, local))];
 
     /// <exception cref="StartupException">Content is lost, or too few metadata replicas open.</exception>
     public async Task StartAsync(CancellationToken token)
     {
-        NodeContext process = services.Process;
+        NodeContext process = local.Process;
         await Task.WhenAll(_disks.Select(disk => disk.StartAsync(process.Lifetime.Stopping)))
-            .WaitAsync(OpenLimit, process.Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            .WaitAsync(local.OnlyReads ? Timeout.InfiniteTimeSpan : OpenLimit, process.Time, token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         token.ThrowIfCancellationRequested();
+        if (local.OnlyReads)
+        {
+            return;
+        }
+
         if (set.Content.Fault is { } loss)
         {
             throw new StartupException(loss);
@@ -39,7 +46,7 @@ internal sealed class SetSupervision(RunningSet set, SetServices services) : IAs
         }
 
         set.OnStarted();
-        services.Maps.Use((_, stop) => FollowAsync(stop));
+        local.Maps.Use((_, stop) => FollowAsync(stop));
         foreach ((DiskSupervisor disk, SetSlot slot) in _disks.Zip(set.Slots))
         {
             process.Drive($"folder {slot.Folder.Path}", disk.RunOnceAsync, DiskSupervisor.Interval);
@@ -65,7 +72,7 @@ internal sealed class SetSupervision(RunningSet set, SetServices services) : IAs
     /// <summary>The node's own worker repeats and reports a failure.</summary>
     private async ValueTask FollowAsync(CancellationToken token) =>
         await ((Task)Task.WhenAll(set.Nodes.Select(node => Task.Run(() => node.FollowAsync(token).AsTask(), token))))
-            .WaitAsync(FollowLimit, services.Process.Time, token)
+            .WaitAsync(FollowLimit, local.Process.Time, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async ValueTask<int> ShareFilesAsync(CancellationToken token)

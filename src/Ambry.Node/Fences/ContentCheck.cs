@@ -33,7 +33,7 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         }
 
         // Without a fence the order of a first start tells: the replicas exist before the first metadata record.
-        if (fence is null && options.IsDev && metadata is { HadRecords: true, Restored: null }
+        if (fence is null && !options.Plan.HasOwnMap && metadata is { HadRecords: true, Restored: null }
             && !copies.HasReplicas(view))
         {
             AcceptOrThrow($"{options.DataFolder} has a metadata store but no partitions", "Put disk0 back.");

@@ -30,11 +30,8 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
 
     public string Node { get; } = options.Node?.ToString() ?? "-";
 
-    public string FolderOf(string mountPath) =>
-        Path.GetFullPath(options.IsDev ? mountPath.TrimStart('/') : mountPath, options.DataFolder);
-
     public string FolderOf(ReplicaStatus replica) =>
-        Path.Combine(FolderOf(replica.MountPath), PartitionsFolder, replica.Partition.ToString());
+        Path.Combine(options.FolderOf(replica.MountPath), PartitionsFolder, replica.Partition.ToString());
 
     /// <summary>Whether a disk of this node has the folder of a replica.</summary>
     public bool HasReplicas(ClusterView view) => DisksOf(view).Select(disk => Path.Combine(disk, PartitionsFolder))
@@ -57,11 +54,11 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
     {
         byte[] bytes = fence.ToBytes();
         await dataFolder.WriteAtomicAsync(FileName, bytes, CancellationToken.None);
-        await Task.WhenAll(mountPaths.Select(path => WriteSpareAsync(FolderOf(path), bytes)));
+        await Task.WhenAll(mountPaths.Select(path => WriteSpareAsync(options.FolderOf(path), bytes)));
     }
 
     private IEnumerable<string> DisksOf(ClusterView view) => options.Has(NodeRole.Data)
-        ? view.ReplicasOf(options.Node!.Value).Select(replica => FolderOf(replica.MountPath)).Distinct()
+        ? view.ReplicasOf(options.Node!.Value).Select(replica => options.FolderOf(replica.MountPath)).Distinct()
         : [];
 
     private async Task<Fence?> TryReadAsync(FileDisk disk, string name, CancellationToken token)

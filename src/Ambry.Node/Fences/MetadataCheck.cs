@@ -50,7 +50,7 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
         && !options.MetadataStore.Members.SequenceEqual([options.Node!.Value]);
 
     private string Restore =>
-        $"run 'ambry restore {(options.IsDev ? $"--data {options.DataFolder}" : "--config FILE")}'"
+        $"run 'ambry restore {(options.Plan.HasOwnMap ? "--config FILE" : $"--data {options.DataFolder}")}'"
         + ", which finds the newest backup";
 
     private string Rebuild =>

@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Cluster;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
@@ -16,7 +17,7 @@ namespace Ambry.Node.Fences;
 /// Checks a starting node against its <see cref="Fence"/>, and advances the fence once the start has passed. Dispose it
 /// after the metadata store and the storage node, so that it records their final positions. Thread safe.
 /// </summary>
-internal sealed class NodeFence : IProcessFence, IAsyncDisposable
+internal sealed class NodeFence : IAsyncDisposable
 {
     /// <summary>After a crash, a rollback by less goes unnoticed. A write costs two syncs on each disk.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -29,7 +30,7 @@ internal sealed class NodeFence : IProcessFence, IAsyncDisposable
     private readonly ClusterMapStore _maps;
     private readonly FenceCopies _copies;
     private readonly ILogger _logger;
-    private volatile IFencedMetadata? _metadata;
+    private volatile LocalNode? _metadata;
     private volatile StorageNode? _storage;
     private volatile IReadOnlyList<string> _lostKeys;
 
@@ -55,10 +56,6 @@ internal sealed class NodeFence : IProcessFence, IAsyncDisposable
     public MetadataCheck Metadata { get; }
 
     public ContentCheck Content { get; }
-
-    public RestoreMark? Restored => Metadata.Restored;
-
-    public bool HadRecords => Metadata.HadRecords;
 
     public IReadOnlyList<string> LostKeys
     {
@@ -106,7 +103,7 @@ internal sealed class NodeFence : IProcessFence, IAsyncDisposable
     }
 
     /// <summary>Ends the start's checks: writes the fence, and keeps it up to date from now on.</summary>
-    public async Task AdvanceFromAsync(IFencedMetadata metadata, StorageNode? storage, CancellationToken token)
+    public async Task AdvanceFromAsync(LocalNode metadata, StorageNode? storage, CancellationToken token)
     {
         _hasRestoreMark = Metadata.Restored is not null;
         (_storage, _metadata) = (storage, metadata);
@@ -140,14 +137,6 @@ internal sealed class NodeFence : IProcessFence, IAsyncDisposable
         finally
         {
             _gate.Release();
-        }
-    }
-
-    public async Task WaitForMarkAsync(CancellationToken token)
-    {
-        while (Metadata.IsRolledBack)
-        {
-            await Task.Delay(Interval.Pause, _node.Time, token);
         }
     }
 

@@ -2,6 +2,7 @@ using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Backups;
@@ -21,7 +22,7 @@ internal sealed class MetadataMaintenance(
     IBlobRouter router,
     IBlobListing listing,
     SecretSeal seal,
-    IProcessFence fence)
+    LocalNodes local)
 {
     private const double PollSecondsMax = 15;
 
@@ -71,7 +72,7 @@ internal sealed class MetadataMaintenance(
         if (!_hasWaited)
         {
             await metadata.StoreAsync(token);
-            await fence.WaitForMarkAsync(token);
+            await local.WaitForMarkAsync(token);
             _hasWaited = true;
             return 0;
         }
@@ -92,7 +93,7 @@ internal sealed class MetadataMaintenance(
         }
 
         // The first run deletes nothing: another replica that was rolled back needs a moment to mark the store.
-        await fence.WaitForMarkAsync(token);
+        await local.WaitForMarkAsync(token);
         _scan = CreateScan(await metadata.StoreAsync(token));
         await _scan.PrepareAsync(token);
         return 0;

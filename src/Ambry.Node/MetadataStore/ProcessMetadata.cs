@@ -6,6 +6,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -16,7 +17,7 @@ namespace Ambry.Node.MetadataStore;
 /// This process's access to the metadata store: a local store, a Raft member or only a client. The client opens in the
 /// background, because the members may start later than this process. Thread safe once opened.
 /// </summary>
-internal sealed class ProcessMetadata : IFencedMetadata
+internal sealed class ProcessMetadata
 {
     /// <summary>Below the data folder.</summary>
     internal const string Folder = "mapping";
@@ -50,7 +51,7 @@ internal sealed class ProcessMetadata : IFencedMetadata
     public MetadataPlace Place => _settings.Place;
 
     /// <summary>Null unless this process is a Raft member. The members of a disk set belong to its nodes.</summary>
-    public MetadataNode? Member { get; private set; }
+    public MetadataNode? Member => _setup.Local?.LastingMember;
 
     /// <summary>See <see cref="MetadataNode.MembershipIndex"/>; 0 without a <see cref="Member"/>.</summary>
     public long MembershipIndex => Member?.MembershipIndex ?? 0;
@@ -71,7 +72,7 @@ internal sealed class ProcessMetadata : IFencedMetadata
         {
             if (Member is { IsReady: false })
             {
-                return _setup.Check?.Fault
+                return _setup.Local?.MemberFault
                     ?? "this member of the metadata store has shards without a leader, or waits to be added; see "
                     + "'ambryctl mapping status'";
             }
@@ -86,29 +87,21 @@ internal sealed class ProcessMetadata : IFencedMetadata
         }
     }
 
-    private IReadOnlyList<MetadataNode> Members => _setup.Local?.Members ?? (Member is null ? [] : [Member]);
+    private IReadOnlyList<MetadataNode> Members => _setup.Local?.Members ?? [];
 
     /// <summary>Subscribes a component to the settings with a prefix. Call before <see cref="Drive"/>.</summary>
     public void Follow(string prefix, SettingsRefresh refresh) =>
         _followers.Add((prefix, refresh));
 
-    /// <summary>Opens the locally stored metadata. A Raft member then starts serving its peers.</summary>
-    public async ValueTask OpenOwnAsync(
-        ComponentLifetime lifetime, IDisk disk, DataNodeId? self, CancellationToken token)
+    /// <summary>Opens the unreplicated store of <see cref="MetadataPlace.Local"/>.</summary>
+    /// <param name="check">Null opens the folder as it is.</param>
+    public async ValueTask<LocalMetadataStore> OpenOwnAsync(
+        ComponentLifetime lifetime, IDisk disk, MetadataCheck? check, CancellationToken token)
     {
-        switch (_settings.Place)
-        {
-            case MetadataPlace.Local:
-                _local = lifetime.Own(await LocalMetadataStore.OpenAsync(
-                    disk, Folder, ToOptions(_setup.Check), _setup.Time, _setup.Logs, token));
-                _opened.SetResult(_local);
-                break;
-            case MetadataPlace.Member:
-                Member = lifetime.Own(await MetadataNode.OpenAsync(ToMember(disk, self!.Value, _setup.Check), token));
-                break;
-            default:
-                break;
-        }
+        _local = lifetime.Own(
+            await LocalMetadataStore.OpenAsync(disk, Folder, ToOptions(check), _setup.Time, _setup.Logs, token));
+        _opened.SetResult(_local);
+        return _local;
     }
 
     /// <summary>Starts connecting to the metadata store and following its settings.</summary>
@@ -209,7 +202,7 @@ internal sealed class ProcessMetadata : IFencedMetadata
         Ids = _setup.Ids,
         Time = _setup.Time,
         Logs = _setup.Logs,
-        Options = ToOptions(_setup.Check),
+        Options = ToOptions(check: null),
         Self = Member?.Self,
         Local = Member,
         OpenTimeout = OpenLimit,
@@ -235,11 +228,8 @@ internal sealed record ProcessMetadataSetup(
     ILoggerFactory Logs,
     IMeterFactory? Meters)
 {
-    /// <summary>Null opens the folder as it is.</summary>
-    public MetadataCheck? Check { get; init; }
-
-    /// <summary>Null without a disk set.</summary>
-    public ILocalMembers? Local { get; init; }
+    /// <summary>The nodes that hold the Raft members.</summary>
+    public LocalNodes? Local { get; init; }
 
     public WorkerRegistry Workers { get; init; } = new(Time);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Ambry.Configuration;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Server;
 
 namespace Ambry.Node.Peers;
 
@@ -51,23 +52,19 @@ internal sealed class NodeNetwork
         await PeerIdentity.OpenAsync(
             node.Options, node.Lifetime, node.Time, node.Logs.CreateLogger("Ambry.Host.Peers"), token));
 
-    /// <summary>Starts serving peers, if the node has an address for them.</summary>
+    /// <summary>Serves a local node's peers until it closes, if it has an address for them.</summary>
     /// <exception cref="StartupException">The address cannot be used.</exception>
-    public void Listen(IPeerService? blobs, IMetadataService? metadata, Func<int> nodeCount, int disks)
+    public void Listen(NodeContext owner, StorageNode? blobs, IMetadataService? metadata, Func<int> nodeCount)
     {
-        if (_node.Options.PeerListen is { } listen)
+        if (owner.Options is { Plan.HasSet: true, S3.Listen.Host: var host, Node.Port: var port })
         {
-            Listen(_node, listen, blobs, metadata, nodeCount, _node.Memory with { Disks = disks });
+            // Each disk has a listener, so each gets the limits of a small machine.
+            Listen(owner, new(host, port), blobs, metadata, nodeCount, new MemoryBudget(_node.Memory.HeapBytes));
         }
-    }
-
-    /// <summary>Serves the peers of one disk of a set at the S3 listener's host, until that disk closes.</summary>
-    /// <exception cref="StartupException">The address cannot be used.</exception>
-    public void ListenFor(NodeContext disk, IPeerService blobs, IMetadataService metadata, Func<int> nodeCount)
-    {
-        // Each disk has a listener, so each gets the limits of a small machine.
-        var listen = new ListenAddress(disk.Options.S3!.Listen.Host, disk.Options.Node!.Value.Port);
-        Listen(disk, listen, blobs, metadata, nodeCount, new MemoryBudget(_node.Memory.HeapBytes));
+        else if (owner.Options.PeerListen is { } listen)
+        {
+            Listen(owner, listen, blobs, metadata, nodeCount, _node.Memory with { Disks = blobs?.Disks.Count ?? 0 });
+        }
     }
 
     public ValueTask<PeerReport> GetReportAsync(DataNodeId node, bool hasDetails, CancellationToken token) =>

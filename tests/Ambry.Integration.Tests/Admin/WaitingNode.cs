@@ -1,17 +1,25 @@
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
+using Ambry.Feed;
 using Ambry.Gateway;
+using Ambry.Gateway.Scanning;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Secrets;
+using Ambry.Import;
 using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
+using Ambry.Node.Inventory;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
+using Ambry.Router;
 using Ambry.Server;
+using Ambry.Sites;
 
 namespace Ambry.Integration.Tests.Admin;
 
@@ -22,7 +30,7 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
 
     public SharedClusterMap? SharedMap => null;
 
-    public IProcessFence Fence => throw new NotSupportedException();
+    public LocalNodes Local => throw new NotSupportedException();
 
     public ProcessMetadata MetadataStore => metadata;
 
@@ -34,7 +42,25 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
 
     public WorkerRegistry Workers => throw new NotSupportedException();
 
-    public StorageNode? Storage => null;
+    public IReadOnlyList<StorageNode> StorageNodes => [];
+
+    public IReadOnlyList<FolderReport> Folders => [];
+
+    public IReadOnlyList<string> DiskSetWarnings => [];
+
+    public BlobRouter? Router => null;
+
+    public AccessFollower? Access => null;
+
+    public Scanners? Scanners => null;
+
+    public InventoryWorker? Inventories => null;
+
+    public ImportServices? Imports => null;
+
+    public TargetHost? Targets => null;
+
+    public SiteNode? Sites => null;
 
     public MetadataMaintenance? Maintenance => null;
 

@@ -66,7 +66,9 @@ public sealed partial class AmbryClientTests
             Tls = new SecretCertificates(secrets).ToTls(),
         };
         await using var listener = new PeerListener(
-            secure, cluster.Nodes[0].Node.Storage!, new NetworkServices(TimeProvider.System, NullLogger.Instance));
+            secure,
+            cluster.Nodes[0].Node.StorageNodes[0],
+            new NetworkServices(TimeProvider.System, NullLogger.Instance));
         listener.Start();
         AmbryClientOptions options = cluster.Options();
         (options.Nodes[0], options.UseTlsFromSecret) = (listener.LocalEndPoint.ToString(), true);

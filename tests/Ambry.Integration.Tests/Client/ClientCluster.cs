@@ -33,7 +33,8 @@ public sealed class ClientCluster : IAsyncLifetime
     internal ClusterView View => Nodes[0].Node.Maps.Live.Current;
 
     internal IBlobListing Listing => new ClusterBlobListing(
-        Nodes[0].Node.Maps.Live, new InProcessPeerClient(id => Running.Single(one => one.Storage!.Id == id).Storage));
+        Nodes[0].Node.Maps.Live, new InProcessPeerClient(id =>
+        Running.Single(one => one.Storage!.Id == id).StorageNodes.FirstOrDefault()));
 
     private IEnumerable<ServerNode> Running => Nodes.Select(node => node.Node).Where(node => node is not null);
 
@@ -86,7 +87,7 @@ public sealed class ClientCluster : IAsyncLifetime
         }
 
         await UntilAsync(
-            () => Running.All(node => node.Storage!.Replicas.Count(one => one.IsInSync) == next.Partitions.Count),
+            () => Running.All(node => node.StorageNodes[0].Replicas.Count(r => r.IsInSync) == next.Partitions.Count),
             "the replicas are not in sync");
     }
 

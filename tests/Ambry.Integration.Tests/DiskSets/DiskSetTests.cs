@@ -125,8 +125,8 @@ public sealed class DiskSetTests : IAsyncLifetime
         () => Set.Nodes.Count == disks
             && Set.Roster is { Members.Count: 3, Joining: [] }
             && Set.Roster.Members.All(member => Set.Find(member) is { Fence.Metadata.IsRejoining: false })
-            && Set.Nodes.SelectMany(node => node.Storage.Replicas).All(replica => replica.IsInSync)
-            && Set.Nodes.SelectMany(node => node.Storage.Replication!.Lags).All(lag => lag.LagBytes == 0),
+            && Set.Nodes.SelectMany(node => node.Storage!.Replicas).All(replica => replica.IsInSync)
+            && Set.Nodes.SelectMany(node => node.Storage!.Replication!.Lags).All(lag => lag.LagBytes == 0),
         "the set does not become whole");
 
     /// <summary>One replicated and one coded object, both of which need the key ring.</summary>

@@ -100,7 +100,7 @@ public sealed class EveryKeyTests : IDisposable
         const string Cause = "applies only to a process of a cluster";
         var mode = Enum.Parse<ServerMode>(name);
         string usual = (await ReadAsync(mode, null, SettingsLayer.Default)).Options.ShouldNotBeNull();
-        foreach (SettingsKey key in ServerSettings.All.Where(ServerSettings.IsClusterOnly))
+        foreach (SettingsKey key in ServerSettings.All.Where(key => !NodePlan.OneDisk.Takes(key)))
         {
             var file = await ReadAsync(mode, key, SettingsLayer.File);
             var variable = await ReadAsync(mode, key, SettingsLayer.Variable);
@@ -114,7 +114,7 @@ public sealed class EveryKeyTests : IDisposable
     }
 
     private static bool Applies(SettingsKey key, ServerMode mode) =>
-        mode == ServerMode.Cluster || !ServerSettings.IsClusterOnly(key);
+        mode == ServerMode.Cluster || NodePlan.OneDisk.Takes(key);
 
     private static JsonNode SampleOf(SettingsKey key) => Samples[key.Name]?.DeepClone() ?? key.Type switch
     {

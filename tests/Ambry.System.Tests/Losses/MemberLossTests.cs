@@ -100,7 +100,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
         older.PutBack("disk0/partitions/0/index");
         await Victim.OpenAsync();
 
-        Victim.Node.Storage!.Replicas.Single().IsInSync.ShouldBeFalse();
+        Victim.Node.StorageNodes[0].Replicas.Single().IsInSync.ShouldBeFalse();
         await Victim.StopAsync();
         await Task.WhenAll(_nodes.Select(node => node.StartAsync()));
         await ShouldHaveEverythingAsync();
@@ -178,7 +178,7 @@ public sealed class MemberLossTests(ITestOutputHelper output) : IAsyncLifetime
 
     private static async Task<BlobId[]> ListIntactBlobsAsync(TestNode node)
     {
-        BlobPage page = await node.Node.Storage!.ListBlobsAsync(
+        BlobPage page = await node.Node.StorageNodes[0].ListBlobsAsync(
             new PartitionId(0), after: 0, StorageNode.MaxPageRecords, verifyContent: true, default);
         return [.. page.Records.Where(record => record.Content == PeerError.None).Select(record => record.Entry.Id)];
     }

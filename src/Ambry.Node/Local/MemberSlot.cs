@@ -1,6 +1,6 @@
 using Ambry.Metadata.Raft;
 
-namespace Ambry.Node.DiskSets;
+namespace Ambry.Node.Local;
 
 /// <summary>Opens a node's Raft member at most once, and closes it. Thread safe; guarded by <c>_gate</c>.</summary>
 /// <param name="closing">Must be cancelled before <see cref="DisposeAsync"/>.</param>

@@ -1,7 +1,7 @@
 using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Host.Components;
+namespace Ambry.Node.Local;
 
 /// <summary>Checks the open file limit against the process's needs.</summary>
 internal static class OpenFileLimit

@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Node.Fences;
+using Ambry.Node.Workers;
+using Ambry.Protocol;
+using Ambry.Server;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Node.Local;
+
+/// <summary>
+/// Opens the stores of a local node and keeps them in step with the cluster map. Thread safe once opened;
+/// <c>_following</c> orders the changes of the map.
+/// </summary>
+internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncDisposable
+{
+    /// <summary>Shorter than on a node of its own, because an idle member notices no fault of its disk.</summary>
+    private static readonly TimeSpan SetProbeInterval = TimeSpan.FromSeconds(10);
+
+    private readonly SemaphoreSlim _following = new(1, 1);
+    private readonly ServerOptions _options = node.Options;
+    private readonly CancellationToken _closing = node.Lifetime.Stopping;
+    private ImmutableArray<FileDisk> _disks = [];
+    private MountRegister? _mounts;
+    private StorageLoops? _loops;
+    private ClusterView? _followed;
+    private bool _hasFailedToApply;
+
+    /// <summary>Null until it has opened.</summary>
+    public StorageNode? Node { get; private set; }
+
+    /// <summary>Every disk that was opened, the newest last.</summary>
+    public ImmutableArray<FileDisk> Disks => _disks;
+
+    /// <summary>The node only answers requests until <see cref="FollowAsync"/> starts its workers.</summary>
+    public async Task<StorageNode> OpenAsync(
+        FileDisk folder, ClusterView view, ReplicaPositions positions, CancellationToken token)
+    {
+        _mounts = _options.Plan.HasOwnMap ? await MountRegister.OpenAsync(folder, node.Ids, token) : null;
+        ILogger logger = node.Logs.CreateLogger<StorageNode>();
+        var setup = new StorageNodeSetup(
+            view, _options.Node!.Value, ToOptions(folder, view), node.Ids, node.Time, logger)
+        {
+            MountPrefix = _options.Plan.HasSet ? _options.DataFolder : "",
+            ReplicationMetrics = local.ReplicationMetrics,
+            Meters = node.Meters,
+            Pool = node.Content,
+            Mounts = _mounts,
+            Positions = positions,
+            Replication = local.Pulls,
+            ReplicationOptions = _options.Replication,
+        };
+        Node = node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));
+        _loops = new StorageLoops(Node, node.Lifetime.Workers, node.Time, node.WorkerLog, _closing);
+        node.Lifetime.Own(this);
+        return Node;
+    }
+
+    /// <summary>Applies the newest cluster map. Returns 1 if it was new to this node.</summary>
+    public async ValueTask<int> FollowAsync(NodeFence fence, CancellationToken token)
+    {
+        await _following.WaitAsync(token);
+        try
+        {
+            ClusterView view = local.Maps.Live.Current;
+            if (Node is null || view == _followed || _closing.IsCancellationRequested)
+            {
+                return 0;
+            }
+
+            await ApplyAsync(Node, view, fence);
+            _followed = view;
+            return 1;
+        }
+        finally
+        {
+            _following.Release();
+        }
+    }
+
+    /// <summary>Stops the workers, after a change of the map that is under way.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _following.WaitAsync(CancellationToken.None);
+        _following.Release();
+        await _loops!.DisposeAsync();
+    }
+
+    private async Task ApplyAsync(StorageNode storage, ClusterView view, NodeFence fence)
+    {
+        try
+        {
+            if (view != storage.View || _hasFailedToApply)
+            {
+                _hasFailedToApply = true;
+                await storage.ApplyAsync(view, CancellationToken.None);
+                _hasFailedToApply = false;
+                await fence.AdvanceAsync();
+            }
+
+            if (_mounts is not null)
+            {
+                await _mounts.NoteAsync(MountPathsOf(view), OpenDisk, CancellationToken.None);
+            }
+        }
+        finally
+        {
+            await _loops!.FollowAsync();
+        }
+    }
+
+    private StorageNodeOptions ToOptions(FileDisk folder, ClusterView view)
+    {
+        var options = new StorageNodeOptions
+        {
+            DurabilityMode = _options.Durability,
+            SegmentBytesMax = _options.SegmentBytes,
+            ReserveSpace = _options.ReserveSpace,
+            Maintenance = _options.Storage.ToMaintenance(),
+            Disks = new DiskHealthOptions { CapacityIsUpperBound = !_options.Plan.HasOwnMap },
+        };
+        if (!_options.Plan.HasSet)
+        {
+            int disks = view.ReplicasOf(_options.Node!.Value).DistinctBy(replica => replica.MountPath).Count();
+            return options.Multiply((node.Memory with { Disks = disks }).Growth);
+        }
+
+        options.SegmentBytesMax = Math.Min(_options.SegmentBytes, DiskSetLayout.SegmentBytesFor(folder.TotalBytes));
+        options.Disks.ProbeInterval = SetProbeInterval;
+        return options;
+    }
+
+    /// <summary>An operator's absolute path must exist: creating it would hide a missing mount.</summary>
+    private IDisk OpenDisk(string mountPath)
+    {
+        string path = _options.FolderOf(mountPath);
+        bool isMount = _options.Plan.HasOwnMap && Path.IsPathRooted(mountPath);
+        if ((isMount || local.OnlyReads) && !Directory.Exists(path))
+        {
+            throw new DirectoryNotFoundException(
+                $"{path} is missing{(isMount ? ": a disk has to be mounted there" : "")}.");
+        }
+
+        var disk = new FileDisk(path, MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads));
+        ImmutableInterlocked.Update(ref _disks, disks => disks.Add(disk));
+        return local.Layer(disk);
+    }
+
+    /// <summary>The mount paths that must exist on this node, with or without replicas.</summary>
+    private IEnumerable<string> MountPathsOf(ClusterView view) => view.Layout.HardwareLayout.Datacenters
+        .SelectMany(dc => dc.DataNodes)
+        .Where(listed => new DataNodeId(listed.Hostname, listed.Port) == _options.Node)
+        .SelectMany(listed => listed.Disks)
+        .Select(disk => disk.MountPath)
+        .Where(Path.IsPathRooted);
+}
