@@ -33,8 +33,8 @@ public sealed class ClientCluster : IAsyncLifetime
     internal ClusterView View => Nodes[0].Node.Maps.Live.Current;
 
     internal IBlobListing Listing => new ClusterBlobListing(
-        Nodes[0].Node.Maps.Live, new InProcessPeerClient(id =>
-        Running.Single(one => one.Storage!.Id == id).StorageNodes.FirstOrDefault()));
+        Nodes[0].Node.Maps.Live,
+        new InProcessPeerClient(id => Running.SelectMany(one => one.StorageNodes).Single(one => one.Id == id)));
 
     private IEnumerable<ServerNode> Running => Nodes.Select(node => node.Node).Where(node => node is not null);
 
