@@ -14,6 +14,7 @@ internal static class ClusterConditions
     public static NodeCondition Of(NodeStatus status, Func<uint, IReadOnlyList<DataNodeId>> awaitedBy) =>
         new(status.Node, status.MapVersion, [.. status.Replicas.Select(replica => Of(replica, awaitedBy))])
         {
+            Release = 1,
             FreeBytes = status.Disks.Count > 0 && status.Disks.All(disk => disk.State is "healthy" or "full")
                 ? status.Disks.Max(disk => disk.State == "full" ? 0 : disk.FreeBytes)
                 : null,

@@ -47,6 +47,9 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
 {
     /// <summary>The free space of its disks; null if one has failed or refuses writes.</summary>
     public long? FreeBytes { get; init; }
+
+    /// <summary>1 from the release on in which copies and metadata replicas follow the parity; 0 before.</summary>
+    public int Release { get; init; }
 }
 
 /// <param name="InSync">Whether it serves, has caught up with its peers and has no gaps.</param>
