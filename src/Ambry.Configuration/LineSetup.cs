@@ -3,11 +3,6 @@ namespace Ambry.Configuration;
 /// <summary>Turns the URLs of the command line into the options of this machine. Changes nothing on disk.</summary>
 internal static class LineSetup
 {
-    /// <summary>A container's own name may take a moment to resolve.</summary>
-    private const int ResolveAttempts = 20;
-
-    private static readonly TimeSpan ResolvePause = TimeSpan.FromSeconds(1);
-
     /// <summary>Call it once the S3 listener, its certificate and the root keys are set.</summary>
     /// <exception cref="StartupException">The URLs make no cluster, or this process cannot be in it.</exception>
     public static async Task<LineOptions> ReadAsync(SettingsReader settings, string[] urls, CancellationToken token)
@@ -28,24 +23,8 @@ internal static class LineSetup
                 "a cluster needs the same root keys on every machine: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD.");
         }
 
-        LineMachine self = await FindSelfAsync(line, listen, token);
+        LineMachine self = await OwnMachine.OfSystem.AwaitAsync(line, listen, TimeProvider.System, token);
         await MinioFolder.CheckAsync(self.Folders);
         return new LineOptions(line, self);
-    }
-
-    private static async Task<LineMachine> FindSelfAsync(
-        ClusterLine line, ListenAddress listen, CancellationToken token)
-    {
-        for (int attempt = 1; ; attempt++)
-        {
-            (LineMachine? self, string[] unresolved) = await OwnMachine.OfSystem.FindAsync(line, listen, token);
-            if (self is not null || attempt == ResolveAttempts)
-            {
-                return self ?? throw new StartupException(
-                    $"no URL is this machine, and these hosts do not resolve: {string.Join(", ", unresolved)}.");
-            }
-
-            await Task.Delay(ResolvePause, TimeProvider.System, token);
-        }
     }
 }

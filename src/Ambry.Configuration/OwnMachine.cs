@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.NetworkInformation;
 
@@ -15,12 +16,54 @@ internal sealed class OwnMachine(
     /// <summary>A name server that is down must not delay a machine whose own name is in the hosts file.</summary>
     private static readonly TimeSpan ResolveLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>A container's name may take a moment to resolve, and Kubernetes caches an old one for 30 s.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
     public static OwnMachine OfSystem { get; } = new(ResolveAsync, IsLocal);
 
-    /// <returns>The machine, or else the hosts that must resolve before it can be found.</returns>
+    /// <summary>Asks again while the names do not single out a machine. A slow look-up serves a later try.</summary>
+    /// <exception cref="StartupException">No URL is this process, or several are.</exception>
+    public async Task<LineMachine> AwaitAsync(
+        ClusterLine line, ListenAddress listen, TimeProvider time, CancellationToken token)
+    {
+        long started = time.GetTimestamp();
+        var running = new ConcurrentDictionary<string, Task<IPAddress[]>>();
+        var patient = new OwnMachine(AskAsync, isLocal);
+        while (true)
+        {
+            bool isLast = time.GetElapsedTime(started) >= Patience;
+            (LineMachine? self, string[] unresolved) = await patient.FindAsync(line, listen, isLast, token);
+            if (self is not null || isLast)
+            {
+                return self ?? throw new StartupException(
+                    $"no URL is this machine, and these hosts do not resolve: {string.Join(", ", unresolved)}.");
+            }
+
+            await Task.Delay(Pause, time, token);
+        }
+
+        async Task<IPAddress[]> AskAsync(string host, CancellationToken cancel)
+        {
+            try
+            {
+                IPAddress[] found = await running.GetOrAdd(host, resolve, cancel).WaitAsync(ResolveLimit, time, cancel);
+                running.TryRemove(host, out _);
+                return found;
+            }
+            catch (TimeoutException)
+            {
+                return [];
+            }
+        }
+    }
+
+    /// <param name="isLast">If false, names that lead to no machine or to several may be outdated in a cache.</param>
+    /// <returns>The machine, or else the hosts that do not resolve.</returns>
     /// <exception cref="StartupException">No URL can be this process, or several can.</exception>
     public async Task<(LineMachine? Self, string[] Unresolved)> FindAsync(
-        ClusterLine line, ListenAddress listen, CancellationToken token)
+        ClusterLine line, ListenAddress listen, bool isLast, CancellationToken token)
     {
         (LineMachine Machine, IPAddress[] Addresses)[] hosts = await Task.WhenAll(line.Machines
             .Where(machine => machine.Port == listen.Port)
@@ -34,9 +77,12 @@ internal sealed class OwnMachine(
         }
 
         string[] unresolved = [.. hosts.Where(host => host.Addresses is []).Select(host => host.Machine.Host)];
+        bool mayChange = !isLast && (local is [] ? hosts : local).Any(
+            host => !IPAddress.TryParse(host.Machine.Host, out _) && !host.Addresses.Any(IPAddress.IsLoopback));
         return local switch
         {
             [var only] => (only.Machine, []),
+            _ when mayChange => (null, unresolved),
             [] when unresolved.Length > 0 => (null, unresolved),
             [] => throw new StartupException(
                 $"none of the URLs is this process, which listens at {listen.Host}:{listen.Port}. One needs that port "
@@ -53,9 +99,9 @@ internal sealed class OwnMachine(
         {
             return IPAddress.TryParse(host, out IPAddress? literal)
                 ? [literal]
-                : await Dns.GetHostAddressesAsync(host, token).WaitAsync(ResolveLimit, TimeProvider.System, token);
+                : await Dns.GetHostAddressesAsync(host, token);
         }
-        catch (Exception fault) when (fault is System.ComponentModel.Win32Exception or TimeoutException)
+        catch (System.ComponentModel.Win32Exception)
         {
             // Containers get their names when they start. The caller reports the host and asks again.
             return [];

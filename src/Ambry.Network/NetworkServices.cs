@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Network;
@@ -10,4 +11,7 @@ public sealed record NetworkServices(TimeProvider Time, ILogger Logger, NetworkM
 {
     /// <summary>The pool for received content.</summary>
     public MemoryPool<byte> Pool { get; init; } = MemoryPool<byte>.Shared;
+
+    /// <summary>Looks up a host name, or throws a <see cref="System.Net.Sockets.SocketException"/>.</summary>
+    public Func<string, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
 }

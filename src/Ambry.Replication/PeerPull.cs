@@ -10,6 +10,7 @@ namespace Ambry.Replication;
 internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
 {
     private readonly Lock _gate = new();
+    private readonly PendingRecords _pending = new();
     private volatile Replica _peer = peer;
     private FindToken? _target;
     private TimeSpan _notBefore;
@@ -111,6 +112,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
             _isSettled = !answer.IsCatchingUp;
             _lastContact = wallClock;
             _peerLastLsn = answer.LastLsn;
+            _pending.OnReported(end, Progress.Current, now);
             _lagBytes = answer.LagBytes + answer.Entries.Sum(entry => (long)entry.SizeBytes);
             if (answer.Entries.Count > 0 || answer.LastLsn > answer.Next.Lsn)
             {
@@ -141,6 +143,16 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         lock (_gate)
         {
             _failures = 0;
+        }
+    }
+
+    /// <summary>A round has ended before the next record, which was written at about the given time.</summary>
+    public void OnLeft(TimeSpan writtenAt)
+    {
+        lock (_gate)
+        {
+            FindToken applied = Progress.Current;
+            _pending.OnLeft(applied with { Lsn = applied.Lsn + 1 }, writtenAt);
         }
     }
 
@@ -257,7 +269,10 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
                 lastContact,
                 _lastError,
                 gaps,
-                isPaused);
+                isPaused)
+            {
+                Staleness = _pending.AgeOfOldest(Progress.Current, now),
+            };
         }
     }
 }

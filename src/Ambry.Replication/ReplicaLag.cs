@@ -24,4 +24,11 @@ public sealed record ReplicaLag(
     DateTimeOffset? LastContact,
     PeerError LastError,
     int CorruptItems,
-    bool IsPaused);
+    bool IsPaused)
+{
+    /// <summary>
+    /// The age of the oldest record that the peer has reported and this replica has not applied; zero if there is none.
+    /// Unlike <see cref="LagSeconds"/>, it stays small under steady writes.
+    /// </summary>
+    public TimeSpan Staleness { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -17,6 +18,8 @@ internal sealed class PeerDialer
     private readonly NetworkServices _services;
     private readonly TimeSpan _connectTimeout;
     private readonly FrozenDictionary<DataNodeId, DataNodeId> _routes;
+    private readonly Func<DataNodeId, DataNodeId>? _locate;
+    private readonly ConcurrentDictionary<string, HostAddresses> _hosts = new();
     private readonly TlsCredentials? _tls;
     private readonly PeerSecrets? _secrets;
 
@@ -28,6 +31,7 @@ internal sealed class PeerDialer
         _services = services;
         _connectTimeout = options.ConnectTimeout;
         _routes = options.Routes.ToFrozenDictionary(route => route.To, route => route.Via);
+        _locate = options.Locate;
         _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, reports: true);
         _secrets = options.Secrets;
     }
@@ -105,15 +109,15 @@ internal sealed class PeerDialer
 
     private async Task<DialledPeer> OpenAsync(DataNodeId node)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        // A route leads to a host under its own name. A located host has a new name, also in its certificate.
+        DataNodeId named = _locate is null || _routes.ContainsKey(node) ? node : _locate(node);
+        Socket socket = await ConnectAsync(_routes.GetValueOrDefault(node, named)).ConfigureAwait(false);
         try
         {
-            SocketSettings.Apply(socket);
-            await ConnectAsync(socket, _routes.GetValueOrDefault(node, node)).ConfigureAwait(false);
             Stream stream = new NetworkStream(socket, ownsSocket: true);
             if (_tls is not null)
             {
-                stream = await HandshakeAsync(stream, node.Host).ConfigureAwait(false);
+                stream = await HandshakeAsync(stream, named.Host).ConfigureAwait(false);
             }
 
             return new DialledPeer(stream, socket);
@@ -169,10 +173,30 @@ internal sealed class PeerDialer
         }
     }
 
-    private async Task ConnectAsync(Socket socket, DataNodeId address)
+    /// <summary>Tries the host's addresses in turn. Each has the whole connect timeout.</summary>
+    private async Task<Socket> ConnectAsync(DataNodeId address)
     {
-        using var limit = new CancellationTokenSource(_connectTimeout, _services.Time);
-        await socket.ConnectAsync(address.Host, address.Port, limit.Token).ConfigureAwait(false);
+        IPAddress[] found = await _hosts.GetOrAdd(address.Host, host => new HostAddresses(host, _services))
+            .FindAsync().ConfigureAwait(false);
+        for (int i = 0; ; i++)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                SocketSettings.Apply(socket);
+                using var limit = new CancellationTokenSource(_connectTimeout, _services.Time);
+                await socket.ConnectAsync(found[i], address.Port, limit.Token).ConfigureAwait(false);
+                return socket;
+            }
+            catch
+            {
+                socket.Dispose();
+                if (i == found.Length - 1)
+                {
+                    throw;
+                }
+            }
+        }
     }
 
     private async Task<Stream> HandshakeAsync(Stream stream, string host)

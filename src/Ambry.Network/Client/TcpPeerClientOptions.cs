@@ -17,6 +17,11 @@ public sealed record TcpPeerClientOptions
     /// <summary>Nodes that are dialled at another address than the cluster map gives.</summary>
     public IReadOnlyList<PeerRoute> Routes { get; init; } = [];
 
+    /// <summary>
+    /// Returns the current address of a node that <see cref="Routes"/> does not list. Every dial calls it.
+    /// </summary>
+    public Func<DataNodeId, DataNodeId>? Locate { get; init; }
+
     /// <summary>Connections to a peer for small requests and answers, which large ones must not hold up.</summary>
     public int SmallConnections { get; init; } = 2;
 

@@ -98,7 +98,7 @@ public sealed class ClusterLineTests
     private static Task<(LineMachine?, string[])> FindAsync(string hosts, string address)
     {
         ListenAddress.TryParse(address, out ListenAddress? listen, out _).ShouldBeTrue();
-        return Finder.FindAsync(
-            ClusterLine.Parse([.. hosts.Split(' ').Select(host => $"http://{host}/d")], listen!.Port), listen, default);
+        var line = ClusterLine.Parse([.. hosts.Split(' ').Select(host => $"http://{host}/d")], listen!.Port);
+        return Finder.FindAsync(line, listen, isLast: false, default);
     }
 }
