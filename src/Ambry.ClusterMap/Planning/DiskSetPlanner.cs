@@ -8,6 +8,11 @@ internal static class DiskSetPlanner
     /// <summary>More would take too much of the disks' bandwidth from the clients.</summary>
     private const int MovesAtOnce = 4;
 
+    /// <summary>Whether no node that answers runs a release that knows only three copies and five members.</summary>
+    public static bool IsUpgraded(ClusterLayout layout, ClusterCondition condition) =>
+        layout.HardwareLayout.Datacenters[0].DataNodes
+            .All(node => condition.Find(ClusterPlanner.IdOf(node)) is not { Release: < 1 });
+
     /// <summary>Adds partitions where room runs out, and seals those on a full disk if others stay open.</summary>
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {

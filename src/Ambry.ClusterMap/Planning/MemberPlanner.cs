@@ -4,13 +4,22 @@ namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
 /// Chooses the next change of the metadata store's members. Pure and deterministic. A successor joins before a replaced
-/// node leaves. A disk set on three or more machines keeps one member on each of three, or of five from five on.
+/// node leaves. A disk set with parity M keeps 2M + 1 members, or as many as its disks and machines make useful.
 /// </summary>
 public static class MemberPlanner
 {
+    private const int MembersMin = 3;
+
+    /// <summary>Room for the log's segments and the first tables. A small disk needs a share of its size.</summary>
+    private const long RoomBytesMax = 1L << 30;
+
+    /// <summary>The members of a new disk set.</summary>
+    public static IReadOnlyList<DataNodeId> First(ClusterLayout layout) =>
+        Choose(layout, Staying(layout).Select(ClusterPlanner.IdOf), layout.HardwareLayout.DiskSet!.Parity);
+
     /// <summary>Whether <see cref="Next"/> can return a change.</summary>
     public static bool HasWork(ClusterLayout layout) =>
-        IsSpread(layout) || ReplacementPlanner.InProgress(layout).Count > 0;
+        IsSet(layout) || ReplacementPlanner.InProgress(layout).Count > 0;
 
     /// <summary>Returns null if the members are as they should be, or no candidate answers.</summary>
     /// <param name="groups">One for each shard. An interrupted change leaves them with different members.</param>
@@ -18,13 +27,12 @@ public static class MemberPlanner
         ClusterLayout layout, ClusterCondition condition, IReadOnlyList<VotingGroup> groups)
     {
         DataNodeId[] members = [.. groups.SelectMany(group => group.Members).Distinct()];
-        bool isSpread = IsSpread(layout);
         if (groups.Count == 0 || groups.Any(group => group.Members.Count == 0))
         {
             return null;
         }
 
-        return isSpread ? Spread(layout, condition, members, IsComplete) : ReplacementPlanner.InProgress(layout)
+        return IsSet(layout) ? NextOfSet(layout, condition, groups) : ReplacementPlanner.InProgress(layout)
             .Where(old => members.Contains(ClusterPlanner.IdOf(old)))
             .Select(old => IsComplete(old.ReplacedBy!.Value)
                 ? new MemberChange(ClusterPlanner.IdOf(old), Joins: false)
@@ -40,39 +48,101 @@ public static class MemberPlanner
     {
         // A repeated request finds its successor among the members.
         HashSet<DataNodeId> taken = [.. members];
-        return IsSpread(layout) ? null : successorOf
+        return IsSet(layout) ? null : successorOf
             .Where(pair => members.Contains(pair.Key)
                 && ClusterPlanner.FindNode(layout, pair.Key)?.ReplacedBy != pair.Value && !taken.Add(pair.Value))
             .Select(pair => $"node {pair.Value}: cannot hold a second metadata replica, that of {pair.Key}")
             .FirstOrDefault();
     }
 
-    private static bool IsSpread(ClusterLayout layout) =>
-        layout.HardwareLayout.DiskSet is not null && new NodeDomains(layout).SpansMachines;
+    private static bool IsSet(ClusterLayout layout) => layout.HardwareLayout.DiskSet is not null;
 
-    private static MemberChange? Spread(
-        ClusterLayout layout, ClusterCondition condition, DataNodeId[] members, Func<DataNodeId, bool> isComplete)
+    private static IEnumerable<DataNodeLayout> Staying(ClusterLayout layout) =>
+        layout.HardwareLayout.Datacenters[0].DataNodes.Where(node => node.TakesReplicas);
+
+    /// <summary>Takes an odd number from the machines in turn, so that none of them has a majority.</summary>
+    /// <param name="candidates">The preferred ones first.</param>
+    private static DataNodeId[] Choose(ClusterLayout layout, IEnumerable<DataNodeId> candidates, int parity)
     {
         var domains = new NodeDomains(layout);
-        IReadOnlyList<DataNodeLayout> nodes = layout.HardwareLayout.Datacenters[0].DataNodes;
-        HashSet<DataNodeId?> successors = [.. nodes.Select(node => node.ReplacedBy)];
-
-        // Each machine's choice: its present member, else its first node.
-        DataNodeId[] choices = [.. nodes.Where(node => node.TakesReplicas).Select(ClusterPlanner.IdOf)
-            .GroupBy(domains.MachineOf)
-            .OrderBy(machine => !machine.Any(members.Contains))
-            .ThenBy(machine => !machine.Any(node => successors.Contains(node)))
-            .Select(machine => machine.MinBy(node => (!isComplete(node), !members.Contains(node), node.Port)))];
-        if (choices.Count(isComplete) < (choices.Length >= 5 ? 5 : 3))
+        bool spansMachines = domains.SpansMachines;
+        DataNodeId[] ordered = [.. candidates.Index()
+            .GroupBy(each => DomainOf(each.Item))
+            .SelectMany(domain => domain.Select((each, turn) => (Turn: turn, each.Index, Node: each.Item)))
+            .OrderBy(each => (each.Turn, each.Index))
+            .Select(each => each.Node)];
+        int wanted = Math.Max((2 * parity) + 1, ordered.DistinctBy(DomainOf).Count() >= 5 ? 5 : MembersMin);
+        int count = OddUpTo(Math.Min(wanted, ordered.Length));
+        while (count > MembersMin && spansMachines && !SurvivesMachine(domains, ordered[..count]))
         {
-            return choices.Where(node => !isComplete(node) && condition.Find(node) is not null)
-                .Select(node => new MemberChange(node, Joins: true)).FirstOrDefault();
+            count -= 2;
+        }
+
+        return [.. ordered.Take(count)];
+
+        string DomainOf(DataNodeId node) => spansMachines ? domains.MachineOf(node) : node.ToString();
+    }
+
+    private static MemberChange? NextOfSet(
+        ClusterLayout layout, ClusterCondition condition, IReadOnlyList<VotingGroup> groups)
+    {
+        var domains = new NodeDomains(layout);
+        DataNodeId[] members = [.. groups.SelectMany(group => group.Members).Distinct()];
+        HashSet<DataNodeId> complete = [.. members.Where(node => groups.All(group => group.Members.Contains(node)))];
+        HashSet<DataNodeId> inSync = [.. members.Where(node => groups.All(group => group.InSync.Contains(node)))];
+        HashSet<DataNodeId?> successors = [.. ReplacementPlanner.InProgress(layout).Select(node => node.ReplacedBy)];
+
+        // A leader of an earlier release would remove the second member of a machine.
+        bool isUpgraded = DiskSetPlanner.IsUpgraded(layout, condition);
+        DataNodeId[] chosen = Choose(
+            layout,
+            Staying(layout).Where(IsCandidate).Select(ClusterPlanner.IdOf)
+                .OrderBy(node => (!inSync.Contains(node), !complete.Contains(node), !members.Contains(node)))
+                .ThenBy(node => !successors.Contains(node)),
+            isUpgraded ? layout.HardwareLayout.DiskSet!.Parity : 1);
+        if (chosen.Except(complete).ToList() is [var next, ..])
+        {
+            // Members change one at a time, so 1+1+1 passes 2+1+1. That step waits until nothing else is wrong.
+            bool isExposed = SurvivesMachine(domains, members) && !SurvivesMachine(domains, [.. members.Union([next])]);
+            return isExposed && !inSync.IsSupersetOf(chosen.Intersect(complete)) ? null : new(next, Joins: true);
+        }
+
+        if (chosen.Length < Math.Clamp(OddUpTo(members.Length), MembersMin, Math.Max(MembersMin, First(layout).Count)))
+        {
+            return null;
         }
 
         // A member outside the map is an operator's addition.
-        return members.Where(node => !choices.Contains(node) && ClusterPlanner.FindNode(layout, node) is not null)
+        return members.Except(chosen)
+            .Where(node => ClusterPlanner.FindNode(layout, node) is { } known && (isUpgraded || !known.TakesReplicas))
+            .Where(node => groups.All(group => CanSpare(group, node)))
+            .OrderBy(inSync.Contains)
+            .ThenByDescending(node => members.Count(other => domains.MachineOf(other) == domains.MachineOf(node)))
             .Select(node => new MemberChange(node, Joins: false)).FirstOrDefault();
+
+        bool IsCandidate(DataNodeLayout node) => ClusterPlanner.IdOf(node) is var id
+            && (complete.Contains(id)
+                || (condition.Find(id) is { } report && (members.Contains(id) || HasRoom(node, report))));
     }
+
+    private static bool HasRoom(DataNodeLayout node, NodeCondition report) =>
+        node is { HardwareState: HardwareState.Available, Disks: [{ CapacityInBytes: var size }] }
+        && DiskSetPartitions.UsableBytes(report, size) >= Math.Min(size / 20, RoomBytesMax);
+
+    /// <summary>Whether the group keeps its majority without a member, and one more if it has that now.</summary>
+    private static bool CanSpare(VotingGroup group, DataNodeId node)
+    {
+        int now = group.InSync.Count - MajorityOf(group.Members.Count);
+        int then = group.InSync.Count(other => other != node) - MajorityOf(group.Members.Count(other => other != node));
+        return then >= Math.Clamp(now, 0, 1);
+    }
+
+    private static bool SurvivesMachine(NodeDomains domains, DataNodeId[] members) =>
+        NodeDomains.Tolerated(members.Select(domains.MachineOf), MajorityOf(members.Length)) > 0;
+
+    private static int MajorityOf(int members) => (members / 2) + 1;
+
+    private static int OddUpTo(int count) => (count - 1) | 1;
 }
 
 /// <param name="Joins">False if the node leaves.</param>

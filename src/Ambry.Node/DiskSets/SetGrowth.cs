@@ -10,8 +10,8 @@ using Ambry.Protocol;
 namespace Ambry.Node.DiskSets;
 
 /// <summary>
-/// Puts new disks, their sizes and a new parity into the cluster map, adds the metadata replicas that the roster asks
-/// for, and records the members in the roster. Every step can be repeated, so the next start resumes the work.
+/// Puts new disks, their sizes and a new parity into the cluster map, and records the metadata replicas in the roster.
+/// Every step can be repeated, so the next start resumes the work.
 /// </summary>
 /// <param name="sharedMap">Returns null until the metadata store is available.</param>
 internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClusterMap?> sharedMap)
@@ -56,7 +56,7 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
     public void Drive()
     {
         local.Process.Drive("set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)));
-        local.Process.Drive("set members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
+        local.Process.Drive("set members", RecordMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
     }
 
     /// <summary>The nodes that every shard has; null while a shard has no leader.</summary>
@@ -101,7 +101,7 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         return 1;
     }
 
-    private async ValueTask<int> ChangeMembersAsync(CancellationToken token)
+    private async ValueTask<int> RecordMembersAsync(CancellationToken token)
     {
         if (local.Metadata.Cluster is not { } store
             || MembersOf(await store.StatusAsync(token)) is not { Length: > 0 } members)
@@ -112,20 +112,7 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         await set.ChangeRosterAsync(roster =>
             roster.Shards == store.ShardCount && members.ToHashSet().SetEquals(roster.Members)
                 ? roster
-                : roster with
-                {
-                    Shards = store.ShardCount,
-                    Members = members,
-                    Joining = [.. roster.Joining.Except(members)],
-                });
-        if (!set.IsAlone || set.Roster.Joining.Select(set.Find).OfType<LocalNode>().FirstOrDefault() is not { } node)
-        {
-            return 0;
-        }
-
-        MetadataChange done = await store.AddMemberAsync(node.Id, progress: null, token);
-        return done.Failure is { } failure
-            ? throw new IOException($"the metadata replica {node.Id} was not added: {failure}")
-            : 1;
+                : roster with { Shards = store.ShardCount, Members = members });
+        return 0;
     }
 }

@@ -50,7 +50,7 @@ internal static class SetStart
             options.DiskSet!.Parity);
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the store cannot be created: {string.Join("; ", made.Faults)}.");
-        DataNodeId[] members = nodes[..SetRules.MembersFor(nodes.Length)];
+        DataNodeId[] members = [.. MemberPlanner.First(layout)];
         var seed = new StoreSeed(id, layout, members, options.MetadataStore.Shards, KeyRing: null, ClusterSecret: null);
         await folders.WriteSeedAsync(seed, nodes);
     }

@@ -43,6 +43,7 @@ internal static class PlannedCluster
         select new NodeCondition(id.ToString(), layout.Version, [.. replicas])
         {
             FreeBytes = node.Disks[0].CapacityInBytes,
+            Release = 1,
         };
 
     public static ClusterCondition Healthy(ClusterLayout layout, params DataNodeId[] silent) =>
