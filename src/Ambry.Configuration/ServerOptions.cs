@@ -91,6 +91,12 @@ internal sealed record ServerOptions
     /// <summary>Null when connections between nodes are plain.</summary>
     public PeerTlsFiles? PeerTls { get; init; }
 
+    /// <summary>Whether nodes use TLS with certificates that follow from the cluster secret.</summary>
+    public bool DerivesPeerTls { get; init; }
+
+    /// <summary>Returns the host at which a node was last found, which the map may not have yet; or null.</summary>
+    public Func<DataNodeId, string?> FindHost { get; init; } = _ => null;
+
     public required IReadOnlyList<PeerRoute> Routes { get; init; }
 
     public required DurabilityMode Durability { get; init; }

@@ -10,4 +10,7 @@ internal static partial class Log
 
     [LoggerMessage(8691, LogLevel.Warning, "{Folder} is {When} the disk of node {Node}, and catches up.")]
     public static partial void DiskAdmitted(ILogger logger, string folder, string when, DataNodeId node);
+
+    [LoggerMessage(8692, LogLevel.Warning, "{Folder}/{Name} is damaged, and is replaced with an intact copy.")]
+    public static partial void FileMended(ILogger logger, string folder, string name);
 }

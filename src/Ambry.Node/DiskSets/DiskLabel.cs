@@ -11,13 +11,20 @@ internal sealed record DiskLabel(DataNodeId Node, int Generation, LabelState Sta
 {
     public const string FileName = "ambry.node";
 
+    /// <summary>A second copy, which names the disk when the first is lost.</summary>
+    public const string SpareName = "disk0/" + FileName;
+
+    /// <summary>Whether the file is whole, but of a version that this release must not replace.</summary>
+    public static bool IsNewer(byte[] bytes) => Enumerable.Range(3, 7).Any(version =>
+        bytes.AsSpan().StartsWith(HeaderOf(bytes.AsSpan(Array.IndexOf(bytes, (byte)'\n') + 1), version)));
+
     /// <summary>Returns null for a damaged file or another version.</summary>
     public static DiskLabel? TryParse(byte[] bytes)
     {
         ReadOnlySpan<byte> json = bytes.AsSpan(Array.IndexOf(bytes, (byte)'\n') + 1);
         try
         {
-            return bytes.AsSpan().StartsWith(HeaderOf(json))
+            return bytes.AsSpan().StartsWith(HeaderOf(json, 1)) || bytes.AsSpan().StartsWith(HeaderOf(json, 2))
                 ? JsonSerializer.Deserialize(json, LabelJson.Default.DiskLabel)
                 : null;
         }
@@ -30,11 +37,13 @@ internal sealed record DiskLabel(DataNodeId Node, int Generation, LabelState Sta
     public byte[] ToBytes()
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, LabelJson.Default.DiskLabel);
-        return [.. HeaderOf(json), .. json];
+
+        // A release that knows neither field would bring back a former metadata replica or disk.
+        return [.. HeaderOf(json, Roster is { Epoch: 0, Retired: [] } ? 1 : 2), .. json];
     }
 
-    private static byte[] HeaderOf(ReadOnlySpan<byte> json) =>
-        Encoding.ASCII.GetBytes($"ambry node 1 {Crc32C.Compute(json):x8}\n");
+    private static byte[] HeaderOf(ReadOnlySpan<byte> json, int version) =>
+        Encoding.ASCII.GetBytes($"ambry node {version} {Crc32C.Compute(json):x8}\n");
 }
 
 /// <summary>A disk serves only once its label is complete.</summary>

@@ -88,8 +88,13 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
 
     private string? FindFault(LocalNode node, FolderFacts facts)
     {
+        if (set.Roster.IsRetired(node.Id))
+        {
+            return SetRules.Retired;
+        }
+
         if (facts.Fault is null && (facts.Kind != FolderKind.Labelled || facts.Label!.Node != node.Id
-            || SetRules.FindStranger(set.Roster, facts.Label) is not null))
+            || facts.IsLabelLost || SetRules.FindStranger(set.Roster, facts.Label) is not null))
         {
             return $"no longer holds the disk of node {node.Id}";
         }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Text;
 using Ambry.ClusterMap;
+using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
 
@@ -22,6 +24,12 @@ internal sealed record FolderFacts(FolderPlace Place, FolderKind Kind)
 
     /// <summary>Null if the copy of the cluster map is missing or damaged, or was not asked for.</summary>
     public ClusterLayout? Layout { get; init; }
+
+    /// <summary>The checksum of the map's file, where it was read.</summary>
+    public FileSum? MapSum { get; init; }
+
+    /// <summary>Whether <see cref="Label"/> comes from the spare copy.</summary>
+    public bool IsLabelLost { get; init; }
 
     /// <summary>The copies of the <see cref="SharedFiles"/>, by name.</summary>
     public ImmutableDictionary<string, FileCopy> Files { get; init; } = [];
@@ -68,6 +76,8 @@ internal enum FolderKind
 
 internal sealed record FileCopy(string Text, DateTime WrittenAt)
 {
+    public uint Crc => Crc32C.Compute(Encoding.UTF8.GetBytes(Text));
+
     /// <summary>A record would print the secret.</summary>
     public override string ToString() => nameof(FileCopy);
 }

@@ -3,10 +3,12 @@ using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Metadata.Raft;
+using Ambry.Node.Cluster;
 using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.DiskSets;
 
@@ -19,6 +21,7 @@ internal sealed class RunningSet : ISecretFolder
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AcceptedLoss _accepted;
+    private readonly ILogger _logger;
     private volatile SetRoster _roster;
     private volatile SharedFiles _files;
     private volatile ClusterLayout _layout;
@@ -27,6 +30,7 @@ internal sealed class RunningSet : ISecretFolder
     {
         (_roster, _files, _layout, Slots) = (plan.Roster, plan.Files, plan.Layout, slots);
         _accepted = node.Options.AcceptedLoss;
+        _logger = node.Logs.CreateLogger("Ambry.Host.Disks");
         IsAlone = plan.Files.Find(SharedFiles.ClusterSecret) is null;
         Plan = plan;
         Content = new SetContentCheck(
@@ -91,7 +95,14 @@ internal sealed class RunningSet : ISecretFolder
     {
         SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.DiskSet!.Folders, node.Time));
         (SetPlan plan, SetSlot[] slots) = await SetStart.RunAsync(node, folders);
-        return new RunningSet(node, plan, slots);
+        var set = new RunningSet(node, plan, slots);
+        plan.Folders.Where(disk => disk.Step == FolderStep.Keep).ToList().ForEach(disk => set.ReportDamage(disk.Facts));
+        if (node.Options.Line is { Line.IsSecure: var isSecure } && isSecure != plan.Roster.IsSecure)
+        {
+            await set.ChangeRosterAsync(roster => roster with { IsSecure = isSecure });
+        }
+
+        return set;
     }
 
     /// <summary>Adds what the folders say to the options of the command line.</summary>
@@ -100,6 +111,7 @@ internal sealed class RunningSet : ISecretFolder
         Node = _roster.Disks[0].Node,
         MetadataStore = options.MetadataStore with { Place = MetadataPlace.Member, Members = _roster.Members },
         ClusterSecret = FindText(SharedFiles.ClusterSecret) is { } text ? new(text, null, IsRequired: true) : null,
+        DerivesPeerTls = options.Line?.Line.IsSecure ?? _roster.IsSecure,
     };
 
     public void OnStarted() => _started.SetResult();
@@ -134,6 +146,8 @@ internal sealed class RunningSet : ISecretFolder
     /// <exception cref="IOException">No disk took the map.</exception>
     public Task WriteMapAsync(ClusterLayout layout, ReadOnlyMemory<byte> json) => LockedAsync(async () =>
     {
+        FileSum[] sums = [FileSum.OfMap(_layout), FileSum.OfMap(json.Span)];
+        await WriteRosterAsync(roster => roster.Following(_layout, layout).WithSums(sums));
         await WriteToAllAsync((slot, _) => slot.Folder.WriteMapAsync(json));
         _layout = layout;
     });
@@ -149,10 +163,12 @@ internal sealed class RunningSet : ISecretFolder
         FolderFacts[] facts = await Task.WhenAll(folders.Select(folder => folder.SurveyAsync(readsMap: false)));
         (SetFolder Folder, FolderFacts Facts)[] own =
             [.. folders.Zip(facts).Where(disk => disk.Second.Label?.Roster.StoreId == _roster.StoreId)];
-        _files = _files.Update([.. own.Select(disk => disk.Facts)]);
+        SharedFiles files = _files = _files.Update([.. own.Select(disk => disk.Facts)], _roster);
+        await WriteRosterAsync(roster => roster.WithSums(files.ToSums()));
+        Array.ForEach(own, disk => ReportDamage(disk.Facts));
         DataNodeId? home = HomeSlot?.Entry?.Node ?? _roster.Home;
         await WriteRosterAsync(roster => roster.Home == home ? roster : roster with { Home = home });
-        await Task.WhenAll(own.Select(disk => disk.Folder.WriteFilesAsync(_files.DueOn(disk.Facts))));
+        await Task.WhenAll(own.Select(disk => disk.Folder.MendAsync(disk.Facts, files)));
     });
 
     /// <summary>
@@ -188,6 +204,22 @@ internal sealed class RunningSet : ISecretFolder
             (slot.TotalBytes, slot.Entry) = (facts.TotalBytes, entry);
         });
         return fault;
+    }
+
+    private void ReportDamage(FolderFacts disk)
+    {
+        bool hasBadMap = disk.MapSum is { } sum && disk.Label?.Roster.Sums is [_, ..] sums && !sums.Contains(sum);
+        string?[] names =
+        [
+            disk.IsLabelLost ? DiskLabel.FileName : null,
+            hasBadMap ? DevLayout.FileName : null,
+            .. _files.DueOn(disk).Select(file => file.Name).Where(name => disk.Files.ContainsKey(name)
+                && SharedFiles.IsDamaged(name, disk.Files[name].Text, _files.Find(name))),
+        ];
+        foreach (string name in names.OfType<string>())
+        {
+            Log.FileMended(_logger, disk.Folder, name);
+        }
     }
 
     private bool IsClaimed(DataNodeId node) => Slots.Any(slot => slot.Has(node));

@@ -142,22 +142,45 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
             Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
             TotalBytes = new DriveInfo(path).TotalSize,
         });
-        return facts.Kind is not (FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished)
-            ? facts
-            : facts with
-            {
-                Files = SharedFiles.Names.Intersect(entries).ToImmutableDictionary(name => name, ReadCopy),
-                Layout = readsMap && entries.Contains(DevLayout.FileName)
-                    ? ClusterLayout.Parse(Read(DevLayout.FileName, ClusterLayout.JsonBytesMax)).Layout
-                    : null,
-            };
+        return facts.Kind is FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished
+            ? ReadFiles(facts, readsMap)
+            : facts;
+    }
+
+    private FolderFacts ReadFiles(FolderFacts facts, bool readsMap)
+    {
+        // The label commits an epoch, whose files may not have reached their place yet.
+        string staged = SetEpochs.FolderOf(facts.Label?.Roster.Epoch ?? 0);
+        string? Find(string name) => facts.Entries.Contains(staged) && File.Exists($"{path}/{staged}/{name}")
+            ? $"{staged}/{name}"
+            : facts.Entries.FirstOrDefault(entry => entry == name);
+        byte[]? map = readsMap && Find(DevLayout.FileName) is { } file ? Read(file, ClusterLayout.JsonBytesMax) : null;
+        facts = facts with
+        {
+            Files = SharedFiles.Names.Where(name => Find(name) is not null)
+                .ToImmutableDictionary(name => name, name => ReadCopy(Find(name)!)),
+            Layout = map is null ? null : ClusterLayout.Parse(map).Layout,
+            MapSum = map is null ? null : FileSum.OfMap(map),
+        };
+        return facts is { Kind: FolderKind.SingleStore, Layout.HardwareLayout.DiskSet: not null }
+            ? FolderFacts.Unusable(path, $"has lost its {DiskLabel.FileName}; empty it to have it refilled")
+            : facts;
     }
 
     private FolderFacts Classify(FolderFacts facts)
     {
-        if (facts.Entries.Contains(DiskLabel.FileName))
+        byte[]? bytes = facts.Entries.Contains(DiskLabel.FileName) ? Read(DiskLabel.FileName, FileBytesMax) : null;
+        DiskLabel? first = bytes is null ? null : DiskLabel.TryParse(bytes);
+        if (first is null && !DiskLabel.IsNewer(bytes ?? []) && facts.Entries.Contains(DevLayout.FileName)
+            && File.Exists($"{path}/{DiskLabel.SpareName}")
+            && DiskLabel.TryParse(Read(DiskLabel.SpareName, FileBytesMax)) is { } spare)
         {
-            return DiskLabel.TryParse(Read(DiskLabel.FileName, FileBytesMax)) switch
+            return facts with { Kind = FolderKind.Labelled, Label = spare, IsLabelLost = true };
+        }
+
+        if (bytes is not null)
+        {
+            return first switch
             {
                 null => FolderFacts.Unusable(path, $"has a damaged {DiskLabel.FileName}, or one of a newer release"),
                 { State: LabelState.Complete } label => facts with { Kind = FolderKind.Labelled, Label = label },

@@ -25,6 +25,8 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         plan.Files.Find(SharedFiles.ClusterSecret))
     {
         Exists = true,
+        Epoch = plan.Roster.Epoch,
+        Generation = plan.Roster.Others.Select(disk => disk.Generation).DefaultIfEmpty().Max(),
     };
 
     /// <summary>
@@ -48,10 +50,11 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         // Another process may have been here before the locks.
         FolderFacts[] facts = RequireBlank(await SurveyAsync());
 
-        // Nobody here knows the machine's former disks. Seconds give a number that none of them had.
-        int generation = seed.Exists ? (int)(time.GetUtcNow().ToUnixTimeSeconds() % (1 << 30)) + 1 : 1;
+        // The seed may not know the machine's former disks. Seconds give a number that none of them had.
+        int seconds = (int)(time.GetUtcNow().ToUnixTimeSeconds() % (1 << 30));
+        int generation = seed.Exists ? Math.Max(seconds, seed.Generation) + 1 : 1;
         RosterEntry[] disks = [.. nodes.Select((node, i) => new RosterEntry(node, generation, facts[i].Place))];
-        var roster = new SetRoster(seed.StoreId, 1, seed.Shards, seed.Members, disks);
+        var roster = new SetRoster(seed.StoreId, 1, seed.Shards, seed.Members, disks) { Epoch = seed.Epoch };
         DiskLabel LabelOf(int i, LabelState state) => new(nodes[i], generation, state, roster);
         LabelState first = seed.Exists ? LabelState.Joining : LabelState.Creating;
         await ForEachAsync(i => All[i].PrepareAsync(facts[i], LabelOf(i, first), seed.Layout, SharedFiles.Of(seed)));

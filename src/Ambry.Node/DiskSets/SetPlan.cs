@@ -1,5 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Configuration;
+using Ambry.Node.Credentials;
 using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
@@ -31,10 +32,12 @@ internal sealed record SetPlan(
                 $"{string.Join(" and ", same)} are both the disk of node {same.Key}. Empty the one that is a copy.");
         }
 
-        SharedFiles files = SharedFiles.None.Update(kept);
-        ClusterLayout layout = kept.Select(folder => folder.Layout).MaxBy(copy => copy?.Version ?? -1)
+        SharedFiles files = SharedFiles.None.Update(kept, roster);
+        ClusterLayout layout = FindMap(kept, roster)
             ?? throw new StartupException(
                 $"no disk has an intact cluster-map.json ({Describe(folders)}). Put it back from a copy.");
+        FileSum read = kept.First(folder => ReferenceEquals(folder.Layout, layout)).MapSum!;
+        roster = roster.WithSums([.. files.ToSums().Union([read, FileSum.OfMap(layout)])]);
         foreach (FolderPlan plan in plans.Where(plan => plan.Step == FolderStep.Keep))
         {
             roster = roster.With(roster.Find(plan.Node!.Value)! with { Place = plan.Facts.Place });
@@ -46,16 +49,38 @@ internal sealed record SetPlan(
         return made;
     }
 
+    /// <summary>
+    /// The newest intact map of the present epoch; null if there is none. A copy is intact if a label has its checksum
+    /// or a second disk has the same. Earlier releases wrote no checksums, so their single copies are the last choice.
+    /// </summary>
+    public static ClusterLayout? FindMap(IEnumerable<FolderFacts> disks, SetRoster roster)
+    {
+        FolderFacts[] current = [.. disks.Where(disk => (disk.Label?.Roster.Epoch ?? 0) == roster.Epoch)];
+        HashSet<FileSum?> sums = [.. current.SelectMany(disk => disk.Label?.Roster.Sums ?? [])];
+        return (from copies in current.Where(disk => disk.Layout is not null).GroupBy(disk => disk.MapSum)
+                let isProven = sums.Contains(copies.Key) || copies.Count() > 1
+                where isProven || sums.Count == 0
+                orderby isProven, copies.First().Layout!.Version, copies.Count()
+                select copies.First().Layout).LastOrDefault();
+    }
+
+    /// <summary>The place of a retired disk is ignored until it holds an empty disk.</summary>
+    private static bool IsRetired(FolderFacts folder, SetRoster roster) => folder.Label is { } label
+        ? roster.IsRetired(label.Node)
+        : roster.Disks.All(disk => disk.Place.Folder != folder.Folder) && roster.Retired.Any(
+            disk => disk.Place.Folder == folder.Folder
+                && (folder.Kind != FolderKind.Empty || SetRules.FindUnmounted(disk, folder.Place) is not null));
+
     private static string Describe(IEnumerable<FolderFacts> folders) =>
         string.Join("; ", folders.Select(folder => $"{folder.Folder} {folder.State}"));
 
     /// <summary>Most disks decide which store this is, so that a message names the odd one.</summary>
-    private static SetRoster RosterOf(FolderFacts[] labelled, IReadOnlyList<FolderFacts> folders)
+    public static SetRoster RosterOf(FolderFacts[] labelled, IReadOnlyList<FolderFacts> folders)
     {
         SetRoster[] copies =
         [
             .. labelled.Select(folder => folder.Label!.Roster)
-                .GroupBy(copy => (copy.StoreId, copy.Disks[0].Node))
+                .GroupBy(copy => (copy.StoreId, copy.UsedNodes.MinBy(node => node.Port)))
                 .MaxBy(store => store.Count())!,
         ];
         SetRoster roster = SetRoster.Merge(copies);
@@ -67,7 +92,7 @@ internal sealed record SetPlan(
                 FolderKind.SingleStore => $"holds another store, or has lost its {DiskLabel.FileName}",
                 _ => null,
             };
-            if (fault is not null)
+            if (fault is not (null or SetRules.Retired))
             {
                 throw new StartupException($"{folder.Folder} {fault}. Nothing was changed.");
             }
@@ -99,6 +124,7 @@ internal sealed record SetPlan(
 
     private static FolderPlan Recognise(FolderFacts folder, SetRoster roster, bool isGrowing) => folder switch
     {
+        _ when IsRetired(folder, roster) => new(folder, FolderStep.Wait, null) { Fault = SetRules.Retired },
         { Kind: FolderKind.SingleStore } when isGrowing => new(folder, FolderStep.Keep, ModeSettings.SingleNode),
         { Kind: FolderKind.Labelled } => new(folder, FolderStep.Keep, folder.Label!.Node),
 
@@ -114,7 +140,7 @@ internal sealed record SetPlan(
         List<RosterEntry> absent = [.. roster.Disks.Where(disk => !plans.Exists(plan => plan.Node == disk.Node))];
         FolderPlan[] empty =
         [
-            .. plans.Where(plan => plan is
+            .. plans.Where(plan => plan.Fault != SetRules.Retired && plan is
                 { Node: null, Facts.Kind: FolderKind.Empty or FolderKind.Unfinished or FolderKind.Remains })
                 .OrderBy(plan => !absent.Exists(entry => entry.Place.Folder == plan.Facts.Folder)),
         ];
@@ -146,14 +172,15 @@ internal sealed record SetPlan(
     /// <summary>Makes new nodes of the folders beyond the roster.</summary>
     private static SetRoster Add(SetRoster roster, List<FolderPlan> plans, bool isAlone)
     {
-        if (plans.Count <= roster.Disks.Count)
+        int count = plans.Count(plan => plan.Fault != SetRules.Retired);
+        if (count <= roster.Disks.Count)
         {
             return roster;
         }
 
-        FolderPlan[] added = [.. plans.Where(plan => plan.Node is null)];
+        FolderPlan[] added = [.. plans.Where(plan => plan is { Node: null, Fault: not SetRules.Retired })];
         string states = string.Join("; ", added.Select(plan => $"{plan.Facts.Folder} {plan.Fault}"));
-        if (plans.Count - added.Length < roster.Disks.Count || !Array.TrueForAll(added, plan => plan.Facts.IsBlank))
+        if (count - added.Length < roster.Disks.Count || !Array.TrueForAll(added, plan => plan.Facts.IsBlank))
         {
             throw new StartupException(
                 $"the store has {roster.Disks.Count} disks here, and more can be added only if these work and the new "
@@ -167,7 +194,7 @@ internal sealed record SetPlan(
 
         foreach (FolderPlan plan in added)
         {
-            DataNodeId node = SetRules.NextNode(roster.Nodes);
+            DataNodeId node = SetRules.NextNode(roster.UsedNodes);
             roster = roster.With(new RosterEntry(node, 1, plan.Facts.Place) { IsAdded = true });
             plans[plans.IndexOf(plan)] = new FolderPlan(plan.Facts, FolderStep.Fill, node);
         }
@@ -195,11 +222,13 @@ internal sealed record SetPlan(
         {
             throw new StartupException(
                 $"{loss}: {states}. Nothing was changed. Mount the disks again. If they are gone for good, "
-                + (part == AcceptedLoss.Metadata ? "restore a backup" : $"start once with {AcceptLossFlag.For(part)}")
+                + (part == AcceptedLoss.Metadata
+                    ? $"run 'ambry restore{string.Concat(Folders.Select(plan => $" --data {plan.Facts.Folder}"))}'"
+                    : $"start once with {AcceptLossFlag.For(part)}")
                 + "; see docs/operations/disk-sets.md.");
         }
 
-        if (Files.RingFault is { } fault)
+        if (Files.RingFault is { } fault && Files.Find(KeyRingFile.FileName) is null)
         {
             throw new StartupException($"{fault}.");
         }

@@ -1,4 +1,7 @@
 using System.Text.Json.Serialization;
+using Ambry.ClusterMap;
+using Ambry.Node.Cluster;
+using Ambry.Node.Formation;
 using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
@@ -13,24 +16,65 @@ internal sealed record SetRoster(
     /// <summary>Local nodes that have yet to become metadata replicas.</summary>
     public IReadOnlyList<DataNodeId> Joining { get; init; } = [];
 
+    /// <summary>Rises with each restore. A metadata replica of an earlier epoch never opens again.</summary>
+    public long Epoch { get; init; }
+
+    /// <summary>Whether the machine last ran with https URLs, so that its peers expect TLS.</summary>
+    public bool IsSecure { get; init; }
+
+    /// <summary>The disks that have left the cluster map.</summary>
+    public IReadOnlyList<RosterEntry> Retired { get => field ?? []; init; }
+
+    /// <summary>The checksums of the shared files in force, and of the last two maps.</summary>
+    public IReadOnlyList<FileSum> Sums { get => field ?? []; init; }
+
+    /// <summary>The newest disks of the other machines.</summary>
+    public IReadOnlyList<KnownDisk> Others { get => field ?? []; init; }
+
     /// <summary>The node whose disk keeps the access log, the jobs and the history.</summary>
     public DataNodeId? Home { get; init; }
 
     [JsonIgnore]
     public IEnumerable<DataNodeId> Nodes => Disks.Select(disk => disk.Node);
 
+    /// <summary>Every name that the machine has used.</summary>
+    [JsonIgnore]
+    public IEnumerable<DataNodeId> UsedNodes => Nodes.Concat(Retired.Select(disk => disk.Node));
+
     /// <summary>Returns the newest copy, with the newest disk of every node that any copy knows.</summary>
     public static SetRoster Merge(IReadOnlyList<SetRoster> copies)
     {
-        SetRoster[] newestFirst = [.. copies.OrderByDescending(copy => copy.Sequence)];
+        SetRoster[] newestFirst = [.. copies.OrderByDescending(copy => (copy.Epoch, copy.Sequence))];
         return newestFirst[0] with
         {
             Disks =
             [
                 .. newestFirst.SelectMany(copy => copy.Disks)
+                    .Where(disk => !newestFirst[0].IsRetired(disk.Node))
                     .GroupBy(disk => disk.Node, (_, known) => known.MaxBy(disk => disk.Generation)!),
             ],
         };
+    }
+
+    public bool IsRetired(DataNodeId node) => Retired.Any(disk => disk.Node == node);
+
+    /// <summary>Replaces the checksums of these files. Returns the same roster if it has them.</summary>
+    public SetRoster WithSums(IReadOnlyList<FileSum> sums) => sums.All(Sums.Contains)
+        ? this
+        : this with { Sums = [.. Sums.Where(old => sums.All(sum => sum.Name != old.Name)), .. sums] };
+
+    /// <summary>Retires the disks that a new map no longer has, unless the whole machine leaves.</summary>
+    public SetRoster Following(ClusterLayout before, ClusterLayout next)
+    {
+        DataNodeLayout[] staying = ClusterSeeds.AllNodes(next);
+        RosterEntry[] gone =
+        [
+            .. Disks.IntersectBy(ClusterSeeds.AllNodes(before).Select(ClusterSeeds.IdOf), disk => disk.Node)
+                .ExceptBy(staying.Select(ClusterSeeds.IdOf), disk => disk.Node),
+        ];
+        return gone.Length > 0 && staying.Any(node => node.TakesReplicas && Nodes.Contains(ClusterSeeds.IdOf(node)))
+            ? this with { Disks = [.. Disks.Except(gone)], Retired = [.. Retired, .. gone] }
+            : this;
     }
 
     public RosterEntry? Find(DataNodeId node) => Disks.FirstOrDefault(disk => disk.Node == node);
@@ -55,3 +99,14 @@ internal sealed record RosterEntry(DataNodeId Node, int Generation, FolderPlace 
 /// <param name="IsMounted">Whether a file system is mounted right at the folder.</param>
 /// <param name="IsOnRoot">Whether the folder lies on the root file system.</param>
 internal sealed record FolderPlace(string Folder, bool IsMounted, bool IsOnRoot);
+
+/// <inheritdoc cref="RosterEntry" path="/param[@name='Generation']"/>
+internal sealed record KnownDisk(DataNodeId Node, int Generation);
+
+/// <param name="WrittenAt">The time of the newest intact copy. Another text that is not newer is no edit.</param>
+internal sealed record FileSum(string Name, uint Crc, DateTime WrittenAt)
+{
+    public static FileSum OfMap(ClusterLayout layout) => OfMap(layout.ToJson());
+
+    public static FileSum OfMap(ReadOnlySpan<byte> json) => new(DevLayout.FileName, Crc32C.Compute(json), default);
+}

@@ -8,10 +8,13 @@ namespace Ambry.Node.DiskSets;
 /// <summary>Decides whether a folder may serve in a disk set, at the start and later. Pure.</summary>
 internal static class SetRules
 {
+    public const string Retired = "is retired; leave it out of the next start, or empty it to add it again";
+
     /// <summary>Why a labelled disk does not belong to the roster; null when it does.</summary>
     public static string? FindStranger(SetRoster roster, DiskLabel label) =>
         label.Roster.StoreId != roster.StoreId
             ? $"is a disk of the store {label.Roster.StoreId}, not of the store {roster.StoreId}"
+        : roster.IsRetired(label.Node) ? Retired
         : roster.Find(label.Node) is not { } entry ? $"is the disk of node {label.Node} of another machine"
         : entry.Generation != label.Generation
             ? $"is the former disk of node {label.Node}, which was replaced; it lacks later writes, so empty it to use "

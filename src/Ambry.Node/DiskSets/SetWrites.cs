@@ -1,6 +1,8 @@
+using System.Text;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Node.Cluster;
+using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
 
 namespace Ambry.Node.DiskSets;
@@ -13,7 +15,7 @@ internal static class SetWrites
 {
     public static Task WriteLabelAsync(this SetFolder folder, DiskLabel label, bool isFirst = false) =>
         folder.WriteAsync(
-            disk => disk.WriteAtomicAsync(DiskLabel.FileName, label.ToBytes(), default).AsTask(), !isFirst);
+            disk => disk.WriteSecretAsync(DiskLabel.FileName, label.ToBytes(), default).AsTask(), !isFirst);
 
     /// <summary>Checks that the disk writes and syncs. A full disk passes, because it still serves reads.</summary>
     public static Task ProbeAsync(this SetFolder folder) => UnlessFullAsync(folder.WriteAsync(
@@ -28,13 +30,45 @@ internal static class SetWrites
     public static async Task RefreshAsync(
         this SetFolder folder, FolderFacts facts, DiskLabel label, ClusterLayout layout, SharedFiles files)
     {
+        if (facts.IsLabelLost)
+        {
+            await folder.WriteLabelAsync(facts.Label!, isFirst: true);
+        }
+
+        if (facts.Label is { Roster.Epoch: var epoch } && label.Roster.Epoch > 0)
+        {
+            await folder.WriteAsync(disk => SetEpochs.SettleAsync(disk, epoch));
+            if (epoch < label.Roster.Epoch)
+            {
+                // The new label vouches for these, so they come first, and a full disk is no excuse.
+                await folder.WriteAsync(SetEpochs.SetReplicaAsideAsync);
+                await folder.MendAsync(facts with { Files = facts.Files.Remove(SharedFiles.ClusterSecret) }, files);
+                await folder.WriteMapAsync(layout.ToJson());
+                await folder.WriteLabelAsync(label);
+            }
+        }
+
         Task labelling = folder.WriteLabelAsync(label, isFirst: facts.Kind == FolderKind.SingleStore);
         await (facts.Kind == FolderKind.Labelled ? UnlessFullAsync(labelling) : labelling);
-        await UnlessFullAsync(folder.WriteFilesAsync(files.DueOn(facts)));
-        if (facts.Layout?.Version != layout.Version)
+        await UnlessFullAsync(folder.MendAsync(facts, files));
+        await UnlessFullAsync(folder.WriteSpareAsync(label));
+        if (facts.MapSum != FileSum.OfMap(layout))
         {
             await UnlessFullAsync(folder.WriteMapAsync(layout.ToJson()));
         }
+    }
+
+    /// <summary>Writes the shared files that a disk lacks. A damaged key ring is kept beside the mended one.</summary>
+    public static Task MendAsync(this SetFolder folder, FolderFacts facts, SharedFiles files)
+    {
+        List<(string Name, byte[] Bytes)> due = [.. files.DueOn(facts)];
+        if (due.Exists(file => file.Name == KeyRingFile.FileName)
+            && facts.Files.GetValueOrDefault(KeyRingFile.FileName) is { } damaged)
+        {
+            due.Insert(0, ($".{KeyRingFile.FileName}.damaged", Encoding.UTF8.GetBytes(damaged.Text)));
+        }
+
+        return folder.WriteFilesAsync(due);
     }
 
     public static Task WriteMapAsync(this SetFolder folder, ReadOnlyMemory<byte> json) =>
@@ -82,7 +116,18 @@ internal static class SetWrites
     {
         await folder.PrepareAsync(facts, label with { State = LabelState.Joining }, layout, files);
         await folder.WriteLabelAsync(label with { State = LabelState.Complete });
+        await folder.WriteSpareAsync(label with { State = LabelState.Complete });
     }
+
+    /// <summary>The spare is not renewed with each change, so it has no checksums of other files.</summary>
+    private static Task WriteSpareAsync(this SetFolder folder, DiskLabel label) => folder.WriteAsync(async disk =>
+    {
+        if (disk.ListDirectories("").Contains(DevLayout.MountPath[1..]))
+        {
+            DiskLabel spare = label with { Roster = label.Roster with { Sums = [] } };
+            await disk.WriteAtomicAsync(DiskLabel.SpareName, spare.ToBytes(), default);
+        }
+    });
 
     private static async Task UnlessFullAsync(Task write)
     {

@@ -7,13 +7,17 @@ using Ambry.Node.Credentials;
 namespace Ambry.Node.DiskSets;
 
 /// <summary>
-/// The secret files that every disk of a set holds. A missing copy is restored. The key ring is in force only if all
-/// its copies agree, and no copy of it is ever overwritten. For the other files, the last valid edit wins. Immutable.
+/// The secret files that every disk of a set holds. A missing or damaged copy is restored. An edit of the
+/// key ring is in force once all copies have it, and is never overwritten. For the other files, the last valid edit
+/// wins. The roster has the checksum of each text in force. Immutable.
 /// </summary>
 internal sealed class SharedFiles
 {
     public const string AdminToken = "admin-token";
     public const string ClusterSecret = "cluster-secret";
+
+    /// <summary>Random keys that differ in no more characters than this are one key, and a damaged copy.</summary>
+    private const int FlippedMax = 4;
 
     public static readonly IReadOnlyList<string> Names =
         [KeyRingFile.FileName, RootCredentials.FileName, AdminToken, ClusterSecret];
@@ -24,7 +28,7 @@ internal sealed class SharedFiles
 
     public static SharedFiles None { get; } = new([]);
 
-    /// <summary>Why the copies of the key ring are not used; null when they agree.</summary>
+    /// <summary>How the copies of the key ring differ; null when they agree.</summary>
     public string? RingFault { get; private init; }
 
     public static SharedFiles Of(StoreSeed seed) => new(
@@ -39,39 +43,65 @@ internal sealed class SharedFiles
         new(_files.SetItem(name, new FileCopy(text, DateTime.MaxValue))) { RingFault = RingFault };
 
     /// <summary>Takes the copies of these disks. A file without a usable copy stays as it is.</summary>
-    public SharedFiles Update(IReadOnlyList<FolderFacts> disks)
+    public SharedFiles Update(IReadOnlyList<FolderFacts> disks, SetRoster roster)
     {
         ImmutableDictionary<string, FileCopy> files = _files;
-        string? ringFault = FindRingFault(disks);
-        foreach (string name in Names.Where(name => name != KeyRingFile.FileName || ringFault is null))
+        string? ringFault = null;
+        foreach (string name in Names)
         {
-            FileCopy[] copies = [.. disks.Select(disk => disk.Files.GetValueOrDefault(name)).OfType<FileCopy>()];
+            FolderFacts[] holders =
+            [
+                .. disks.Where(disk => disk.Files.ContainsKey(name)
+                    && (name != ClusterSecret || (disk.Label?.Roster.Epoch ?? 0) == roster.Epoch)),
+            ];
+            FileCopy[] valid = [.. holders.Select(disk => disk.Files[name]).Where(copy => IsValid(name, copy.Text))];
+            FileSum? sum = roster.Sums.FirstOrDefault(known => known.Name == name);
+            FileCopy? proven = valid.FirstOrDefault(copy => sum is null
+                ? 2 * valid.Count(other => other.Text == copy.Text) > valid.Length
+                : copy.Crc == sum.Crc) ?? _files.GetValueOrDefault(name);
+            FileCopy? chosen = valid.Where(copy => !IsDamaged(name, copy.Text, proven?.Text))
+                .MaxBy(copy => (copy.Crc == sum?.Crc || copy.WrittenAt > sum?.WrittenAt, copy.WrittenAt));
+            if (name == KeyRingFile.FileName)
+            {
+                ringFault = FindRingFault([.. holders.Where(d => !IsDamaged(name, d.Files[name].Text, proven?.Text))]);
+                chosen = ringFault is null ? chosen : null;
+            }
 
             // If all copies are invalid, the reader of the file reports why.
-            if ((copies.Where(copy => IsValid(name, copy.Text)).MaxBy(copy => copy.WrittenAt)
-                ?? (files.ContainsKey(name) ? null : copies.FirstOrDefault())) is { } chosen)
+            if ((chosen ?? proven ?? (valid is [] ? holders.FirstOrDefault()?.Files[name] : null)) is { } taken)
             {
-                files = files.SetItem(name, chosen);
+                files = files.SetItem(name, taken);
             }
         }
 
         return new SharedFiles(files) { RingFault = ringFault };
     }
 
-    /// <summary>The files that a disk lacks, or has in an older version.</summary>
+    /// <summary>The checksums of the valid files that were read from a disk.</summary>
+    public IReadOnlyList<FileSum> ToSums() =>
+    [
+        .. _files.Where(file => file.Value.WrittenAt != DateTime.MaxValue && IsValid(file.Key, file.Value.Text))
+            .Select(file => new FileSum(file.Key, file.Value.Crc, file.Value.WrittenAt)),
+    ];
+
+    /// <summary>Whether a text cannot be an operator's edit of the intact one.</summary>
+    public static bool IsDamaged(string name, string text, string? intact) => !IsValid(name, text)
+        || (name is KeyRingFile.FileName or ClusterSecret && text.Length == intact?.Length && IsValid(name, intact)
+            && text.Zip(intact).Count(pair => pair.First != pair.Second) is > 0 and <= FlippedMax);
+
+    /// <summary>The files that a disk lacks, or has damaged or in an older version.</summary>
     public IEnumerable<(string Name, byte[] Bytes)> DueOn(FolderFacts disk) =>
         from file in _files
         where disk.Files.GetValueOrDefault(file.Key) is not { } copy
-            || (file.Key != KeyRingFile.FileName && copy.Text != file.Value.Text
-                && copy.WrittenAt <= file.Value.WrittenAt)
+            || (copy.Text != file.Value.Text && IsValid(file.Key, file.Value.Text)
+                && (file.Key != KeyRingFile.FileName || IsDamaged(file.Key, copy.Text, file.Value.Text)))
         select (file.Key, Encoding.UTF8.GetBytes(file.Value.Text));
 
     private static string? FindRingFault(IReadOnlyList<FolderFacts> disks)
     {
         string[] rings =
         [
-            .. disks.Where(disk => disk.Files.ContainsKey(KeyRingFile.FileName))
-                .GroupBy(disk => Describe(disk.Files[KeyRingFile.FileName].Text), disk => disk.Folder)
+            .. disks.GroupBy(disk => Describe(disk.Files[KeyRingFile.FileName].Text), disk => disk.Folder)
                 .Select(ring => $"{ring.Key} in {string.Join(", ", ring)}"),
         ];
         return rings.Length <= 1
@@ -82,19 +112,12 @@ internal sealed class SharedFiles
 
     private static string Describe(string ringText)
     {
-        try
-        {
-            KeyRing ring = KeyRing.Parse(ringText);
-            IEnumerable<string> others = ring.Ids.Where(id => id != ring.FirstId).Order(StringComparer.Ordinal);
-            return $"key {string.Join(" and ", others.Prepend(ring.FirstId))}";
-        }
-        catch (FormatException)
-        {
-            return "a damaged file";
-        }
+        KeyRing ring = KeyRing.Parse(ringText);
+        IEnumerable<string> others = ring.Ids.Where(id => id != ring.FirstId).Order(StringComparer.Ordinal);
+        return $"key {string.Join(" and ", others.Prepend(ring.FirstId))}";
     }
 
-    private static bool IsValid(string name, string text)
+    public static bool IsValid(string name, string text)
     {
         try
         {
@@ -103,10 +126,10 @@ internal sealed class SharedFiles
                 RootCredentials.FileName => RootCredentials.Parse("", Encoding.UTF8.GetBytes(text)) is not null,
                 AdminToken => Configuration.AdminToken.FaultOf(text.Trim(), null) is null,
                 ClusterSecret => Protocol.ClusterSecret.Read(text, out string fault).Count > 0 && fault.Length == 0,
-                _ => true,
+                _ => KeyRing.Parse(text) is not null,
             };
         }
-        catch (StartupException)
+        catch (Exception fault) when (fault is StartupException or FormatException)
         {
             return false;
         }

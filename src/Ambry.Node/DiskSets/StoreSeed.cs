@@ -19,6 +19,12 @@ internal sealed record StoreSeed(
     /// <summary>Whether the store may have data. Its members then only join, and never form a new group.</summary>
     public bool Exists { get; init; }
 
+    /// <inheritdoc cref="SetRoster.Epoch"/>
+    public long Epoch { get; init; }
+
+    /// <summary>The highest generation of another machine's disk that the seed's source knows.</summary>
+    public int Generation { get; init; }
+
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => $"{nameof(StoreSeed)} {StoreId}";
 }

@@ -26,7 +26,7 @@ internal sealed record PeerIdentity(PeerTls? Tls, PeerSecrets? Secrets)
             : null;
         if (options.PeerTls is not { } files)
         {
-            bool derives = options.Line is { Line.IsSecure: true } && secrets is not null;
+            bool derives = options.DerivesPeerTls && secrets is not null;
             return new PeerIdentity(derives ? new SecretCertificates(secrets!).ToTls() : null, secrets);
         }
 

@@ -1,5 +1,7 @@
 using Ambry.Configuration;
 using Ambry.Node.DiskSets;
+using Ambry.Node.Formation;
+using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
 
@@ -11,8 +13,11 @@ namespace Ambry.Node.Restore;
 /// </summary>
 internal static class SetRestore
 {
-    /// <summary>Locks the disks with data, and changes nothing.</summary>
-    /// <exception cref="StartupException">The folders are not all those of a set on one machine.</exception>
+    /// <summary>The folder on the target disk in which a restore builds the metadata store.</summary>
+    public const string Staging = ProcessMetadata.Folder + ".restored";
+
+    /// <summary>Locks the disks with data, and finishes an earlier restore that was committed.</summary>
+    /// <exception cref="StartupException">The folders are not all those of one machine.</exception>
     public static async Task<RunningSet> LockAsync(NodeContext node)
     {
         SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.Folders, node.Time));
@@ -31,14 +36,63 @@ internal static class SetRestore
         [
             .. folders.All.Zip(plan.Folders, (folder, disk) => disk.Step == FolderStep.Keep
                 ? new SetSlot(folder) { Entry = roster.Find(disk.Node!.Value) }
-                : new SetSlot(folder) { Fault = disk.Facts.State }),
+                : new SetSlot(folder) { Fault = disk.Fault ?? disk.Facts.State }),
         ];
         await Task.WhenAll(slots.Where(slot => slot.Entry is not null).Select(slot => slot.Folder.LockAsync()));
+        foreach ((SetSlot slot, FolderPlan disk) in slots.Zip(plan.Folders).Where(_ => roster.Epoch > 0))
+        {
+            // A replica from before an earlier restore is no survivor.
+            if (slot.Entry is not null)
+            {
+                DiskLabel label = disk.Facts.Label! with { Roster = roster };
+                await slot.Folder.RefreshAsync(disk.Facts, label, plan.Layout, plan.Files);
+            }
+        }
+
         return new RunningSet(node, plan with { Roster = roster }, slots);
     }
 
     /// <summary>The disk that gets the metadata store.</summary>
     public static FolderPlan TargetOf(SetPlan plan) => plan.Folders.First(folder => folder.Step == FolderStep.Keep);
+
+    /// <summary>Makes the store in <see cref="Staging"/> the only replica. Returns lines for the operator.</summary>
+    /// <exception cref="IOException">The target disk failed.</exception>
+    public static async Task<IReadOnlyList<string>> CommitAsync(LocalNodes local, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        RunningSet set = local.Set!;
+        FolderPlan target = TargetOf(set.Plan);
+
+        // The time orders two restores that did not know of each other. The new secret shuts out the former replicas.
+        StoreSeed seed = set.Seed with
+        {
+            Epoch = Math.Max(set.Roster.Epoch + 1, local.Process.Time.GetUtcNow().ToUnixTimeMilliseconds()),
+            Members = [target.Node!.Value],
+            Shards = 0,
+            ClusterSecret = set.IsAlone ? null : ClusterSeeds.NewSecretText(),
+        };
+        SetFolder folder = set.Slots.First(slot => slot.Folder.Path == target.Facts.Folder).Folder;
+        await folder.LockAsync();
+        await SetEpochs.CommitAsync(folder, target.Facts.Label! with { Roster = set.Roster }, seed, Staging);
+
+        DiskLabel committed = (await folder.SurveyAsync(readsMap: false)).Label
+            ?? throw new IOException($"{folder.Path} has failed.");
+        SharedFiles files = set.IsAlone
+            ? set.Plan.Files
+            : set.Plan.Files.With(SharedFiles.ClusterSecret, seed.ClusterSecret!);
+        foreach (SetSlot slot in set.Slots.Where(slot => slot.Entry is not null))
+        {
+            if (await slot.Folder.SurveyAsync(readsMap: true) is { Label: { } label } facts)
+            {
+                await slot.Folder.RefreshAsync(facts, label with { Roster = committed.Roster }, seed.Layout, files);
+            }
+        }
+
+        string kept = $"Former metadata replicas are kept as {SetEpochs.FormerPrefix}N, and never open again.";
+        return set.IsAlone
+            ? [kept]
+            : [kept, "Start this machine. The others follow it by themselves, and get a new cluster secret."];
+    }
 
     /// <summary>
     /// Records the only replica on all disks, before it exists. A start in between refuses its missing folder, and
@@ -67,11 +121,9 @@ internal static class SetRestore
     }
 
     /// <summary>A disk that is absent now could return with a replica of the former metadata store.</summary>
-    private static string? FindFault(SetPlan plan) => plan.Files.Find(SharedFiles.ClusterSecret) is not null
-            ? "these folders are one of several machines, which 'ambry restore' does not support"
-        : plan.Folders.FirstOrDefault(folder => folder.Step == FolderStep.Wait) is { } waiting
-            ? $"{waiting.Facts.Folder} {waiting.Fault}. A restore needs each disk, or an empty one in its place"
-        : plan.Folders.Count != plan.Roster.Disks.Count || TargetOf(plan).Facts.Kind != FolderKind.Labelled
+    private static string? FindFault(SetPlan plan) =>
+        plan.Folders.Count < plan.Roster.Disks.Count || TargetOf(plan).Facts.Kind != FolderKind.Labelled
+        || plan.Folders.Any(disk => disk.Step == FolderStep.Fill && plan.Roster.Find(disk.Node!.Value)!.IsAdded)
             ? "name exactly the folders that the server had"
-        : null;
+            : null;
 }
