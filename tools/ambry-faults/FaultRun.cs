@@ -7,7 +7,8 @@ using Ambry.Faults.Targets;
 namespace Ambry.Faults;
 
 /// <summary>One run: applies client load, injects the planned faults, and verifies everything at the end.</summary>
-internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWriter output, TimeProvider time)
+internal sealed class FaultRun(
+    IFaultTarget target, ClientGroups clients, RunOptions options, TextWriter output, TimeProvider time)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(10);
@@ -17,7 +18,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(10);
 
-    private readonly WaitMeter _waits = new(time);
+    private readonly HashSet<string> _machineFailures = [];
     private readonly Dictionary<string, int> _counts = [];
     private readonly long _start = time.GetTimestamp();
 
@@ -25,21 +26,20 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
     public async Task<RunReport> RunAsync(CancellationToken token)
     {
         using var health = new ClusterHealth(target.Nodes, options.AdminToken, time);
-        using var s3 = new S3Client([target.S3], time);
         await health.WaitAsync(isIdle: false, StartLimit, token);
         string bucket = string.Create(CultureInfo.InvariantCulture, $"faults-{time.GetUtcNow():yyyyMMddHHmmss}");
-        S3Answer made = await s3.SendAsync(HttpMethod.Put, $"/{bucket}");
+        S3Answer made = await clients.Of(0).S3.SendAsync(HttpMethod.Put, $"/{bucket}");
         if (made.Status != HttpStatusCode.OK)
         {
             throw new FaultException($"The bucket {bucket} cannot be made: {made.Describe()}");
         }
 
         await ReportAsync($"seed {options.Seed}, bucket {bucket}, {target.Nodes.Count} nodes, {options.Length}");
-        var objects = new ObjectLoad(s3, bucket, options.Seed, options.LiveBytesMax, _waits, time)
+        var objects = new ObjectLoad(clients, bucket, options.Seed, options.LiveBytesMax, time)
         {
             Pace = options.Pace,
         };
-        var names = new NameLoad(s3, bucket, options.Seed, _waits, time) { Pace = options.Pace };
+        var names = new NameLoad(clients, bucket, options.Seed, time) { Pace = options.Pace };
         string? failure = null;
         using (var stop = CancellationTokenSource.CreateLinkedTokenSource(token))
         {
@@ -53,7 +53,7 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
                 failure = fault.Message;
             }
 
-            _waits.Begin("none");
+            clients.Begin("none");
             await stop.CancelAsync();
             await load;
         }
@@ -66,8 +66,11 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
 
         failure ??= _counts.Count == 0 ? "No fault fitted into its time, so it proves nothing: raise --for." : null;
         return new RunReport(
-            options.Seed, time.GetElapsedTime(_start), _counts, _waits.Result, objects.Count, lost, names.Operations,
-            [.. objects.Faults, .. names.Faults], names.Violations, failure);
+            options.Seed, time.GetElapsedTime(_start), _counts, clients.Result, objects.Count, lost, names.Operations,
+            [.. objects.Faults, .. names.Faults], names.Violations, failure)
+        {
+            SurvivorWait = _machineFailures.Count == 0 ? null : clients.LongestOf(_machineFailures),
+        };
     }
 
     private async Task InjectAsync(ClusterHealth health, Func<int> countFaults, CancellationToken token)
@@ -83,35 +86,10 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
                 return;
             }
 
-            if (step.Kind == FaultKind.Replace)
+            await StrikeAsync(step, health, token);
+            if (clients.Silence > SilenceLimit)
             {
-                // Only one node may lose data at a time, so all others must be in sync first.
-                await health.WaitAsync(isIdle: false, RecoveryLimit, token);
-            }
-
-            string name = FaultKinds.NameOf(step.Kind) + (step.Nodes.Count > 1 ? " several" : "");
-            _counts[name] = _counts.GetValueOrDefault(name) + 1;
-            _waits.Begin(name);
-            await ReportAsync(step.ToString());
-            foreach (string node in step.Nodes)
-            {
-                await target.BeginAsync(step.Kind, node, token);
-            }
-
-            await Task.Delay(step.Length, time, token);
-            foreach (string node in step.Nodes)
-            {
-                await target.EndAsync(step.Kind, node, token);
-            }
-
-            if (step.Kind == FaultKind.Replace)
-            {
-                await health.WaitAsync(isIdle: false, RecoveryLimit, token);
-            }
-
-            if (_waits.Silence > SilenceLimit)
-            {
-                throw new FaultException($"No client has been answered for {_waits.Silence}.");
+                throw new FaultException($"No client has been answered for {clients.Silence}.");
             }
 
             if (countFaults() is int now && now > faults)
@@ -119,6 +97,50 @@ internal sealed class FaultRun(IFaultTarget target, RunOptions options, TextWrit
                 await ReportAsync($"      {now - faults} answers that no promise allows");
                 faults = now;
             }
+        }
+    }
+
+    private async Task StrikeAsync(FaultStep step, ClusterHealth health, CancellationToken token)
+    {
+        string role = target.Nodes.First(node => node.Name == step.Nodes[0]).Role;
+        string name = FaultKinds.NameOf(step.Kind) + (role, step.Nodes.Count) switch
+        {
+            (TargetNode.Disk, 1) => " 1 disk",
+            (TargetNode.Disk, int count) => $" {count} disks",
+            (_, 1) => "",
+            _ => " several",
+        };
+        bool failsMachine = clients.Count > 1 && role == TargetNode.Machine && step.Nodes.Count == 1
+            && step.Kind is not (FaultKind.SlowDisk or FaultKind.FullDisk or FaultKind.UnreadableDisk);
+
+        // Data may be lost only while all copies are in sync, and a measured wait must have one cause.
+        bool isAlone = failsMachine || step.Kind == FaultKind.Replace;
+        if (isAlone)
+        {
+            await health.WaitAsync(isIdle: false, RecoveryLimit, token);
+        }
+
+        _counts[name] = _counts.GetValueOrDefault(name) + 1;
+        clients.Begin(name, step.Nodes);
+        await ReportAsync(step.ToString());
+        foreach (string node in step.Nodes)
+        {
+            await target.BeginAsync(step.Kind, node, token);
+        }
+
+        await Task.Delay(step.Length, time, token);
+        await Task.WhenAll(step.Nodes.Select(node => target.EndAsync(step.Kind, node, token)));
+        if (isAlone)
+        {
+            await health.WaitAsync(isIdle: false, RecoveryLimit, token);
+        }
+
+        if (failsMachine)
+        {
+            _machineFailures.Add(name);
+            await ReportAsync(string.Create(
+                CultureInfo.InvariantCulture,
+                $"      in sync; longest wait after any {name} so far: {clients.LongestOf([name]).TotalSeconds:F1} s"));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.ComponentModel;
+using System.Security.Cryptography;
 using Ambry.Configuration;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Load;
@@ -69,6 +70,13 @@ internal static class FaultsCommand
             + "stays when something was found.",
     };
 
+    private static readonly Option<string> Shape = new("--shape")
+    {
+        Description = "Of a new store: one-disk, disk-set (four disks), urls (three machines with two disks each) or "
+            + "own-map.",
+        DefaultValueFactory = _ => "own-map",
+    };
+
     private static readonly Option<int> DataNodes = new("--data-nodes")
     {
         Description = "Of a new cluster.",
@@ -102,15 +110,15 @@ internal static class FaultsCommand
 
     public static async Task<int> InvokeAsync(string[] args)
     {
-        var disks = new DiskSwitch();
-        Command server = ServerCommand.Create(disk => new FaultyDisk(disk, disks));
+        var disks = new DiskSwitches();
+        Command server = ServerCommand.Create(disk => new FaultyDisk(disk, disks.For(disk.Name)));
         server.Hidden = true;
         var root = new RootCommand(
             "Puts a cluster under load, harms its nodes by a seeded plan, and checks that nothing acknowledged is lost "
             + "and that all that clients saw has one order.")
         {
             server, Length, Seed, Kinds, Cluster, UpgradeFrom, UpgradeTo, UpgradeWithSecret, Dir, DataNodes,
-            MetadataNodes, LiveBytes, Code, Pace,
+            MetadataNodes, LiveBytes, Code, Pace, Shape,
         };
         root.SetAction(RunAsync);
         ParseResult parsed = root.Parse(args);
@@ -127,7 +135,7 @@ internal static class FaultsCommand
     }
 
     /// <summary>Reads disk states from the parent process, without which this process has no purpose.</summary>
-    private static async Task FollowStarterAsync(DiskSwitch disks)
+    private static async Task FollowStarterAsync(DiskSwitches disks)
     {
         await Task.Run(() => disks.FollowAsync(Console.In));
         Environment.Exit(Failed);
@@ -182,25 +190,51 @@ internal static class FaultsCommand
     private static async Task<RunReport> InjectAsync(
         ParseResult line, RunOptions options, string folder, CancellationToken token)
     {
-        await using IFaultTarget target = await OpenAsync(line, folder, token);
-        return await new FaultRun(target, options, Console.Out, TimeProvider.System).RunAsync(token);
+        await using IFaultTarget target = await OpenAsync(line, folder, options.AdminToken, token);
+        if (!target.Nodes.Any(node => node.Faults.Overlaps(options.Kinds)))
+        {
+            throw new UsageFault("no node of this store takes any of these faults.");
+        }
+
+        using var clients = new ClientGroups(target.Gateways, failsOver: false, TimeProvider.System);
+        return await new FaultRun(target, clients, options, Console.Out, TimeProvider.System).RunAsync(token);
     }
 
     private static async Task<RunReport> UpgradeAsync(
         string oldProgram, ParseResult line, RunOptions options, string folder, CancellationToken token)
     {
         SecretUse oldSecret = line.GetValue(UpgradeWithSecret) ? SecretUse.Required : SecretUse.None;
-        await using var cluster = new UpgradeCluster(folder, ToShape(line), oldProgram, oldSecret)
+        await using var cluster = new UpgradeCluster(folder, ToShape(line), oldProgram, oldSecret, options.AdminToken)
         {
             NewProgram = line.GetValue(UpgradeTo) is { } program ? Path.GetFullPath(program) : null,
         };
-        return await new UpgradeRun(cluster, options, Console.Out, TimeProvider.System).RunAsync(token);
+        using var clients = new ClientGroups(cluster.Gateways, failsOver: true, TimeProvider.System);
+        return await new UpgradeRun(cluster, clients, options, Console.Out, TimeProvider.System).RunAsync(token);
+    }
+
+    private static StoreShape ToKind(ParseResult line)
+    {
+        StoreShape kind = line.GetValue(Shape) switch
+        {
+            "one-disk" => StoreShape.OneDisk,
+            "disk-set" => StoreShape.DiskSet,
+            "urls" => StoreShape.Urls,
+            "own-map" => StoreShape.OwnMap,
+            _ => throw new UsageFault("--shape takes one-disk, disk-set, urls or own-map."),
+        };
+        Option[] others = kind == StoreShape.OwnMap ? [] : [Cluster, DataNodes, MetadataNodes, Code, UpgradeWithSecret];
+        return others.FirstOrDefault(option => line.GetResult(option) is { Implicit: false }) is { } other
+            ? throw new UsageFault($"--shape {line.GetValue(Shape)} cannot be combined with {other.Name}.")
+            : kind;
     }
 
     private static LocalShape ToShape(ParseResult line)
     {
         var shape = new LocalShape(
-            Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax));
+            Between(line, DataNodes, LocalShape.NodesMax), Between(line, MetadataNodes, LocalShape.NodesMax))
+        {
+            Kind = ToKind(line),
+        };
         if (line.GetValue(Code) is not { } text)
         {
             return shape;
@@ -251,11 +285,12 @@ internal static class FaultsCommand
         }
     }
 
-    private static async Task<IFaultTarget> OpenAsync(ParseResult line, string folder, CancellationToken token)
+    private static async Task<IFaultTarget> OpenAsync(
+        ParseResult line, string folder, string? adminToken, CancellationToken token)
     {
         if (line.GetValue(Cluster) is not { } path)
         {
-            return await LocalCluster.StartAsync(folder, ToShape(line), token);
+            return await LocalCluster.StartAsync(folder, ToShape(line), adminToken, token);
         }
 
         if (line.GetValue(Code) is not null)
@@ -306,7 +341,9 @@ internal static class FaultsCommand
                 line.GetValue(Seed),
                 kinds.Count == 0 ? FaultKinds.All : kinds,
                 bytes,
-                Environment.GetEnvironmentVariable("AMBRY_ADMIN_TOKEN"))
+                ToKind(line) == StoreShape.OwnMap
+                    ? Environment.GetEnvironmentVariable("AMBRY_ADMIN_TOKEN")
+                    : RandomNumberGenerator.GetHexString(32))
             {
                 Pace = TimeSpan.FromMilliseconds(line.GetValue(Pace)),
             }

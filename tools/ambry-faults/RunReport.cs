@@ -23,18 +23,21 @@ internal sealed record RunReport(
 {
     private const int ShownMax = 20;
 
+    /// <summary>The longest wait of the other machines' clients after one machine failed; null if none did.</summary>
+    public TimeSpan? SurvivorWait { get; init; }
+
     public bool IsClean => Lost == 0 && Unexpected.Count == 0 && Violations.Count == 0 && Failure is null;
 
     public override string ToString()
     {
         var text = new StringBuilder();
-        Append(text, $"{"fault",-24} {"times",5} {"reads",9} {"longest",9} {"writes",9} {"longest",9}");
+        Append(text, $"{"fault",-36} {"times",5} {"reads",9} {"longest",9} {"writes",9} {"longest",9}");
         foreach ((string name, Waits waits) in Waits)
         {
             int times = Injected.GetValueOrDefault(name);
             Append(
                 text,
-                $"{name,-24} {times,5} {waits.Reads,9} {Seconds(waits.Read)} {waits.Writes,9} {Seconds(waits.Write)}");
+                $"{name,-36} {times,5} {waits.Reads,9} {Seconds(waits.Read)} {waits.Writes,9} {Seconds(waits.Write)}");
         }
 
         Append(text, $"");
@@ -43,6 +46,11 @@ internal sealed record RunReport(
         Append(text, $"{answered} requests answered and {faults} faults injected in {Length:hh\\:mm\\:ss}");
         Append(text, $"{Objects.Live} objects there and {Objects.Deleted} deleted: {Lost} lost, wrong or back");
         Append(text, $"{NameOperations} operations on names: {Violations.Count} histories without an order");
+        if (SurvivorWait is { } wait)
+        {
+            Append(text, $"After one machine failed, clients of the others waited at most {wait.TotalSeconds:F1} s");
+        }
+
         Append(text, $"{Unexpected.Count} answers that no promise allows");
         foreach (string fault in Unexpected.Take(ShownMax).Concat(Violations.Take(ShownMax)))
         {

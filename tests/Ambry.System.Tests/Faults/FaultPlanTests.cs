@@ -1,3 +1,4 @@
+using Ambry.Faults.Local;
 using Ambry.Faults.Plans;
 using Ambry.Faults.Targets;
 
@@ -36,6 +37,21 @@ public sealed class FaultPlanTests
     public void Only_one_node_at_a_time_loses_its_data() => FaultPlan.Create(1, Nodes, FaultKinds.All).Take(Steps)
         .Where(step => step.Kind == FaultKind.Replace)
         .ShouldAllBe(step => step.Nodes.Count == 1);
+
+    [Fact]
+    public void A_cluster_from_urls_loses_the_data_of_one_machine_or_of_up_to_two_disks()
+    {
+        TargetNode[] nodes =
+        [
+            .. LocalMachines.Create("unused", StoreShape.Urls)
+                .SelectMany(machine => LocalMachines.ToTargets(machine, StoreShape.Urls)),
+        ];
+
+        FaultPlan.Create(1, nodes, [FaultKind.Replace]).Take(Steps)
+            .Select(step => $"{step.Nodes.Count} {nodes.Single(node => node.Name == step.Nodes[0]).Role}")
+            .Distinct()
+            .ShouldBe(["1 machine", "1 disk", "2 disk"], ignoreOrder: true);
+    }
 
     [Fact]
     public void Several_nodes_at_once_are_of_one_role() => FaultPlan.Create(1, Nodes, FaultKinds.All).Take(Steps)

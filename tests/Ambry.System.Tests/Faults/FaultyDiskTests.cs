@@ -53,11 +53,18 @@ public sealed class FaultyDiskTests : IDisposable
     [Fact]
     public async Task The_last_line_says_how_disks_are()
     {
-        await _state.FollowAsync(new StringReader($"full\nunreadable\n{DiskSwitch.ToSlow(TimeSpan.FromSeconds(2))}\n"));
+        var switches = new DiskSwitches();
+        DiskSwitch first = switches.For("/machine1/data/drive1/disk0");
+        string slow = DiskSwitch.ToSlow(TimeSpan.FromSeconds(2));
 
-        _state.Delay.ShouldBe(TimeSpan.FromSeconds(2));
-        _state.IsFull.ShouldBeFalse();
-        _state.IsUnreadable.ShouldBeFalse();
+        await switches.FollowAsync(new StringReader($"drive1 full\ndrive1 unreadable\ndrive1 {slow}\n- full\n"));
+
+        first.Delay.ShouldBe(TimeSpan.FromSeconds(2));
+        first.IsFull.ShouldBeFalse();
+        first.IsUnreadable.ShouldBeFalse();
+        switches.For("/machine1/data/drive1").ShouldBeSameAs(first);
+        switches.For("/machine1/data/drive2").Delay.ShouldBe(TimeSpan.Zero);
+        switches.For("/data/drive1/data1/data/disk0").IsFull.ShouldBeTrue();
         Should.Throw<ArgumentException>(() => _state.Set("slow soon"));
     }
 }

@@ -29,6 +29,22 @@ public sealed class WaitMeterTests
     }
 
     [Fact]
+    public void The_wait_of_a_struck_machines_own_clients_is_kept_apart()
+    {
+        var first = new S3Endpoint(new Uri("http://127.0.0.1:1"), "region", "key", "secret") { Node = "one" };
+        using var clients = new ClientGroups([first, first with { Node = "two" }], failsOver: false, _time);
+        clients.Begin("kill", "one");
+        long start = _time.GetTimestamp();
+        _time.Advance(TimeSpan.FromSeconds(2));
+        clients.Of(1).Waits.Note(isWrite: false, start);
+        _time.Advance(TimeSpan.FromSeconds(7));
+        clients.Of(0).Waits.Note(isWrite: true, start);
+
+        clients.LongestOf(["kill"]).ShouldBe(TimeSpan.FromSeconds(2));
+        clients.LongestOf(["kill, own clients"]).ShouldBe(TimeSpan.FromSeconds(9));
+    }
+
+    [Fact]
     public void Silence_lasts_until_somebody_is_answered()
     {
         var meter = new WaitMeter(_time);

@@ -32,9 +32,6 @@ public sealed class RegisterLoad(IRegisterStore store, int seed, string prefix =
     private long _lastChange = TimeProvider.System.GetTimestamp();
     private long _longestPause;
 
-    /// <summary>Told of every request that was answered: whether it was a change, and when it began.</summary>
-    public Action<bool, long>? Answered { get; init; }
-
     /// <summary>What each client does by itself between two requests.</summary>
     public TimeSpan Think { get; init; }
 
@@ -147,7 +144,6 @@ public sealed class RegisterLoad(IRegisterStore store, int seed, string prefix =
         }
 
         Note(name, new RegisterOperation(RegisterAction.Read, RegisterOutcome.Done, answer.Value, start, Now()));
-        Answered?.Invoke(false, start);
         return (true, answer.Value);
     }
 
@@ -188,7 +184,6 @@ public sealed class RegisterLoad(IRegisterStore store, int seed, string prefix =
                 break;
         }
 
-        Answered?.Invoke(true, start);
         return true;
     }
 
@@ -210,7 +205,6 @@ public sealed class RegisterLoad(IRegisterStore store, int seed, string prefix =
             Note(name, new RegisterOperation(RegisterAction.Read, RegisterOutcome.Done, value, start, end));
         }
 
-        Answered?.Invoke(false, start);
         return true;
     }
 

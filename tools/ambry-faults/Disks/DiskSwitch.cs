@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Ambry.Faults.Disks;
 
-/// <summary>The injected disk state of this process, set by command lines from its parent. Thread safe.</summary>
+/// <summary>The injected state of one disk. Thread safe.</summary>
 internal sealed class DiskSwitch
 {
     public const string Well = "well";
@@ -21,15 +21,6 @@ internal sealed class DiskSwitch
     /// <summary>The command that delays each disk call by the given time.</summary>
     public static string ToSlow(TimeSpan delay) =>
         string.Create(CultureInfo.InvariantCulture, $"{Slow} {delay.TotalMilliseconds:F0}");
-
-    /// <summary>Applies commands until the input ends, which means that the parent is gone.</summary>
-    public async Task FollowAsync(TextReader lines)
-    {
-        while (await lines.ReadLineAsync() is { } line)
-        {
-            Set(line);
-        }
-    }
 
     /// <exception cref="ArgumentException">The line is not a valid disk state.</exception>
     public void Set(string line)

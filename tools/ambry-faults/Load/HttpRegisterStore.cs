@@ -6,7 +6,7 @@ using Ambry.Testing.Linearizability;
 namespace Ambry.Faults.Load;
 
 /// <summary>Uses the objects of a bucket as key-value registers. Thread safe.</summary>
-internal sealed class HttpRegisterStore(S3Client s3, string bucket) : IRegisterStore
+internal sealed class HttpRegisterStore(LoadBalancer s3, string bucket) : IRegisterStore
 {
     public async Task<RegisterAnswer> ReadAsync(string name)
     {

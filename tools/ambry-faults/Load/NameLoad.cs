@@ -7,7 +7,7 @@ namespace Ambry.Faults.Load;
 /// Clients that conditionally update a few keys, then check that the history is linearizable. They switch to new keys
 /// every minute, so that each history stays short enough to search. Used once.
 /// </summary>
-internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter waits, TimeProvider time)
+internal sealed class NameLoad(ClientGroups clients, string bucket, int seed, TimeProvider time)
 {
     private const int ViolationsMax = 10;
     private const int OpenOutcomesMax = 12;
@@ -33,7 +33,7 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
     /// <summary>Runs until cancelled, and completes when the last history is checked.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        var store = new HttpRegisterStore(s3, bucket);
+        var store = new HttpRegisterStore(new LoadBalancer(clients, time), bucket);
         Task checking = Task.CompletedTask;
         for (int number = 0; !stop.IsCancellationRequested; number++)
         {
@@ -41,7 +41,6 @@ internal sealed class NameLoad(S3Client s3, string bucket, int seed, WaitMeter w
             {
                 Think = Think + Pace,
                 OpenOutcomesMax = OpenOutcomesMax,
-                Answered = waits.Note,
             };
             using (var end = CancellationTokenSource.CreateLinkedTokenSource(stop))
             {

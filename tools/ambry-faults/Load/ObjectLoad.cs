@@ -8,8 +8,7 @@ namespace Ambry.Faults.Load;
 /// Writers and readers that run through all faults and track the expected content of every key. A request that gets no
 /// response or 503 is retried until it succeeds; every other error is a fault. Each key has one writer. Thread safe.
 /// </summary>
-internal sealed class ObjectLoad(
-    S3Client s3, string bucket, int seed, long liveBytesMax, WaitMeter waits, TimeProvider time)
+internal sealed class ObjectLoad(ClientGroups clients, string bucket, int seed, long liveBytesMax, TimeProvider time)
 {
     private const int Writers = 4;
     private const int Readers = 4;
@@ -25,6 +24,9 @@ internal sealed class ObjectLoad(
     /// A key is not changed for this long after an unanswered attempt, which the cluster may still execute.
     /// </summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromMinutes(2);
+
+    /// <summary>The last check stops retrying when it has read no object for this long.</summary>
+    private static readonly TimeSpan VerifyPatience = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, StoredObject> _objects = [];
     private readonly List<string> _keys = [];
@@ -60,11 +62,19 @@ internal sealed class ObjectLoad(
     {
         int done = 0;
         int wrong = 0;
+        int begun = 0;
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(token);
+        patience.CancelAfter(VerifyPatience);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Verifiers, CancellationToken = token };
-        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), options, async (pair, stop) =>
+        await Parallel.ForEachAsync(_objects.Where(pair => !pair.Value.IsOpen), options, async (pair, _) =>
         {
-            if (!await IsRightAsync(pair.Key, pair.Value, stop))
+            if (await IsRightAsync(clients.Of(Interlocked.Increment(ref begun)), pair.Key, pair.Value, patience.Token))
             {
+                patience.CancelAfter(VerifyPatience);
+            }
+            else
+            {
+                Note($"{pair.Key} fails the last check");
                 Interlocked.Increment(ref wrong);
             }
 
@@ -85,7 +95,7 @@ internal sealed class ObjectLoad(
             if (known is not null && (choice < 25 || own.Bytes > _sharePerWriter))
             {
                 own.Remove(known);
-                await DeleteAsync(known, stop);
+                await DeleteAsync(clients.Of(writer), known, stop);
             }
             else
             {
@@ -94,7 +104,7 @@ internal sealed class ObjectLoad(
                     : string.Create(CultureInfo.InvariantCulture, $"objects/{writer}/{number:D7}");
                 int size = ChooseSize(random);
                 own.Put(key, size);
-                await PutAsync(key, random.Next(), size, stop);
+                await PutAsync(clients.Of(writer), key, random.Next(), size, stop);
             }
 
             await WaitAsync(Think + Pace);
@@ -109,7 +119,7 @@ internal sealed class ObjectLoad(
         _ => MultipartUpload.PartBytes + random.Next(2 * MultipartUpload.PartBytes),
     };
 
-    private async Task PutAsync(string key, int contentSeed, int size, CancellationToken stop)
+    private async Task PutAsync(ClientGroup group, string key, int contentSeed, int size, CancellationToken stop)
     {
         bool isNew = !_objects.ContainsKey(key);
         var wanted = new StoredObject(contentSeed, size, 0);
@@ -117,12 +127,13 @@ internal sealed class ObjectLoad(
         byte[] content = wanted.ToBytes();
         bool isLarge = size > 2 * MultipartUpload.PartBytes;
         int? attempts = await SucceedAsync(
+            group,
             $"PUT {key}",
             isWrite: true,
             HttpStatusCode.OK,
             () => isLarge
-                ? MultipartUpload.SendAsync(s3, $"/{bucket}/{key}", content)
-                : s3.SendAsync(HttpMethod.Put, $"/{bucket}/{key}", body: content),
+                ? MultipartUpload.SendAsync(group.S3, $"/{bucket}/{key}", content)
+                : group.S3.SendAsync(HttpMethod.Put, $"/{bucket}/{key}", body: content),
             stop);
         Settle(key, wanted, attempts);
         if (isNew && attempts is not null)
@@ -134,15 +145,16 @@ internal sealed class ObjectLoad(
         }
     }
 
-    private async Task DeleteAsync(string key, CancellationToken stop)
+    private async Task DeleteAsync(ClientGroup group, string key, CancellationToken stop)
     {
         StoredObject before = _objects[key];
         _objects[key] = before with { IsOpen = true };
         int? attempts = await SucceedAsync(
+            group,
             $"DELETE {key}",
             isWrite: true,
             HttpStatusCode.NoContent,
-            () => s3.SendAsync(HttpMethod.Delete, $"/{bucket}/{key}"),
+            () => group.S3.SendAsync(HttpMethod.Delete, $"/{bucket}/{key}"),
             stop);
         Settle(key, before with { Size = null }, attempts);
     }
@@ -171,7 +183,7 @@ internal sealed class ObjectLoad(
 
             if (key is not null && _objects[key] is { IsOpen: false } state)
             {
-                await IsRightAsync(key, state, stop);
+                await IsRightAsync(clients.Of(Writers + reader), key, state, stop);
             }
 
             await WaitAsync(Think + Pace);
@@ -179,16 +191,17 @@ internal sealed class ObjectLoad(
     }
 
     /// <summary>False when a key has unexpected content and was not changed concurrently.</summary>
-    private async Task<bool> IsRightAsync(string key, StoredObject state, CancellationToken stop)
+    private async Task<bool> IsRightAsync(ClientGroup group, string key, StoredObject state, CancellationToken stop)
     {
         S3Answer? answer = null;
         HttpStatusCode wanted = state.Size is null ? HttpStatusCode.NotFound : HttpStatusCode.OK;
         string? fault = null;
         await SucceedAsync(
+            group,
             $"GET {key}",
             isWrite: false,
             wanted,
-            async () => answer = await s3.SendAsync(HttpMethod.Get, $"/{bucket}/{key}"),
+            async () => answer = await group.S3.SendAsync(HttpMethod.Get, $"/{bucket}/{key}"),
             stop,
             unexpected => fault = unexpected);
         if (answer is null || answer.IsOpen || !ReferenceEquals(_objects[key], state))
@@ -213,6 +226,7 @@ internal sealed class ObjectLoad(
     /// <param name="report">Called for an unexpected response; null records it as a fault.</param>
     /// <returns>The number of attempts; null for an unexpected response, or if the run ended first.</returns>
     private async Task<int?> SucceedAsync(
+        ClientGroup group,
         string what,
         bool isWrite,
         HttpStatusCode expected,
@@ -226,7 +240,7 @@ internal sealed class ObjectLoad(
             S3Answer answer = await send();
             if (answer.Status == expected)
             {
-                waits.Note(isWrite, start);
+                group.Waits.Note(isWrite, start);
                 return attempt;
             }
 

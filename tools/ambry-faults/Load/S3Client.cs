@@ -69,6 +69,9 @@ internal sealed class S3Client : IDisposable
         return answer;
     }
 
+    /// <summary>Returns to the first gateway.</summary>
+    public void FailBack() => Volatile.Write(ref _failovers, 0);
+
     public void Dispose() => _http.Dispose();
 
     private async Task<S3Answer> ExchangeAsync(HttpRequestMessage request)

@@ -8,8 +8,8 @@ using Ambry.Testing.Network;
 namespace Ambry.Faults.Local;
 
 /// <summary>
-/// A new cluster of real processes on this machine: data nodes, metadata nodes and one gateway, with a relay in every
-/// connection between them. A process that exits with an error is restarted. Thread safe.
+/// A new store of real processes on this machine, with a relay in every connection between them. A process that exits
+/// with an error is restarted. Thread safe.
 /// </summary>
 internal sealed class LocalCluster : IFaultTarget
 {
@@ -26,38 +26,44 @@ internal sealed class LocalCluster : IFaultTarget
         new HashSet<FaultKind> { FaultKind.Stop, FaultKind.Kill, FaultKind.Pause };
 
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LabelLimit = TimeSpan.FromMinutes(5);
 
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly CancellationTokenSource _stopping = new();
     private readonly LocalLinks _links = new();
     private readonly List<LocalNode> _nodes;
     private readonly Dictionary<string, string> _environment;
+    private readonly StoreShape _shape;
     private Task _restarting = Task.CompletedTask;
 
-    private LocalCluster(string folder, LocalShape shape)
+    private LocalCluster(string folder, LocalShape shape, string? adminToken)
     {
-        _nodes =
+        _shape = shape.Kind;
+        _nodes = _shape != StoreShape.OwnMap ? LocalMachines.Create(folder, _shape) :
         [
             .. CreateNodes(folder, Data, shape.DataNodes),
             .. CreateNodes(folder, Metadata, shape.MetadataNodes),
             .. CreateNodes(folder, Gateway, 1),
         ];
-        S3 = ToEndpoint(_nodes[^1], RandomNumberGenerator.GetHexString(32));
-        _environment = ToEnvironment(S3);
+        string secretKey = RandomNumberGenerator.GetHexString(32);
+        Gateways = [.. _nodes.Where(node => node.S3Port is not null).Select(node => ToEndpoint(node, secretKey))];
+        _environment = ToEnvironment(Gateways[0], adminToken);
     }
 
-    public S3Endpoint S3 { get; }
+    public IReadOnlyList<S3Endpoint> Gateways { get; }
 
     public IReadOnlyList<TargetNode> Nodes =>
     [
-        .. _nodes.Select(node => new TargetNode(
-            node.Name, node.Role, node.Admin, node.Role == Gateway ? FaultsOfGateway : AllFaults)),
+        .. _nodes.SelectMany(node => _shape == StoreShape.OwnMap
+            ? [new TargetNode(node.Name, node.Role, node.Admin, node.Role == Gateway ? FaultsOfGateway : AllFaults)]
+            : LocalMachines.ToTargets(node, _shape)),
     ];
 
     /// <exception cref="FaultException">The cluster map cannot be made.</exception>
-    public static async Task<LocalCluster> StartAsync(string folder, LocalShape shape, CancellationToken token)
+    public static async Task<LocalCluster> StartAsync(
+        string folder, LocalShape shape, string? adminToken, CancellationToken token)
     {
-        var cluster = new LocalCluster(folder, shape);
+        var cluster = new LocalCluster(folder, shape, adminToken);
         try
         {
             var settings = new LocalSettings(folder, cluster._nodes, cluster._links);
@@ -66,7 +72,11 @@ internal sealed class LocalCluster : IFaultTarget
                 await settings.WriteAsync(node, SecretUse.Required, token);
             }
 
-            await settings.WriteMapAsync(token);
+            if (shape.Kind == StoreShape.OwnMap)
+            {
+                await settings.WriteMapAsync(token);
+            }
+
             if (shape.Code is { } code)
             {
                 await settings.AddCodedPartitionsAsync(code, token);
@@ -91,9 +101,9 @@ internal sealed class LocalCluster : IFaultTarget
         });
 
     public static S3Endpoint ToEndpoint(LocalNode gateway, string secretKey) =>
-        new(new Uri($"http://127.0.0.1:{gateway.S3Port}"), "us-east-1", "FAULTS", secretKey);
+        new(new Uri($"http://127.0.0.1:{gateway.S3Port}"), "us-east-1", "FAULTS", secretKey) { Node = gateway.Name };
 
-    public static Dictionary<string, string> ToEnvironment(S3Endpoint s3) => new()
+    public static Dictionary<string, string> ToEnvironment(S3Endpoint s3, string? adminToken) => new()
     {
         // Several processes share this machine: small heaps rather than fast collections.
         ["DOTNET_gcServer"] = "0",
@@ -101,13 +111,20 @@ internal sealed class LocalCluster : IFaultTarget
         ["DOTNET_TieredPGO"] = "0",
         ["AMBRY_ACCESS_KEY"] = s3.AccessKey,
         ["AMBRY_SECRET_KEY"] = s3.SecretKey,
+        ["AMBRY_ADMIN_TOKEN"] = adminToken ?? "",
     };
 
     public Task BeginAsync(FaultKind kind, string node, CancellationToken token) =>
-        ChangeAsync(Find(node), struck => BeginAsync(kind, struck, token), token);
+        ChangeAsync(Find(node), struck => BeginAsync(kind, struck, DiskOf(node), token), token);
 
-    public Task EndAsync(FaultKind kind, string node, CancellationToken token) =>
-        ChangeAsync(Find(node), struck => EndAsync(kind, struck, token), token);
+    public async Task EndAsync(FaultKind kind, string node, CancellationToken token)
+    {
+        await ChangeAsync(Find(node), struck => EndAsync(kind, struck, DiskOf(node), token), token);
+        if (kind == FaultKind.Replace && DiskOf(node) is { } disk)
+        {
+            await WaitForLabelAsync(Find(node).FolderOf(disk), token);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -123,7 +140,7 @@ internal sealed class LocalCluster : IFaultTarget
         _gate.Dispose();
     }
 
-    private async Task BeginAsync(FaultKind kind, LocalNode node, CancellationToken token)
+    private async Task BeginAsync(FaultKind kind, LocalNode node, string? disk, CancellationToken token)
     {
         await node.RestartIfEndedAsync(_environment);
         switch (kind)
@@ -133,6 +150,9 @@ internal sealed class LocalCluster : IFaultTarget
                 break;
             case FaultKind.Kill:
                 await node.KillAsync();
+                break;
+            case FaultKind.Replace when disk is not null:
+                node.RemoveDisk(disk);
                 break;
             case FaultKind.Replace:
                 await node.KillAsync();
@@ -145,15 +165,18 @@ internal sealed class LocalCluster : IFaultTarget
                 _links.Set(node.Name, LinkState.Silent);
                 break;
             default:
-                node.SetDisks(ToState(kind));
+                node.SetDisks(ToState(kind), disk);
                 break;
         }
     }
 
-    private async Task EndAsync(FaultKind kind, LocalNode node, CancellationToken token)
+    private async Task EndAsync(FaultKind kind, LocalNode node, string? disk, CancellationToken token)
     {
         switch (kind)
         {
+            case FaultKind.Replace when disk is not null:
+                node.InsertDisk(disk);
+                break;
             case FaultKind.Stop or FaultKind.Kill or FaultKind.Replace:
                 node.Start(_environment);
                 break;
@@ -164,7 +187,7 @@ internal sealed class LocalCluster : IFaultTarget
                 _links.Set(node.Name, LinkState.Up);
                 break;
             default:
-                node.SetDisks(DiskSwitch.Well);
+                node.SetDisks(DiskSwitch.Well, disk);
                 break;
         }
     }
@@ -213,5 +236,22 @@ internal sealed class LocalCluster : IFaultTarget
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "No fault of a disk."),
     };
 
-    private LocalNode Find(string name) => _nodes.Single(node => node.Name == name);
+    /// <summary>Until the server has labelled the new disk, its status may still describe the former one.</summary>
+    private static async Task WaitForLabelAsync(string folder, CancellationToken token)
+    {
+        long start = TimeProvider.System.GetTimestamp();
+        while (!File.Exists(Path.Combine(folder, "ambry.node")))
+        {
+            if (TimeProvider.System.GetElapsedTime(start) > LabelLimit)
+            {
+                throw new FaultException($"The empty disk {folder} is not in use after {LabelLimit}.");
+            }
+
+            await Task.Delay(RestartPause, token);
+        }
+    }
+
+    private static string? DiskOf(string name) => name.Split('/').ElementAtOrDefault(1);
+
+    private LocalNode Find(string name) => _nodes.Single(node => node.Name == name.Split('/')[0]);
 }

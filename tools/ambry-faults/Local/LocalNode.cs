@@ -18,7 +18,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
 
-    private string _disks = DiskSwitch.Well;
+    private readonly Dictionary<string, string> _diskStates = [];
     private Process? _process;
     private StreamWriter? _log;
 
@@ -26,11 +26,17 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
 
     public string Role => role;
 
-    /// <summary>Where peers connect; null for a gateway.</summary>
+    /// <summary>Where peers connect; null for a gateway. Each further disk has the next port.</summary>
     public int? Port => port;
 
     /// <summary>Where clients connect; null unless it is a gateway.</summary>
     public int? S3Port { get; init; }
+
+    /// <summary>The names of its disks.</summary>
+    public IReadOnlyList<string> Disks { get; init; } = [DiskSwitches.Unnamed];
+
+    /// <summary>The folders or URLs of a machine, and its addresses.</summary>
+    public IReadOnlyList<string> Arguments { get; set; } = [];
 
     public string Admin => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{adminPort}");
 
@@ -39,6 +45,8 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     public string LogFile => Path.Combine(folder, "log");
 
     private string DataFolder => Path.Combine(folder, "data");
+
+    public string FolderOf(string disk) => Path.Combine(DataFolder, disk);
 
     /// <param name="program">An `ambry` executable to run in place of this program.</param>
     public void Start(IReadOnlyDictionary<string, string> environment, string? program = null)
@@ -55,9 +63,11 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
             start.ArgumentList.Add(typeof(LocalNode).Assembly.Location);
         }
 
-        start.ArgumentList.Add("server");
-        start.ArgumentList.Add("--config");
-        start.ArgumentList.Add(Path.Combine(folder, "node.json"));
+        foreach (string argument in (string[])["server", .. Arguments, "--config", Path.Combine(folder, "node.json")])
+        {
+            start.ArgumentList.Add(argument);
+        }
+
         foreach ((string variable, string value) in environment)
         {
             start.Environment[variable] = value;
@@ -87,6 +97,8 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
             throw new FaultException($"{name} ended by itself with {_process.ExitCode}; see {LogFile}.");
         }
 
+        // Its last lines must reach the log before that is closed.
+        await _process.WaitForExitAsync();
         await CloseAsync();
         Start(environment);
     }
@@ -126,14 +138,29 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <summary>Deletes all data of a stopped process.</summary>
     public void Wipe() => Directory.Delete(DataFolder, recursive: true);
 
+    /// <summary>Takes a disk from the running process. The rename removes all its files at once.</summary>
+    public void RemoveDisk(string disk) => Directory.Move(FolderOf(disk), FolderOf($"former-{disk}"));
+
+    /// <summary>Puts an empty disk in the place of a removed one.</summary>
+    public void InsertDisk(string disk)
+    {
+        Directory.Delete(FolderOf($"former-{disk}"), recursive: true);
+        Directory.CreateDirectory(FolderOf(disk));
+    }
+
     public Task PauseAsync(CancellationToken token) => SignalAsync("STOP", token);
 
     public Task ResumeAsync(CancellationToken token) => SignalAsync("CONT", token);
 
     /// <summary>Sets the state of the node's disks; <see cref="DiskSwitch"/> defines the commands.</summary>
-    public void SetDisks(string state)
+    /// <param name="disk">Null for all.</param>
+    public void SetDisks(string state, string? disk)
     {
-        _disks = state;
+        foreach (string one in disk is null ? Disks : [disk])
+        {
+            _diskStates[one] = state;
+        }
+
         WriteDiskFaults();
     }
 
@@ -178,7 +205,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     {
         try
         {
-            _process!.StandardInput.WriteLine(_disks);
+            _process!.StandardInput.Write(string.Concat(_diskStates.Select(pair => $"{pair.Key} {pair.Value}\n")));
             _process.StandardInput.Flush();
         }
         catch (IOException)

@@ -62,6 +62,28 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
 
     public async Task WriteAsync(LocalNode node, SecretUse secret, CancellationToken token)
     {
+        JsonObject settings = node.Role == TargetNode.Machine ? OfMachine() : OfRole(node, secret);
+
+        // Deleted space is reclaimed within minutes, so that compaction also runs during faults.
+        settings["segmentSize"] = "32MiB";
+        settings["deletedRetention"] = "2m";
+        if (links is not null && nodes.Count > 1)
+        {
+            settings["routes"] = ToRoutes(node, links);
+        }
+
+        Directory.CreateDirectory(Path.Combine(node.Folder, "data"));
+        await File.WriteAllTextAsync(Path.Combine(node.Folder, "node.json"), settings.ToJsonString(), token);
+    }
+
+    private static JsonObject OfMachine() => new()
+    {
+        ["logLevel"] = "information",
+        ["s3"] = new JsonObject { ["abandonedUploadsAfter"] = "10m" },
+    };
+
+    private JsonObject OfRole(LocalNode node, SecretUse secret)
+    {
         var members = new JsonArray(
             [.. nodes.Where(member => member.Role == LocalCluster.Metadata).Select(member => Address(member))]);
         var metadata = new JsonObject { ["members"] = members };
@@ -73,16 +95,7 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
             ["clusterMap"] = MapFile,
             ["admin"] = node.Admin,
             ["metadata"] = metadata,
-
-            // Deleted space is reclaimed within minutes, so that compaction also runs during faults.
-            ["segmentSize"] = "32MiB",
-            ["deletedRetention"] = "2m",
         };
-        if (links is not null)
-        {
-            settings["routes"] = ToRoutes(node, links);
-        }
-
         if (secret != SecretUse.None)
         {
             settings["clusterSecret"] = new JsonObject { ["file"] = Path.Combine(folder, "cluster-secret") };
@@ -112,17 +125,18 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
             };
         }
 
-        Directory.CreateDirectory(Path.Combine(node.Folder, "data"));
-        await File.WriteAllTextAsync(Path.Combine(node.Folder, "node.json"), settings.ToJsonString(), token);
+        return settings;
     }
 
     private JsonArray ToRoutes(LocalNode from, LocalLinks relays) => new(
     [
-        .. nodes.Where(to => to != from && to.Port is not null).Select(to => new JsonObject
-        {
-            ["to"] = Address(to),
-            ["via"] = Text($"127.0.0.1:{relays.Add(from.Name, to.Name, to.Port!.Value)}"),
-        }),
+        .. nodes.Where(to => to != from && to.Port is not null).SelectMany(
+            to => Enumerable.Range(to.Port!.Value, to.Disks.Count),
+            (to, port) => new JsonObject
+            {
+                ["to"] = Text($"127.0.0.1:{port}"),
+                ["via"] = Text($"127.0.0.1:{relays.Add(from.Name, to.Name, port)}"),
+            }),
     ]);
 
     private static string Address(LocalNode node) => Text($"127.0.0.1:{node.Port}");

@@ -7,6 +7,9 @@ internal sealed record LocalShape(int DataNodes, int MetadataNodes)
 {
     public const int NodesMax = 9;
 
+    /// <summary>The other values apply only to a cluster with its own map.</summary>
+    public StoreShape Kind { get; init; }
+
     /// <summary>The code of the partitions beside the replicated ones; null for none.</summary>
     public ErasureCode? Code { get; init; }
 }

@@ -24,7 +24,7 @@ internal enum FaultKind
     /// <summary>Every disk read fails.</summary>
     UnreadableDisk,
 
-    /// <summary>The process is killed and loses all its data, as when a machine is replaced.</summary>
+    /// <summary>The process is killed and loses all its data, or a disk is emptied while its process runs.</summary>
     Replace,
 }
 

@@ -4,7 +4,7 @@ namespace Ambry.Faults.Plans;
 
 /// <summary>
 /// Derives a fault sequence from a seed. It stays within the cluster's guarantees: only one node at a time loses data,
-/// while other faults may affect several. Pure.
+/// or as many disks as the parity, while other faults may affect several nodes. Pure.
 /// </summary>
 internal static class FaultPlan
 {
@@ -37,11 +37,12 @@ internal static class FaultPlan
             TargetNode[] able = [.. nodes.Where(node => node.Faults.Contains(kind))];
             TargetNode first = able[random.Next(able.Length)];
             string[] struck = [first.Name];
-            if (random.Next(TogetherEvery) == 0 && kind != FaultKind.Replace)
+            if (first.StruckTogetherMax is not null || (random.Next(TogetherEvery) == 0 && kind != FaultKind.Replace))
             {
                 TargetNode[] alike = [.. able.Where(node => node.Role == first.Role)];
                 random.Shuffle(alike);
-                struck = [.. alike.Take(random.Next(1, alike.Length + 1)).Select(node => node.Name).Order()];
+                int most = first.StruckTogetherMax ?? alike.Length;
+                struck = [.. alike.Take(random.Next(1, most + 1)).Select(node => node.Name).Order()];
             }
 
             yield return new FaultStep(

@@ -40,6 +40,19 @@ internal sealed class ClusterHealth : IDisposable
     public Task WaitForNoWarningsAsync(TimeSpan limit, CancellationToken token) =>
         WaitAsync(node => FindWarningAsync(node, token), limit, token);
 
+    /// <summary>Waits as `ambryctl health --survives machine` does.</summary>
+    /// <exception cref="FaultException">No machine may fail within the limit.</exception>
+    public Task WaitToSurviveMachineAsync(TimeSpan limit, CancellationToken token) => WaitAsync(
+        async node => await FindUnreadyAsync(node, token)
+            ?? await FindInStatusAsync(node, tolerance => (int?)tolerance["machines"] > 0, token),
+        limit,
+        token);
+
+    /// <summary>Waits until every metadata shard has this many members.</summary>
+    /// <exception cref="FaultException">A shard has another number after the limit.</exception>
+    public Task WaitForMembersAsync(int count, TimeSpan limit, CancellationToken token) =>
+        WaitAsync(node => FindOtherMembersAsync(node, count, token), limit, token);
+
     public void Dispose() => _http.Dispose();
 
     private async Task WaitAsync(Func<TargetNode, Task<string?>> check, TimeSpan limit, CancellationToken token)
@@ -88,16 +101,40 @@ internal sealed class ClusterHealth : IDisposable
             _ => null,
         };
 
-    private async Task<string?> FindFaultAsync(TargetNode node, bool isIdle, CancellationToken token)
+    private async Task<string?> FindOtherMembersAsync(TargetNode node, int count, CancellationToken token)
+    {
+        JsonNode overview = JsonNode.Parse(await _http.GetStringAsync($"http://{node.Admin}/mapping/status", token))!;
+        int[] counts = [.. overview["shards"]!.AsArray().Select(shard => shard!["members"]!.AsArray().Count)];
+        return counts.Distinct().SequenceEqual([count])
+            ? null
+            : $"the metadata shards have {string.Join(", ", counts)} members instead of {count}";
+    }
+
+    private async Task<string?> FindInStatusAsync(TargetNode node, Func<JsonNode, bool> isMet, CancellationToken token)
+    {
+        JsonNode status = JsonNode.Parse(await _http.GetStringAsync($"http://{node.Admin}/status", token))!;
+        IEnumerable<string?> problems = status["findings"]!.AsArray().Select(finding => (string?)finding!["problem"]);
+        return status["tolerance"] is { } tolerance && isMet(tolerance)
+            ? null
+            : string.Join(' ', problems.Prepend((string?)status["tolerance"]?["text"]));
+    }
+
+    /// <summary>Earlier releases report only the figures.</summary>
+    private static bool IsInSync(JsonNode tolerance) =>
+        (bool?)tolerance["inSync"] ?? ((int?)tolerance["disks"] >= (int?)tolerance["plannedDisks"]);
+
+    private async Task<string?> FindUnreadyAsync(TargetNode node, CancellationToken token)
     {
         using HttpResponseMessage ready = await _http.GetAsync($"http://{node.Admin}/health/ready", token);
-        if (!ready.IsSuccessStatusCode)
-        {
-            return (await ready.Content.ReadAsStringAsync(token)).Trim();
-        }
+        return ready.IsSuccessStatusCode ? null : (await ready.Content.ReadAsStringAsync(token)).Trim();
+    }
 
-        return node.Role switch
+    private async Task<string?> FindFaultAsync(TargetNode node, bool isIdle, CancellationToken token)
+    {
+        return await FindUnreadyAsync(node, token) ?? node.Role switch
         {
+            TargetNode.Machine => await FindInStatusAsync(node, IsInSync, token) ?? FaultOfReplicas(
+                await _http.GetByteArrayAsync($"http://{node.Admin}/cluster/status", token), isIdle),
             "data" => FaultOfReplicas(
                 await _http.GetByteArrayAsync($"http://{node.Admin}/cluster/status", token), isIdle),
             "metadata" => FaultOfMetadata(

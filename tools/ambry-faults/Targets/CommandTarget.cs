@@ -11,7 +11,7 @@ internal sealed class CommandTarget(ClusterFile file, S3Endpoint s3) : IFaultTar
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    public S3Endpoint S3 => s3;
+    public IReadOnlyList<S3Endpoint> Gateways => [s3];
 
     public IReadOnlyList<TargetNode> Nodes => [.. file.Nodes.Select(node => node.Target)];
 

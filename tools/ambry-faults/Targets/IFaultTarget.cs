@@ -7,7 +7,7 @@ namespace Ambry.Faults.Targets;
 internal interface IFaultTarget : IAsyncDisposable
 {
     /// <summary>Where its S3 clients connect.</summary>
-    S3Endpoint S3 { get; }
+    IReadOnlyList<S3Endpoint> Gateways { get; }
 
     IReadOnlyList<TargetNode> Nodes { get; }
 

@@ -8,8 +8,8 @@ using Ambry.Testing.Network;
 namespace Ambry.Faults.Upgrade;
 
 /// <summary>
-/// A cluster on this machine whose processes run either an old release or this one. It has two gateways, so that one
-/// serves while the other restarts. A process that ends by itself is not restarted. Not thread safe.
+/// A store on this machine whose processes run either an old release or this one. With its own map it has two gateways,
+/// so that one serves while the other restarts. A process that ends by itself is not restarted. Not thread safe.
 /// </summary>
 internal sealed class UpgradeCluster : IAsyncDisposable
 {
@@ -18,11 +18,12 @@ internal sealed class UpgradeCluster : IAsyncDisposable
     private readonly LocalSettings _settings;
     private readonly Dictionary<string, string> _environment;
 
-    public UpgradeCluster(string folder, LocalShape shape, string oldProgram, SecretUse oldSecret)
+    public UpgradeCluster(string folder, LocalShape shape, string oldProgram, SecretUse oldSecret, string? adminToken)
     {
         _oldProgram = oldProgram;
-        OldSecret = oldSecret;
-        Nodes =
+        Shape = shape.Kind;
+        OldSecret = Shape == StoreShape.OwnMap ? oldSecret : SecretUse.Required;
+        Nodes = Shape != StoreShape.OwnMap ? LocalMachines.Create(folder, Shape) :
         [
             .. LocalCluster.CreateNodes(folder, LocalCluster.Metadata, shape.MetadataNodes),
             .. LocalCluster.CreateNodes(folder, LocalCluster.Data, shape.DataNodes),
@@ -34,8 +35,10 @@ internal sealed class UpgradeCluster : IAsyncDisposable
             S3Port = FreePorts.Next(),
         };
         _settings = new LocalSettings(folder, Nodes, links: null);
-        _environment = LocalCluster.ToEnvironment(EndpointOf(Stranger));
+        _environment = LocalCluster.ToEnvironment(EndpointOf(Stranger), adminToken);
     }
+
+    public StoreShape Shape { get; }
 
     /// <summary>The `ambry` executable of this release; null for this program's own server.</summary>
     public string? NewProgram { get; init; }
@@ -59,7 +62,11 @@ internal sealed class UpgradeCluster : IAsyncDisposable
     /// <summary>Starts all processes with the old release, except the gateway without the secret.</summary>
     public async Task StartAsync(CancellationToken token)
     {
-        await _settings.WriteMapAsync(token);
+        if (Shape == StoreShape.OwnMap)
+        {
+            await _settings.WriteMapAsync(token);
+        }
+
         foreach (LocalNode node in Nodes)
         {
             await StartOldAsync(node, token);

@@ -9,7 +9,8 @@ namespace Ambry.Faults.Upgrade;
 /// Upgrades a cluster under load, node by node. A cluster without a secret gets one, by the steps of
 /// docs/operations/peer-authentication.md. Used once.
 /// </summary>
-internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, TextWriter output, TimeProvider time)
+internal sealed class UpgradeRun(
+    UpgradeCluster cluster, ClientGroups clients, RunOptions options, TextWriter output, TimeProvider time)
 {
     private const string Bucket = "upgrade";
     private const string Probe = $"/{Bucket}/probe";
@@ -22,7 +23,6 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
     /// <summary>The standard retry mode of the AWS SDKs makes three attempts; these are its mean pauses.</summary>
     private static readonly TimeSpan[] RetryPauses = [TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(1)];
 
-    private readonly WaitMeter _waits = new(time);
     private readonly StrangerCheck _stranger = new(cluster, Probe, time);
     private readonly Dictionary<string, int> _restarts = [];
     private readonly long _start = time.GetTimestamp();
@@ -31,19 +31,20 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
     public async Task<RunReport> RunAsync(CancellationToken token)
     {
         using ClusterHealth health = HealthOf(cluster.Nodes);
-        using var s3 = new S3Client(cluster.Gateways, time);
+        S3Client s3 = clients.Of(0).S3;
         await LogAsync($"starting {cluster.Nodes.Count} processes of the old release, seed {options.Seed}");
         await cluster.StartAsync(token);
         await health.WaitAsync(isIdle: false, Limit, token);
         Require(await s3.SendAsync(HttpMethod.Put, $"/{Bucket}"));
         Require(await s3.SendAsync(HttpMethod.Put, Probe, body: "probe"u8.ToArray()));
 
-        var objects = new ObjectLoad(s3, Bucket, options.Seed, options.LiveBytesMax, _waits, time)
+        var objects = new ObjectLoad(clients, Bucket, options.Seed, options.LiveBytesMax, time)
         {
-            RetryPauses = RetryPauses,
+            // The clients of a single server wait for its restart.
+            RetryPauses = clients.Count > 1 ? RetryPauses : null,
             Pace = options.Pace,
         };
-        var names = new NameLoad(s3, Bucket, options.Seed, _waits, time) { Pace = options.Pace };
+        var names = new NameLoad(clients, Bucket, options.Seed, time) { Pace = options.Pace };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task load = Task.WhenAll(objects.RunAsync(stop.Token), names.RunAsync(stop.Token));
         string? failure = await FailureOfAsync(UpgradeAsync(health, token));
@@ -53,7 +54,7 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
         await LogAsync($"{objects.Retries} retries so far; reading every object");
         int lost = await objects.VerifyAsync(progress: null, token);
         return new RunReport(
-            options.Seed, time.GetElapsedTime(_start), _restarts, _waits.Result, objects.Count, lost, names.Operations,
+            options.Seed, time.GetElapsedTime(_start), _restarts, clients.Result, objects.Count, lost, names.Operations,
             [.. objects.Faults, .. names.Faults], names.Violations, failure);
     }
 
@@ -83,6 +84,14 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
         if (cluster.OldSecret == SecretUse.Required)
         {
             await RestartAllAsync("upgrade", SecretUse.Required, token);
+            if (cluster.Shape == StoreShape.Urls)
+            {
+                const int Members = (2 * LocalMachines.ClusterParity) + 1;
+                clients.Begin("more metadata replicas");
+                await health.WaitForMembersAsync(Members, Limit, token);
+                await LogAsync($"every metadata shard has {Members} members");
+            }
+
             await Task.Delay(Dwell, time, token);
             return;
         }
@@ -93,7 +102,7 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
         await health.WaitForNoWarningsAsync(Limit, token);
         await LogAsync("no node reports a peer without the secret");
         await RestartAllAsync("require secret", SecretUse.Required, token);
-        _waits.Begin("none");
+        clients.Begin("none");
         await CheckStrangerAsync(isServed: false, token);
     }
 
@@ -104,11 +113,20 @@ internal sealed class UpgradeRun(UpgradeCluster cluster, RunOptions options, Tex
             await Task.Delay(Dwell, time, token);
             string name = $"{step}: {node.Role}";
             _restarts[name] = _restarts.GetValueOrDefault(name) + 1;
-            _waits.Begin(name);
+            clients.Begin(name);
             await LogAsync($"{step}: {node.Name}");
             await cluster.RestartAsync(node, secret, token);
             using ClusterHealth health = HealthOf([node]);
-            await health.WaitAsync(isIdle: false, Limit, token);
+            if (cluster.Shape == StoreShape.Urls)
+            {
+                await health.WaitToSurviveMachineAsync(Limit, token);
+            }
+            else
+            {
+                await health.WaitAsync(isIdle: false, Limit, token);
+            }
+
+            clients.FailBack();
         }
     }
 
