@@ -12,10 +12,16 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Formation;
 
 /// <summary>The part of a process's life that URLs on the command line add. Immutable.</summary>
-/// <param name="Options">With the routes to the nodes that are not named after their machine.</param>
+/// <param name="Options">With the hosts that the other machines report.</param>
 internal sealed record ClusterMachine(
-    ServerOptions Options, MachineFormation Formation, FormationRoute Route, MachinePlace Place, ILogger Logger)
+    ServerOptions Options,
+    MachineFormation Formation,
+    FormationRoute Route,
+    Neighbours Neighbours,
+    MachinePlace Place,
+    ILogger Logger)
 {
+    private static readonly LoopInterval AskInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
     private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250));
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(1);
 
@@ -26,6 +32,7 @@ internal sealed record ClusterMachine(
         ServerOptions options,
         ListenerCertificate? certificate,
         LogLevel level,
+        bool isOutdated,
         ILoggerFactory logs,
         CancellationToken token)
     {
@@ -40,8 +47,9 @@ internal sealed record ClusterMachine(
             KeyOf(RootCredentials.AccessKeyVariable), KeyOf(RootCredentials.SecretKeyVariable));
         var formation = new MachineFormation(line, self);
         var route = new FormationRoute(formation, exchange, TimeProvider.System, logger);
+        var neighbours = new Neighbours(options.Line, exchange, formation);
         using var folders = new MachineFolders(options, formation, logger);
-        if (await folders.FindAsync() is not { } place)
+        if (await folders.FindAsync(neighbours, isOutdated, token) is not { } place)
         {
             ListenAddress listen = options.S3!.Listen;
             await using WebApplication app =
@@ -54,16 +62,8 @@ internal sealed record ClusterMachine(
             await HttpServers.DrainAsync(app, DrainLimit);
         }
 
-        // The map of a former single machine does not name that machine yet.
-        IEnumerable<PeerRoute> routes = options.Routes
-            .Concat(ClusterSeeds.RoutesOf(place.Layout).Select(one => new PeerRoute(one.Node, one.Address)))
-            .Concat(place.Disks.Select(disk => new PeerRoute(disk.Node, disk.Node with { Host = self.Host })));
-        return new ClusterMachine(
-            options with { Routes = [.. routes.Where(one => one.To != one.Via).DistinctBy(one => one.To)] },
-            formation,
-            route,
-            place,
-            logger);
+        neighbours.Note(place.Disks.Select(disk => disk.Node), self.Host);
+        return new(options with { FindHost = neighbours.FindHost }, formation, route, neighbours, place, logger);
     }
 
     /// <summary>Starts the work of a <see cref="RunningMachine"/>. Dispose it before the node.</summary>
@@ -73,6 +73,36 @@ internal sealed record ClusterMachine(
         Interval,
         TimeProvider.System,
         Logger);
+
+    /// <summary>Follows the other machines. Dispose it before the node.</summary>
+    /// <param name="reopen">Closes the node and starts again, because its folders are outdated.</param>
+    public BackgroundLoop Watch(ServerNode node, Action reopen) => new(
+        node.Workers.Add("other machines"),
+        token => AskAsync(node.Disks!, reopen, token),
+        AskInterval,
+        TimeProvider.System,
+        Logger);
+
+    private async ValueTask<int> AskAsync(RunningSet set, Action reopen, CancellationToken token)
+    {
+        foreach (Neighbour other in await Neighbours.AskUnsettledAsync(set.Roster, token))
+        {
+            if (other.State.Epoch > set.Roster.Epoch
+                || other.SuccessorsOf(set.Roster).Any(disk => set.Find(disk.Node) is not null))
+            {
+                Log.Outdated(Logger, other.Machine.Name);
+                reopen();
+                return 0;
+            }
+
+            if (other.State is { Serves: true, Disks: { } disks } && other.State.Epoch == set.Roster.Epoch)
+            {
+                await set.ChangeRosterAsync(roster => roster.WithOthers(disks));
+            }
+        }
+
+        return 0;
+    }
 
     private static Task RefuseAsync(HttpContext context) => context.Request.Path.Value == "/minio/health/live"
         ? AdminServer.WriteAsync(context, StatusCodes.Status200OK, "live")

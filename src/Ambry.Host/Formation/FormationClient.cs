@@ -12,10 +12,10 @@ namespace Ambry.Host.Formation;
 /// <summary>Asks the machines of a line at their URLs. Thread safe.</summary>
 internal sealed class FormationClient : IDisposable
 {
-    /// <summary>A machine that is off delays each round by this.</summary>
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(3);
+    /// <summary>Outlasts a dead first name server. A machine that is off delays each round by this.</summary>
+    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(15);
 
     private readonly ClusterLine _line;
     private readonly RootKeyExchange _exchange;

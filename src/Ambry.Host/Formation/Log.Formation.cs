@@ -17,7 +17,8 @@ internal static partial class Log
     [LoggerMessage(8153, LogLevel.Warning, "{Address} asked to join the cluster, but has other root keys.")]
     public static partial void OtherRootKeys(ILogger logger, string address);
 
-    [LoggerMessage(8154, LogLevel.Warning, "{Machine} is empty, and gets the cluster's map, secret and key ring.")]
+    [LoggerMessage(
+        8154, LogLevel.Warning, "{Machine} is empty or outdated, and gets the cluster's map, secret and key ring.")]
     public static partial void SeedGiven(ILogger logger, string machine);
 
     [LoggerMessage(
@@ -26,4 +27,22 @@ internal static partial class Log
         "This machine is in the cluster map, without data. Run 'ambryctl cluster add {Machine}', or 'ambryctl cluster "
         + "replace OLD {Machine}'.")]
     public static partial void MachineAdmitted(ILogger logger, string machine);
+
+    [LoggerMessage(8156, LogLevel.Warning, "This machine waits for another one to send an intact cluster map.")]
+    public static partial void WaitsForMap(ILogger logger);
+
+    [LoggerMessage(
+        8157,
+        LogLevel.Warning,
+        "{Machine} has a restored metadata store. This machine follows it, and sets its own replicas aside.")]
+    public static partial void FollowsRestore(ILogger logger, string machine);
+
+    [LoggerMessage(
+        8158,
+        LogLevel.Warning,
+        "Another disk has served in the place of {Folder}, so its metadata replica is set aside and copied anew.")]
+    public static partial void FormerDisk(ILogger logger, string folder);
+
+    [LoggerMessage(8159, LogLevel.Warning, "{Machine} shows that the folders are outdated. The server opens anew.")]
+    public static partial void Outdated(ILogger logger, string machine);
 }

@@ -28,8 +28,9 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
 
     /// <summary>Returns null if all folders are empty. A disk set of one machine gets a cluster secret.</summary>
     /// <exception cref="StartupException">The folders cannot serve as this machine.</exception>
-    public async Task<MachinePlace?> FindAsync()
+    public async Task<MachinePlace?> FindAsync(Neighbours neighbours, bool isOutdated, CancellationToken token)
     {
+        await new MachineUpdate(_folders, neighbours, isOutdated, logger).RunAsync(token);
         FolderFacts[] facts = await _folders.SurveyAsync();
         if (Array.Find(facts, folder => folder.Kind == FolderKind.SingleStore) is { } single)
         {
@@ -44,13 +45,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
         }
 
         DataNodeLayout[] all = ClusterSeeds.AllNodes(plan.Layout);
-        if (all.Where(node => plan.Roster.Nodes.Contains(ClusterSeeds.IdOf(node))).Select(node => node.MachineId)
-            .FirstOrDefault(name => name != _line.Self.Name && LineMachine.FromName(name) is not null) is { } other)
-        {
-            throw new StartupException(
-                $"the folders belong to the machine {other}, but the URLs make this one {_line.Self.Name}. Start it "
-                + "under its name, or with empty folders. Nothing was changed.");
-        }
+        RequireOwnName(plan, all);
 
         if (plan.Files.Find(SharedFiles.ClusterSecret) is null)
         {
@@ -108,6 +103,21 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
 
     /// <summary>Releases the folders' locks.</summary>
     public void Dispose() => _folders.Dispose();
+
+    /// <summary>A machine may take a new name if the URLs have dropped its old one, and no other has the new.</summary>
+    private void RequireOwnName(SetPlan plan, DataNodeLayout[] all)
+    {
+        string name = _line.Self.Name;
+        if (ClusterSeeds.MachinesOf(plan.Layout, plan.Roster.Nodes).FirstOrDefault(old => old != name) is { } other
+            && (_line.Line.Machines.Any(machine => machine.Name == other)
+                || all.ExceptBy(plan.Roster.Nodes, ClusterSeeds.IdOf).Any(node => node.MachineId == name)))
+        {
+            throw new StartupException(
+                $"the folders belong to the machine {other}, but the URLs make this one {name}. Start it under its "
+                + "name, or with empty folders. To rename it, replace its old name in the URLs with one that the "
+                + "cluster does not have. Nothing was changed.");
+        }
+    }
 
     private async Task<FormationStep> WaitAsync(Func<Task<FormationStep>> takeStep, CancellationToken token)
     {

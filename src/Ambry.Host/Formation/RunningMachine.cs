@@ -31,7 +31,17 @@ internal sealed class RunningMachine(
     private bool HasData => node.MetadataStore.Store is not null
         || node.StorageNodes.Any(storage => storage.Replicas.Any(replica => replica.LastLsn > 0));
 
-    public FormedMachine Describe() => new(node.Disks!.Seed.StoreId.ToString(), Layout.Version, HasData);
+    public FormedMachine Describe()
+    {
+        SetRoster roster = node.Disks!.Roster;
+        return new(roster.StoreId.ToString(), Layout.Version, HasData)
+        {
+            Epoch = roster.Epoch,
+            Disks = [.. roster.Disks.Select(disk => new KnownDisk(disk.Node, disk.Generation))],
+            Serves = node.S3 is not null && node.MetadataStore.Fault is null,
+            Others = roster.Others,
+        };
+    }
 
     public Task<ClusterSeed> ReadSeedAsync(string caller, CancellationToken token)
     {
@@ -42,6 +52,12 @@ internal sealed class RunningMachine(
 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
+        // Renamed machines must find each other before the map can change. A former single one needs nobody.
+        if (ClusterSeeds.AllNodes(Layout).All(listed => LineMachine.FromName(listed.MachineId) is not null))
+        {
+            formation.Serve(this);
+        }
+
         if (!await TryNameAsync(token))
         {
             return 0;
@@ -67,16 +83,27 @@ internal sealed class RunningMachine(
     private static SetDisk[] Lacking(ClusterLayout layout, IEnumerable<SetDisk> disks) =>
         [.. disks.ExceptBy(ClusterSeeds.AllNodes(layout).Select(ClusterSeeds.IdOf), disk => disk.Node)];
 
-    /// <summary>The map of a former single machine must tell the others where its nodes are.</summary>
+    /// <summary>Gives this machine's nodes its present name in the map, which tells clients where they are.</summary>
     private async ValueTask<bool> TryNameAsync(CancellationToken token)
     {
-        SetDisk[] unnamed =
-        [
-            .. ClusterSeeds.AllNodes(Layout).Where(listed => LineMachine.FromName(listed.MachineId) is null)
-                .Select(listed => new SetDisk(ClusterSeeds.IdOf(listed), _name, listed.Disks[0].CapacityInBytes))
-                .IntersectBy(place.Disks.Select(disk => disk.Node), disk => disk.Node),
-        ];
-        return unnamed is [] || await TryEditAsync(layout => DiskSetLayout.Grow(layout, unnamed, parity: null), token);
+        return !ClusterSeeds.AllNodes(Layout).Any(HasOtherName) || await TryEditAsync(Rename, token);
+
+        bool HasOtherName(DataNodeLayout listed) =>
+            listed.MachineId != _name && node.Disks!.Roster.Nodes.Contains(ClusterSeeds.IdOf(listed));
+
+        ClusterLayoutResult Rename(ClusterLayout layout)
+        {
+            HardwareLayout hardware = layout.HardwareLayout;
+            DataNodeLayout[] nodes =
+                [.. ClusterSeeds.AllNodes(layout)
+                    .Select(n => HasOtherName(n) ? n with { MachineId = _name, AdminPort = 0 } : n)];
+            hardware = hardware with
+            {
+                Version = hardware.Version + 1,
+                Datacenters = [hardware.Datacenters[0] with { DataNodes = nodes }],
+            };
+            return ClusterLayout.Parse((layout with { HardwareLayout = hardware }).ToJson());
+        }
     }
 
     /// <summary>False while the metadata store is not there, or another edit came first.</summary>

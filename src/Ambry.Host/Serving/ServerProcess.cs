@@ -25,6 +25,10 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>Short, because admin responses are fast.</summary>
     private static readonly TimeSpan AdminDrainLimit = TimeSpan.FromSeconds(1);
 
+    /// <summary>Completes when another machine shows that the node must open anew, as after a restore.</summary>
+    private TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isReopened;
+
     /// <summary>See <see cref="ServerCommand.Create"/>.</summary>
     public Func<FileDisk, IDisk> Layer { get; init; } = disk => disk;
 
@@ -43,6 +47,20 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <returns>False when the drain had to abort requests.</returns>
     /// <exception cref="StartupException">A resource is unusable or cannot be opened.</exception>
     public async Task<bool> ServeAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            bool drained = await ServeOnceAsync(stop);
+            if (!_outdated.Task.IsCompleted || stop.IsCancellationRequested)
+            {
+                return drained;
+            }
+
+            (_isReopened, _outdated) = (true, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+    }
+
+    private async Task<bool> ServeOnceAsync(CancellationToken stop)
     {
         LogLevel level = ToLevel(options.LogLevel);
         ListenerCertificate? s3Certificate = await ListenerCertificate.TryLoadAsync(options.S3?.Tls, stop);
@@ -90,7 +108,8 @@ internal sealed class ServerProcess(ServerOptions options)
 
         bool drained;
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
-        var machine = await ClusterMachine.TryStartAsync(options, s3Certificate, ToLevel(options.LogLevel), logs, stop);
+        var machine = await ClusterMachine.TryStartAsync(
+            options, s3Certificate, ToLevel(options.LogLevel), _isReopened, logs, stop);
         ServerOptions complete = machine?.Options ?? options;
         await using (ServerNode node = await ServerNode.OpenAsync(complete, Layer, logs, meters, stop))
         {
@@ -102,6 +121,7 @@ internal sealed class ServerProcess(ServerOptions options)
             await using BackgroundLoop? upkeep = options is { Minio: null } or { DiskSet: not null }
                 ? machine?.Run(node)
                 : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
+            await using BackgroundLoop? watch = machine?.Watch(node, () => _outdated.TrySetResult());
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ProcessRuntime.ServesInline,
@@ -111,7 +131,8 @@ internal sealed class ServerProcess(ServerOptions options)
             console?.Use(() => ConsoleComponent.FindBackend(options, node));
             readiness.SetReady();
             await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
-            await ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);
+            Task stopping = ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);
+            await await Task.WhenAny(stopping, _outdated.Task);
             readiness.SetUnready("draining");
             Log.Draining(logger);
             Task<bool> pages = console?.DrainAsync(options.DrainLimit) ?? Task.FromResult(true);

@@ -47,6 +47,7 @@ internal static class SetEpochs
             Epoch = seed.Epoch,
             Sequence = label.Roster.Sequence + 1,
             Shards = seed.Shards,
+            Others = [],
             Members = seed.Members,
             Sums = [.. label.Roster.Sums.Where(sum => sum.Name != SharedFiles.ClusterSecret)],
         };

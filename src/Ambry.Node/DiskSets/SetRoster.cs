@@ -58,6 +58,14 @@ internal sealed record SetRoster(
 
     public bool IsRetired(DataNodeId node) => Retired.Any(disk => disk.Node == node);
 
+    /// <summary>Returns the same roster unless one of these disks is newer than it knows.</summary>
+    public SetRoster WithOthers(IReadOnlyList<KnownDisk> disks)
+    {
+        KnownDisk[] newest =
+            [.. Others.Concat(disks).GroupBy(disk => disk.Node, (_, known) => known.MaxBy(disk => disk.Generation)!)];
+        return newest.SequenceEqual(Others) ? this : this with { Others = newest };
+    }
+
     /// <summary>Replaces the checksums of these files. Returns the same roster if it has them.</summary>
     public SetRoster WithSums(IReadOnlyList<FileSum> sums) => sums.All(Sums.Contains)
         ? this

@@ -52,6 +52,8 @@ internal static class ClusterSeeds
     {
         KeyRing = seed.KeyRing,
         HasData = seed.Exists,
+        Epoch = seed.Epoch,
+        Generation = seed.Generation,
     };
 
     /// <exception cref="StartupException">The seed is of a newer release.</exception>
@@ -67,6 +69,8 @@ internal static class ClusterSeeds
         return new StoreSeed(seed.StoreId, layout, members, seed.Shards, seed.KeyRing, seed.ClusterSecret)
         {
             Exists = seed.HasData,
+            Epoch = seed.Epoch,
+            Generation = seed.Generation,
         };
 
         static StartupException Unreadable(string cause) =>
@@ -91,15 +95,13 @@ internal static class ClusterSeeds
         return [.. known, .. ports.Select(port => new DataNodeId(self.Host, port))];
     }
 
-    /// <summary>The nodes of a grown single machine keep their names, and listen at that machine's host.</summary>
-    public static IEnumerable<(DataNodeId Node, DataNodeId Address)> RoutesOf(ClusterLayout layout) =>
-        from node in AllNodes(layout)
-        let host = LineMachine.FromName(node.MachineId)?.Host
-        where host is not null && host != node.Hostname
-        select (IdOf(node), new DataNodeId(host, node.Port));
-
     public static DataNodeLayout[] AllNodes(ClusterLayout layout) =>
         [.. layout.HardwareLayout.Datacenters.SelectMany(datacenter => datacenter.DataNodes)];
+
+    /// <summary>The names that the map has for the machine of these nodes, if it had URLs.</summary>
+    public static IEnumerable<string> MachinesOf(ClusterLayout layout, IEnumerable<DataNodeId> nodes) =>
+        AllNodes(layout).IntersectBy(nodes, IdOf).Select(node => node.MachineId)
+            .Where(name => LineMachine.FromName(name) is not null).Distinct();
 
     public static DataNodeId IdOf(DataNodeLayout node) => new(node.Hostname, node.Port);
 }

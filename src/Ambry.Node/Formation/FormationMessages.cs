@@ -4,7 +4,11 @@ namespace Ambry.Node.Formation;
 
 /// <summary>What one machine asks another. Layout: docs/formats.md, "Cluster formation".</summary>
 /// <param name="Machine">The caller's name.</param>
-internal sealed record FormationRequest(string Machine, bool WantsSeed);
+internal sealed record FormationRequest(string Machine, bool WantsSeed)
+{
+    /// <summary>Changes when the caller restarts or gets another disk, so that the others ask it again.</summary>
+    public string? Mark { get; init; }
+}
 
 /// <param name="Machine">The name under which the answering process found itself in its line.</param>
 internal sealed record FormationReply(string Machine, MachineState State)
@@ -40,7 +44,20 @@ internal sealed record OfferedDisk(int Port, long CapacityBytes);
 
 /// <param name="Cluster">The id of the store.</param>
 /// <param name="HasData">Whether the cluster's metadata store has existed, as far as this machine knows.</param>
-internal sealed record FormedMachine(string Cluster, long MapVersion, bool HasData);
+internal sealed record FormedMachine(string Cluster, long MapVersion, bool HasData)
+{
+    /// <inheritdoc cref="SetRoster.Epoch"/>
+    public long Epoch { get; init; }
+
+    /// <summary>The machine's own disks; null from an earlier release.</summary>
+    public IReadOnlyList<KnownDisk>? Disks { get; init; }
+
+    /// <summary>Whether the metadata store works with these disks, which makes their predecessors outdated.</summary>
+    public bool Serves { get; init; }
+
+    /// <inheritdoc cref="SetRoster.Others"/>
+    public IReadOnlyList<KnownDisk>? Others { get; init; }
+}
 
 /// <summary>Everything that an empty machine needs to become a part of a cluster. It holds secrets.</summary>
 /// <param name="Map">The cluster map as JSON.</param>
@@ -53,6 +70,12 @@ internal sealed record ClusterSeed(
 
     /// <inheritdoc cref="FormedMachine.HasData"/>
     public bool HasData { get; init; }
+
+    /// <inheritdoc cref="SetRoster.Epoch"/>
+    public long Epoch { get; init; }
+
+    /// <inheritdoc cref="StoreSeed.Generation"/>
+    public int Generation { get; init; }
 
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ClusterSeed);

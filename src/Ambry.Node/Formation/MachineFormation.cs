@@ -21,6 +21,9 @@ internal sealed class MachineFormation(ClusterLine line, LineMachine self)
     private EmptyMachine? _empty;
     private IFormedMachine? _formed;
 
+    /// <summary>Raised for each request of a machine that has the root keys.</summary>
+    public event Action<FormationRequest>? Asked;
+
     /// <summary>Declares that this machine's folders are all readable and empty.</summary>
     /// <param name="settings">See <see cref="EmptyMachine.Terms"/>.</param>
     public void BeginEmpty(IReadOnlyList<string> settings, IReadOnlyList<OfferedDisk> disks) =>
@@ -37,6 +40,7 @@ internal sealed class MachineFormation(ClusterLine line, LineMachine self)
 
     public async Task<FormationReply> AnswerAsync(FormationRequest request, CancellationToken token)
     {
+        Asked?.Invoke(request);
         IFormedMachine? formed;
         lock (_lock)
         {
@@ -126,7 +130,7 @@ internal sealed class MachineFormation(ClusterLine line, LineMachine self)
             return new([$"the URLs name machines of different clusters: {string.Join(", ", places)}"]);
         }
 
-        Answer newest = formed.MaxBy(answer => answer.Reply!.Formed!.MapVersion)!;
+        Answer newest = formed.MaxBy(answer => (answer.Reply!.Formed!.Epoch, answer.Reply.Formed.MapVersion))!;
         SetEmpty(null);
         Answer given = await AskAsync(ask, newest.Machine, wantsSeed: true, token);
         if (given.Reply?.Seed is not { } seed)

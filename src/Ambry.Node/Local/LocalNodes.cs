@@ -123,7 +123,7 @@ internal sealed class LocalNodes
     public async Task ConnectAsync(CancellationToken token)
     {
         Maps = Process.Lifetime.Own(await OpenMapsAsync(token));
-        Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, token) : null;
+        Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, Maps.Live, token) : null;
         _setPeers = Set is null ? null : new SetPeers(Set, Network?.Client, Process.Time);
         bool hasS3 = Options.S3 is not null;
         Metadata = new ProcessMetadata(

@@ -14,7 +14,7 @@ internal sealed class NodeNetwork
     private readonly NetworkServices _services;
     private readonly ConcurrentDictionary<PeerListener, bool> _listeners = new();
 
-    private NodeNetwork(NodeContext node, PeerIdentity identity)
+    private NodeNetwork(NodeContext node, LiveClusterMap maps, PeerIdentity identity)
     {
         _node = node;
         _identity = identity;
@@ -28,6 +28,9 @@ internal sealed class NodeNetwork
             Tls = identity.Tls,
             Secrets = identity.Secrets,
             Routes = node.Options.Routes,
+            Locate = id => node.Options.FindHost(id) is { } host
+                ? id with { Host = host }
+                : NodeAddresses.Of(maps.Current.Layout, id),
             BulkConnections = node.Memory.BulkConnections,
         };
         Client = node.Lifetime.Own(new TcpPeerClient(Timeouts.Apply(options), _services));
@@ -47,8 +50,10 @@ internal sealed class NodeNetwork
     private PeerTimeouts Timeouts => _node.Options.MetadataStore.PeerTimeouts;
 
     /// <exception cref="StartupException">A certificate or secret cannot be used.</exception>
-    public static async Task<NodeNetwork> OpenAsync(NodeContext node, CancellationToken token) => new(
+    public static async Task<NodeNetwork> OpenAsync(
+        NodeContext node, LiveClusterMap maps, CancellationToken token) => new(
         node,
+        maps,
         await PeerIdentity.OpenAsync(
             node.Options, node.Lifetime, node.Time, node.Logs.CreateLogger("Ambry.Host.Peers"), token));
 

@@ -1,0 +1,115 @@
+namespace Ambry.Host.Formation;
+
+/// <summary>
+/// Asks the other machines of a cluster where their nodes are, and whether this machine's folders are outdated. The
+/// root keys prove both sides, so this works without the metadata store and the cluster secret. A machine is asked
+/// until it serves, and again after it has restarted. Thread safe.
+/// </summary>
+internal sealed class Neighbours
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>A hung machine delays a start by this. A later answer makes the server open anew.</summary>
+    private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<DataNodeId, string> _hosts = new();
+
+    // By machine: the mark of its last request, and the marks of both sides when it last needed no more questions.
+    private readonly ConcurrentDictionary<string, string> _marks = new();
+    private readonly ConcurrentDictionary<string, (string Theirs, string Own)> _settled = new();
+    private readonly string _run = RandomNumberGenerator.GetHexString(16);
+    private readonly LineOptions _line;
+    private readonly RootKeyExchange _exchange;
+
+    public Neighbours(LineOptions line, RootKeyExchange exchange, MachineFormation formation)
+    {
+        (_line, _exchange) = (line, exchange);
+        line.Line.Machines.ToList().ForEach(machine => _marks[machine.Name] = "");
+        formation.Asked += request => _marks[request.Machine] = request.Mark ?? "";
+    }
+
+    /// <inheritdoc cref="ServerOptions.FindHost"/>
+    public string? FindHost(DataNodeId node) => _hosts.GetValueOrDefault(node);
+
+    public void Note(IEnumerable<DataNodeId> nodes, string host) => nodes.ToList().ForEach(node => _hosts[node] = host);
+
+    /// <summary>Asks all machines, and returns those that run as a part of this store.</summary>
+    /// <param name="more">The names of machines that the line does not have.</param>
+    /// <param name="isNeeded">Whether the start cannot go on without an answer.</param>
+    public Task<Neighbour[]> AskAllAsync(
+        SetRoster roster, IEnumerable<string> more, bool isNeeded, CancellationToken token) =>
+        AskAsync(roster, _marks.Keys.Union(more), isNeeded ? Patience : StartPatience, token);
+
+    /// <summary>Asks the machines that may have news.</summary>
+    public async Task<Neighbour[]> AskUnsettledAsync(SetRoster roster, CancellationToken token)
+    {
+        string own = MarkOf(roster);
+        var open = _marks.Where(mark => _settled.GetValueOrDefault(mark.Key) != (mark.Value, own)).ToDictionary();
+        Neighbour[] answers = await AskAsync(roster, open.Keys, Patience, token);
+        foreach ((LineMachine machine, FormedMachine state) in answers)
+        {
+            if (state.Epoch == roster.Epoch && (state.Serves || state.Disks is null))
+            {
+                _settled[machine.Name] = (open[machine.Name], own);
+            }
+        }
+
+        return answers;
+    }
+
+    /// <summary>Returns null if the machine has stopped meanwhile.</summary>
+    public async Task<StoreSeed?> FetchSeedAsync(LineMachine machine, CancellationToken token) =>
+        await TryAskAsync(machine, new(_line.Self.Name, WantsSeed: true), Patience, token) is { Seed: { } seed }
+            ? ClusterSeeds.ToStore(seed)
+            : null;
+
+    private string MarkOf(SetRoster roster) => $"{_run} {roster.Disks.Sum(disk => (long)disk.Generation)}";
+
+    private async Task<Neighbour[]> AskAsync(
+        SetRoster roster, IEnumerable<string> names, TimeSpan patience, CancellationToken token)
+    {
+        var request = new FormationRequest(_line.Self.Name, WantsSeed: false) { Mark = MarkOf(roster) };
+        Neighbour?[] answers = await Task.WhenAll(
+            names.Except([_line.Self.Name]).Select(LineMachine.FromName).OfType<LineMachine>().Select(AskOneAsync));
+        return [.. answers.OfType<Neighbour>()];
+
+        async Task<Neighbour?> AskOneAsync(LineMachine machine)
+        {
+            // An outdated answer of a name server may lead to another machine.
+            if (await TryAskAsync(machine, request, patience, token) is not { Formed: { } state } reply
+                || reply.Machine != machine.Name || state.Cluster != roster.StoreId.ToString())
+            {
+                return null;
+            }
+
+            Note((state.Disks ?? []).Select(disk => disk.Node).Except(roster.Nodes), machine.Host);
+            return new Neighbour(machine, state);
+        }
+    }
+
+    private async Task<FormationReply?> TryAskAsync(
+        LineMachine machine, FormationRequest request, TimeSpan patience, CancellationToken token)
+    {
+        using var client = new FormationClient(_line.Line with { Machines = [machine] }, _exchange);
+        using var limit = new CancellationTokenSource(patience, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
+        try
+        {
+            return await client.AskAsync(machine, request, either.Token);
+        }
+        catch (Exception fault) when (fault is IOException
+            || (fault is OperationCanceledException && !token.IsCancellationRequested))
+        {
+            // The status reports a silent machine.
+            return null;
+        }
+    }
+}
+
+/// <summary>The answer of a running machine of the same store. Immutable.</summary>
+internal sealed record Neighbour(LineMachine Machine, FormedMachine State)
+{
+    /// <summary>The disks that have served in the place of the roster's disks since.</summary>
+    public IEnumerable<KnownDisk> SuccessorsOf(SetRoster roster) => (State.Others ?? [])
+        .Where(disk => State.Epoch == roster.Epoch && disk.Generation > roster.Find(disk.Node)?.Generation);
+}
