@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.ClusterMap;
 
 /// <summary>A node of a disk set keeps its name for life, and listens at the host of its machine. Pure.</summary>

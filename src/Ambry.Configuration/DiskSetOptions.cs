@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 
 namespace Ambry.Configuration;
@@ -14,6 +15,8 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
         4,
         "Parity fragments of each coded blob, for a server with several folders. The default is 1 for three disks and "
         + "2 for more. A change applies to new data.");
+
+    public Func<string, FolderDevice> FindDevice { get; init; } = FolderDevice.Of;
 
     /// <summary>Returns null for a process with one data folder.</summary>
     public static DiskSetOptions? Read(SettingsReader settings)

@@ -19,7 +19,7 @@ public static class FileSystems
         {
             return OperatingSystem.IsLinux() && File.Exists(Table)
                 ? MountPointsAbove(folder, File.ReadLines(Table))
-                    .FirstOrDefault(point => !Directory.Exists(point) || (!IsMountPoint(point) && IsOnRoot(point)))
+                    .FirstOrDefault(point => !Directory.Exists(point) || (!IsMountPoint(point) && SharesParent(point)))
                 : null;
         }
         catch (UnauthorizedAccessException)
@@ -27,6 +27,9 @@ public static class FileSystems
             return null;
         }
     }
+
+    private static bool SharesParent(string folder) =>
+        LibC.DeviceOf(folder) is { } device && device == LibC.DeviceOf(Path.GetDirectoryName(folder)!);
 
     private static IEnumerable<string> MountPointsAbove(string folder, IEnumerable<string> table) =>
         from line in table

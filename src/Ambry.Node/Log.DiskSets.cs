@@ -13,4 +13,7 @@ internal static partial class Log
 
     [LoggerMessage(8692, LogLevel.Warning, "{Folder}/{Name} is damaged, and is replaced with an intact copy.")]
     public static partial void FileMended(ILogger logger, string folder, string name);
+
+    [LoggerMessage(8693, LogLevel.Warning, "{Folders}. Put each on a disk of its own to survive a failure.")]
+    public static partial void SharedDevice(ILogger logger, string folders);
 }

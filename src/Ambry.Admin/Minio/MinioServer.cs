@@ -26,7 +26,11 @@ internal static class MinioServer
             usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
         }
 
-        int online = node.Disks.Count(IsOnline);
+        StatusSummary status = await call.Process.Monitor.Survey.SummarizeAsync(call.Token);
+        Machine[] machines =
+            MachinesOf(status, new Machine(call.Host, (long)call.Process.Uptime.TotalSeconds, node.Disks));
+        DiskStatus[] disks = [.. machines.SelectMany(machine => machine.Disks)];
+        int online = disks.Count(IsOnline);
         return new
         {
             mode = "online",
@@ -37,23 +41,38 @@ internal static class MinioServer
             {
                 backendType = "Erasure",
                 onlineDisks = online,
-                offlineDisks = node.Disks.Count - online,
+                offlineDisks = disks.Length - online,
+
+                // `mc` prints it as EC:N. Here it is the number of disks that may still fail.
+                standardSCParity = Math.Max(0, status.Tolerance!.Disks),
                 totalSets = new[] { 1 },
-                totalDrivesPerSet = new[] { node.Disks.Count },
+                totalDrivesPerSet = new[] { disks.Length },
             },
-            servers = new[] { DescribeServer(call, node) },
+            servers = machines.Select(machine => DescribeServer(machine, machines)),
         };
     }
 
     private static bool IsOnline(DiskStatus disk) => disk.State != "failed";
 
-    private static object DescribeServer(MinioCall call, NodeStatus node) => new
+    /// <summary>The summary begins with a node of this process.</summary>
+    private static Machine[] MachinesOf(StatusSummary status, Machine own) =>
+    [
+        own,
+        .. status.Nodes.Where(node => node.Machine is not null && node.Machine != status.Nodes[0].Machine).GroupBy(
+            node => node.Machine!,
+            (name, nodes) => new Machine(
+                name,
+                nodes.Max(node => node.Report?.UptimeSeconds),
+                [.. nodes.SelectMany(node => node.Report?.Disks ?? [new DiskStatus(node.Name, "failed", 0, 0)])])),
+    ];
+
+    private static object DescribeServer(Machine node, Machine[] all) => new
     {
-        state = "online",
-        endpoint = call.Host,
-        uptime = (long)call.Process.Uptime.TotalSeconds,
+        state = node.State,
+        endpoint = node.Name,
+        uptime = node.UptimeSeconds ?? 0,
         version = $"Ambry.S3 {typeof(MinioServer).Assembly.GetName().Version!.ToString(3)}",
-        network = new Dictionary<string, string> { [call.Host] = "online" },
+        network = all.DistinctBy(one => one.Name).ToDictionary(one => one.Name, one => one.State),
         poolNumber = 1,
         poolNumbers = new[] { 1 },
         drives = node.Disks.Select((disk, index) => new
@@ -64,8 +83,8 @@ internal static class MinioServer
             totalspace = disk.CapacityBytes,
             usedspace = Math.Max(0, disk.CapacityBytes - disk.FreeBytes),
             availspace = disk.FreeBytes,
-            local = true,
-            disk_index = index,
+            local = node == all[0],
+            disk_index = index + all.TakeWhile(one => one != node).Sum(one => one.Disks.Count),
         }),
     };
 
@@ -106,4 +125,10 @@ internal static class MinioServer
     private static T Require<T>(AdminResult<T> result)
         where T : class =>
         result.Value ?? throw MinioErrors.Of($"XMinioAdmin{result.Status}", (int)result.Status, result.Error!.Message);
+
+    /// <param name="UptimeSeconds">Null if it does not answer.</param>
+    private sealed record Machine(string Name, long? UptimeSeconds, IReadOnlyList<DiskStatus> Disks)
+    {
+        public string State => UptimeSeconds is null ? "offline" : "online";
+    }
 }

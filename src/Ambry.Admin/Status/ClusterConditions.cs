@@ -4,24 +4,28 @@ using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Configuration;
 using Ambry.Protocol;
+using Ambry.Replication;
 
 namespace Ambry.Admin.Status;
 
 /// <summary>Translates status reports into the inputs of the planners. Pure.</summary>
 internal static class ClusterConditions
 {
-    /// <param name="awaitedBy">The peers whose records a replica has not fully pulled since it opened.</param>
-    public static NodeCondition Of(NodeStatus status, Func<uint, IReadOnlyList<DataNodeId>> awaitedBy) =>
-        new(status.Node, status.MapVersion, [.. status.Replicas.Select(replica => Of(replica, awaitedBy))])
+    /// <param name="engine">Null if the node does not replicate.</param>
+    public static NodeCondition Of(NodeStatus status, ReplicationEngine? engine)
+    {
+        ILookup<uint, ReplicaLag> lags = (engine?.Lags ?? []).ToLookup(lag => lag.Partition.Value);
+        return new(status.Node, status.MapVersion, [.. status.Replicas.Select(r => Of(r, engine, lags[r.Partition]))])
         {
             Release = 1,
             FreeBytes = status.Disks.Count > 0 && status.Disks.All(disk => disk.State is "healthy" or "full")
                 ? status.Disks.Max(disk => disk.State == "full" ? 0 : disk.FreeBytes)
                 : null,
         };
+    }
 
     /// <summary>
-    /// A node of an earlier release counts as far as its replicas serve. Without a map version it advances no change.
+    /// A node of an earlier release proves nothing, so its replicas lag. It advances no change.
     /// </summary>
     public static ClusterCondition Of(
         IEnumerable<NodeSummary> nodes, ClusterLayout layout, params IEnumerable<NodeCondition> known)
@@ -35,7 +39,7 @@ internal static class ClusterConditions
 
         NodeCondition Assumed(NodeSummary node) => new(node.Name, -1, [.. held[node.Name]
             .Except(node.Report?.Replicas.NotServing ?? [])
-            .Select(partition => new ReplicaCondition(partition, InSync: true, Drained: false, Sealed: false, 0))]);
+            .Select(partition => new ReplicaCondition(partition, InSync: true, false, false, 0) { Lags = true })]);
     }
 
     /// <summary>The store of a single process is one group with one member. An unknown store has no group.</summary>
@@ -54,11 +58,30 @@ internal static class ClusterConditions
                 && (shard.Leader is null || !faulty.Contains(member.Node))))))];
     }
 
+    /// <summary>
+    /// The groups for the fault tolerance. A member counts if it has applied what was committed at the earlier report.
+    /// A store that does not answer, or has no leader, has no member in sync.
+    /// </summary>
+    public static IReadOnlyList<VotingGroup> ProvenGroupsOf(MetadataReport? earlier, MetadataReport? later)
+    {
+        if (later is not { Shards.Count: > 0 } || earlier?.Shards.Count != later.Shards.Count)
+        {
+            return [new VotingGroup([], [])];
+        }
+
+        return [.. GroupsOf(later).Zip(later.Shards, (group, shard) => group with
+        {
+            InSync = shard.Leader is null ? [] : [.. group.InSync.Except(IdsOf(
+                shard.Members.Where(member => member.Applied < earlier.Shards[shard.Shard].Committed)))],
+        })];
+    }
+
     private static DataNodeId[] IdsOf(IEnumerable<ShardMemberReport> members) => [.. members
         .Select(member => PeerRoutes.TryNode(member.Node, out DataNodeId node) ? node : (DataNodeId?)null)
         .OfType<DataNodeId>()];
 
-    private static ReplicaCondition Of(ReplicaStatus replica, Func<uint, IReadOnlyList<DataNodeId>> awaitedBy) => new(
+    private static ReplicaCondition Of(
+        ReplicaStatus replica, ReplicationEngine? engine, IEnumerable<ReplicaLag> lags) => new(
         replica.Partition,
         InSync: replica.Level && ProcessRules.StateOf(replica) == ProcessRules.Serving,
         Drained: replica is { State: ReplicaState.Inactive, Drained: true },
@@ -66,8 +89,16 @@ internal static class ClusterConditions
         replica.UsedBytes)
     {
         CatchingUp = ProcessRules.StateOf(replica) == ProcessRules.CatchingUp,
-        Lags = replica.Peers.Any(lag => lag is { LagBytes: > 0, Problem: null }
-            && awaitedBy(replica.Partition).Any(peer => peer.ToString() == lag.Peer)),
+        Lags = lags.Any(lag => lag.LagBytes > 0 && lag.LastError switch
+        {
+            PeerError.None => engine!.AwaitedBy(lag.Partition).Contains(lag.Peer),
+
+            // The peer is missing then, not this replica.
+            PeerError.Unreachable or PeerError.ReplicaUnavailable or PeerError.PartitionUnknown => false,
+            _ => true,
+        }),
+        LastLsn = ProcessRules.StateOf(replica) == ProcessRules.Down ? 0 : replica.LastLsn,
+        Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => lag.Peer.ToString(), lag => lag.Pulled.Lsn),
         ComparedShare = replica.Check is { } check
             ? check.Passed ? 1 : Math.Min(1, (double)check.CheckedLsn / Math.Max(1, check.LastLsn))
             : 0,

@@ -44,7 +44,7 @@ internal static class ClusterRules
             yield return Attention(
                 "unprotected",
                 $"The loss of one disk would lose {tolerance.Limit}",
-                "Bring back the missing disks. The server protects the data of a grown store by itself.",
+                "Bring back missing disks, and give each folder its own. A grown store protects its data by itself.",
                 "status.md#fault-tolerance");
         }
 

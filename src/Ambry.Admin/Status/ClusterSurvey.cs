@@ -20,6 +20,11 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>Longer than a request for a blob may take, and short enough for a person who waits.</summary>
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(4);
 
+    /// <summary>Replicas poll twice a second, so one that keeps up has a record long before this.</summary>
+    private static readonly TimeSpan ProofLimit = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan ProofPause = TimeSpan.FromMilliseconds(300);
+
     /// <summary>A silent node keeps its last figures, so that an outage does not look like deleted data.</summary>
     private readonly ConcurrentDictionary<DataNodeId, StoreCapacity> _capacities = new();
 
@@ -59,7 +64,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             [own, .. OwnNodes.Skip(1).Select(id => own with { Name = $"{id}" }), .. await asking, .. members];
         ClusterCondition condition = ClusterConditions.Of(answers, layout);
         IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(metadata);
-        FaultTolerance tolerance = _tolerance = FaultTolerance.Of(layout, condition, groups);
+        FaultTolerance tolerance = (await ProveAsync(layout, condition, metadata, token)).Tolerance;
         LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups);
         NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
         List<StatusFinding> findings =
@@ -76,6 +81,15 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
                 "The metadata replicas did not report their state in time",
                 "Run `ambryctl mapping status` against one of them.",
                 "metadata.md#status"));
+        }
+
+        if (findings is [] && tolerance.State is FaultTolerance.Degraded or FaultTolerance.Unavailable)
+        {
+            findings.Add(Findings.Attention(
+                "degraded",
+                $"Replicas of {tolerance.Limit} lack recent writes",
+                "Wait before you stop a machine. If this lasts, look for a slow or full disk.",
+                "status.md#fault-tolerance"));
         }
 
         string?[] notes =
@@ -95,10 +109,16 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>Keeps <see cref="Tolerance"/> and the capacities of the other nodes current.</summary>
     public async ValueTask<int> RefreshToleranceAsync(CancellationToken token)
     {
-        Task<ClusterCondition> asking = ReadConditionAsync(token);
-        IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(await TryAskMetadataAsync(token));
-        _tolerance = FaultTolerance.Of(view.Node.Maps.Live.Current.Layout, await asking, groups);
+        await ProveAsync(token);
         return 1;
+    }
+
+    /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
+    public async Task<Protection> ProveAsync(CancellationToken token)
+    {
+        Task<ClusterCondition> asking = ReadConditionAsync(token);
+        MetadataReport? metadata = await TryAskMetadataAsync(token);
+        return await ProveAsync(view.Node.Maps.Live.Current.Layout, await asking, metadata, token);
     }
 
     /// <summary>Asks the data nodes for the state of their replicas.</summary>
@@ -171,6 +191,37 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         .Select(member => PeerRoutes.TryNode(member.Node, out DataNodeId node) ? node : (DataNodeId?)null)
         .OfType<DataNodeId>();
 
+    /// <summary>Asks those again that are behind the first reports, since under load all are for a moment.</summary>
+    private async Task<Protection> ProveAsync(
+        ClusterLayout layout, ClusterCondition first, MetadataReport? metadata, CancellationToken token)
+    {
+        long began = view.Time.GetTimestamp();
+        (ClusterCondition last, MetadataReport? members) = (first, metadata);
+        while (true)
+        {
+            ClusterCondition proven = SyncProof.Apply(layout, first, last);
+            IReadOnlyList<VotingGroup> groups = view.Node.MetadataStore.Place == MetadataPlace.None
+                ? []
+                : ClusterConditions.ProvenGroupsOf(metadata, members);
+            DataNodeId[] behind = [.. DataNodes().Where(node => proven.Find(node)?.Replicas
+                .Any(replica => replica is { InSync: true, Lags: true, Pulled: not null }) == true)];
+            bool isMemberBehind = groups.Zip(ClusterConditions.GroupsOf(members))
+                .Any(group => group.First.InSync.Count < group.Second.InSync.Count);
+            if ((behind is [] && !isMemberBehind) || view.Time.GetElapsedTime(began) >= ProofLimit)
+            {
+                var protection = new Protection(layout, proven, groups);
+                _tolerance = protection.Tolerance;
+                return protection;
+            }
+
+            await Task.Delay(ProofPause, view.Time, token);
+            Task<NodeSummary[]> asking = AskAllAsync(behind, token);
+            members = isMemberBehind ? await TryAskMetadataAsync(token) : members;
+            ClusterCondition again = ClusterConditions.Of(await asking, layout, reporter.ReadConditions());
+            last = new(again.Nodes.Concat(last.Nodes.ExceptBy(behind.Select(id => $"{id}"), node => node.Node)));
+        }
+    }
+
     private IEnumerable<DataNodeId> DataNodes() => (Layout?.HardwareLayout.Datacenters ?? [])
         .SelectMany(datacenter => datacenter.DataNodes, (_, node) => new DataNodeId(node.Hostname, node.Port));
 
@@ -205,8 +256,12 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
 
         if (ShareOf(summary).Report is { } report)
         {
+            bool isCounted =
+                summary.Report!.DataNodes?.Any(one => one.Condition.Node == summary.Name && one.Condition.SharesSpace)
+                ?? false;
             _capacities[node] = ProcessReporter.CapacityOf(
-                report.Disks.Select(disk => (disk.CapacityBytes, disk.FreeBytes)), report.Replicas.UsedBytes);
+                isCounted ? [] : report.Disks.Select(disk => (disk.CapacityBytes, disk.FreeBytes)),
+                report.Replicas.UsedBytes);
         }
 
         return summary;

@@ -16,6 +16,8 @@ internal sealed record ProcessFacts(DateTimeOffset Now, NodeStatus Status)
 
     public IReadOnlyList<string> DiskSetWarnings { get; init; } = [];
 
+    public IReadOnlyList<string> SharedDevices { get; init; } = [];
+
     public long UnreadableSecrets { get; init; }
 
     public DateTimeOffset? CorruptionAt { get; init; }

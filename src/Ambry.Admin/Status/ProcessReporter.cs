@@ -6,6 +6,7 @@ using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Node.Local;
 using Ambry.Protocol;
 using StorageNode = Ambry.Server.StorageNode;
 
@@ -31,7 +32,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             (sum, disk) => new(sum.TotalBytes + disk.Total, sum.UsedBytes + disk.Total - disk.Free, storedBytes));
 
     public StoreCapacity ReadCapacity() => CapacityOf(
-        view.Node.StorageNodes.SelectMany(node => node.Disks).Select(disk => (disk.TotalBytes, disk.FreeBytes)),
+        OnePerFileSystem().SelectMany(node => node.Disks).Select(disk => (disk.TotalBytes, disk.FreeBytes)),
         view.Node.StorageNodes.SelectMany(node => node.Replicas).Sum(replica => replica.UsedBytes));
 
     /// <summary>Notes when the counters of faults last rose.</summary>
@@ -53,7 +54,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
     public ProcessReport Describe(bool hasDetails)
     {
         (StorageNode Storage, NodeStatus Status)[] nodes =
-            [.. view.Node.StorageNodes.Select(storage => (storage, NodeReports.Of(storage)))];
+            [.. view.Node.StorageNodes.Select(storage => (storage, StatusOf(storage)))];
         bool hasSeveral = nodes.Length > 1;
         ProcessFacts facts = ReadFacts(nodes is [var only] ? only.Status : new NodeStatus("", 0, [], []));
         ReplicaSummary[] replicas = [.. nodes.SelectMany(
@@ -84,8 +85,29 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         };
     }
 
-    private static NodeCondition ConditionOf(StorageNode storage, NodeStatus status) =>
-        ClusterConditions.Of(status, partition => storage.Replication?.AwaitedBy(new PartitionId(partition)) ?? []);
+    /// <summary>In a set, all nodes have one mount path, so their folders take its place.</summary>
+    private NodeStatus StatusOf(StorageNode storage)
+    {
+        NodeStatus status = NodeReports.Of(storage);
+        return view.Node.Folders.FirstOrDefault(one => one.Node == storage.Id) is not { Folder: var path }
+            ? status
+            : status with
+            {
+                Disks = [.. status.Disks.Select(disk => disk with { MountPath = path })],
+                Replicas = [.. status.Replicas.Select(replica => replica with { MountPath = path })],
+            };
+    }
+
+    private NodeCondition ConditionOf(StorageNode storage, NodeStatus status) =>
+        ClusterConditions.Of(status, storage.Replication) with
+        {
+            Device = SharedDevices.Of(view.Node.Local.All)
+                .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
+            SharesSpace = !OnePerFileSystem().Contains(storage),
+        };
+
+    private IEnumerable<StorageNode> OnePerFileSystem() =>
+        view.Node.Local.All.DistinctBy(node => node.Device?.Space).Select(node => node.Storage).OfType<StorageNode>();
 
     private static ReplicaTotals TotalsOf(ReplicaSummary[] replicas) => new(
         replicas.Length,
@@ -127,6 +149,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
             DiskSetWarnings = node.DiskSetWarnings,
+            SharedDevices = [.. SharedDevices.Describe(node.Local.All)],
             Workers = node.Workers.ToReports(),
             Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],
             CertificateEnds =

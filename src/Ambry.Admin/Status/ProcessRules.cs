@@ -46,6 +46,11 @@ internal static class ProcessRules
             $"The server warns that {warning}",
             "Mount a missing disk, or an empty one in its place. Shared files must be equal on all disks.",
             "disk-sets.md#replace-a-disk")),
+        .. facts.SharedDevices.Select(line => Attention(
+            "sharedDevice",
+            line,
+            "Mount a disk of its own at each folder, one after another. The server refills it.",
+            "disk-sets.md#replace-a-disk")),
         .. facts.Status.Warnings.Except(facts.DiskSetWarnings).Select(warning => Attention(
             "warning",
             $"The node warns that {warning}",

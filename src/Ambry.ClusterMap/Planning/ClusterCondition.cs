@@ -20,6 +20,8 @@ public sealed class ClusterCondition
         }
     }
 
+    public IEnumerable<NodeCondition> Nodes => _nodes.Values;
+
     /// <summary>Null if the node did not answer.</summary>
     public NodeCondition? Find(DataNodeId node) => _nodes.GetValueOrDefault(node.ToString());
 
@@ -50,6 +52,14 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
 
     /// <summary>1 from the release on in which copies and metadata replicas follow the parity; 0 before.</summary>
     public int Release { get; init; }
+
+    /// <summary>The first of the nodes that share a device with this one; null if it has a device to itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Device { get; init; }
+
+    /// <summary>Whether another node of its process reports the same file system.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesSpace { get; init; }
 }
 
 /// <param name="InSync">Whether it serves, has caught up with its peers and has no gaps.</param>
@@ -61,9 +71,17 @@ public sealed record ReplicaCondition(uint Partition, bool InSync, bool Drained,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CatchingUp { get; init; }
 
-    /// <summary>Whether it serves, but still pulls the records that it missed while its node was down.</summary>
+    /// <summary>Whether it serves, but is not known to have the records of its peers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Lags { get; init; }
+
+    /// <summary>The number of its newest record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long LastLsn { get; init; }
+
+    /// <summary>For each peer, the last record that it has applied; null from an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, long>? Pulled { get; init; }
 
     /// <summary>How far a conversion's last full replica is compared with the fragments, from 0 to 1.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

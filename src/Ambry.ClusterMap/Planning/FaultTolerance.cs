@@ -19,10 +19,13 @@ public sealed record FaultTolerance(
     public const string Unprotected = "unprotected";
     public const string Unavailable = "unavailable";
 
+    /// <summary>Whether every replica and member is proven to be in sync, whatever the figures.</summary>
+    public bool InSync { get; init; }
+
     /// <summary>The answer as one or two sentences.</summary>
     public string Text => State switch
     {
-        Unavailable => $"Unavailable: too few replicas of {Limit} are in sync.",
+        Unavailable => $"Unavailable: too few replicas of {Limit} are known to be in sync.",
         Unprotected => $"Unprotected: {Limit} depends on a single disk, so no disk may fail.",
         Degraded => $"Degraded: {Phrase(Disks, Machines)} may fail, limited by {Limit}. "
             + $"With all replicas in sync, {Phrase(PlannedDisks, PlannedMachines)} may.",
@@ -30,10 +33,10 @@ public sealed record FaultTolerance(
     };
 
     /// <summary>Counts only replicas that the map has in service and that report to be in sync.</summary>
-    /// <param name="groups">The Raft groups of the metadata store; empty if it has none or is unknown.</param>
+    /// <param name="groups">The Raft groups of the metadata store; empty if the process uses none.</param>
     public static FaultTolerance Of(ClusterLayout layout, ClusterCondition condition, IEnumerable<VotingGroup> groups)
     {
-        var domains = new NodeDomains(layout);
+        var domains = new NodeDomains(layout, condition);
         Part[] parts =
         [
             .. layout.PartitionLayout.Partitions.Select(partition => Of(partition, domains, condition)),
@@ -51,7 +54,10 @@ public sealed record FaultTolerance(
             : disks < plannedDisks || machines < plannedMachines ? (Degraded, weakest)
             : disks == 0 ? (Unprotected, weakest)
             : (Protected, weakest);
-        return new FaultTolerance(state, disks, machines, plannedDisks, plannedMachines, limit.Name);
+        return new FaultTolerance(state, disks, machines, plannedDisks, plannedMachines, limit.Name)
+        {
+            InSync = parts.All(part => part.InSync),
+        };
     }
 
     private static Part Of(PartitionEntry partition, NodeDomains domains, ClusterCondition condition)
@@ -69,7 +75,8 @@ public sealed record FaultTolerance(
         (int Disks, int Machines) serving = Count(inSync);
         (int Disks, int Machines) now = current.Disks < 0 && serving.Disks >= 0 ? (0, 0) : current;
         bool isSingle = serving.Disks == 0 && inSync.Any(replica => replica.Fragment is null);
-        return new Part($"partition {partition.Id}", now, Count(planned), isSingle);
+        bool isWhole = inSync.Count(replica => !condition.Find(partition, replica)!.Lags) == partition.Replicas.Count;
+        return new Part($"partition {partition.Id}", now, Count(planned), isSingle, isWhole);
 
         (int, int) Count(ReplicaEntry[] replicas) => (
             domains.Tolerated(partition.Coding, replicas, FailureDomain.Node),
@@ -79,10 +86,11 @@ public sealed record FaultTolerance(
     private static Part Of(VotingGroup group, NodeDomains domains)
     {
         int majority = (group.Members.Count / 2) + 1;
-        return new Part("the metadata store", Count(group.InSync), Count(group.Members), group.Members.Count == 1);
+        bool isWhole = group.InSync.Count >= Math.Max(1, group.Members.Count);
+        return new("the metadata store", Count(group.InSync), Count(group.Members), group.Members.Count == 1, isWhole);
 
         (int, int) Count(IReadOnlyList<DataNodeId> nodes) => (
-            NodeDomains.Tolerated(nodes.Select(node => node.ToString()), majority),
+            NodeDomains.Tolerated(nodes.Select(node => domains.KeyOf(node, FailureDomain.Node)), majority),
             NodeDomains.Tolerated(nodes.Select(domains.MachineOf), majority));
     }
 
@@ -94,7 +102,7 @@ public sealed record FaultTolerance(
     private static string Counted(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     private sealed record Part(
-        string Name, (int Disks, int Machines) Now, (int Disks, int Machines) Planned, bool IsSingle);
+        string Name, (int Disks, int Machines) Now, (int Disks, int Machines) Planned, bool IsSingle, bool InSync);
 }
 
 /// <summary>The members of one Raft group, and those of them that answer and follow its log.</summary>

@@ -6,7 +6,8 @@ namespace Ambry.ClusterMap.Planning;
 /// Counts how many disks, machines or racks a partition or a Raft group may lose. A node without a machine is its own
 /// machine, and a machine without a rack is its own rack. Immutable.
 /// </summary>
-internal sealed class NodeDomains(ClusterLayout layout)
+/// <param name="devices">With these reports, nodes on one device count as one disk.</param>
+internal sealed class NodeDomains(ClusterLayout layout, ClusterCondition? devices = null)
 {
     private readonly Dictionary<DataNodeId, DataNodeLayout> _nodes = layout.HardwareLayout.Datacenters
         .SelectMany(datacenter => datacenter.DataNodes)
@@ -20,7 +21,7 @@ internal sealed class NodeDomains(ClusterLayout layout)
     {
         (FailureDomain.Rack, { RackId.Length: > 0 } known) => $"rack {known.RackId}",
         (not FailureDomain.Node, { MachineId.Length: > 0 } known) => $"machine {known.MachineId}",
-        _ => $"node {node}",
+        _ => $"node {devices?.Find(node)?.Device ?? node.ToString()}",
     };
 
     /// <summary>Whether the nodes that stay are on enough machines for a majority to survive one.</summary>

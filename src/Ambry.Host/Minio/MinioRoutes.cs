@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Admin;
 using Ambry.Admin.Api;
 using Ambry.Admin.Minio;
+using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Microsoft.AspNetCore.Http;
@@ -16,10 +17,9 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 {
     private const string Bearer = "Bearer ";
 
-    private string? Reason => process.Readiness.Reason;
+    private readonly RolloutProbes _probes = new(process);
 
-    private string MaintenanceRefusal =>
-        options.Line is null ? "this is the only server" : "ask 'ambryctl health --survives machine'";
+    private string? Reason => process.Readiness.Reason;
 
     public static bool Claims(HttpRequest request) =>
         request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
@@ -75,7 +75,8 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
         {
             "/health/live" => AdminServer.WriteAsync(context, StatusCodes.Status200OK, "live"),
             "/health/cluster" or "/health/cluster/read" when request.Query["maintenance"] == "true" =>
-                AdminServer.WriteAsync(context, StatusCodes.Status412PreconditionFailed, MaintenanceRefusal),
+                AnswerMaintenanceAsync(context),
+            "/health/ready" when request.Query["synced"] == "true" => AnswerSyncedAsync(context),
 
             // A full disk must not take the only server out of a load balancer: deletions make room.
             "/health/ready" or "/health/cluster/read" => AnswerHealthAsync(context, Reason ?? node.Fault),
@@ -83,6 +84,20 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
             _ => IsMetrics(path) ? AnswerMetricsAsync(context) : null,
         };
     }
+
+    private async Task AnswerMaintenanceAsync(HttpContext context)
+    {
+        string? refusal = options.Line is null ? "this is the only server"
+            : await _probes.SurvivesMachineAsync() ? null
+            : "the store would not survive the loss of a machine now";
+        await AdminServer.WriteAsync(
+            context,
+            refusal is null ? StatusCodes.Status200OK : StatusCodes.Status412PreconditionFailed,
+            refusal ?? "ready");
+    }
+
+    private async Task AnswerSyncedAsync(HttpContext context) => await AnswerHealthAsync(
+        context, Reason ?? node.Fault ?? (await _probes.HasCaughtUpAsync() ? null : "catching up"));
 
     private Task AnswerMetricsAsync(HttpContext context)
     {

@@ -74,7 +74,7 @@ internal sealed class RunningSet : ISecretFolder
             slot.Folder.Path,
             (slot.Entry ?? _roster.Disks.FirstOrDefault(
                 disk => disk.Place.Folder == slot.Folder.Path && !IsClaimed(disk.Node)))?.Node,
-            slot.Fault ?? (slot.Open is null ? "is opening" : null))),
+            slot.Fault ?? (slot.Open is null ? FolderReport.Opening : null))),
     ];
 
     /// <summary>One line for each disk that is out of service or not named, and for differing key rings.</summary>

@@ -45,6 +45,11 @@ internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncD
             throw new StartupException($"{string.Join("; ", set.Warnings)}.");
         }
 
+        foreach (string shared in SharedDevices.Describe(set.Nodes))
+        {
+            Log.SharedDevice(process.Logs.CreateLogger("Ambry.Host.Disks"), shared);
+        }
+
         set.OnStarted();
         local.Maps.Use((_, stop) => FollowAsync(stop));
         foreach ((DiskSupervisor disk, SetSlot slot) in _disks.Zip(set.Slots))

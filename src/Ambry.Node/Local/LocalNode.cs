@@ -43,6 +43,7 @@ internal sealed class LocalNode : IMetadataService
         (_local, _node, _folder) = (local, node, folder);
         Closing = node.Lifetime.Stopping;
         _storage = new LocalStorage(local, node);
+        Device = Options.DiskSet?.FindDevice(Options.DataFolder);
         _member = new MemberSlot(OpenMemberAsync, Closing);
         _guard = Set is null ? null : new StallGuard(local.MetadataPeers!, () => IsMemberStalled);
     }
@@ -51,6 +52,11 @@ internal sealed class LocalNode : IMetadataService
 
     /// <summary>Null without the data role.</summary>
     public StorageNode? Storage => _storage.Node;
+
+    public string Folder => Options.DataFolder;
+
+    /// <summary>Null outside a set.</summary>
+    public FolderDevice? Device { get; }
 
     public NodeFence Fence { get; private set; } = null!;
 
