@@ -136,11 +136,15 @@ public sealed class AmbryClient : IAsyncDisposable
         AmbryClientOptions options, ClientSettings settings, CancellationToken token)
     {
         ILogger logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger<TcpPeerClient>();
-        var peers = new TcpPeerClient(settings.Peers, new NetworkServices(Time, logger));
+        AmbryClient? client = null;
+        DataNodeId Locate(DataNodeId node) => client is null
+            ? node with { Host = settings.FirstHosts.GetValueOrDefault(node, node.Host) }
+            : NodeAddresses.Of(client._map.Current.Layout, node);
+        var peers = new TcpPeerClient(settings.Peers with { Locate = Locate }, new NetworkServices(Time, logger));
         try
         {
             ClusterView view = await FirstClusterMap.FetchAsync(settings, peers, Time, token);
-            return new AmbryClient(options, settings, peers, view);
+            return client = new AmbryClient(options, settings, peers, view);
         }
         catch
         {

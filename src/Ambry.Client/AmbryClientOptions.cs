@@ -6,7 +6,10 @@ namespace Ambry.Client;
 /// <summary>The settings of a client. They are read once, when it connects.</summary>
 public sealed class AmbryClientOptions
 {
-    /// <summary>One or more data nodes as <c>HOST:PORT</c>, spelled as in the cluster map. One must answer.</summary>
+    /// <summary>
+    /// One or more data nodes as <c>HOST:PORT</c>, spelled as in the cluster map. One must answer. For a node whose
+    /// machine has been renamed, append <c>@NEWHOST</c>.
+    /// </summary>
     public IList<string> Nodes { get; } = [];
 
     /// <summary>The text of the file with the cluster secret or the gateway secret; null for none.</summary>

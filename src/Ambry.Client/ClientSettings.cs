@@ -10,6 +10,9 @@ internal sealed record ClientSettings(
 {
     private const long MemoryBudgetBytesMin = 32L * 1024 * 1024;
 
+    /// <summary>Where <see cref="Nodes"/> listen, until the cluster map tells.</summary>
+    public Dictionary<DataNodeId, string> FirstHosts { get; init; } = [];
+
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     public static ClientSettings From(AmbryClientOptions options)
     {
@@ -22,11 +25,22 @@ internal sealed record ClientSettings(
             { UseTlsFromSecret: true, Certificate: not null } => "UseTlsFromSecret and Certificate exclude each other.",
             _ => null,
         };
-        return fault is null
-            ? new([.. options.Nodes.Select(ParseNode).Distinct()], ToPeers(options), options.DataCenter,
-                options.ConnectTimeout)
-            : throw new ArgumentException(fault, nameof(options));
+        if (fault is not null)
+        {
+            throw new ArgumentException(fault, nameof(options));
+        }
+
+        (DataNodeId Node, string Host)[] nodes = [.. options.Nodes.Select(ParseEntry).DistinctBy(one => one.Node)];
+        return new([.. nodes.Select(one => one.Node)], ToPeers(options), options.DataCenter, options.ConnectTimeout)
+        {
+            FirstHosts = nodes.ToDictionary(),
+        };
     }
+
+    private static (DataNodeId Node, string Host) ParseEntry(string? text) => text?.Split('@') is [var name, var host]
+        && Uri.CheckHostName(host) != UriHostNameType.Unknown
+            ? (ParseNode(name), host.Trim('[', ']'))
+            : (ParseNode(text), ParseNode(text).Host);
 
     private static TcpPeerClientOptions ToPeers(AmbryClientOptions options)
     {
