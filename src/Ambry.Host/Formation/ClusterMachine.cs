@@ -3,6 +3,7 @@ using Ambry.Configuration;
 using Ambry.Host.Components;
 using Ambry.Host.Serving;
 using Ambry.Network;
+using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
 using Ambry.Node.Workers;
 using Microsoft.AspNetCore.Builder;

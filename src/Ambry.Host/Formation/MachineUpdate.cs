@@ -1,4 +1,11 @@
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Metadata.Quotas;
+using Ambry.Node.Cluster;
+using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
+using Ambry.Node.Formation;
+using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Formation;
 

@@ -1,3 +1,10 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Ambry.Configuration;
+using Ambry.Node.DiskSets;
+using Ambry.Node.Formation;
+using Ambry.Protocol;
+
 namespace Ambry.Host.Formation;
 
 /// <summary>

@@ -39,6 +39,9 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
     /// <summary>Why the open log takes no more records; null when it does.</summary>
     public string? LogFault => _log?.Fault?.Message;
 
+    /// <summary>The position that the folder must have when it opens.</summary>
+    public MetadataPosition? Expected => _expected;
+
     public long MembershipIndexMin => IsAccepted ? 0 : _expected?.MembershipIndex ?? 0;
 
     /// <summary>Whether the metadata store had records when it opened.</summary>
@@ -49,8 +52,10 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
     private bool HasOthers => options.MetadataStore.Place == MetadataPlace.Member
         && !options.MetadataStore.Members.SequenceEqual([options.Node!.Value]);
 
+    private string DataFlags => string.Join(' ', options.Folders.Select(folder => $"--data {folder}"));
+
     private string Restore =>
-        $"run 'ambry restore {(options.Plan.HasOwnMap ? "--config FILE" : $"--data {options.DataFolder}")}'"
+        $"run 'ambry restore {(options.Plan.HasOwnMap ? "--config FILE" : DataFlags)}'"
         + ", which finds the newest backup";
 
     private string Rebuild =>

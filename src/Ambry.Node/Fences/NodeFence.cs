@@ -89,7 +89,7 @@ internal sealed class NodeFence : IAsyncDisposable
         ClusterView view = _maps.Live.Current;
         await Metadata.BeginAsync(
             () => storage?.Replicas.Any(replica => replica.LastLsn > 0) ?? _copies.HasReplicas(view), token);
-        if (Metadata.IsRejoining)
+        if (Metadata.IsRejoining && _written is not { IsRejoining: true, Metadata: null })
         {
             // The member gets a new log, which the next start must take neither for a foreign nor for a complete one.
             await WriteLockedAsync(_written with
@@ -197,7 +197,9 @@ internal sealed class NodeFence : IAsyncDisposable
             Sequence = _written.Sequence,
             Node = _copies.Node,
             MapVersion = (_storage?.View ?? _maps.Live.Current).Layout.Version,
-            Metadata = Metadata.PositionOf(metadata.Member?.MembershipIndex ?? 0),
+            Metadata = metadata is { Place: MetadataPlace.Member, Member: null }
+                ? Metadata.Expected
+                : Metadata.PositionOf(metadata.Member?.MembershipIndex ?? 0),
             LostMetadata = Metadata.Lost,
             IsRejoining = Metadata.IsRejoining,
             IsRolledBack = Metadata.IsRolledBack,

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Ambry.Node.DiskSets;
 
 namespace Ambry.Node.Formation;
 

@@ -44,7 +44,7 @@ internal sealed class LocalNode : IMetadataService
         Closing = node.Lifetime.Stopping;
         _storage = new LocalStorage(local, node);
         Device = Options.DiskSet?.FindDevice(Options.DataFolder);
-        _member = new MemberSlot(OpenMemberAsync, Closing);
+        _member = new MemberSlot(OpenMemberAsync, node.Time, Closing);
         _guard = Set is null ? null : new StallGuard(local.MetadataPeers!, () => IsMemberStalled);
     }
 
@@ -266,7 +266,11 @@ internal sealed class LocalNode : IMetadataService
             if (Set is null || Options.MetadataStore.Members.Count > 0
                 || _folder.ListDirectories("").Contains(ProcessMetadata.Folder))
             {
-                await _member.OpenAsync().WaitAsync(token);
+                // A full disk of a set serves without its member, because only its compaction can make room.
+                if (await _member.TryOpenAsync(token) is null && !(Set is not null && _member.LacksRoom))
+                {
+                    await _member.OpenAsync();
+                }
             }
         }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Network;
 using Ambry.Protocol;
