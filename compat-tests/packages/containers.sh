@@ -103,11 +103,30 @@ chart() {
   stop charted
 }
 
+# answers STATUSES TEXT SCRIPT: runs a script of the chart in the image, beside a pod that answers so about maintenance.
+answers() {
+  HOSTS=127.0.0.1 "$PYTHON" "$COMPAT_HERE/packages/maintenance.py" "$1" "$2" chroot "$bundle/rootfs" /bin/sh -c "$3"
+}
+
+maintenance() {
+  local hook stop container="it['spec']['template']['spec']['containers'][0]"
+  local cluster=(--set mode=distributed,maintenance.waitSeconds=0)
+  hook=$(rendered Job "${container}['args'][2]" "${cluster[@]}" --show-only templates/upgrade.yaml)
+  stop=$(rendered StatefulSet "${container}['lifecycle']['preStop']['exec']['command'][2]" --set mode=distributed)
+  answers 200 ready "$hook"
+  refuses "may not survive" answers 412 no "$hook"
+  answers 412 "ask 'ambryctl health --survives machine'" "$hook"
+  answers 412,412,200 no "$stop"
+  render "${cluster[@]}" --set maintenance.checkBeforeUpgrade=false | lacks pre-upgrade
+  render | lacks -e pre-upgrade -e preStop:
+}
+
 check "the image unpacks" unpack
 check "the compose file's container is healthy, not root, and keeps its volume" compose
 need helm "micromamba install -c conda-forge kubernetes-helm"
 check "the chart takes MinIO's values and refuses those it cannot serve" values
 check "a larger volume changes the chart's claim and not its stateful set" growth
 check "the chart takes further volumes, and an ingress without hosts" extras
+check "an upgrade and a stopping pod ask whether the cluster survives it" maintenance
 check "the chart's test is the canary, which the image has" test_pod
 check "the chart's containers create its buckets and users, and take its keys" chart

@@ -48,8 +48,11 @@ admitted() {
   install single
   install big "${cluster[@]}"
   render "${cluster[@]}" --show-only templates/buckets.yaml | kubectl create --dry-run=server --validate=strict -f -
+  render "${cluster[@]}" --show-only templates/upgrade.yaml | kubectl create --dry-run=server --validate=strict -f -
   eventually count 4 pods
   count 7 persistentvolumeclaims
+  has '/minio/health/ready?synced=true' '{.spec.containers[0].readinessProbe.httpGet.path}' pod big-ambry-0
+  helm get notes big | lacks WARNING
   has "big-ambry-2.big-ambry-svc" '{.spec.hostname}.{.spec.subdomain}' pod big-ambry-2
   has "None true" '{.spec.clusterIP} {.spec.publishNotReadyAddresses}' service big-ambry-svc
   has 'https://big-ambry-{0...2}.big-ambry-svc.store.svc.cluster.local/data{0...1}' '{.spec.containers[0].args[1]}' pod big-ambry-0
@@ -59,6 +62,10 @@ grows() {
   install big "${cluster[@]}" --set replicas=4
   eventually kubectl get pod big-ambry-3
   count 9 persistentvolumeclaims
+  # The hook asks the pods that exist before the upgrade.
+  helm get hooks big | lacks big-ambry-3
+  install big "${cluster[@]}" --set replicas=4
+  helm get hooks big | contains big-ambry-3
   refuses Forbidden install single "${cluster[@]}"
 }
 
@@ -75,7 +82,7 @@ is_kept_apart() { kubectl get "${small[@]}" -o json | contains "match pod anti-a
 spreads() {
   add_node one
   add_node two
-  install small --set mode=distributed,persistence.enabled=false
+  install small --set mode=distributed,persistence.enabled=false | contains "WARNING.*The cluster loses objects"
   eventually is_kept_apart
   eventually count 1 "${small[@]}" --field-selector spec.nodeName=
   add_node three

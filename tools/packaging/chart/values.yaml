@@ -17,6 +17,9 @@ antiAffinity: required # one pod per Kubernetes node: required, preferred or non
 podDisruptionBudget:
   enabled: true
   maxUnavailable: 1
+maintenance:
+  checkBeforeUpgrade: true # "helm upgrade" fails unless the store survives the loss of a pod
+  waitSeconds: 120         # how long that check, and each pod before it stops, waits for this
 
 # HTTPS for clients. A cluster then also encrypts the traffic between its pods, with certificates of its own.
 tls:

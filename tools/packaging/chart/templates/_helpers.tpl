@@ -145,3 +145,37 @@ resources: {requests: {storage: {{ quote .size }}}}
 {{- end }}
 {{- toJson (dict "name" "helm" "policies" $policies "users" $users) -}}
 {{- end }}
+
+{{/* "helm upgrade --reuse-values" brings no defaults for the values that the installed chart lacked. */}}
+{{- define "ambry.waitSeconds" -}}
+{{- .Values.maintenance | default dict | dig "waitSeconds" 120 | int -}}
+{{- end }}
+
+{{/* The hosts of the pods that run now. If Helm cannot read the cluster, these are the three that every cluster has. */}}
+{{- define "ambry.installedHosts" -}}
+{{- $name := include "ambry.name" . -}}
+{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 3 | int | until -}}
+{{- if . }} {{ end }}{{ $name }}-{{ . }}.{{ $name }}-svc.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain -}}
+{{- end -}}
+{{- end }}
+
+{{/*
+The shell function "may_stop HOST", which waits until the store survives the loss of that pod. It tries both schemes,
+because an upgrade may turn TLS on or off; the requests carry no secret. Earlier releases always answer 412 with one
+sentence, so their readiness must do.
+*/}}
+{{- define "ambry.mayStop" -}}
+end=$(($(date +%s) + {{ include "ambry.waitSeconds" . }}))
+ask() { curl --silent --insecure --noproxy '*' --max-time 10 --fail-with-body "$1"; }
+may_stop() {
+  while :; do
+    for scheme in http https; do
+      url=$scheme://$1:9000/minio/health/cluster
+      answer=$(ask "$url?maintenance=true") && return 0
+      [ "$answer" = "ask 'ambryctl health --survives machine'" ] && ask "$url/read" && return 0
+    done
+    [ "$(date +%s)" -lt "$end" ] || return 1
+    sleep 2
+  done
+}
+{{- end }}

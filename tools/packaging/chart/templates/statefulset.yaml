@@ -17,7 +17,7 @@ spec:
   serviceName: {{ $name }}-svc
   # No pod of a new cluster is ready before all have started.
   podManagementPolicy: Parallel
-  # An updated pod copies the writes that it missed before the next one stops.
+  # A release that fails soon after its start reaches only one pod.
   minReadySeconds: 30
   {{- else }}
   serviceName: {{ $name }}
@@ -39,8 +39,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A stop lets running requests finish for 30 s.
-      terminationGracePeriodSeconds: 60
+      # A stop lets running requests finish for 30 s. In a cluster, preStop comes first.
+      terminationGracePeriodSeconds: {{ ternary (add 90 (include "ambry.waitSeconds" .)) 60 $isCluster }}
       securityContext: {fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
@@ -75,7 +75,23 @@ spec:
           # A start after a crash may rebuild an index.
           startupProbe: {httpGet: {path: /minio/health/live, {{ $probe }}}, periodSeconds: 2, failureThreshold: 900}
           livenessProbe: {httpGet: {path: /minio/health/live, {{ $probe }}}, timeoutSeconds: 5, failureThreshold: 6}
+          {{- if $isCluster }}
+          # Rollouts and the disruption budget count ready pods, so a pod is unready until it has caught up.
+          readinessProbe: {httpGet: {path: "/minio/health/ready?synced=true", {{ $probe }}}, timeoutSeconds: 10}
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - |
+                    {{- include "ambry.mayStop" . | nindent 20 }}
+                    # The service needs a moment to stop routing to this pod.
+                    sleep 5
+                    may_stop 127.0.0.1
+          {{- else }}
           readinessProbe: {httpGet: {path: /minio/health/ready, {{ $probe }}}, timeoutSeconds: 5}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             {{- range $volumes }}
