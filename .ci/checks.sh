@@ -6,14 +6,14 @@ CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       10    10    alone   anything: these are README's tests
 system      3.5   20    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
-faults      1     3     alone   the router, replication between nodes, Raft, coding
-upgrade     1.5   10    alone   formats, the peer protocol, metadata commands
+faults      1     9     alone   the router, replication between nodes, Raft, coding
+upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 console     2     10    shared  the console, admin operations
 samples     2     3     shared  formats, recovery, restore
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
-disks       1     8     shared  disk sets, clusters from URLs, coding
+disks       1.5   18    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
@@ -50,6 +50,10 @@ run_tests() { count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAna
 run_system() {
   local filter=()
   is_long || filter=(--filter 'Form!=Long')
+  if is_long && has_commit $RELEASE_LAST; then
+    check "system: the last release is built" build_release $RELEASE_LAST
+    local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
+  fi
   count_live system .ci/tests.py tests/Ambry.System.Tests -c Release --tl:off --no-build "${filter[@]}"
 }
 
@@ -59,6 +63,9 @@ run_faults() {
   if is_long; then
     check faults faults --for 60s
     check "faults with a code" faults --for 60s --code 2+2
+    check "faults of one disk" faults --for 40s --pace 50 --shape one-disk
+    check "faults of a disk set" faults --for 60s --pace 50 --shape disk-set
+    check "faults of a cluster from URLs" faults --for 3m --pace 200 --shape urls
   else
     check faults faults --for 40s --pace 50
   fi
@@ -68,10 +75,12 @@ upgrade_from() { build_release "$1" && faults --upgrade-from "$releases/$1/ambry
 
 # upgrade COMMIT OPTION…
 upgrade() {
+  local name="upgrade from $1"
+  if [ "${2:-}" = --shape ]; then name+=" as $3"; fi
   if has_commit "$1"; then
-    check "upgrade from $1" upgrade_from "$@"
+    check "$name" upgrade_from "$@"
   else
-    skip "upgrade from $1" "this copy of the repository has no history"
+    skip "$name" "this copy of the repository has no history"
   fi
 }
 
@@ -80,6 +89,9 @@ run_upgrade() {
     upgrade $RELEASE_1
     upgrade $RELEASE_2 --upgrade-with-secret
     upgrade $RELEASE_LAST --upgrade-with-secret
+    upgrade $RELEASE_LAST --shape one-disk --pace 200
+    upgrade $RELEASE_LAST --shape disk-set --pace 200
+    upgrade $RELEASE_LAST --shape urls --pace 200
   else
     upgrade $RELEASE_LAST --upgrade-with-secret --pace 200
   fi
@@ -111,7 +123,7 @@ lint_scripts() {
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,website,sites,inventory,scan}.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
-      compat-tests/{differential,disks,import,feed,sites,release3} compat-tests/packages/compose.py \
+      compat-tests/{differential,disks,import,feed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan}_suite.py compat-tests/lib
 }
 
@@ -130,6 +142,10 @@ run_disks() {
   if is_long; then
     COMPAT_PARTS=losses suites "disks that are lost" --suite disks
     COMPAT_PARTS=growth suites "disks that are added" --suite disks
+    COMPAT_PARTS=pairs suites "disks in pairs of six" --suite disks
+    COMPAT_PARTS=recovery suites "disks in pairs of four" --suite disks
+    COMPAT_PARTS=parity suites "disks with parity four" --suite disks
+    COMPAT_PARTS=space suites "disks that are full" --suite disks
   else
     suites disks --suite disks
   fi

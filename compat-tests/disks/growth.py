@@ -76,7 +76,7 @@ def a_folder_of_format_2_grows_to_four_disks_through_kills():
         Path(folder).mkdir()
     with Server("dev", [*folders, "--customer-keys-without-tls", "--log-level", "information"]) as server:
         kill_at_every_step([server], folders)
-        server.wait_tolerance(state="protected", disks=1)
+        server.wait_in_sync()
 
         # The disk that held everything is no longer needed.
         server.kill()

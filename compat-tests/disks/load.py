@@ -19,9 +19,9 @@ KINDS = {
 }
 
 
-def connect(endpoint):
-    config = Config(s3={"addressing_style": "path"}, retries={"mode": "standard", "max_attempts": 6}, read_timeout=30)
-    return boto3.client("s3", endpoint_url=endpoint, config=config)
+def connect(endpoint, service="s3", retries=6, **keys):
+    config = Config(s3={"addressing_style": "path"}, retries={"mode": "standard", "max_attempts": retries}, read_timeout=30)
+    return boto3.client(service, endpoint_url=endpoint, config=config, **keys)
 
 
 class Load:

@@ -59,6 +59,31 @@ def no_store_is_created_on_the_mount_points_of_unmounted_disks():
     assert not list(Path.cwd().glob("bare*"))
 
 
+@check
+def folders_below_a_file_system_of_its_own_are_not_taken_for_disks():
+    parent = Disk("srv")
+    folders = [parent.folder / f"disk{number}" for number in range(1, 5)]
+    for folder in folders:
+        folder.mkdir()
+    table = Path("fstab").absolute()
+    table.write_text("".join(f"LABEL={folder.name} {folder} xfs nofail 0 2\n" for folder in folders))
+    run("mount", "--bind", str(table), "/etc/fstab")
+    try:
+        with Server("unmounted", folders) as server:
+            assert not server.comes_up(9000) and "of /etc/fstab is not mounted" in server.last_words(), server.last_words()
+    finally:
+        run("umount", "/etc/fstab")
+
+    # Without the entries it starts, and counts one disk.
+    with Server("shared", [*folders, "--segment-size", "8MiB"]) as server:
+        server.wait_in_sync(state="unprotected", disks=0)
+        server.wait_ready()
+        status = server.status()
+        assert "sharedDevice" in [finding["kind"] for finding in status["findings"]], status["findings"]
+        assert status["capacity"]["totalBytes"] <= 4 << 30, status["capacity"]
+    parent.remove()
+
+
 @long_check
 def a_single_folder_follows_its_file_system_beyond_16_tib():
     Path("large").mkdir()
@@ -109,7 +134,7 @@ def one_of_three_machines_is_lost_for_good_under_load():
 
         node1, node2, node3 = (start(f"node{number}", [LINE]) for number in (1, 2, 3))
         node1.wait_ready()
-        node1.wait_tolerance(state="protected", machines=1)
+        node1.wait_in_sync(machines=1)
         load = Load("http://node1:9000")
         assert_space(load.s3, ["node1", "node2", "node3"])
         load.start()
@@ -123,7 +148,7 @@ def one_of_three_machines_is_lost_for_good_under_load():
 
         start("node4", [f"http://node{number}/mnt/data{{1...2}}" for number in (1, 4, 3)]).wait_ready()
         node1.ctl("cluster", "replace", "node2", "node4")
-        node1.wait_tolerance(state="protected", machines=1)
+        node1.wait_in_sync(machines=1)
         load.stop()
 
         # What the new machine received must now stand in for another one.

@@ -34,6 +34,7 @@ class Server:
 
     def start(self):
         with self.log.open("a") as log:
+            self._log_start = log.tell()
             self._process = subprocess.Popen([*self._host, AMBRY, "server", *self._arguments], stdout=log, stderr=log)
 
     def kill(self):
@@ -41,7 +42,19 @@ class Server:
         self._process.wait()
 
     def assert_alive(self):
-        assert self._process.poll() is None, f"the server ended: {self.log.read_text()[-1500:]}"
+        assert self._process.poll() is None, f"the server ended: {self.last_words()}"
+
+    def last_words(self):
+        """The end of the log since the last start."""
+        return self.log.read_bytes()[self._log_start:][-1500:].decode(errors="replace")
+
+    def comes_up(self, port):
+        """Waits until it serves on this S3 port, even with full disks. False if it refuses to start."""
+        ask = [*self._host, "curl", "-sf", "-m", "5", f"http://127.0.0.1:{port}/minio/health/ready"]
+        until(lambda: self._process.poll() is not None or subprocess.run(ask, capture_output=True).returncode == 0,
+              lambda: f"the server is ready: {self.last_words()}", seconds=90, pause=0.2)
+        assert self._process.returncode in (None, 1), f"the server crashed: {self.last_words()}"
+        return self._process.returncode is None
 
     def ctl(self, *words, check=True):
         self.assert_alive()
@@ -67,6 +80,9 @@ class Server:
         """Every node answers, and all its replicas serve."""
         nodes = self.status().get("nodes")
         return nodes and all(node["state"] == "up" and not node["report"]["replicas"]["notServing"] for node in nodes)
+
+    def wait_in_sync(self, **wanted):
+        self.wait_tolerance(inSync=True, **wanted)
 
     def wait_tolerance(self, **wanted):
         """Until the status has these figures, such as disks=1."""

@@ -1,0 +1,92 @@
+"""Sets whose disks are full."""
+
+import itertools
+
+from botocore.exceptions import ClientError, ConnectionClosedError
+from checks import MIB, check, content
+from load import BUCKET
+from server import until
+from store import Store
+
+SEGMENT = 8 * MIB
+
+
+class Uploads:
+    """Remembers the objects that the store acknowledged."""
+
+    def __init__(self, store):
+        self.sizes = {}
+        self._store, self._s3, self._numbers = store, store.client(retries=0), itertools.count()
+        store.client().create_bucket(Bucket=BUCKET)
+
+    def put(self, size):
+        """False if the store refuses it, which may happen before the body is sent."""
+        key = str(next(self._numbers))
+        try:
+            self._s3.put_object(Bucket=BUCKET, Key=key, Body=content(size, key))
+        except ConnectionClosedError:
+            return False
+        except ClientError as error:
+            assert error.response["ResponseMetadata"]["HTTPStatusCode"] in (503, 507), error
+            return False
+        self.sizes[key] = size
+        return True
+
+    def put_until_full(self, sizes):
+        refusals = 0
+        for size in sizes:
+            refusals = 0 if self.put(size) else refusals + 1
+            if refusals == 10:
+                return
+
+    def verify(self):
+        s3 = self._store.client(retries=3)
+        for key, size in self.sizes.items():
+            assert s3.get_object(Bucket=BUCKET, Key=key)["Body"].read() == content(size, key), f"{key} has other bytes"
+
+
+@check
+def unequal_disks_that_fill_up_survive_the_losses_that_the_status_allows():
+    with Store("unequal", ["2G", "2G", "500M", "500M", "500M"]) as store:
+        store.start()
+        uploads = Uploads(store)
+        uploads.put_until_full([60_000, MIB] * 10)
+        assert len(uploads.sizes) >= 10
+        for disk in (3, 4, 5):
+            store.fill(disk, left_bytes=2 * SEGMENT)
+            uploads.put_until_full([60_000, 60_000, 4 * MIB] * 30)
+
+        tolerance = until(lambda: store.servers[0].status().get("tolerance"), "the status answers")
+        print(f"# {len(uploads.sizes)} objects. {tolerance['text']}", flush=True)
+        assert tolerance["disks"] >= 0, tolerance
+
+        # The large disks have everything that the small ones refused.
+        store.destroy(range(1, tolerance["disks"] + 1))
+        store.start()
+        uploads.verify()
+
+
+@check
+def a_full_set_moves_data_to_new_disks_and_keeps_its_reserve():
+    with Store("full", ["450M"] * 4) as store:
+        store.start()
+        uploads = Uploads(store)
+        uploads.put_until_full(itertools.repeat(4 * MIB))
+        store.kill()
+        before = {disk: store.free_bytes(disk) for disk in store.disks}
+        print(f"# full with {len(uploads.sizes) * 4} MiB; MiB free: {[free // MIB for free in before.values()]}", flush=True)
+
+        def gains():
+            """A new metadata replica may take a little. No new segment may."""
+            store.servers[0].assert_alive()
+            gained = [store.free_bytes(disk) - free for disk, free in before.items()]
+            assert min(gained) > -SEGMENT, f"the reserve shrank: {gained}"
+            return gained
+
+        store.add(["1G"] * 2)
+        store.start()
+        until(lambda: min(gains()) > 2 * SEGMENT, lambda: f"every old disk has room: {gains()} {store.servers[0].status()['findings']}")
+        for _ in range(25):
+            until(lambda: uploads.put(4 * MIB), "uploads resume")
+        store.servers[0].wait_in_sync()
+        uploads.verify()
