@@ -23,8 +23,8 @@ internal static class RouterSample
             TimeProvider.System,
             logs.CreateLogger<BlobRouter>());
 
-        // Any stream of any length; account and container are yours to number.
-        var options = new PutBlobOptions(Account: 1, Container: 1, UserMetadata: "text/plain"u8.ToArray());
+        // Any stream of any length; choose any account but 1, which belongs to S3.
+        var options = new PutBlobOptions(Account: 2, Container: 1, UserMetadata: "text/plain"u8.ToArray());
         using var content = new MemoryStream("Hello, blob."u8.ToArray());
         PutBlobResult put = await router.PutAsync(options, content, token);
         if (put.Error != RouterError.None)
