@@ -92,6 +92,7 @@ internal sealed class GapFiller(ReplicationServices services)
         using FetchBlobsResponse response = await new FragmentSource(services, coded, binding, source: null)
             .FetchAsync([new WantedBlob(gap.Id, isUnsure ? ContentAnswer.Unsure : ContentAnswer.Absent)], token);
         FetchedBlob blob = response.Blobs[0];
+        binding.Gaps.SetUndecided(gap.Id, blob.Error == PeerError.Unreachable);
         if (blob.Error != PeerError.None)
         {
             return blob.Error == PeerError.NotFound;

@@ -13,9 +13,13 @@ internal sealed class GapTable
     /// </summary>
     public const int MaxGaps = 1024;
 
+    /// <summary>Limits the back-off, so that a gap closes soon after its silent peer has returned.</summary>
+    private const int UndecidedSteps = 4;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(BlobId Id, DataNodeId Source), ReplicaGap> _gaps = [];
     private readonly Dictionary<BlobId, (TimeSpan DueAt, int Attempts)> _timings = [];
+    private readonly HashSet<BlobId> _undecided = [];
     private volatile bool _isEmpty = true;
     private long _changes;
 
@@ -31,6 +35,18 @@ internal sealed class GapTable
     }
 
     public bool IsEmpty => _isEmpty;
+
+    /// <summary>Whether each gap is a blob that no replica can read or rule out without a silent peer.</summary>
+    public bool AwaitsOnlySilentPeers
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _undecided.Count == _timings.Count;
+            }
+        }
+    }
 
     /// <summary>A change counter, which shows whether the persisted gaps are current.</summary>
     public long Changes => Interlocked.Read(ref _changes);
@@ -124,6 +140,19 @@ internal sealed class GapTable
     /// </summary>
     public void OnHere(BlobId id) => Remove(id, gap => gap.IsMissing);
 
+    /// <summary>Records whether the last attempt at a gap depended only on silent peers.</summary>
+    public void SetUndecided(BlobId id, bool isUndecided)
+    {
+        lock (_gate)
+        {
+            _undecided.Remove(id);
+            if (isUndecided && _timings.ContainsKey(id))
+            {
+                _undecided.Add(id);
+            }
+        }
+    }
+
     /// <summary>Closes all gaps of a deleted or abandoned blob and returns their number.</summary>
     public int Close(BlobId id) => Remove(id, _ => true);
 
@@ -162,7 +191,8 @@ internal sealed class GapTable
         {
             if (_timings.TryGetValue(id, out (TimeSpan DueAt, int Attempts) timing))
             {
-                _timings[id] = (now + backoff.After(timing.Attempts + 1), timing.Attempts + 1);
+                int attempts = Math.Min(timing.Attempts + 1, _undecided.Contains(id) ? UndecidedSteps : int.MaxValue);
+                _timings[id] = (now + backoff.After(attempts), attempts);
             }
         }
     }
@@ -210,6 +240,7 @@ internal sealed class GapTable
                 if (!_gaps.Keys.Any(key => key.Id == id))
                 {
                     _timings.Remove(id);
+                    _undecided.Remove(id);
                 }
             }
 

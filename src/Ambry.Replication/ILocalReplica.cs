@@ -27,6 +27,11 @@ public interface ILocalReplica
     bool IsBehind => State == ReplicaState.Bootstrap;
 
     /// <summary>
+    /// Whether the replica serves before it has caught up with a silent peer. It then cannot vote "not found" either.
+    /// </summary>
+    bool IsProvisional => false;
+
+    /// <summary>
     /// Called when a peer durably has more of this store than the store itself, so the disk was rolled back. The peer
     /// has all of the store's data, and the replica must be rebuilt.
     /// </summary>

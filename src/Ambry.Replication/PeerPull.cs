@@ -10,9 +10,10 @@ namespace Ambry.Replication;
 internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
 {
     private readonly Lock _gate = new();
-    private readonly PendingRecords _pending = new();
     private volatile Replica _peer = peer;
     private FindToken? _target;
+    private FindToken? _settledTarget;
+    private TimeSpan? _refusedSince;
     private TimeSpan _notBefore;
     private int _failures;
     private PeerError _lastError;
@@ -25,7 +26,6 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     private long _unreadLsn;
     private TimeSpan _unreadSince;
     private TimeSpan? _unsureSince;
-    private bool _isSettled;
     private volatile bool _isIdle;
     private long _awaitedLsn;
     private TimeSpan _awaitedSince;
@@ -65,7 +65,43 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         {
             lock (_gate)
             {
-                return _isSettled;
+                return _settledTarget is not null;
+            }
+        }
+    }
+
+    /// <summary>Whether this store durably has all records that the peer had when it was caught up.</summary>
+    public bool IsComplete
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _settledTarget is { } target && Progress.Durable.Covers(target);
+            }
+        }
+    }
+
+    /// <summary>Whether the peer had no record at its first response.</summary>
+    public bool WasEmpty
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _target is { Lsn: 0 };
+            }
+        }
+    }
+
+    /// <summary>Since when the peer's node has answered that its replica does not serve.</summary>
+    public TimeSpan? RefusedSince
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _refusedSince;
             }
         }
     }
@@ -95,7 +131,7 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
     {
         lock (_gate)
         {
-            _target = null;
+            (_target, _settledTarget) = (null, null);
         }
     }
 
@@ -105,14 +141,11 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         var end = new FindToken(answer.Next.Incarnation, answer.LastLsn);
         lock (_gate)
         {
-            // A peer that was replaced or lost its tail never reaches the old target.
-            _target = _target is not { } target || target.Incarnation != end.Incarnation
-                ? end
-                : target with { Lsn = Math.Min(target.Lsn, end.Lsn) };
-            _isSettled = !answer.IsCatchingUp;
+            _target = Retarget(_target, end);
+            _settledTarget = answer.IsCatchingUp ? null : Retarget(_settledTarget, end);
+            _refusedSince = null;
             _lastContact = wallClock;
             _peerLastLsn = answer.LastLsn;
-            _pending.OnReported(end, Progress.Current, now);
             _lagBytes = answer.LagBytes + answer.Entries.Sum(entry => (long)entry.SizeBytes);
             if (answer.Entries.Count > 0 || answer.LastLsn > answer.Next.Lsn)
             {
@@ -146,16 +179,6 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
         }
     }
 
-    /// <summary>A round has ended before the next record, which was written at about the given time.</summary>
-    public void OnLeft(TimeSpan writtenAt)
-    {
-        lock (_gate)
-        {
-            FindToken applied = Progress.Current;
-            _pending.OnLeft(applied with { Lsn = applied.Lsn + 1 }, writtenAt);
-        }
-    }
-
     /// <summary>Pauses the pull with back-off, because no record can be applied now.</summary>
     public void OnFailed(PeerError error, TimeSpan now, Backoff backoff)
     {
@@ -164,6 +187,14 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
             _failures++;
             _lastError = error;
             _notBefore = now + backoff.After(_failures);
+        }
+    }
+
+    public void OnRefused(TimeSpan now)
+    {
+        lock (_gate)
+        {
+            _refusedSince ??= now;
         }
     }
 
@@ -177,6 +208,15 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
                 _failures = 0;
                 _notBefore = TimeSpan.Zero;
             }
+        }
+    }
+
+    /// <summary>Ends the back-off, because the local disk has room again.</summary>
+    public void OnRoom()
+    {
+        lock (_gate)
+        {
+            (_failures, _notBefore) = (0, TimeSpan.Zero);
         }
     }
 
@@ -269,10 +309,11 @@ internal sealed class PeerPull(Replica peer, FindToken durable, TimeSpan now)
                 lastContact,
                 _lastError,
                 gaps,
-                isPaused)
-            {
-                Staleness = _pending.AgeOfOldest(Progress.Current, now),
-            };
+                isPaused);
         }
     }
+
+    /// <summary>A peer that was replaced or lost its tail never reaches the old target.</summary>
+    private static FindToken Retarget(FindToken? known, FindToken end) =>
+        known is { } target && end.Covers(target) ? target : end;
 }

@@ -24,6 +24,9 @@ internal sealed class PullApplier(
     // Twice the time after which a restarted replica votes again.
     private static readonly TimeSpan UnsurePatience = TimeSpan.FromMinutes(1);
 
+    // By then a write that was under way has stored its other fragments.
+    private static readonly TimeSpan UndecidedPatience = TimeSpan.FromSeconds(3);
+
     private readonly List<PlannedEntry> _wave = [];
     private readonly HashSet<BlobId> _ids = [];
 
@@ -137,8 +140,8 @@ internal sealed class PullApplier(
         {
             case PeerError.None when IsCoded || IsOf(entry, blob):
                 return binding.Store.PutReplicatedAsync(binding.ToRequest(blob), entry.LifeVersion, token);
-            case PeerError.NotLevel when IsCoded:
-                return ValueTask.FromResult(PeerError.NotLevel);
+            case PeerError.NotLevel or PeerError.Unreachable when IsCoded:
+                return ValueTask.FromResult(blob.Error);
             case PeerError.NotFound or PeerError.Deleted or PeerError.Expired:
                 // The peer has since dropped the blob; the record of that follows.
                 return ValueTask.FromResult(PeerError.NotFound);
@@ -195,10 +198,12 @@ internal sealed class PullApplier(
                 && services.Now - pull.OnUnsure(services.Now) < UnsurePatience:
                 pull.OnFailed(PeerError.NotLevel, services.Now, services.Backoff);
                 return false;
+            case PeerError.Unreachable:
+                return TryLeaveUndecided(entry);
             case PeerError.Corrupt or PeerError.NotLevel:
                 return TryPassOver(entry, PeerError.Corrupt);
             case PeerError.Unreadable:
-                return TryPassOver(entry, MayHaveHadFragment(entry.Id) ? PeerError.Corrupt : PeerError.DiskUnavailable);
+                return TryPassOver(entry, ErrorOfSilence(entry.Id));
             case PeerError.AlreadyExists:
                 return TryPassOver(entry, PeerError.AlreadyExists);
             case PeerError.TooLarge or PeerError.BadRequest:
@@ -209,10 +214,27 @@ internal sealed class PullApplier(
         }
     }
 
+    private bool TryLeaveUndecided(in StoreEntry entry)
+    {
+        if (!binding.Gaps.IsMissing(entry.Id) && services.Now - pull.OnUnsure(services.Now) < UndecidedPatience)
+        {
+            pull.PauseUntil(services.Now + services.Options.PollWithin);
+            return false;
+        }
+
+        bool isPassed = TryPassOver(entry, ErrorOfSilence(entry.Id));
+        binding.Gaps.SetUndecided(entry.Id, isUndecided: true);
+        return isPassed;
+    }
+
+    private PeerError ErrorOfSilence(BlobId id) =>
+        MayHaveHadFragment(id) ? PeerError.Corrupt : PeerError.DiskUnavailable;
+
     /// <summary>A gap outlasts a refill. Only its error then keeps the filler from counting this replica's vote.
     /// </summary>
     private bool MayHaveHadFragment(BlobId id) => services.Find(id.Partition) is { Coded: not null } sync
-        && (sync.Local.IsBehind || binding.Gaps.Items.Any(gap => gap.Id == id && gap.Error == PeerError.Corrupt));
+        && (sync.Local.IsBehind || sync.Local.IsProvisional
+            || binding.Gaps.Items.Any(gap => gap.Id == id && gap.Error == PeerError.Corrupt));
 
     private void CloseGaps(in StoreEntry entry)
     {

@@ -38,7 +38,8 @@ internal sealed class PullRound(
                 return new RoundOutcome(PeerError.None, link.EndRound(hasMore: false));
             }
 
-            ReplicaMetadataResponse response = await AskAsync(token);
+            ReplicaMetadataResponse response = await services.AskAsync(
+                link.Node, [.. _asked.Select(asked => asked.Position)], services.Options.MaxEntries, token);
             if (response.Error != PeerError.None)
             {
                 return Failed(response.Error);
@@ -159,25 +160,6 @@ internal sealed class PullRound(
         }
     }
 
-    private async ValueTask<ReplicaMetadataResponse> AskAsync(CancellationToken token)
-    {
-        var request = new ReplicaMetadataRequest(
-            services.Setup.Self, [.. _asked.Select(asked => asked.Position)], services.Options.MaxEntries);
-        using RequestTimeout timeout = services.StartTimeout(token);
-        try
-        {
-            ReplicaMetadataResponse response = await services.Setup.Client.GetReplicaMetadataAsync(
-                link.Node, request, timeout.Token);
-            return response.Error == PeerError.None && response.Partitions.Count != _asked.Count
-                ? new ReplicaMetadataResponse(PeerError.BadRequest, [])
-                : response;
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return new ReplicaMetadataResponse(PeerError.Unreachable, []);
-        }
-    }
-
     private List<PullSession> Begin(ReplicaMetadataResponse response)
     {
         var sessions = new List<PullSession>(_asked.Count);
@@ -204,6 +186,7 @@ internal sealed class PullRound(
 
             services.Metrics.Failed(link.Scope, result.Error);
             asked.Pull.OnFailed(result.Error, services.Now, services.Backoff);
+            asked.Pull.OnRefused(services.Now);
             return null;
         }
 

@@ -80,12 +80,6 @@ internal sealed class PullSession(
     {
         if (Stop is not null || _next < changes.Entries.Count)
         {
-            long applied = pull.Progress.Current.Lsn;
-            if (changes.Entries.FirstOrDefault(entry => entry.Lsn > applied) is { Lsn: > 0 } next)
-            {
-                pull.OnLeft(services.Now - (services.WallClock - next.OperationTime));
-            }
-
             return;
         }
 

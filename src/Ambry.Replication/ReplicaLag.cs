@@ -26,9 +26,6 @@ public sealed record ReplicaLag(
     int CorruptItems,
     bool IsPaused)
 {
-    /// <summary>
-    /// The age of the oldest record that the peer has reported and this replica has not applied; zero if there is none.
-    /// Unlike <see cref="LagSeconds"/>, it stays small under steady writes.
-    /// </summary>
-    public TimeSpan Staleness { get; init; }
+    /// <summary>Whether the peer's node or replica failed the last request. The other figures are then old.</summary>
+    public bool IsPeerSilent { get; init; }
 }

@@ -31,6 +31,8 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
 
     public PartitionId Partition => partition;
 
+    public RefillSources Sources => new(this, services);
+
     /// <summary>The partition in the map if it is coded; otherwise null.</summary>
     public Partition? Coded
     {
@@ -162,11 +164,16 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     }
 
     /// <summary>
-    /// Whether a locally absent blob may still exist: it is a gap, the gaps are not loaded yet, or the store may have
-    /// been rolled back.
+    /// Whether a locally absent blob may still exist: it is a gap, the gaps are not loaded yet, a silent peer may have
+    /// it, or the store may have been rolled back.
     /// </summary>
     public bool MayLack(BlobId id)
     {
+        if (_local is { IsProvisional: true })
+        {
+            return true;
+        }
+
         // Every client read calls this, so the healthy path takes no lock.
         if (_confirmed is { } sure && sure.Gaps.IsEmpty && ReferenceEquals(sure.Store, _local?.Store))
         {
@@ -224,7 +231,8 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     /// Whether the data centre has other replicas, and all have the leaving replica's records up to its last client
     /// write. In a coded partition, the remaining replicas must also be able to stand in for it.
     /// </summary>
-    public bool IsDrained(TimeSpan now)
+    /// <param name="successor">The target of its move. Once it has them, silent peers need not have them.</param>
+    public bool IsDrained(TimeSpan now, DataNodeId? successor)
     {
         ILocalReplica local = Local;
         ObserveState(local.State);
@@ -246,7 +254,13 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
 
         DataNodeId[] others = [.. Peers.Where(peer => peer.DataCenter == local.Place.DataCenter)
             .Select(peer => peer.Node)];
-        return others.Length > 0 && others.All(node => bound.Progress.PassedBy(node) >= wanted)
+        bool isMoved = successor is { } target && bound.PullFrom(target) is { IsSettled: true } pull
+            && pull.Peer.Fragment == bound.Store.Fragment && services.SilenceOf(pull) is null
+            && IsPulledFrom(pull.Peer.State) && others.Contains(target);
+        return others.Length > 0
+            && others.All(node => bound.Progress.PassedBy(node) >= wanted
+                || (isMoved && bound.PullFrom(node) is { } other
+                    && (services.IsSilent(other) || !IsPulledFrom(other.Peer.State))))
             && (Coded is not { } coded || IsReplaced(coded, bound));
     }
 

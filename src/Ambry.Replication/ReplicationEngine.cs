@@ -67,11 +67,7 @@ public sealed class ReplicationEngine
                 .. _services.Links.SyncStates.Values
                     .Select(sync => sync.Bound)
                     .OfType<ReplicaBinding>()
-                    .SelectMany(bound => bound.Pulls.Select(pull => pull.ToLag(
-                        LinkOf(pull.Peer.Node),
-                        bound.Gaps.CountOf(pull.Peer.Node),
-                        now,
-                        _paused.IsPaused(pull.Peer.DataCenter)))),
+                    .SelectMany(bound => bound.Pulls.Select(pull => LagOf(bound, pull, now))),
             ];
         }
     }
@@ -89,6 +85,10 @@ public sealed class ReplicationEngine
             _within.Schedule.SetPeers([.. next.Peers.Values.Where(link => link.IsLocal).Select(l => l.Node)], now);
             _between.Schedule.SetPeers([.. next.Peers.Values.Where(link => !link.IsLocal).Select(l => l.Node)], now);
             _services.Links = next;
+            foreach (DataNodeId gone in _services.DownSince.Keys.Except(next.Peers.Keys))
+            {
+                _services.DownSince.TryRemove(gone, out _);
+            }
 
             // The new links pull every partition. Peers do too, because reports of former strangers were ignored.
             _services.Changes.NoteAll();
@@ -141,10 +141,23 @@ public sealed class ReplicationEngine
     public HashSet<DataNodeId> AnsweringSince(DateTimeOffset since) =>
         [.. _services.Links.Peers.Values.Where(link => link.AnsweredAt >= since).Select(link => link.Node)];
 
-    /// <summary>
-    /// Whether every other replica of this data centre, and at least one, has all that a leaving replica had.
-    /// </summary>
-    public bool IsDrained(PartitionId partition) => Find(partition)?.IsDrained(_services.Now) ?? false;
+    /// <inheritdoc cref="ReplicaSyncState.IsDrained"/>
+    public bool IsDrained(PartitionId partition, DataNodeId? successor = null) =>
+        Find(partition)?.IsDrained(_services.Now, successor) ?? false;
+
+    /// <inheritdoc cref="RefillSources.MayServe"/>
+    public bool MayServe(PartitionId partition, bool isNew) => Find(partition)?.Sources.MayServe(isNew) == true;
+
+    /// <inheritdoc cref="RefillSources.IsRefilled"/>
+    public bool IsRefilled(PartitionId partition) => Find(partition)?.Sources.IsRefilled() == true;
+
+    /// <summary>Returns null if the replica is no longer on this node.</summary>
+    public async Task<PeerSurvey?> SurveyAsync(PartitionId partition, CancellationToken token) =>
+        Find(partition) is { } sync ? await sync.Sources.SurveyAsync(token) : null;
+
+    /// <inheritdoc cref="GapTable.AwaitsOnlySilentPeers"/>
+    public bool GapsAwaitSilentPeers(PartitionId partition) =>
+        Find(partition)?.Bound?.Gaps.AwaitsOnlySilentPeers == true;
 
     /// <summary>The check that a conversion's last full replica must pass to be drained; null for others.</summary>
     public ConversionCheckStatus? CheckOf(PartitionId partition) => Find(partition)?.Check?.Status;
@@ -204,6 +217,15 @@ public sealed class ReplicationEngine
         Log.Switched(_services.Logger, NameOf(from), "on again");
     }
 
+    /// <summary>Lets a replica pull at once, because its disk is no longer full.</summary>
+    public void OnRoom(PartitionId partition)
+    {
+        foreach (PeerPull pull in Find(partition)?.Bound?.Pulls ?? [])
+        {
+            pull.OnRoom();
+        }
+    }
+
     /// <summary>Queues a damaged blob for repair from a peer. Returns false if the queue is full.</summary>
     public bool RequestRepair(BlobId id) => _repairs.TryAdd(id, _services.Now);
 
@@ -223,6 +245,14 @@ public sealed class ReplicationEngine
     private ReplicaSyncState? Find(PartitionId partition) => _services.Find(partition);
 
     private PeerLink? LinkOf(DataNodeId peer) => _services.Links.Peers.GetValueOrDefault(peer);
+
+    private ReplicaLag LagOf(ReplicaBinding bound, PeerPull pull, TimeSpan now)
+    {
+        Replica peer = pull.Peer;
+        ReplicaLag lag =
+            pull.ToLag(LinkOf(peer.Node), bound.Gaps.CountOf(peer.Node), now, _paused.IsPaused(peer.DataCenter));
+        return lag with { IsPeerSilent = _services.SilenceOf(pull) is not null };
+    }
 
     private void OnContact(DataNodeId peer)
     {
@@ -287,6 +317,15 @@ public sealed class ReplicationEngine
     {
         bool wasUp = schedule.IsUp(node);
         schedule.Release(node, outcome, _services.Now);
+        if (outcome.Error is PeerError.None or PeerError.Busy)
+        {
+            _services.DownSince.TryRemove(node, out _);
+        }
+        else
+        {
+            _services.DownSince.TryAdd(node, _services.Now);
+        }
+
         if (wasUp && outcome.Error != PeerError.None)
         {
             Log.PeerDown(_services.Logger, node, outcome.Error);

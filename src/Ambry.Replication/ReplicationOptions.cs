@@ -77,6 +77,9 @@ public sealed class ReplicationOptions
     /// <summary>The timeout for a peer that neither responds nor fails. Transports time out sooner.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>A replica joins or leaves without a peer that has failed this long. It outlasts a restart.</summary>
+    public TimeSpan SilentAfter { get; set; } = TimeSpan.FromSeconds(10);
+
     public InterMode InterMode { get; set; } = InterMode.AllToAll;
 
     /// <summary>How long a replica waits for its leader to supply content from other data centres.</summary>
@@ -101,6 +104,7 @@ public sealed class ReplicationOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxEntries, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxEntries, PeerLimits.MaxEntriesPerResponse);
         ArgumentOutOfRangeException.ThrowIfLessThan(CorruptRounds, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(SilentAfter, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(UnreadPatience, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RequestTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(LeaderPatience, TimeSpan.Zero);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.Protocol;
 using Ambry.Replication.Fragments;
 using Microsoft.Extensions.Logging;
@@ -41,12 +42,41 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
 
     public SilentPeers Silent { get; } = new();
 
+    /// <summary>Since when every round with a node has failed.</summary>
+    public ConcurrentDictionary<DataNodeId, TimeSpan> DownSince { get; } = new();
+
     /// <summary>Monotonic time since the engine's creation.</summary>
     public TimeSpan Now => setup.Time.GetElapsedTime(_started);
 
     public DateTimeOffset WallClock => setup.Time.GetUtcNow();
 
     public ReplicaSyncState? Find(PartitionId partition) => _links.SyncStates.GetValueOrDefault(partition);
+
+    /// <summary>Since when a peer's node or replica has not answered; null if it answers.</summary>
+    public TimeSpan? SilenceOf(PeerPull pull) =>
+        pull.RefusedSince ?? (DownSince.TryGetValue(pull.Peer.Node, out TimeSpan since) ? since : null);
+
+    /// <summary>Whether repair has waited long enough for a peer.</summary>
+    public bool IsSilent(PeerPull? pull) => pull is not null && Now - SilenceOf(pull) >= Options.SilentAfter;
+
+    /// <summary>Requests records from a peer. A response without an error has one answer for each position.</summary>
+    public async ValueTask<ReplicaMetadataResponse> AskAsync(
+        DataNodeId peer, ReplicaPosition[] positions, int entriesMax, CancellationToken token)
+    {
+        using RequestTimeout timeout = StartTimeout(token);
+        try
+        {
+            ReplicaMetadataResponse response = await setup.Client.GetReplicaMetadataAsync(
+                peer, new ReplicaMetadataRequest(setup.Self, positions, entriesMax), timeout.Token);
+            return response.Error == PeerError.None && response.Partitions.Count != positions.Length
+                ? new ReplicaMetadataResponse(PeerError.BadRequest, [])
+                : response;
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return new ReplicaMetadataResponse(PeerError.Unreachable, []);
+        }
+    }
 
     /// <summary>Bounds a request to a peer; the caller disposes it.</summary>
     public RequestTimeout StartTimeout(CancellationToken token) => new(Options.RequestTimeout, setup.Time, token);

@@ -15,6 +15,9 @@ internal sealed class BlobRequests(
     TimeProvider time,
     ILogger logger)
 {
+    /// <inheritdoc cref="MaintenanceOptions.ObjectAccount"/>
+    public ushort? ObjectAccount { get; init; }
+
     public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id,
         ReplicaOperation.Put,
@@ -46,7 +49,7 @@ internal sealed class BlobRequests(
         try
         {
             // The delete of a replica that is not in sync must not count as a success.
-            bool[] deleted = ReplicaEligibility.MayVoteNotFound(replica!.State)
+            bool[] deleted = ReplicaEligibility.MayVoteNotFound(replica!.State) && !replica.IsProvisional
                 ? await replica.Store!.DeleteTogetherAsync(ids, deletedAt)
                 : new bool[ids.Count];
             TimeSpan elapsed = time.GetElapsedTime(began);
@@ -233,8 +236,14 @@ internal sealed class BlobRequests(
         return error;
     }
 
-    private Standing StandingOf(HostedReplica replica, BlobId id) =>
-        new(replica.State, replication?.MayLack(id) == true);
+    /// <summary>A provisional replica may lack an undelete, except for the blobs that no client can undelete.</summary>
+    private Standing StandingOf(HostedReplica replica, BlobId id)
+    {
+        ReplicaState state = replica.State;
+        return new(
+            replica.IsProvisional && id.Account != ObjectAccount ? ReplicaState.Bootstrap : state,
+            replication?.MayLack(id) == true);
+    }
 
     /// <summary>
     /// Maps the store's <paramref name="error"/> to the node's response. It votes "not found" only if replication has

@@ -11,6 +11,9 @@ namespace Ambry.Server;
 /// </summary>
 internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, HostedReplica replica, ILogger logger)
 {
+    /// <summary>False if opening would allocate a first segment.</summary>
+    public bool HasLog => disk.ListFiles($"{replica.Folder}/{BlobStore.LogFolderName}").Count > 0;
+
     /// <summary>Call it before opening the store, which would create an empty one.</summary>
     /// <exception cref="InvalidDataException">The only copy is gone.</exception>
     public void RequireStore()
@@ -19,6 +22,26 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
             && !new ReplicaFlags(disk, replica.Folder).HasStore)
         {
             throw new InvalidDataException($"its folder or its {BlobStore.DescriptorFileName} is missing");
+        }
+    }
+
+    /// <summary>
+    /// Flags a replica that had records and begins empty, because the next position will be that of the new store. Call
+    /// it before opening the store.
+    /// </summary>
+    public async ValueTask MarkLossAsync(CancellationToken token)
+    {
+        var flags = new ReplicaFlags(disk, replica.Folder);
+        if (positions is not { RefusesLoss: true } || !flags.HasBootstrap)
+        {
+            if (flags.HasLost)
+            {
+                await flags.ClearAsync(ReplicaFlags.Lost, token);
+            }
+        }
+        else if (!flags.HasLost && !HasLog && positions.Find(replica.Partition) is { Lsn: > 0 })
+        {
+            await flags.SetAsync(ReplicaFlags.Lost, token);
         }
     }
 
@@ -41,7 +64,13 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
             // The tokens may cover the lost records. Syncing the flag also makes their deletion durable.
             Log.ReplicaRolledBack(logger, replica.Partition, replica.Host.MountPath, loss);
             disk.Delete($"{replica.Folder}/{TokenFile.FileName}");
-            await new ReplicaFlags(disk, replica.Folder).SetAsync(ReplicaFlags.Bootstrap, token);
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            await flags.SetAsync(ReplicaFlags.Bootstrap, token);
+            if (positions.RefusesLoss)
+            {
+                await flags.SetAsync(ReplicaFlags.Lost, token);
+            }
+
             return true;
         }
         catch

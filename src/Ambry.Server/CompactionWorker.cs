@@ -123,10 +123,12 @@ public sealed class CompactionWorker
 
                 if (all || IsDue(replica, store))
                 {
+                    await _disk.Reserve.ReleaseAsync(_logger);
                     done.Add(await CompactAsync(replica, store, all, token));
                 }
             }
 
+            await _disk.Reserve.UpdateAsync(_logger);
             var round = new CompactionRound(done);
             WarnIfShortened(round);
             return round;
@@ -185,6 +187,13 @@ public sealed class CompactionWorker
         {
             if (HasNoRoom)
             {
+                // A new tail would take the last room from the sealed segments, so those go first.
+                if (_disk.Disk!.FreeBytes < 2 * store.SegmentBytes)
+                {
+                    done = await CompactUntilContentAsync(replica, store, policy, done, token);
+                    done = done with { Error = PeerError.None };
+                }
+
                 await LeaveTailAsync(store, token);
             }
 
@@ -200,9 +209,11 @@ public sealed class CompactionWorker
         return done with { UsedBytes = store.UsedBytes };
     }
 
+    /// <summary>Only with room for the new tail and for the live records of the old one.</summary>
     private async ValueTask LeaveTailAsync(BlobStore store, CancellationToken token)
     {
-        if (await store.CollectStatisticsAsync(_throttle, token) is { } statistics)
+        if (await store.CollectStatisticsAsync(_throttle, token) is { Segments: [.., var tail] } statistics
+            && (store.FreeBytesMin is null || _disk.Disk!.FreeBytes >= store.SegmentBytes + tail.ValidBytes))
         {
             await store.TrySealTailAsync(statistics, token);
         }

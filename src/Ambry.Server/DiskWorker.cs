@@ -102,7 +102,17 @@ public sealed class DiskWorker
             _stale.UnionWith(_disk.Replicas);
         }
 
+        bool wasFull = _disk.Health.State == DiskState.Full;
         _disk.Health.OnProbed(result, _disk.FreeBytes, disk.HungCalls);
+        if (wasFull && _disk.Health.State == DiskState.Healthy)
+        {
+            // A new replica that found no room need not wait out its pause.
+            foreach (HostedReplica waiting in _disk.Replicas.Where(r => r is { Store: null, IsDamaged: false }))
+            {
+                _pauses.Remove(waiting);
+            }
+        }
+
         _probedAt = _time.GetUtcNow();
         bool allOut = _all().All(d => d.Health.State == DiskState.Failed);
         if (allOut && !_loggedAllOut)
@@ -155,7 +165,7 @@ public sealed class DiskWorker
     private bool NeedsOpening(HostedReplica replica)
     {
         if (replica.IsOutOfService || replica.IsStopped
-            || (_pauses.TryGetValue(replica, out ReopenPause? pause) && pause.IsForever))
+            || (replica.IsDamaged && _pauses.TryGetValue(replica, out ReopenPause? pause) && pause.IsForever))
         {
             return false;
         }

@@ -16,7 +16,6 @@ public sealed class HardDeleteWorker
     private readonly StoreRotation _stores;
     private readonly CompactionThrottle _throttle;
     private readonly ILogger _logger;
-    private long _nextLsn;
 
     internal HardDeleteWorker(
         HostedDisk disk,
@@ -25,7 +24,7 @@ public sealed class HardDeleteWorker
         ILogger logger)
     {
         MountPath = disk.MountPath;
-        _stores = new StoreRotation(disk, options.HardDeleteInterval, time);
+        _stores = new StoreRotation(disk, "erase.position", options.HardDeleteInterval, time, logger);
         _throttle = new CompactionThrottle(
             ThrottleOptions.Fixed(options.HardDeleteBytesPerSecond), latency: null, time);
         _logger = logger;
@@ -36,7 +35,7 @@ public sealed class HardDeleteWorker
     /// <summary>Erases the next batch and waits for the rate limit. Returns 1, or 0 if no store is due.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        if (_stores.Current is not { Store: { } store } replica)
+        if (await _stores.NextAsync(token) is not { Store: var store, Replica: var replica } pass)
         {
             return 0;
         }
@@ -44,7 +43,7 @@ public sealed class HardDeleteWorker
         EraseStep step;
         try
         {
-            step = await store.EraseDeletedAsync(_nextLsn, StepBytes, token);
+            step = await store.EraseDeletedAsync(pass.Position is [var lsn] ? lsn : 0, StepBytes, token);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -53,14 +52,10 @@ public sealed class HardDeleteWorker
             step = new EraseStep(PeerError.ReplicaUnavailable);
         }
 
-        _nextLsn = step.NextLsn;
-        if (step.IsPassDone || step.Error != PeerError.None)
-        {
-            _nextLsn = 0;
-            _stores.EndPass();
-        }
-
+        await _stores.OnStepAsync([step.NextLsn], step.IsPassDone || step.Error != PeerError.None);
         await _throttle.SpendAsync(step.Bytes, token);
         return 1;
     }
+
+    internal ValueTask SaveAsync() => _stores.SaveAsync();
 }

@@ -24,6 +24,8 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
 
     public DiskHealth Health => health;
 
+    public CompactionReserve Reserve => new(this);
+
     /// <summary>The client latency that throttles this disk's background work.</summary>
     public ForegroundLatency Latency { get; } = new();
 

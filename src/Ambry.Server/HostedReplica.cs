@@ -23,6 +23,8 @@ internal sealed class HostedReplica(
     private volatile bool _isDefect;
     private volatile bool _isDamaged;
     private volatile bool _isBehind;
+    private volatile bool _isProvisional;
+    private volatile bool _hasBrokenFiles;
     private volatile bool _isFirst;
     private volatile bool _isStopped;
     private volatile bool _isRemoved;
@@ -58,6 +60,23 @@ internal sealed class HostedReplica(
     public bool IsStopped => _isStopped;
 
     public bool IsBehind => _isBehind;
+
+    public bool IsProvisional => _isProvisional;
+
+    /// <summary>Whether its own files are damaged, as opposed to being those of another replica or release.</summary>
+    public bool NeedsRebuild => _hasBrokenFiles || _store?.Status.State == StoreState.Quarantined;
+
+    /// <summary>Whether this node saw the partition appear. Set before the first opening.</summary>
+    public bool IsOfNewPartition { get; set; }
+
+    /// <summary>Whether it lost records, so that only complete peers can refill it. Set under the disk lock.</summary>
+    public bool HasLost { get; set; }
+
+    /// <summary>Whether it has caught up with all peers, and they have lost the records too.</summary>
+    public bool IsBeyondRepair { get; set; }
+
+    /// <summary>Whether its <see cref="DamagedFolder"/> exists. Set under the disk lock.</summary>
+    public bool HasDamagedFolder { get; set; }
 
     public bool IsRemoved => _isRemoved;
 
@@ -96,12 +115,14 @@ internal sealed class HostedReplica(
     public bool IsRunning => !disk.Health.Refuses(ReplicaOperation.Get) && _store is { } store && IsUp(store, out _);
 
     /// <param name="isBehind">Whether it may lack what its peers have.</param>
-    public void OnOpened(BlobStore store, bool isBehind)
+    public void OnOpened(BlobStore store, bool isBehind, bool isProvisional)
     {
         store.Damaged.Found += () => disk.DamagedPartitions[Partition] = true;
         lock (_gate)
         {
-            _isBehind = isBehind;
+            _isProvisional = isProvisional;
+            _isBehind = isBehind && !isProvisional;
+            _hasBrokenFiles = false;
             _isOutrun = false;
             _isDamaged = store.Status.State == StoreState.Quarantined;
             _store = store;
@@ -120,16 +141,27 @@ internal sealed class HostedReplica(
         }
     }
 
-    public void OnNotOpened(string reason, bool isDamaged) => (_openError, _isDamaged) = (reason, isDamaged);
+    public void OnNotOpened(Exception fault)
+    {
+        _openError = $"did not open: {fault.Message}";
+        _isDamaged = fault is not IOException;
+        _hasBrokenFiles = fault is StoreFormatException { IsDamage: true };
+    }
 
     /// <summary>Marks the store as caught up, unless it was replaced meanwhile.</summary>
-    public bool OnInSync(BlobStore store)
+    public bool OnInSync(BlobStore store, bool isProvisional)
     {
         lock (_gate)
         {
-            bool isMoved = _isBehind && _store == store;
-            _isBehind = _isBehind && !isMoved;
-            return isMoved;
+            if (_store != store || _isOutrun)
+            {
+                return false;
+            }
+
+            // In this order, so that no request finds the replica free to vote in between.
+            _isProvisional = isProvisional;
+            _isBehind = false;
+            return true;
         }
     }
 
@@ -214,20 +246,24 @@ internal sealed class HostedReplica(
         ReplicaLifeCycle.Vote(before, ReplicaLifeCycle.Vote(State, error.ToWire()));
 
     /// <param name="gaps">Blobs that it is missing.</param>
-    public ReplicaStatus ToStatus(IReadOnlyList<ReplicaGap> gaps)
+    /// <param name="areUndecided">Whether only silent peers can decide those, so that no replica has more.</param>
+    public ReplicaStatus ToStatus(IReadOnlyList<ReplicaGap> gaps, bool areUndecided)
     {
         BlobStore? store = _store;
         Replica place = _place;
         string? reason = disk.Health.Refuses(ReplicaOperation.Get) ? $"its disk is out: {disk.Health.Reason}"
             : _isStopped ? "stopped by the operator"
             : store is null ? _openError
+            : IsBeyondRepair ? "it and its peers lost records. Put them back, or start with --accept-loss content"
             : _isDefect ? "a defect" : store.Status.Reason;
         return new ReplicaStatus(Partition, IsRunning, reason, store?.UsedBytes ?? 0, place.CapacityBytes)
         {
             State = State,
             MountPath = place.MountPath,
             Request = place.State,
-            IsInSync = store is not null && !_isBehind && gaps.Count == 0,
+            IsInSync = store is not null && !_isBehind && (gaps.Count == 0 || (_isProvisional && areUndecided)),
+            IsProvisional = _isProvisional,
+            IsBeyondRepair = IsBeyondRepair,
             Gaps = gaps,
             IsDrained = _isDrained,
             IsSealed = store?.IsSealed ?? false,

@@ -45,9 +45,13 @@ internal sealed class LayoutFollower(
                 before.Replicas.TryGetValue(place.Partition, out HostedReplica? stays)
                 && change.Next.Replicas[place.Partition] == stays
                 && opener.Place(stays, place)).Select(place => before.Replicas[place.Partition])];
+
+            // To a node that was wiped and started with an old map, old partitions look new too.
+            bool hasServed = before.Replicas.Values.Any(replica => replica is { IsRunning: true, IsBehind: false });
             foreach (HostedReplica added in change.Added)
             {
                 added.BeginsAnew = opener.IsMovedHere(added.Partition);
+                added.IsOfNewPartition = hasServed && before.View.FindPartition(added.Partition) is null;
             }
 
             await FollowAsync(change, before, leaving, token);

@@ -22,4 +22,33 @@ internal static partial class Log
         + "a conversion. It keeps its content until enough peers are in sync to rebuild it. If they "
         + "wait for this replica themselves, take it offline until they are in sync")]
     public static partial void CodedReplicaOutrun(ILogger logger, PartitionId partition, string mountPath);
+
+    [LoggerMessage(4591, LogLevel.Warning,
+        "The replica of {Partition} on {MountPath} serves without the records of {Peers}. It reports no blob as absent "
+        + "until they answer or are replaced")]
+    public static partial void ReplicaProvisional(
+        ILogger logger, PartitionId partition, string mountPath, IReadOnlyList<DataNodeId> peers);
+
+    [LoggerMessage(4592, LogLevel.Error,
+        "The replica of {Partition} on {MountPath} has lost records, and too few of its peers are complete. Put the "
+        + "files back, or start once with --accept-loss content")]
+    public static partial void PartitionLost(ILogger logger, PartitionId partition, string mountPath);
+
+    [LoggerMessage(4593, LogLevel.Warning,
+        "The damaged replica of {Partition} on {MountPath} is rebuilt from its peers. Its files are {Fate}")]
+    public static partial void RebuildBegan(ILogger logger, PartitionId partition, string mountPath, string fate);
+
+    [LoggerMessage(4594, LogLevel.Error, "The rebuild of the replica of {Partition} on {MountPath} waits: {Obstacle}")]
+    public static partial void RebuildWaits(ILogger logger, PartitionId partition, string mountPath, string obstacle);
+
+    [LoggerMessage(4595, LogLevel.Warning,
+        "{MountPath}/{Folder} may hold the last copy of a blob, and is kept. Delete it if 'ambryctl mapping verify' "
+        + "finds nothing missing")]
+    public static partial void DamagedFolderKept(ILogger logger, string mountPath, string folder);
+
+    [LoggerMessage(4596, LogLevel.Information, "{MountPath}/{Folder} is no longer needed, and was deleted")]
+    public static partial void DamagedFolderDeleted(ILogger logger, string mountPath, string folder);
+
+    [LoggerMessage(4597, LogLevel.Debug, "{File} on {MountPath} was not updated")]
+    public static partial void FileNotUpdated(ILogger logger, string file, string mountPath, Exception exception);
 }

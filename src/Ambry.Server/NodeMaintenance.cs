@@ -62,6 +62,11 @@ public sealed class NodeMaintenance
         _disks = [.. disks.Select(disk => before.FirstOrDefault(d => d.Disk == disk) ?? Make(disk))];
     }
 
+    /// <summary>Persists the positions of the running passes. Their loops must have stopped.</summary>
+    internal Task SaveAsync() => Task.WhenAll(
+        Scrub.Select(worker => worker.SaveAsync().AsTask())
+            .Concat(HardDelete.Select(worker => worker.SaveAsync().AsTask())));
+
     private DiskMaintenance Make(HostedDisk disk) => new(
         disk,
         new CompactionWorker(disk, _options, _time, _logger),

@@ -11,7 +11,8 @@ internal sealed class NodeWorkers(
     StoreOpener opener,
     ReplicationEngine? replication,
     IndexFlushWorker indexFlush,
-    NodeMaintenance maintenance)
+    NodeMaintenance maintenance,
+    ServerMetrics metrics)
 {
     private readonly IReadOnlyList<NodeWorker> _fixedWorkers =
     [
@@ -50,7 +51,11 @@ internal sealed class NodeWorkers(
     private HostedDiskWorkers WorkersOf(HostedDisk disk)
     {
         var watch = new DiskWorker(disk, () => node.Hosted.Disks, opener, setup);
-        var lifeCycle = new ReplicaLifeCycleWorker(disk, replication, opener, setup.Time, setup.Logger);
+        ReplicaRebuilder? rebuilder = replication is null ? null : new(disk, replication, opener, setup, metrics);
+        var lifeCycle = new ReplicaLifeCycleWorker(disk, replication, opener, setup.Time, setup.Logger)
+        {
+            Rebuilder = rebuilder,
+        };
         DiskMaintenance ofDisk = maintenance.Of(disk);
         List<NodeWorker> all =
         [

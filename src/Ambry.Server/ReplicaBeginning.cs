@@ -39,7 +39,7 @@ internal static class ReplicaBeginning
         (bool hasStore, bool isMarked, bool wasClosed) = (flags.HasStore, flags.HasBootstrap, flags.HasCleanStop);
         bool mayHaveLost = hasStore && mode == DurabilityMode.Interval && !wasClosed;
         bool isBehind = IsBehind(peers, !hasStore, isMarked, mayHaveLost || isLeaving);
-        if (isBehind && !isMarked)
+        if (isBehind && (!isMarked || (flags.HasProvisional && (!hasStore || mayHaveLost || isLeaving))))
         {
             await flags.SetAsync(ReplicaFlags.Bootstrap, token);
         }

@@ -13,6 +13,12 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public const string Bootstrap = "bootstrap_in_progress";
     public const string CleanStop = "clean_stop";
     public const string Dropped = "dropped";
+    public const string Lost = "lost_records";
+    public const string MovingAside = "moving_aside";
+
+    /// <summary>Qualifies <see cref="Bootstrap"/>, so an earlier release takes the replica for behind.</summary>
+    public const string Provisional = "provisional";
+
     public const string RolledBack = "rolled_back";
     public const string Settled = "settled";
 
@@ -21,6 +27,12 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public bool HasCleanStop => disk.FileExists(PathOf(CleanStop));
 
     public bool HasDropped => disk.FileExists(PathOf(Dropped));
+
+    public bool HasLost => disk.FileExists(PathOf(Lost));
+
+    public bool HasMovingAside => disk.FileExists(PathOf(MovingAside));
+
+    public bool HasProvisional => disk.FileExists(PathOf(Provisional));
 
     public bool HasRolledBack => disk.FileExists(PathOf(RolledBack));
 
@@ -31,11 +43,13 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public async ValueTask SetAsync(string mark, CancellationToken token)
     {
         disk.CreateDirectory(folder);
+        EndProvisional(mark);
         await disk.WriteAtomicAsync(PathOf(mark), ReadOnlyMemory<byte>.Empty, token);
     }
 
     public async ValueTask ClearAsync(string mark, CancellationToken token)
     {
+        EndProvisional(mark);
         disk.Delete(PathOf(mark));
         await disk.SyncDirectoryAsync(folder, token);
     }
@@ -63,6 +77,14 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
         await disk.SyncDirectoryAsync(folder, token);
         disk.DeleteDirectory(folder);
         await disk.SyncDirectoryAsync(ParentOf(folder), token);
+    }
+
+    private void EndProvisional(string changed)
+    {
+        if (changed == Bootstrap && HasProvisional)
+        {
+            disk.Delete(PathOf(Provisional));
+        }
     }
 
     private async ValueTask DeleteTreeAsync(string path, CancellationToken token)

@@ -31,11 +31,15 @@ public sealed class ReplicaLifeCycleWorker
     // When the coded replicas that are not yet rebuilt were found rolled back.
     private readonly Dictionary<HostedReplica, DateTimeOffset> _outrunAt = [];
 
+    // Since when the replicas that lost records have been in sync with peers that are incomplete too.
+    private readonly Dictionary<HostedReplica, long> _unfilledAt = [];
+
     // The inputs of the last ranking; guarded by _ranking.
     private (ClusterView View, IReadOnlyList<HostedReplica> Replicas, HashSet<DataNodeId> Answering)? _ranked;
 
     // Since when replicas have been catching up without a warning.
     private DateTimeOffset? _waitingSince;
+    private bool _wasFull;
 
     internal ReplicaLifeCycleWorker(
         HostedDisk disk, ReplicationEngine? replication, StoreOpener opener, TimeProvider time, ILogger logger)
@@ -45,16 +49,28 @@ public sealed class ReplicaLifeCycleWorker
 
     public string MountPath => _disk.MountPath;
 
+    /// <summary>Null without replication.</summary>
+    internal ReplicaRebuilder? Rebuilder { get; init; }
+
     /// <summary>Checks every replica of the disk and returns how many changed state.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int moved = 0;
         Rank();
         bool isAnyBehind = false;
+        bool isFull = _disk.Health.State == DiskState.Full;
+        bool hasGainedRoom = _wasFull && !isFull;
+        _wasFull = isFull;
         foreach (HostedReplica replica in _disk.Replicas)
         {
             token.ThrowIfCancellationRequested();
-            if (replica.IsBehind || replica.IsOutrun || replica.Place.State == ReplicaState.Inactive)
+            if (hasGainedRoom)
+            {
+                _replication?.OnRoom(replica.Partition);
+            }
+
+            if (replica.IsBehind || replica.IsProvisional || replica.IsOutrun
+                || replica.Place.State == ReplicaState.Inactive)
             {
                 moved += await MoveOnAsync(replica, token) ? 1 : 0;
                 isAnyBehind |= replica.IsBehind;
@@ -62,7 +78,7 @@ public sealed class ReplicaLifeCycleWorker
         }
 
         LogWaits(isAnyBehind);
-        return moved;
+        return moved + (Rebuilder is null ? 0 : await Rebuilder.RunOnceAsync(token));
     }
 
     /// <summary>Decides for each replica whether it is the one to lead.</summary>
@@ -102,12 +118,45 @@ public sealed class ReplicaLifeCycleWorker
 
         switch (replica.State)
         {
-            case ReplicaState.Bootstrap when _replication?.IsInSync(replica.Partition) == true:
-                return await CatchUpAsync(replica, token);
+            case ReplicaState.Bootstrap or ReplicaState.Standby or ReplicaState.Leader:
+                ReportLoss(replica);
+                return MayAdvance(replica, out _) && await CatchUpAsync(replica, token);
             case ReplicaState.Inactive:
                 return Drain(replica);
             default:
                 return false;
+        }
+    }
+
+    private bool MayAdvance(HostedReplica replica, out bool isProvisional)
+    {
+        PartitionId partition = replica.Partition;
+        isProvisional = _replication?.IsInSync(partition) != true;
+        if (_replication is null || replica.IsOutrun || replica.Place.State == ReplicaState.Inactive
+            || (replica.HasLost && !_replication.IsRefilled(partition)))
+        {
+            return false;
+        }
+
+        bool isNew = replica.IsOfNewPartition && replica.Place.State != ReplicaState.Bootstrap
+            && !_opener.IsMovedHere(partition);
+        return !isProvisional || (replica.IsBehind && _replication.MayServe(partition, isNew));
+    }
+
+    /// <summary>It waits first, because a peer that has all records may be catching up after a crash.</summary>
+    private void ReportLoss(HostedReplica replica)
+    {
+        if (!replica.HasLost || _replication?.IsInSync(replica.Partition) != true
+            || _replication.IsRefilled(replica.Partition))
+        {
+            _unfilledAt.Remove(replica);
+            replica.IsBeyondRepair = false;
+        }
+        else if (!_unfilledAt.TryAdd(replica, _time.GetTimestamp()) && !replica.IsBeyondRepair
+            && _time.GetElapsedTime(_unfilledAt[replica]) >= SilentAfter)
+        {
+            replica.IsBeyondRepair = true;
+            Log.PartitionLost(_logger, replica.Partition, MountPath);
         }
     }
 
@@ -170,19 +219,31 @@ public sealed class ReplicaLifeCycleWorker
         {
             // The disk lock keeps the in-sync store from being replaced.
             if (replica.Store is not { Status.State: StoreState.Running } store || _disk.Disk is not { } disk
-                || !replica.IsBehind || _replication?.IsInSync(replica.Partition) != true)
+                || !MayAdvance(replica, out bool isProvisional))
             {
                 return false;
             }
 
-            await new ReplicaFlags(disk, replica.Folder).ClearAsync(ReplicaFlags.Bootstrap, token);
-            bool isInSync = replica.OnInSync(store);
-            if (isInSync)
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            if (replica.HasLost)
             {
+                await flags.ClearAsync(ReplicaFlags.Lost, token);
+                (replica.HasLost, replica.IsBeyondRepair) = (false, false);
+            }
+
+            if (isProvisional)
+            {
+                await flags.SetAsync(ReplicaFlags.Provisional, token);
+                Log.ReplicaProvisional(
+                    _logger, replica.Partition, MountPath, _replication!.AwaitedBy(replica.Partition));
+            }
+            else
+            {
+                await flags.ClearAsync(ReplicaFlags.Bootstrap, token);
                 Log.ReplicaInSync(_logger, replica.Partition);
             }
 
-            return isInSync;
+            return replica.OnInSync(store, isProvisional);
         }
         catch (IOException e)
         {
@@ -233,7 +294,7 @@ public sealed class ReplicaLifeCycleWorker
     private bool Drain(HostedReplica replica)
     {
         bool wasDrained = replica.IsDrained;
-        replica.IsDrained = _replication?.IsDrained(replica.Partition) ?? false;
+        replica.IsDrained = _replication?.IsDrained(replica.Partition, _opener.SuccessorOf(replica)) ?? false;
         if (replica.IsDrained && !wasDrained)
         {
             Log.ReplicaDrained(_logger, replica.Partition);

@@ -20,7 +20,16 @@ public sealed class ReplicaPositions(IEnumerable<KeyValuePair<PartitionId, Recor
     public IReadOnlyList<KeyValuePair<PartitionId, RecordedPosition>> All =>
         [.. _positions.ToArray().OrderBy(entry => entry.Key.Value)];
 
+    /// <summary>
+    /// Whether a replica that lost records stays behind until complete peers have refilled it. False accepts the loss.
+    /// </summary>
+    public bool RefusesLoss { get; init; }
+
     public void Forget(PartitionId partition) => _positions.TryRemove(partition, out _);
+
+    /// <summary>Whether this node has held data, and only in older partitions.</summary>
+    internal bool Precede(PartitionId partition) =>
+        _positions.All(entry => entry.Key.Value < partition.Value) && _positions.Any(entry => entry.Value.Lsn > 0);
 
     internal RecordedPosition? Find(PartitionId partition) =>
         _positions.TryGetValue(partition, out RecordedPosition position) ? position : null;

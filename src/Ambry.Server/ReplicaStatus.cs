@@ -45,6 +45,12 @@ public sealed record ReplicaStatus(
     /// <summary>Opening found its files missing, damaged or outdated.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>Whether it serves before it has caught up with a silent peer, and so calls no blob absent.</summary>
+    public bool IsProvisional { get; init; }
+
+    /// <summary>Whether it stays behind because it lost records and its peers cannot refill it.</summary>
+    public bool IsBeyondRepair { get; init; }
+
     /// <summary>The store's incarnation; null without a store.</summary>
     public Guid? Incarnation { get; init; }
 

@@ -28,7 +28,7 @@ public sealed class ScrubWorker
         Action<BlobId>? repair)
     {
         MountPath = disk.MountPath;
-        _stores = new StoreRotation(disk, options.ScrubInterval, time);
+        _stores = new StoreRotation(disk, "scrub.position", options.ScrubInterval, time, logger) { Loaded = Resume };
         _throttle = new CompactionThrottle(ThrottleOptions.Fixed(options.ScrubBytesPerSecond), latency: null, time);
         (_disk, _options, _logger, _repair) = (disk, options, logger, repair);
     }
@@ -41,7 +41,7 @@ public sealed class ScrubWorker
     /// </summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        if (_stores.Current is not { Store: { } store } replica)
+        if (await _stores.NextAsync(token) is not { Store: var store, Replica: var replica })
         {
             return 0;
         }
@@ -63,13 +63,35 @@ public sealed class ScrubWorker
             step = new ScrubStep(PeerError.ReplicaUnavailable);
         }
 
-        if (step.IsPassDone || step.Error != PeerError.None)
-        {
-            _stores.EndPass();
-        }
-
+        await _stores.OnStepAsync(ToPosition(store.Maintenance.Scrub), step.IsPassDone || step.Error != PeerError.None);
         await _throttle.SpendAsync((long)(step.Bytes / SpeedUp()), token);
         return Math.Max(1, step.Records);
+    }
+
+    internal ValueTask SaveAsync() => _stores.SaveAsync();
+
+    private static long[] ToPosition(ScrubPass? pass) => pass is null
+        ? []
+        :
+        [
+            pass.BeganAt.UtcTicks, pass.EndedAt?.UtcTicks ?? 0, pass.ReachedLsn, pass.LastLsn, pass.Records, pass.Bytes,
+            pass.Damaged,
+        ];
+
+    private static void Resume(StorePass pass)
+    {
+        if (pass.Position is [var began, var ended, var reached, var last, var records, var bytes, var damaged])
+        {
+            DateTimeOffset? endedAt = ended == 0 ? null : new DateTimeOffset(ended, TimeSpan.Zero);
+            pass.Store.ResumeScrub(
+                new ScrubPass(new(began, TimeSpan.Zero), endedAt, last, records, bytes, damaged)
+                {
+                    ReachedLsn = reached,
+                });
+
+            // A restart forgets the damaged records and their repairs, so the next pass must find them soon.
+            pass.IsDue |= damaged > 0 && pass.Turn == 0;
+        }
     }
 
     /// <summary>By how much the rate must exceed the configured one to finish a pass over the disk in time.</summary>

@@ -16,6 +16,7 @@ public sealed class ServerMetrics
 
     private readonly Histogram<double> _duration;
     private readonly Counter<long> _refused;
+    private readonly Counter<long> _rebuilds;
     private volatile StorageNode? _node;
 
     public ServerMetrics(IMeterFactory factory)
@@ -29,6 +30,8 @@ public sealed class ServerMetrics
             "ambry.server.request.duration", "s", "Time of a peer's request, from its admission to its answer");
         _refused = meter.CreateCounter<long>(
             "ambry.server.refusals", "{request}", "Requests turned away for want of room to work on them");
+        _rebuilds = meter.CreateCounter<long>(
+            "ambry.server.rebuilds", "{replica}", "Damaged replicas that began anew from their peers");
         meter.CreateObservableUpDownCounter(
             "ambry.server.requests", () => AtWork(gate => gate.Requests), "{request}", "Requests at work");
         meter.CreateObservableUpDownCounter(
@@ -77,6 +80,8 @@ public sealed class ServerMetrics
 
     internal void Served(PeerOperation operation, PeerError error, TimeSpan elapsed) =>
         _duration.Record(elapsed.TotalSeconds, Operation(operation), new("error", Enum.GetName(error)));
+
+    internal void Rebuilt(string mountPath) => _rebuilds.Add(1, Mount(mountPath));
 
     internal void Refused(PeerOperation operation) => _refused.Add(1, Operation(operation));
 

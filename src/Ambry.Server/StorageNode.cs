@@ -47,10 +47,13 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         IndexFlush = new IndexFlushWorker(() => [.. _state.Hosted.Replicas.Values], _logger);
         Maintenance = new NodeMaintenance(
             options.Maintenance, time, _logger, replication is null ? null : id => replication.RequestRepair(id));
-        _blobs = new BlobRequests(_state, Admission, replication, _metrics, time, _logger);
+        _blobs = new BlobRequests(_state, Admission, replication, _metrics, time, _logger)
+        {
+            ObjectAccount = options.Maintenance.ObjectAccount,
+        };
         _pulls = new ReplicationRequests(_state, ReplicationAdmission, replication, _metrics, time, _logger);
         _admin = new ReplicaAdmin(_state, opener, replication, _logger);
-        _workers = new NodeWorkers(_state, setup, opener, replication, IndexFlush, Maintenance);
+        _workers = new NodeWorkers(_state, setup, opener, replication, IndexFlush, Maintenance, _metrics);
         _layout = new LayoutFollower(_state, opener, replication, _workers, _logger);
         _replacer = new DiskReplacer(setup, opener);
         _positions = setup.Positions;
@@ -89,13 +92,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public IReadOnlyList<DiskStatus> Disks => [.. _state.Hosted.Disks.Select(d => d.ToStatus())];
 
     /// <summary>State of every replica.</summary>
-    public IReadOnlyList<ReplicaStatus> Replicas =>
-    [
-        .. _state.Hosted.Replicas.Values.Select(r => r.ToStatus(Replication?.GapsOf(r.Partition) ?? []) with
-        {
-            Check = Replication?.CheckOf(r.Partition),
-        }),
-    ];
+    public IReadOnlyList<ReplicaStatus> Replicas => [.. _state.Hosted.Replicas.Values.Select(StatusOf)];
 
     /// <summary>Whether the node is ready for requests.</summary>
     public NodeHealth Health
@@ -109,7 +106,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
             }
 
             faults.AddRange(Replicas
-                .Where(r => !r.IsServing && !r.IsStopped && r.Reason is not null)
+                .Where(r => (!r.IsServing || r.IsBeyondRepair) && !r.IsStopped && r.Reason is not null)
                 .Select(r => $"partition {r.Partition} does not serve: {r.Reason}{RemedyOf(r)}"));
             return new NodeHealth(faults.Count == 0, faults);
         }
@@ -131,6 +128,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         HostedChange change = nothing.To(setup.View, opener);
         foreach (HostedReplica replica in change.Added)
         {
+            replica.IsOfNewPartition = setup.Positions?.Precede(replica.Partition) == true;
             replica.Host.Add(replica);
         }
 
@@ -232,17 +230,28 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
             return;
         }
 
+        await Maintenance.SaveAsync();
         await _layout.CloseAllAsync();
         _metrics.Unregister();
         _sharedMetrics?.Unregister(Replication!);
         Log.Closed(_logger, Id);
     }
 
-    private string RemedyOf(ReplicaStatus replica) =>
-        replica.IsDamaged && View.FindPartition(replica.Partition) is { Redundancy.HasPeers: true }
-            ? $" (stop the node and move {replica.MountPath}/{StoreOpener.FolderOf(replica.Partition)} aside: the next "
-                + "start copies it from its peers)"
-            : "";
+    private ReplicaStatus StatusOf(HostedReplica replica)
+    {
+        IReadOnlyList<ReplicaGap> gaps = Replication?.GapsOf(replica.Partition) ?? [];
+        bool areUndecided = gaps.Count > 0 && Replication!.GapsAwaitSilentPeers(replica.Partition);
+        return replica.ToStatus(gaps, areUndecided) with { Check = Replication?.CheckOf(replica.Partition) };
+    }
+
+    private string RemedyOf(ReplicaStatus replica) => _state.Hosted.Replicas.GetValueOrDefault(replica.Partition) switch
+    {
+        { HasPeers: true, NeedsRebuild: true } => " (it is rebuilt when its peers can; the log names any obstacle)",
+        { HasPeers: true, IsDamaged: true } hosted =>
+            $" (stop the node and move {replica.MountPath}/{hosted.Folder} aside: the next start copies it from its "
+            + "peers)",
+        _ => "",
+    };
 
     private static ReplicationEngine? ReplicateWith(StorageNodeSetup setup) => setup.Replication is not { } client
         ? null

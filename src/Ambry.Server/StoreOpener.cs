@@ -46,6 +46,17 @@ internal sealed class StoreOpener(
     /// <summary>Whether the local replica is the target of a move, whose source has all the data.</summary>
     public bool IsMovedHere(PartitionId partition) => replication is not null && _placement.Moved.Contains(partition);
 
+    /// <summary>The target of a local replica's move; null if it has none.</summary>
+    public DataNodeId? SuccessorOf(HostedReplica replica) => View.Layout.PartitionLayout.Partitions
+        .FirstOrDefault(entry => entry.Id == replica.Partition.Value)?.Replicas
+        .FirstOrDefault(place => place.Replaces == setup.Node) is { } target
+            ? new DataNodeId(target.Hostname, target.Port)
+            : null;
+
+    /// <summary>The free space that a new store needs to take this much content.</summary>
+    public long RoomFor(Replica place, long contentBytes) =>
+        (_options.ReserveSpace ? place.CapacityBytes : contentBytes) + HeadroomOf(place) + SegmentBytesOf(place);
+
     /// <summary>A replica's folder on its disk.</summary>
     public static string FolderOf(PartitionId partition) => $"{PartitionsFolder}/{partition}";
 
@@ -93,11 +104,17 @@ internal sealed class StoreOpener(
             return;
         }
 
+        await disk.Reserve.ReleaseAsync(_logger);
         await disk.MeasureAsync();
         await ReportFoldersAsync(disk, token);
         ReportCapacity(disk);
         using var places = new SemaphoreSlim(_options.Disks.OpeningsAtOnce);
-        await Task.WhenAll(disk.Replicas.Select(r => OpenSeriallyAsync(disk, r, places, token)));
+
+        // New replicas open last and one by one, so that each finds what the others have left of the free space.
+        HostedReplica[] existing = [.. disk.Replicas.Where(HasLog)];
+        await Task.WhenAll(existing.Select(r => OpenSeriallyAsync(disk, r, places, token)));
+        using var turns = new SemaphoreSlim(HoldsRecords(disk) ? 1 : _options.Disks.OpeningsAtOnce);
+        await Task.WhenAll(disk.Replicas.Except(existing).Select(r => OpenSeriallyAsync(disk, r, turns, token)));
     }
 
     /// <summary>Opens one store on an open disk and returns the outcome. A failure is logged.</summary>
@@ -107,6 +124,9 @@ internal sealed class StoreOpener(
         Replica place = replica.Place;
         try
         {
+            var aside = new DamagedFolder(disk.Disk!, replica.Partition);
+            await aside.FinishMoveAsync(token);
+            replica.HasDamagedFolder = aside.Exists;
             await DiscardAsync(disk.Disk!, replica, token);
             var check = new CheckedOpening(setup.Positions, disk.Disk!, replica, _logger);
             check.RequireStore();
@@ -117,20 +137,28 @@ internal sealed class StoreOpener(
                 _options.DurabilityMode,
                 isLeaving: place.State == ReplicaState.Inactive,
                 token);
+            await check.MarkLossAsync(token);
+            if (!check.HasLog)
+            {
+                RequireRoom(replica);
+            }
+
             bool isOutdated = await HasOutdatedFullCopyAsync(disk.Disk!, replica, token);
             BlobStoreOptions options = OptionsOf(isOutdated ? place with { Fragment = null } : place);
             BlobStore store = await BlobStore.OpenAsync(
                 options, disk.Disk!, replica.Folder, setup.Time, _logger, token);
             isBehind |= await check.IsRolledBackAsync(store, token);
-            bool isOutrun = isOutdated || new ReplicaFlags(disk.Disk!, replica.Folder).HasRolledBack;
-            replica.OnOpened(store, isBehind || isOutrun);
+            var flags = new ReplicaFlags(disk.Disk!, replica.Folder);
+            bool isOutrun = isOutdated || flags.HasRolledBack;
+            replica.HasLost = isBehind && flags.HasLost;
+            replica.OnOpened(store, isBehind || isOutrun, isBehind && !isOutrun && flags.HasProvisional);
             if (isOutrun)
             {
                 replica.OnOutrun(store);
             }
 
             await SettleAsync(replica, token);
-            if (isBehind)
+            if (replica.IsBehind)
             {
                 Log.ReplicaBehind(_logger, place.Partition, place.MountPath);
             }
@@ -140,7 +168,7 @@ internal sealed class StoreOpener(
         catch (Exception e) when (e is not OperationCanceledException)
         {
             // No fault of a single replica may stop the node.
-            replica.OnNotOpened($"did not open: {e.Message}", isDamaged: e is not IOException);
+            replica.OnNotOpened(e);
             Log.ReplicaNotOpened(_logger, place.Partition, place.MountPath, e);
             return e is IOException ? StoreOpening.TryAgain : StoreOpening.Hopeless;
         }
@@ -214,6 +242,33 @@ internal sealed class StoreOpener(
         finally
         {
             disk.Exit();
+        }
+    }
+
+    private static bool HoldsRecords(HostedDisk disk) => disk.Replicas.Any(replica => replica.Store?.LastLsn > 0);
+
+    private bool HasLog(HostedReplica replica)
+    {
+        try
+        {
+            return new CheckedOpening(setup.Positions, replica.Disk!, replica, _logger).HasLog;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The opening meets the same fault, and reports it.
+            return true;
+        }
+    }
+
+    /// <summary>Keeps a first segment out of the space that the other stores need for deletes and compaction.</summary>
+    /// <exception cref="DiskFullException">There is no room. The disk's worker tries again.</exception>
+    private void RequireRoom(HostedReplica replica)
+    {
+        long[] segments =
+            [.. replica.Host.Replicas.Where(other => other != replica).Select(other => other.Store?.SegmentBytes ?? 0)];
+        if (!_options.ReserveSpace && segments.Length > 0 && HoldsRecords(replica.Host))
+        {
+            replica.Disk!.RequireFree(segments.Sum() + (2 * segments.Max()) + SegmentBytesOf(replica.Place));
         }
     }
 

@@ -33,7 +33,7 @@ public sealed class BlobStore : IAsyncDisposable
     /// <summary>The file that marks a folder as a store.</summary>
     public const string DescriptorFileName = StoreDescriptor.FileName;
 
-    internal const string LogFolderName = "log";
+    public const string LogFolderName = "log";
     internal const string IndexFolderName = "index";
 
     private readonly StoreServices _services;
@@ -103,6 +103,8 @@ public sealed class BlobStore : IAsyncDisposable
     public StoreStatus Status => _lifecycle.Status;
 
     public long CapacityBytes => _services.Options.CapacityBytes;
+
+    public long SegmentBytes => _services.Options.SegmentBytes;
 
     /// <summary>The free disk space below which puts are refused; null if the store's space is reserved.</summary>
     public long? FreeBytesMin =>
@@ -316,10 +318,13 @@ public sealed class BlobStore : IAsyncDisposable
 
     /// <summary>
     /// Verifies about <paramref name="maxBytes"/> of the next records. A pass ends at the record that was newest when
-    /// the pass began. A restart begins a new pass.
+    /// the pass began. See <see cref="ResumeScrub"/> for restarts.
     /// </summary>
     public ValueTask<ScrubStep> ScrubAsync(long maxBytes, CancellationToken token) =>
         _scrubber.ScrubAsync(maxBytes, token);
+
+    /// <summary>Restores the pass of an earlier opening. It has no effect once this store has begun one.</summary>
+    public void ResumeScrub(ScrubPass pass) => _scrubber.Resume(pass);
 
     /// <summary>Verifies the index files and rebuilds damaged ones from the log. Other maintenance may run.</summary>
     public ValueTask<PeerError> ScrubIndexAsync(CompactionThrottle? throttle, CancellationToken token) =>

@@ -86,7 +86,11 @@ internal readonly record struct StoreDescriptor(PartitionId Partition, Guid Inca
         return TryRead(bytes.AsSpan(0, read), out StoreDescriptor descriptor)
             ? descriptor
             : throw new StoreFormatException(
-                $"The descriptor of the store in '{folder}' is damaged or of a newer version.");
+                $"The descriptor of the store in '{folder}' is damaged or of a newer version.")
+            {
+                IsDamage = read <= EncodedLength
+                    && ReadChecksum(bytes) != Crc32C.Compute(bytes.AsSpan(0, ChecksumOffset)),
+            };
     }
 
     /// <summary>When it returns, the descriptor is durable; a crash before leaves none.</summary>

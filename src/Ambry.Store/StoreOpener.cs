@@ -71,7 +71,7 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         // The descriptor is durable before the log begins, so a log without one has lost it.
         if (disk.ListFiles($"{folder}/{BlobStore.LogFolderName}").Count > 0)
         {
-            throw new StoreFormatException($"The folder '{folder}' holds a log but no descriptor.");
+            throw new StoreFormatException($"The folder '{folder}' holds a log but no descriptor.") { IsDamage = true };
         }
 
         var created = new StoreDescriptor(

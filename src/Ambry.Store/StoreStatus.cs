@@ -6,7 +6,7 @@ public enum StoreState
     Running,
 
     /// <summary>
-    /// The data on disk is inconsistent. The store refuses reads and writes until the replica is replaced.
+    /// The data on disk is inconsistent. The store refuses reads and writes until the replica is rebuilt.
     /// </summary>
     Quarantined,
 

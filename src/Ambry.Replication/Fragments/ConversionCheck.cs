@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
@@ -7,8 +8,8 @@ namespace Ambry.Replication.Fragments;
 
 /// <summary>
 /// Compares every live blob of a conversion's last full replica with its fragments, before that replica may go. It is
-/// valid for one store and one set of fragment stores, and is not persisted. One worker steps; any thread reads the
-/// status.
+/// valid for one store and one set of fragment stores, and continues after a restart. One worker steps; any
+/// thread reads the status.
 /// </summary>
 internal sealed class ConversionCheck(ReplicationServices services, Partition partition, ReplicaBinding binding)
 {
@@ -25,6 +26,8 @@ internal sealed class ConversionCheck(ReplicationServices services, Partition pa
     private readonly Queue<StoreEntry> _records = [];
     private volatile ConversionCheckStatus _status = new(0, binding.Store.LastLsn, 0, Passed: false, Problem: null);
     private long _listedLsn;
+    private long _savedLsn;
+    private TimeSpan? _savedAt;
 
     public ConversionCheckStatus Status => _status;
 
@@ -38,6 +41,7 @@ internal sealed class ConversionCheck(ReplicationServices services, Partition pa
     /// <param name="onDamaged">Called for a blob whose full copy cannot be read.</param>
     public async ValueTask<bool> StepAsync(Action<BlobId> onDamaged, CancellationToken token)
     {
+        await KeepPositionAsync(token);
         int needed = partition.Coding!.Value.Data;
         string? problem = _holders.DistinctBy(peer => peer.Fragment).Count() < needed
             ? $"fewer than {needed} distinct fragment replicas serve"
@@ -61,6 +65,38 @@ internal sealed class ConversionCheck(ReplicationServices services, Partition pa
 
     private static int SizeOf(StoreEntry entry) =>
         entry.Kind == StoreRecordKind.Put ? entry.SizeBytes : BlobLimits.MaxContentBytes;
+
+    /// <summary>Loads the position before the first step, and then saves it at intervals.</summary>
+    private async ValueTask KeepPositionAsync(CancellationToken token)
+    {
+        if (services.Now - _savedAt < PositionFile.SaveInterval
+            || services.Find(partition.Id)?.Local is not { Disk: { } disk } local)
+        {
+            return;
+        }
+
+        var file = new PositionFile(disk, $"{local.Folder}/check.position", binding.Store.IncarnationId);
+        long stores = Crc32C.Compute(Encoding.UTF8.GetBytes(string.Join(',', _stores)));
+        if (_savedAt is null && await file.ReadAsync(token) is [var of, var lsn, var blobs] && of == stores
+            && lsn <= binding.Store.LastLsn)
+        {
+            (_listedLsn, _savedLsn, _status) = (lsn, lsn, _status with { CheckedLsn = lsn, Blobs = blobs });
+        }
+
+        _savedAt = services.Now;
+        try
+        {
+            if (_status.CheckedLsn != _savedLsn)
+            {
+                await file.WriteAsync([stores, _status.CheckedLsn, _status.Blobs], token);
+                _savedLsn = _status.CheckedLsn;
+            }
+        }
+        catch (IOException fault)
+        {
+            Log.CheckpointFailed(services.Logger, partition.Id, fault.Message);
+        }
+    }
 
     /// <summary>Goes on to the store's current end, because a repair gives a blob a new record there.</summary>
     private async ValueTask<string?> ListAsync(CancellationToken token)

@@ -27,7 +27,8 @@ internal sealed class FragmentSource(
 
     /// <summary>
     /// Returns the first blobs, at least one, as this replica stores them. NotFound means that a blob is to be skipped;
-    /// the other errors are those of <see cref="FragmentRules.Decide"/>. The caller disposes the response.
+    /// Unreachable, that only a peer that has long been silent can decide. The other errors are those of
+    /// <see cref="FragmentRules.Decide"/>. The caller disposes the response.
     /// </summary>
     public async ValueTask<FetchBlobsResponse> FetchAsync(IReadOnlyList<WantedBlob> wanted, CancellationToken token)
     {
@@ -206,6 +207,11 @@ internal sealed class FragmentSource(
         }
 
         PeerError decision = FragmentRules.Decide(partition, AnswerOf);
+        if (decision == PeerError.DiskUnavailable && DependsOnSilentPeers(AnswerOf))
+        {
+            decision = PeerError.Unreachable;
+        }
+
         if (decision == PeerError.NotFound)
         {
             services.Metrics.Skipped();
@@ -227,6 +233,17 @@ internal sealed class FragmentSource(
         ContentAnswer AnswerOf(Replica replica) => replica.Node == services.Setup.Self ? blob.Own
             : replica.Fragment is null ? blob.FullAnswers.GetValueOrDefault(replica.Node)
             : FragmentRules.ToAnswer(fragments.ErrorOf(replica.Node) ?? PeerError.None);
+    }
+
+    /// <summary>With k answers of serving replicas, the blob is an exception and the next ones will decode.</summary>
+    private bool DependsOnSilentPeers(Func<Replica, ContentAnswer> answerOf)
+    {
+        ILookup<bool, Replica> bySilence = partition.Replicas.ToLookup(peer => answerOf(peer) == ContentAnswer.Silent);
+        return bySilence[true].All(peer => services.IsSilent(binding.PullFrom(peer.Node)))
+            && bySilence[false].Where(Serves).DistinctBy(peer => peer.Fragment).Count() >= _code.Data;
+
+        bool Serves(Replica replica) => answerOf(replica) != ContentAnswer.Damaged
+            && (binding.PullFrom(replica.Node)?.IsSettled ?? services.Find(partition.Id)?.Local.IsBehind == false);
     }
 
     private sealed class Results(IReadOnlyList<WantedBlob> blobs) : IDisposable

@@ -4,4 +4,8 @@ namespace Ambry.Store.Compaction;
 /// <param name="EndedAt">Null while the pass is running.</param>
 /// <param name="LastLsn">The end of the pass: the newest record at its start.</param>
 public sealed record ScrubPass(
-    DateTimeOffset BeganAt, DateTimeOffset? EndedAt, long LastLsn, long Records, long Bytes, long Damaged);
+    DateTimeOffset BeganAt, DateTimeOffset? EndedAt, long LastLsn, long Records, long Bytes, long Damaged)
+{
+    /// <summary>The pass has read the records up to this LSN.</summary>
+    public long ReachedLsn { get; init; }
+}

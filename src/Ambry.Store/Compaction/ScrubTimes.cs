@@ -9,6 +9,8 @@ internal sealed class ScrubTimes
     /// <summary>3 KiB for each pass. A longer pass doubles the time that a range spans.</summary>
     private const int RangesMax = 128;
 
+    public static readonly DateTimeOffset Unknown = DateTimeOffset.MinValue;
+
     private static readonly TimeSpan SpanMin = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
@@ -44,7 +46,7 @@ internal sealed class ScrubTimes
             {
                 if (lsn <= lastLsn)
                 {
-                    return at;
+                    return at == Unknown ? null : at;
                 }
             }
 

@@ -23,7 +23,6 @@ internal sealed class Scrubber(
     private const int RegionBytes = 64 * 1024;
 
     // Only tasks of the maintenance runner use these fields.
-    private long _scrubbedTo;
     private int _unreadable;
     private LogPosition _unreadableAt;
 
@@ -31,6 +30,20 @@ internal sealed class Scrubber(
     private long _deviceErrors;
 
     public ScrubTimes Times { get; } = new();
+
+    /// <summary>Call it before the first step.</summary>
+    public void Resume(ScrubPass pass)
+    {
+        if (maintenance.State.Scrub is not null || pass.LastLsn > data.LastLsn)
+        {
+            return;
+        }
+
+        // The damaged records are no longer known, so none counts towards quarantine and no record as verified.
+        _deviceErrors = pass.Damaged;
+        Times.AddStep(pass.ReachedLsn, pass.Damaged == 0 ? pass.BeganAt : ScrubTimes.Unknown, pass.EndedAt is not null);
+        maintenance.State.Scrub = pass;
+    }
 
     public ValueTask<ScrubStep> ScrubAsync(long maxBytes, CancellationToken token)
     {
@@ -82,8 +95,8 @@ internal sealed class Scrubber(
         ScrubPass pass = BeginOrContinuePass();
         DateTimeOffset beganAt = services.Time.GetUtcNow();
         var batch = new List<IndexEntry>();
-        long covered = _scrubbedTo < pass.LastLsn
-            ? await data.Index.CollectSinceAsync(_scrubbedTo, RecordsOfStep(pass, maxBytes), batch, token)
+        long covered = pass.ReachedLsn < pass.LastLsn
+            ? await data.Index.CollectSinceAsync(pass.ReachedLsn, RecordsOfStep(pass, maxBytes), batch, token)
             : pass.LastLsn;
         var step = new ScrubStep(PeerError.None);
         foreach (IndexEntry entry in batch)
@@ -117,9 +130,9 @@ internal sealed class Scrubber(
         }
 
         // Records that the index does not have yet are left to the next pass.
-        bool isDone = covered >= pass.LastLsn || covered == _scrubbedTo;
-        _scrubbedTo = isDone ? 0 : covered;
-        Times.AddStep(Math.Min(covered, pass.LastLsn), beganAt, isDone);
+        bool isDone = covered >= pass.LastLsn || covered == pass.ReachedLsn;
+        pass = pass with { ReachedLsn = Math.Min(covered, pass.LastLsn) };
+        Times.AddStep(pass.ReachedLsn, beganAt, isDone);
         if (isDone)
         {
             services.Damaged.EndPass();
@@ -137,7 +150,7 @@ internal sealed class Scrubber(
             return pass;
         }
 
-        (_scrubbedTo, _deviceErrors) = (0, 0);
+        _deviceErrors = 0;
         return new ScrubPass(services.Time.GetUtcNow(), EndedAt: null, data.LastLsn, Records: 0, Bytes: 0, Damaged: 0);
     }
 

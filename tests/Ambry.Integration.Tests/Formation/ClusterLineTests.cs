@@ -2,6 +2,7 @@ using System.Net;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Node.Formation;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Formation;
 
@@ -65,6 +66,38 @@ public sealed class ClusterLineTests
     [InlineData("127.0.0.1 127.0.0.2 b", "*:9000", "are all this machine")]
     public async Task A_process_that_is_no_machine_or_several_is_refused(string hosts, string address, string fault) =>
         (await Should.ThrowAsync<StartupException>(() => FindAsync(hosts, address))).Message.ShouldContain(fault);
+
+    [Theory]
+    [InlineData(0, 30, "me:9000")]
+    [InlineData(8, 0, "me:9000")]
+    [InlineData(0, int.MaxValue, "are all this machine")]
+    public async Task A_process_waits_for_slow_and_outdated_names(int slowSeconds, int staleAnswers, string expected)
+    {
+        var time = new FakeTimeProvider();
+        var finder = new OwnMachine(
+            async (host, token) =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(slowSeconds), time, token);
+                return [IPAddress.Parse(Hosts[host == "b" && staleAnswers-- > 0 ? "me" : host])];
+            },
+            address => address.ToString() == Hosts["me"]);
+        ListenAddress.TryParse("*:9000", out ListenAddress? listen, out _).ShouldBeTrue();
+
+        // Off the test's context, every continuation runs inside Advance.
+        Task<LineMachine> found = Task.Run(() =>
+        {
+            ClusterLine line = Parse("http://me/d http://b/d http://c/d");
+            Task<LineMachine> self = finder.AwaitAsync(line, listen!, time, default);
+            while (!self.IsCompleted)
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+            }
+
+            return self;
+        });
+
+        ((await Record.ExceptionAsync(() => found))?.Message ?? (await found).Name).ShouldContain(expected);
+    }
 
     [Theory]
     [InlineData("http://a/1 http://a/2 http://b/1 http://c/1", "19000 19001, 19000, 19000")]

@@ -49,6 +49,26 @@ public class ConversionRepairTests
     }
 
     [Fact]
+    public async Task The_check_continues_after_a_restart()
+    {
+        await using NodesWorld world = await ConvertingAsync();
+        PutBlobRequest other = CodedNodes.Whole(Blobs + 1) with { Id = NodesWorld.Blob(0, Blobs) };
+        await world[0].PutAsync(CodedNodes.Fragment(other, 0), default);
+        await world.PutFragmentsAsync(Blobs, Full);
+        await DrainAsync(world);
+        await world.RunAsync(rounds: 60);
+
+        // Without the fragments, a check that began again would stay at its first blob.
+        world[1].DisableRequests(new PartitionId(0), PeerOperation.Get);
+        world.Crash(Full);
+        await world.StartAsync(Full);
+        await world.RunAsync();
+
+        world.StatusOf(Full, 0).Check.ShouldNotBeNull().CheckedLsn.ShouldBe(Blobs);
+        world.StatusOf(Full, 0).IsDrained.ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task The_check_waits_for_a_silent_fragment_and_has_damage_on_either_side_repaired()
     {
         await using NodesWorld world = await ConvertingAsync();

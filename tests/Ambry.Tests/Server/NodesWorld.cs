@@ -51,6 +51,9 @@ internal sealed class NodesWorld : IAsyncDisposable
     /// <summary>The requests for fragments that nodes have sent.</summary>
     public int FragmentReads => _fragmentReads;
 
+    /// <summary>By node, for those that record their positions.</summary>
+    public Dictionary<int, ReplicaPositions> Positions { get; } = [];
+
     /// <summary>Nodes that nobody reaches.</summary>
     public HashSet<DataNodeId> Cut { get; } = [];
 
@@ -117,6 +120,7 @@ internal sealed class NodesWorld : IAsyncDisposable
     {
         var setup = new StorageNodeSetup(ToView(), IdOf(node), Options, _ids, Time, Logger)
         {
+            Positions = Positions.GetValueOrDefault(node),
             Replication = new CountingClient(
                 this, new InProcessPeerClient(id => Cut.Contains(id) ? null : _nodes.GetValueOrDefault(id))),
         };
@@ -195,6 +199,11 @@ internal sealed class NodesWorld : IAsyncDisposable
                 Blob(partition, number), new BlobProperties(content.Length, Time.GetUtcNow()), default, content),
             default);
     }
+
+    /// <summary>Puts 1 MiB of zeros.</summary>
+    public async Task<PeerError> PutLargeAsync(int node, uint partition, int number) => await this[node].PutAsync(
+        new PutBlobRequest(Blob(partition, number), new(1 << 20, Time.GetUtcNow()), default, new byte[1 << 20]),
+        default);
 
     public async Task<PeerError> GetAsync(int node, uint partition, int number)
     {

@@ -75,7 +75,7 @@ public class ReplicaJoiningTests
     }
 
     [Fact]
-    public async Task While_a_peer_is_out_of_reach_a_wiped_replica_waits_and_says_for_whom()
+    public async Task While_a_peer_is_out_of_reach_a_wiped_replica_calls_no_blob_absent_and_names_the_peer()
     {
         var logger = new RecordingLogger();
         await using NodesWorld world = await LevelAsync(logger);
@@ -85,8 +85,8 @@ public class ReplicaJoiningTests
         await world.StartAsync(1);
         await world.RunAsync(rounds: 70);
 
-        world.StateOf(1, 0).ShouldBe(ReplicaState.Bootstrap);
-        logger.Texts.ShouldContain(line => line.Contains("catch up before localhost:7002"));
+        (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.NotLevel);
+        logger.Texts.ShouldContain(line => line.Contains("without the records of localhost:7002"));
 
         // The operator says that it is gone.
         world.Put(0, 2, ReplicaState.Offline);
@@ -94,6 +94,7 @@ public class ReplicaJoiningTests
         await world.ApplyAsync();
         await world.RunAsync();
         world.StateOf(1, 0).ShouldBe(ReplicaState.Standby);
+        (await world.GetAsync(1, 0, 1)).ShouldBe(PeerError.NotFound);
     }
 
     [Fact]
