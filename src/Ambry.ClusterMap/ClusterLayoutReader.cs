@@ -63,7 +63,8 @@ internal static class ClusterLayoutReader
     private static DataNodeLayout ReadDataNode(LayoutNode node)
     {
         node.Expect(
-            "hostname", "port", "adminPort", "rackId", "machineId", "joining", "replacedBy", "hardwareState", "disks");
+            "hostname", "port", "adminPort", "rackId", "machineId", "joining", "replacedBy", "retiring",
+            "hardwareState", "disks");
         return new DataNodeLayout(
             node.Text("hostname"),
             (int)node.Number("port", 1, ushort.MaxValue),
@@ -74,6 +75,7 @@ internal static class ClusterLayoutReader
             AdminPort = (int)node.OptionalNumber("adminPort", 1, ushort.MaxValue),
             MachineId = node.OptionalText("machineId"),
             IsJoining = node.Flag("joining"),
+            IsRetiring = node.Flag("retiring"),
             ReplacedBy = node.OptionalNode("replacedBy"),
         };
     }

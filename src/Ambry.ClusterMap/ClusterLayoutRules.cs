@@ -54,6 +54,11 @@ public static class ClusterLayoutRules
             faults.Add("layout.hardwareLayout.diskSet", "allows one data centre, and one disk for each node");
         }
 
+        if (layout.HardwareLayout.DiskSet is null && datacenters.Any(d => d.DataNodes.Any(node => node.IsRetiring)))
+        {
+            faults.Add("layout.hardwareLayout.diskSet", "is missing, and only a node of a disk set can be retiring");
+        }
+
         foreach (DatacenterLayout datacenter in datacenters)
         {
             foreach (DataNodeLayout node in datacenter.DataNodes.Where(node => node.ReplacedBy is { } id

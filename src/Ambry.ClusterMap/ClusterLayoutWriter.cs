@@ -85,6 +85,11 @@ internal static class ClusterLayoutWriter
             json.WriteBoolean("joining", true);
         }
 
+        if (node.IsRetiring)
+        {
+            json.WriteBoolean("retiring", true);
+        }
+
         if (node.ReplacedBy is { } successor)
         {
             json.WriteString("replacedBy", successor.ToString());

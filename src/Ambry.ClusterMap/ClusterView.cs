@@ -51,6 +51,8 @@ public sealed class ClusterView
     /// </summary>
     public bool IsSingleNode => _replicasByNode.Count == 1;
 
+    public bool IsDiskSet => Layout.HardwareLayout.DiskSet is not null;
+
     public int NodeCount => _replicasByNode.Count;
 
     /// <summary>
@@ -75,9 +77,14 @@ public sealed class ClusterView
         && partition.LocalReplicas.Count > 0
         && (partition.ServesFragments
             ? partition.FragmentQuorum!.IsMetBy(TakesPuts)
-            : partition.LocalReplicas.Count(TakesPuts) >= partition.Redundancy.WriteQuorum(DurableReplicas));
+            : partition.LocalReplicas.Count(TakesPuts) >= partition.Redundancy.WriteQuorum(DurableReplicas)
+                && partition.IsSpreadBy(TakesPuts));
 
     private static bool TakesPuts(Replica replica) => ReplicaEligibility.Allows(replica.State, ReplicaOperation.Put);
+
+    private static bool SharesMachines(IEnumerable<Replica> replicas) =>
+        replicas.CountBy(replica => replica.NameIn(FailureDomain.Machine)).ToList() is { Count: > DurableReplicas } held
+        && held.Exists(machine => machine.Value > 1);
 
     private static Partition[] ToPartitions(ClusterLayout layout, DataCenterId local)
     {
@@ -97,6 +104,7 @@ public sealed class ClusterView
                 replicas.Where(r => r.DataCenter == local).ToArray())
             {
                 Coding = entry.Coding,
+                NeedsTwoMachines = entry.Coding is null && SharesMachines(replicas.Where(r => r.DataCenter == local)),
                 FragmentQuorum = entry.Coding is { } code ? new FragmentQuorum(code, replicas) : null,
             };
         }

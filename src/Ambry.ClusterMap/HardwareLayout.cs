@@ -13,7 +13,7 @@ public sealed record HardwareLayout(string ClusterName, long Version, IReadOnlyL
 /// Marks a cluster whose servers plan its partitions. Each node has one disk, and the capacities of its replicas are
 /// upper bounds that together may exceed the disk.
 /// </summary>
-/// <param name="Parity">The parity fragments of new coded partitions.</param>
+/// <param name="Parity">The disks that may fail: the parity fragments of new coded partitions.</param>
 public sealed record DiskSet(int Parity);
 
 /// <param name="Id">Part of every blob id written there, so it never changes.</param>
@@ -35,8 +35,13 @@ public sealed record DataNodeLayout(
     /// <summary>The node that takes over its replicas, after which it leaves the map; otherwise null.</summary>
     public DataNodeId? ReplacedBy { get; init; }
 
+    /// <summary>Whether the other disks of its set take over its replicas, after which it leaves the map.</summary>
+    public bool IsRetiring { get; init; }
+
+    public bool IsLeaving => IsRetiring || ReplacedBy is not null;
+
     /// <summary>Whether the planners may place replicas on the node.</summary>
-    public bool TakesReplicas => !IsJoining && ReplacedBy is null;
+    public bool TakesReplicas => !IsJoining && !IsLeaving;
 }
 
 public sealed record DiskLayout(string MountPath, long CapacityInBytes, HardwareState HardwareState);

@@ -17,6 +17,9 @@ public sealed record Partition(
     /// <summary>The write rule of the fragment replicas; null for a replicated partition.</summary>
     public FragmentQuorum? FragmentQuorum { get; init; }
 
+    /// <summary>Whether copies share a machine, although they lie on enough machines to write without one.</summary>
+    public bool NeedsTwoMachines { get; init; }
+
     public Redundancy Redundancy => new(Replicas.Count, LocalReplicas.Count) { Coding = Coding };
 
     /// <summary>
@@ -34,6 +37,25 @@ public sealed record Partition(
 
     /// <summary>The replica that holds the only copy; null if there are several.</summary>
     public Replica? OnlyCopy => Redundancy.IsOnlyCopy ? Replicas[0] : null;
+
+    /// <summary>Whether a write to the selected local copies satisfies <see cref="NeedsTwoMachines"/>.</summary>
+    public bool IsSpreadBy(Func<Replica, bool> isStored)
+    {
+        string? first = null;
+        for (int i = 0; NeedsTwoMachines && i < LocalReplicas.Count; i++)
+        {
+            if (isStored(LocalReplicas[i]))
+            {
+                string machine = LocalReplicas[i].NameIn(FailureDomain.Machine);
+                if ((first ??= machine) != machine)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return !NeedsTwoMachines;
+    }
 
     /// <summary>The partition with only its fragment replicas, or only its full ones.</summary>
     public Partition Select(bool fragments) => this with

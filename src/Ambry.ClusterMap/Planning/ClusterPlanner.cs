@@ -95,9 +95,9 @@ public static class ClusterPlanner
         ClusterLayout layout, DataNodeId node, string? mountPath, HardwareState state)
     {
         // The state of such a node says whether its data is given up.
-        if (FindNode(layout, node) is { ReplacedBy: not null })
+        if (FindNode(layout, node) is { IsLeaving: true })
         {
-            return Failed($"node {node}: is being replaced; if it has died or returned, repeat the replacement");
+            return Failed($"node {node}: is being replaced or retired; if it has died or returned, repeat the command");
         }
 
         if (mountPath is null)
@@ -119,7 +119,7 @@ public static class ClusterPlanner
             ? WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters.Select(d => d with
             {
                 DataNodes = [.. d.DataNodes.Select(
-                    n => n.MachineId == machine && n.ReplacedBy is null ? n with { HardwareState = state } : n)],
+                    n => n.MachineId == machine && !n.IsLeaving ? n with { HardwareState = state } : n)],
             })])
             : SetHardwareState(layout, node, mountPath: null, state);
 

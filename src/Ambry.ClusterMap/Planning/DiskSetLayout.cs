@@ -39,12 +39,14 @@ public static class DiskSetLayout
             parity);
 
     /// <summary>
-    /// Adds disks to a disk set or to a single store, with partitions over old and new disks. No replica moves.
+    /// Adds disks to a disk set or to a single store, with partitions over old and new disks.
     /// Partitions that protect less than new ones are sealed. Returns the same layout if nothing changes.
     /// </summary>
     /// <param name="added">A disk that the layout has already gets its machine, size and admin port from here.</param>
     /// <param name="parity">Null keeps an earlier choice that differs from the default.</param>
-    public static ClusterLayoutResult Grow(ClusterLayout layout, IReadOnlyList<SetDisk> added, int? parity)
+    /// <param name="condition">Keeps new partitions off disks that are silent or full; null if all are empty.</param>
+    public static ClusterLayoutResult Grow(
+        ClusterLayout layout, IReadOnlyList<SetDisk> added, int? parity, ClusterCondition? condition = null)
     {
         if (FindFault(layout, added) is { } fault)
         {
@@ -80,7 +82,7 @@ public static class DiskSetLayout
         return !new ErasureCode(Math.Min(count - wanted, ErasureCode.DataMax), wanted).IsValid
             ? ClusterPlanner.Failed(Impossible(wanted, count))
             : count == countBefore && !hasNewParity ? ClusterLayout.Parse(next.ToJson())
-            : WithNewPartitions(next, hasNewParity);
+            : WithNewPartitions(next, hasNewParity, condition);
     }
 
     /// <summary>
@@ -120,7 +122,7 @@ public static class DiskSetLayout
             : joining.FirstOrDefault(disk => condition.Find(disk.Node) is null) is { } silent
                 ? $"node {silent.Node}: does not answer"
             : null;
-        return fault is null ? Grow(layout, joining, parity: null) : ClusterPlanner.Failed(fault);
+        return fault is null ? Grow(layout, joining, parity: null, condition) : ClusterPlanner.Failed(fault);
     }
 
     private static int DefaultParity(int disks) => disks <= DisksMin ? 1 : 2;
@@ -128,7 +130,8 @@ public static class DiskSetLayout
     private static DataNodeLayout NewNode(DataNodeId id) => new(
         id.Host, id.Port, string.Empty, HardwareState.Available, [new(MountPath, 0, HardwareState.Available)]);
 
-    private static ClusterLayoutResult WithNewPartitions(ClusterLayout layout, bool hasNewParity)
+    private static ClusterLayoutResult WithNewPartitions(
+        ClusterLayout layout, bool hasNewParity, ClusterCondition? condition)
     {
         var domains = new NodeDomains(layout);
         bool spansMachines = domains.SpansMachines;
@@ -136,9 +139,14 @@ public static class DiskSetLayout
         PartitionEntry[] old = [.. layout.PartitionLayout.Partitions.Select(partition => IsWeaker(partition)
             ? partition with { PartitionState = PartitionState.ReadOnly }
             : partition)];
-        var partitions = new DiskSetPartitions(
-            layout with { PartitionLayout = layout.PartitionLayout with { Partitions = old } }, condition: null);
-        return ClusterPlanner.WithPartitions(layout, [.. old, .. partitions.AddFirst()]);
+        ClusterLayout kept = layout with { PartitionLayout = layout.PartitionLayout with { Partitions = old } };
+        IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(kept, condition).AddFirst();
+        if (old.Concat(added).All(partition => partition.PartitionState == PartitionState.ReadOnly))
+        {
+            added = new DiskSetPartitions(kept, condition, usesMargin: true).AddFirst();
+        }
+
+        return ClusterPlanner.WithPartitions(layout, [.. old, .. added]);
 
         bool IsWeaker(PartitionEntry partition) =>
             (hasNewParity && partition.Coding is { } code && code.Parity != parity)

@@ -3,12 +3,12 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// Places the new partitions of a disk set. Deterministic; not thread safe. With three or more machines, a machine gets
-/// one copy of a partition, or as many fragments as the code has parity.
+/// Places the new partitions of a disk set. Deterministic; not thread safe. With three or more machines, the copies of
+/// a partition lie on at least three, and a machine gets no more fragments than the code has parity.
 /// </summary>
 internal sealed class DiskSetPartitions
 {
-    public const int Copies = 3;
+    private const int CopiesMin = 3;
 
     /// <summary>A wider code saves little, and every repair reads that many disks.</summary>
     private const int DataMax = 8;
@@ -31,47 +31,49 @@ internal sealed class DiskSetPartitions
     private readonly List<Slot> _disks = [];
     private readonly List<PartitionEntry> _added = [];
     private readonly bool _spansMachines;
+    private readonly bool _lacksQuorum;
+    private readonly int _copies;
     private readonly long _replicaBytes;
     private long _nextId;
 
     /// <param name="condition">Limits the choice to disks that answer and have room; null to use all.</param>
-    public DiskSetPartitions(ClusterLayout layout, ClusterCondition? condition)
+    /// <param name="usesMargin">Whether nearly full disks count too.</param>
+    public DiskSetPartitions(ClusterLayout layout, ClusterCondition? condition, bool usesMargin = false)
     {
-        var domains = new NodeDomains(layout);
-        _spansMachines = domains.SpansMachines;
-        ILookup<DataNodeId, (PartitionEntry Partition, ReplicaEntry Replica)> held = layout.PartitionLayout.Partitions
-            .SelectMany(partition => partition.Replicas, (partition, replica) => (partition, replica))
-            .ToLookup(pair => ClusterPlanner.NodeOf(pair.replica));
-        foreach (DataNodeLayout node in layout.HardwareLayout.Datacenters[0].DataNodes.Where(IsInUse))
-        {
-            DataNodeId id = ClusterPlanner.IdOf(node);
-            long size = node.Disks[0].CapacityInBytes;
-            long free = condition is null ? size : UsableBytes(condition.Find(id), size);
-
-            // Far above the limit at which partitions are sealed, so that disks that fill together get no more.
-            if (free > size / 20)
-            {
-                _disks.Add(new Slot(id, node.Disks[0].MountPath, domains.MachineOf(id), size, free));
-                Count(_disks[^1], held[id], condition);
-            }
-        }
-
+        var space = new SetSpace(layout, condition);
+        _spansMachines = space.Domains.SpansMachines;
+        _copies = CopiesOf(layout, condition);
+        _disks.AddRange(space.InUse
+            .Where(disk => disk.HasRoomFor(disk.FreeBytes / 2) && (usesMargin || disk.FreeBytes > disk.MarginBytes))
+            .Select(disk => new Slot(disk)));
         int parity = layout.HardwareLayout.DiskSet!.Parity;
         var code = new ErasureCode(Math.Min(DataMax, WidthMax(parity) - parity), parity);
         Code = code.IsValid ? code : null;
-        long smallest = _disks.Select(disk => disk.SizeBytes).DefaultIfEmpty().Min();
+        long smallest = _disks.Select(disk => disk.Space.SizeBytes).DefaultIfEmpty().Min();
         _replicaBytes = Math.Clamp(
             smallest / FirstCodedPerDisk >> 20 << 20, ClusterLayoutRules.MinReplicaBytes, ReplicaBytesMax);
-        _nextId = layout.PartitionLayout.Partitions.Select(partition => partition.Id + 1L).DefaultIfEmpty().Max();
+        IReadOnlyList<PartitionEntry> all = layout.PartitionLayout.Partitions;
+        _nextId = all.Select(partition => partition.Id + 1L).DefaultIfEmpty().Max();
+        Count(all, condition);
+
+        int silent = space.InUse.Count(disk => !disk.Answers);
+        _lacksQuorum = silent > 0 && _disks.Count + silent >= _copies
+            && !all.Any(partition => partition.Coding is null && IsOpen(partition, condition) && HasQuorum(partition));
+
+        bool HasQuorum(PartitionEntry partition) => partition.Replicas.Select(space.DiskOf).Where(disk => disk.Answers)
+            .DistinctBy(disk => _spansMachines ? disk.Machine : disk.Node.ToString()).Count() >= 2;
     }
 
     /// <summary>The widest code that the usable disks allow; null if there is none.</summary>
     public ErasureCode? Code { get; }
 
-    /// <summary>The free bytes of a disk above the headroom of its stores; 0 if it does not answer.</summary>
-    public static long UsableBytes(NodeCondition? node, long diskBytes) => node is { FreeBytes: { } free }
-        ? Math.Min(free, diskBytes) - ((node.Replicas.Count + 4) * DiskSetLayout.SegmentBytesFor(diskBytes))
-        : 0;
+    /// <summary>
+    /// The copies of a replicated partition. A router of an earlier release would take two on one machine for a quorum.
+    /// </summary>
+    public static int CopiesOf(ClusterLayout layout, ClusterCondition? condition) =>
+        condition is null || DiskSetPlanner.IsUpgraded(layout, condition)
+            ? Math.Max(CopiesMin, layout.HardwareLayout.DiskSet!.Parity + 1)
+            : CopiesMin;
 
     /// <summary>The partitions that give new disks their first open replicas of both kinds.</summary>
     public IReadOnlyList<PartitionEntry> AddFirst()
@@ -93,22 +95,41 @@ internal sealed class DiskSetPartitions
             AddWhile(code, disk => disk.Of(code).RoomBytes < Math.Min(disk.FreeBytes, _replicaBytes), int.MaxValue);
         }
 
+        // Writes go on with fewer copies, as they do in a partition with a dead disk. SetMoves adds the others later.
+        if (_lacksQuorum && _added.All(partition => partition.Coding is not null)
+            && Choose(code: null, _ => true, perMachine: 1) is { Count: >= 2 } survivors)
+        {
+            Add(code: null, survivors);
+        }
+
         return _added;
     }
 
-    private static bool IsInUse(DataNodeLayout node) => node.TakesReplicas
-        && node.HardwareState == HardwareState.Available && node.Disks[0].HardwareState == HardwareState.Available;
+    /// <summary>Routers avoid a partition as soon as one replica is sealed.</summary>
+    private static bool IsOpen(PartitionEntry partition, ClusterCondition? condition) =>
+        partition.PartitionState != PartitionState.ReadOnly
+        && !partition.Replicas.Any(replica => condition?.Find(partition, replica) is { Sealed: true });
 
-    private static void Count(
-        Slot disk, IEnumerable<(PartitionEntry Partition, ReplicaEntry Replica)> held, ClusterCondition? condition)
+    /// <summary>A narrower code is no room, so the set returns to its full width when a disk comes back.</summary>
+    private void Count(IEnumerable<PartitionEntry> partitions, ClusterCondition? condition)
     {
-        foreach ((PartitionEntry partition, ReplicaEntry replica) in held)
+        Dictionary<DataNodeId, Slot> slots = _disks.ToDictionary(disk => disk.Space.Node);
+        foreach (PartitionEntry partition in partitions)
         {
-            disk.ParityCount += replica.Fragment >= partition.Coding?.Data ? 1 : 0;
-            ReplicaCondition? state = condition?.Find(disk.Node, partition.Id);
-            if (partition.PartitionState != PartitionState.ReadOnly && state is not { Sealed: true })
+            bool isRoom = IsOpen(partition, condition) && !(partition.Coding?.Data < Code?.Data);
+            foreach (ReplicaEntry replica in partition.Replicas)
             {
-                disk.Of(partition.Coding).Add(partition.ReplicaCapacityInBytes, state?.UsedBytes ?? 0);
+                if (!slots.TryGetValue(ClusterPlanner.NodeOf(replica), out Slot? disk))
+                {
+                    continue;
+                }
+
+                disk.ParityCount += replica.Fragment >= partition.Coding?.Data ? 1 : 0;
+                if (isRoom)
+                {
+                    long used = condition?.Find(partition, replica)?.UsedBytes ?? 0;
+                    disk.Of(partition.Coding).Add(partition.ReplicaCapacityInBytes, used);
+                }
             }
         }
     }
@@ -119,40 +140,44 @@ internal sealed class DiskSetPartitions
 
     private void AddFirst(ErasureCode? code, int perDisk)
     {
-        int width = code?.Width ?? Copies;
+        int width = code?.Width ?? _copies;
         AddWhile(code, disk => disk.Of(code).Count < perDisk, ((perDisk * _disks.Count) + width - 1) / width);
     }
 
     private void AddWhile(ErasureCode? code, Func<Slot, bool> isShort, int countMax)
     {
-        for (int i = 0; i < countMax && Choose(code, isShort) is { } chosen && chosen.Any(isShort); i++)
+        for (int i = 0; i < countMax; i++)
         {
+            List<Slot> chosen = Choose(code, isShort, code?.Parity ?? _copies);
+            if (chosen.Count < (code?.Width ?? _copies) || !chosen.Any(isShort)
+                || (code is null && _spansMachines && chosen.DistinctBy(disk => disk.Machine).Count() < CopiesMin))
+            {
+                return;
+            }
+
             Add(code, chosen);
         }
     }
 
-    /// <summary>Null if too few disks qualify.</summary>
-    private List<Slot>? Choose(ErasureCode? code, Func<Slot, bool> isShort)
+    /// <summary>Returns fewer disks than a partition needs if too few qualify.</summary>
+    private List<Slot> Choose(ErasureCode? code, Func<Slot, bool> isShort, int perMachine)
     {
         List<Slot> chosen = [];
-        int perMachine = _spansMachines ? code?.Parity ?? 1 : int.MaxValue;
-        while (chosen.Count < (code?.Width ?? Copies))
+        while (chosen.Count < (code?.Width ?? _copies) && FindBest() is { } best)
         {
-            Slot? best = _disks.Except(chosen)
-                .Where(disk => disk.Of(code).Count < OpenPerDiskMax && OnMachineOf(disk) < perMachine)
-                .OrderBy(disk => _spansMachines ? 0 : OnMachineOf(disk))
-                .ThenBy(disk => !isShort(disk))
-                .ThenBy(disk => (double)(disk.Of(code).RoomBytes + _replicaBytes) / disk.FreeBytes)
-                .FirstOrDefault();
-            if (best is null)
-            {
-                return null;
-            }
-
             chosen.Add(best);
         }
 
         return chosen;
+
+        // A disk keeps half of its room for content, or the new replicas alone would fill it.
+        Slot? FindBest() => _disks.Except(chosen)
+            .Where(disk => disk.Of(code).Count < OpenPerDiskMax && disk.Space.HasRoomFor(disk.FreeBytes / 2))
+            .Where(disk => !_spansMachines || OnMachineOf(disk) < perMachine)
+            .OrderBy(disk => _spansMachines && code is not null ? 0 : OnMachineOf(disk))
+            .ThenBy(disk => !isShort(disk))
+            .ThenBy(disk => (double)(disk.Of(code).RoomBytes + _replicaBytes) / disk.FreeBytes)
+            .FirstOrDefault();
 
         int OnMachineOf(Slot disk) => chosen.Count(other => other.Machine == disk.Machine);
     }
@@ -166,7 +191,8 @@ internal sealed class DiskSetPartitions
         foreach (Slot disk in ordered)
         {
             int? fragment = code is null ? null : replicas.Count;
-            replicas.Add(new ReplicaEntry(disk.Node.Host, disk.Node.Port, disk.MountPath) { Fragment = fragment });
+            replicas.Add(disk.Space.ToReplica(fragment));
+            disk.Space.Take(bytes: 0);
             disk.ParityCount += fragment >= code?.Data ? 1 : 0;
             disk.Of(code).Add(_replicaBytes, usedBytes: 0);
         }
@@ -177,20 +203,17 @@ internal sealed class DiskSetPartitions
         });
     }
 
-    private sealed class Slot(DataNodeId node, string mountPath, string machine, long sizeBytes, long freeBytes)
+    private sealed class Slot(DiskSpace space)
     {
         private readonly OpenReplicas _coded = new();
         private readonly OpenReplicas _replicated = new();
 
-        public DataNodeId Node => node;
+        public DiskSpace Space { get; } = space;
 
-        public string MountPath => mountPath;
+        public string Machine => Space.Machine;
 
-        public string Machine => machine;
-
-        public long SizeBytes => sizeBytes;
-
-        public long FreeBytes => freeBytes;
+        /// <summary>Before the new partitions, so that equal disks stay equal.</summary>
+        public long FreeBytes { get; } = space.FreeBytes;
 
         public int ParityCount { get; set; }
 

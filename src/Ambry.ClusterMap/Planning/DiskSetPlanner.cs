@@ -5,9 +5,6 @@ namespace Ambry.ClusterMap.Planning;
 /// <summary>The changes that a disk set makes without an operator. Pure and deterministic.</summary>
 internal static class DiskSetPlanner
 {
-    /// <summary>More would take too much of the disks' bandwidth from the clients.</summary>
-    private const int MovesAtOnce = 4;
-
     /// <summary>Whether no node that answers runs a release that knows only three copies and five members.</summary>
     public static bool IsUpgraded(ClusterLayout layout, ClusterCondition condition) =>
         layout.HardwareLayout.Datacenters[0].DataNodes
@@ -17,10 +14,8 @@ internal static class DiskSetPlanner
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {
         IReadOnlyList<PartitionEntry> all = layout.PartitionLayout.Partitions;
-        HashSet<DataNodeId> fullDisks = [.. layout.HardwareLayout.Datacenters[0].DataNodes
-            .Where(node => condition.Find(ClusterPlanner.IdOf(node)) is { FreeBytes: not null } report
-                && DiskSetPartitions.UsableBytes(report, node.Disks[0].CapacityInBytes) <= 0)
-            .Select(ClusterPlanner.IdOf)];
+        HashSet<DataNodeId> fullDisks =
+            [.. new SetSpace(layout, condition).InUse.Where(disk => disk.IsFull).Select(disk => disk.Node)];
         PartitionEntry[] closed = [.. all.Select(
             p => IsOpen(p) && p.Replicas.Any(r => fullDisks.Contains(ClusterPlanner.NodeOf(r)))
                 ? p with { PartitionState = PartitionState.ReadOnly }
@@ -40,7 +35,7 @@ internal static class DiskSetPlanner
 
     /// <summary>
     /// Converts the single copies of a grown store to the widest code that they reach safely. On three disks there is
-    /// none, so they get two more copies.
+    /// none, so <see cref="SetMoves"/> gives them more copies.
     /// </summary>
     public static LayoutStep Protect(ClusterLayout layout)
     {
@@ -62,34 +57,7 @@ internal static class DiskSetPlanner
             }
         }
 
-        return LayoutStep.Of(
-            ClusterPlanner.AddReplicas(layout, layout.HardwareLayout.Datacenters[0].Name, DiskSetPartitions.Copies),
-            $"added replicas to {single.Length} single copies");
-    }
-
-    /// <summary>Begins moves for the partitions that would survive a machine if they were spread better.</summary>
-    public static LayoutStep Spread(ClusterLayout layout, ClusterCondition condition)
-    {
-        var domains = new NodeDomains(layout);
-        int free = MovesAtOnce - ReplicaMoves.InProgress(layout).Count;
-        HashSet<uint> crowded = [.. (domains.SpansMachines && free > 0 ? layout.PartitionLayout.Partitions : [])
-            .Where(p => domains.Tolerated(p, FailureDomain.Machine) < 1
-                && (p.Coding is not { } code || domains.Fits(code, FailureDomain.Machine))
-                && p.Replicas.All(replica => condition.Find(p, replica) is { InSync: true }))
-            .Select(p => p.Id)];
-        if (crowded.Count == 0)
-        {
-            return LayoutStep.None;
-        }
-
-        var plan = new RebalancePlan(layout, int.MaxValue);
-        plan.SplitRacks();
-        ReplicaMove[] moves = [.. plan.Moves
-            .Where(move => crowded.Contains(move.Partition.Value) && condition.Find(move.To) is not null)
-            .Take(free)];
-        return moves.Length == 0
-            ? LayoutStep.None
-            : LayoutStep.Of(ReplicaMoves.Begin(layout, moves), $"began to spread {moves.Length} replicas");
+        return LayoutStep.None;
     }
 
     private static bool IsOpen(PartitionEntry partition) => partition.PartitionState != PartitionState.ReadOnly;

@@ -35,9 +35,9 @@ public static class LayoutPlanner
         yield return AdvanceMoves(layout, condition);
         yield return isDiskSet ? DiskSetPlanner.Protect(layout) : LayoutStep.None;
         yield return ConversionPlanner.Next(layout, condition);
-        yield return isDiskSet ? DiskSetPlanner.Spread(layout, condition) : LayoutStep.None;
 
         // Free space does not depend on the map, so reports from before the last edit count too.
+        yield return isDiskSet ? new SetMoves(layout, reported).Next() : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
     }
 

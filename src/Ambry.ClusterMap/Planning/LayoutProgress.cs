@@ -4,7 +4,7 @@ namespace Ambry.ClusterMap.Planning;
 
 /// <summary>The work that the servers have left on replicas and on the cluster map.</summary>
 /// <param name="Conversions">The partitions whose conversion is queued or running.</param>
-/// <param name="Replacements">The nodes that are being replaced.</param>
+/// <param name="Replacements">The nodes that are being replaced or retired.</param>
 /// <param name="Refills">The replicas that are catching up, for whatever reason.</param>
 /// <param name="BytesLeft">An estimate of the bytes still to be written to new replicas, or to be compared.</param>
 /// <param name="Step">The next change, or what it waits for; empty if the map needs none.</param>

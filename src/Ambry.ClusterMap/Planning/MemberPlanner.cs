@@ -127,7 +127,7 @@ public static class MemberPlanner
 
     private static bool HasRoom(DataNodeLayout node, NodeCondition report) =>
         node is { HardwareState: HardwareState.Available, Disks: [{ CapacityInBytes: var size }] }
-        && DiskSetPartitions.UsableBytes(report, size) >= Math.Min(size / 20, RoomBytesMax);
+        && SetSpace.UsableBytes(report, size) >= Math.Min(size / 20, RoomBytesMax);
 
     /// <summary>Whether the group keeps its majority without a member, and one more if it has that now.</summary>
     private static bool CanSpare(VotingGroup group, DataNodeId node)

@@ -10,7 +10,12 @@ public static class NodeNames
         var domains = new NodeDomains(layout);
         DataNodeLayout[] nodes = [.. layout.HardwareLayout.Datacenters.SelectMany(datacenter => datacenter.DataNodes)];
         Func<DataNodeLayout, string>[] names =
-            [node => ClusterPlanner.IdOf(node).ToString(), node => node.MachineId, node => node.Hostname];
+        [
+            node => ClusterPlanner.IdOf(node).ToString(),
+            node => node.MachineId,
+            node => node.MachineId[..Math.Max(0, node.MachineId.LastIndexOf(':'))].Trim('[', ']'),
+            node => node.Hostname,
+        ];
         DataNodeLayout[] found = names
             .Select(nameOf => nodes.Where(node => name.Length > 0 && nameOf(node) == name).ToArray())
             .FirstOrDefault(matches => matches.Length > 0, []);

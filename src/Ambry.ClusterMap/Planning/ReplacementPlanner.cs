@@ -3,8 +3,9 @@ using Ambry.Protocol;
 namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
-/// Replaces nodes: every replica of an old node moves to its successor, and the old node then leaves the map. Pure and
-/// deterministic; the map holds the whole state. An old node that is unavailable in the map counts as lost for good.
+/// Replaces and retires nodes: every replica of an old node moves to its successor or to other disks, and the old node
+/// then leaves the map. Pure and deterministic; the map holds the whole state. An old node that is unavailable in the
+/// map counts as lost for good.
 /// </summary>
 public static class ReplacementPlanner
 {
@@ -19,8 +20,12 @@ public static class ReplacementPlanner
         ClusterCondition condition,
         IReadOnlyCollection<DataNodeId>? members = null)
     {
-        HashSet<DataNodeId> lost = [.. old.Where(node => condition.Find(node) is not { } report
-            || (report is { FreeBytes: null, Replicas.Count: > 0 } && !report.Replicas.Any(r => r.InSync)))];
+        if (old.Count == 0 || successors.Count == 0)
+        {
+            return ClusterPlanner.Failed("a replacement needs an old and a new node");
+        }
+
+        HashSet<DataNodeId> lost = FindLost(old, condition);
         if (FindFault(layout, old, successors, condition, lost) is { } fault)
         {
             return ClusterPlanner.Failed(fault);
@@ -33,11 +38,7 @@ public static class ReplacementPlanner
             return ClusterPlanner.Failed(loss);
         }
 
-        ClusterLayoutResult result = ClusterPlanner.WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters
-            .Select(datacenter => datacenter with { DataNodes = [.. datacenter.DataNodes.Select(Change)] })]);
-        return result.Layout is { } next && PlanMoves(next).Faults is [_, ..] faults
-            ? new ClusterLayoutResult(null, faults)
-            : result;
+        return Record(layout, condition, Change);
 
         DataNodeLayout Change(DataNodeLayout node) => ClusterPlanner.IdOf(node) switch
         {
@@ -47,15 +48,39 @@ public static class ReplacementPlanner
             var id when successorOf.TryGetValue(id, out DataNodeId successor) => node with
             {
                 ReplacedBy = successor,
+                IsRetiring = false,
                 HardwareState = lost.Contains(id) ? HardwareState.Unavailable : HardwareState.Available,
             },
             _ => node,
         };
     }
 
-    /// <summary>The nodes that are being replaced.</summary>
+    /// <summary>Records that disks leave a disk set. Those that do not answer are declared lost.</summary>
+    public static ClusterLayoutResult Retire(
+        ClusterLayout layout, IReadOnlyList<DataNodeId> old, ClusterCondition condition)
+    {
+        HashSet<DataNodeId> lost = FindLost(old, condition);
+        string? fault = layout.HardwareLayout.DiskSet is null ? "the cluster is no disk set"
+            : !DiskSetPlanner.IsUpgraded(layout, condition) ? "a machine runs an earlier release; upgrade it first"
+            : FindFault(layout, old, [], condition, lost);
+        return fault is null ? Record(layout, condition, Change) : ClusterPlanner.Failed(fault);
+
+        DataNodeLayout Change(DataNodeLayout node) => ClusterPlanner.IdOf(node) switch
+        {
+            var id when old.Contains(id) => node with
+            {
+                IsRetiring = true,
+                IsJoining = false,
+                ReplacedBy = null,
+                HardwareState = lost.Contains(id) ? HardwareState.Unavailable : HardwareState.Available,
+            },
+            _ => node,
+        };
+    }
+
+    /// <summary>The nodes that are being replaced or retired.</summary>
     public static IReadOnlyList<DataNodeLayout> InProgress(ClusterLayout layout) =>
-        [.. layout.HardwareLayout.Datacenters.SelectMany(d => d.DataNodes).Where(node => node.ReplacedBy is not null)];
+        [.. layout.HardwareLayout.Datacenters.SelectMany(d => d.DataNodes).Where(node => node.IsLeaving)];
 
     /// <param name="members">The members of the metadata store, which stay in the map.</param>
     internal static LayoutStep Next(
@@ -72,10 +97,10 @@ public static class ReplacementPlanner
             return LayoutStep.Of(ReplicaMoves.Cancel(layout, inbound), "cancelled the moves to a replaced node");
         }
 
-        MovePlan plan = PlanMoves(layout);
-        return plan.Faults.Count > 0 ? LayoutStep.Blocked(plan.Faults[0])
-            : plan.Moves.Count > 0
-                ? LayoutStep.Of(ReplicaMoves.Begin(layout, plan.Moves), $"began to move {plan.Moves.Count} replicas")
+        MovePlan plan = PlanMoves(layout, condition);
+        return plan.Moves.Count > 0
+            ? LayoutStep.Of(ReplicaMoves.Begin(layout, plan.Moves), $"began to move {plan.Moves.Count} replicas")
+            : plan.Faults.Count > 0 ? LayoutStep.Blocked(plan.Faults[0])
             : LayoutStep.FirstOf(old.Keys.Select(Remove));
 
         LayoutStep Remove(DataNodeId node) =>
@@ -85,6 +110,28 @@ public static class ReplacementPlanner
             : condition.Find(node) is { Replicas.Count: > 0 } && old[node].HardwareState == HardwareState.Available
                 ? LayoutStep.Wait($"waits for {node} to delete its replicas")
             : LayoutStep.Of(ClusterPlanner.RemoveNode(layout, node), $"removed {node} from the map");
+    }
+
+    private static HashSet<DataNodeId> FindLost(IEnumerable<DataNodeId> old, ClusterCondition condition) =>
+        [.. old.Where(node => condition.Find(node) is not { } report
+            || (report is { FreeBytes: null, Replicas.Count: > 0 } && !report.Replicas.Any(r => r.InSync)))];
+
+    /// <summary>Marks the nodes, unless the others could not take over.</summary>
+    private static ClusterLayoutResult Record(
+        ClusterLayout layout, ClusterCondition condition, Func<DataNodeLayout, DataNodeLayout> change)
+    {
+        ClusterLayoutResult result = ClusterPlanner.WithDatacenters(layout, [.. layout.HardwareLayout.Datacenters
+            .Select(datacenter => datacenter with { DataNodes = [.. datacenter.DataNodes.Select(change)] })]);
+        if (result.Layout is not { } next)
+        {
+            return result;
+        }
+
+        IReadOnlyList<string> faults =
+            next.HardwareLayout.DiskSet is not null && SetDeparture.FindFault(layout, next) is { } fault
+                ? [fault]
+                : PlanMoves(next, condition).Faults;
+        return faults.Count > 0 ? new ClusterLayoutResult(null, faults) : result;
     }
 
     private static string? FindFault(
@@ -106,13 +153,17 @@ public static class ReplacementPlanner
                     p.Coding, p.Replicas.Where(r => condition.Find(p, r) is { InSync: true }), FailureDomain.Node) < 0)
                 .Select(p => $"partition {p.Id}: the replicas in sync cannot restore it; bring back a disk first"),
         ];
-        return old.Count == 0 || successors.Count == 0 ? "a replacement needs an old and a new node"
-            : faults.FirstOrDefault();
+        return faults.FirstOrDefault();
     }
 
     /// <summary>A replica that the successor cannot take goes to the best other node.</summary>
-    private static MovePlan PlanMoves(ClusterLayout layout)
+    private static MovePlan PlanMoves(ClusterLayout layout, ClusterCondition condition)
     {
+        if (layout.HardwareLayout.DiskSet is not null)
+        {
+            return SetDeparture.PlanMoves(layout, condition);
+        }
+
         var successorOf = InProgress(layout).ToDictionary(ClusterPlanner.IdOf, node => node.ReplacedBy!.Value);
         var state = new PlacementState(layout);
         var moves = new List<ReplicaMove>();

@@ -34,7 +34,8 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         SetRoster roster,
         IEnumerable<(DataNodeId Node, long Bytes)> disks,
         ServerOptions options,
-        bool isAlone)
+        bool isAlone,
+        ClusterCondition? condition = null)
     {
         Dictionary<DataNodeId, DataNodeLayout> known = layout.HardwareLayout.Datacenters[0].DataNodes
             .Where(node => node.TakesReplicas && roster.Find(new(node.Hostname, node.Port)) is not null)
@@ -50,7 +51,7 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         ];
         return listed.Length == 0
             ? new ClusterLayoutResult(layout, [])
-            : DiskSetLayout.Grow(layout, listed, options.DiskSet!.Parity);
+            : DiskSetLayout.Grow(layout, listed, options.DiskSet!.Parity, condition);
     }
 
     public void Drive()
@@ -69,6 +70,19 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
             : [.. led[0].Members.Where(node => Array.TrueForAll(led, shard => shard.Members.Contains(node)))];
     }
 
+    /// <summary>A disk that the map lacks is not open yet, and counts as empty.</summary>
+    private NodeCondition FillOf(DataNodeId node, long sizeBytes)
+    {
+        ClusterView view = local.Maps.Live.Current;
+        ReplicaCondition[] replicas = [.. view.ReplicasOf(node).Select(replica =>
+            new ReplicaCondition(replica.Partition.Value, InSync: true, Drained: false, Sealed: false, UsedBytes: 0))];
+        return new NodeCondition(node.ToString(), view.Layout.Version, replicas)
+        {
+            FreeBytes = set.Find(node)?.Storage?.Disks is [var disk] ? disk.FreeBytes : sizeBytes,
+            Release = 1,
+        };
+    }
+
     /// <summary>Edits only when the local disks change, so machines with different flags do not alternate.</summary>
     private async ValueTask<int> EditMapAsync(CancellationToken token)
     {
@@ -81,7 +95,10 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
 
         await shared.RefreshAsync(token);
         ClusterLayout layout = local.Maps.Live.Current.Layout;
-        ClusterLayoutResult planned = Plan(layout, set.Roster, disks, local.Process.Options, set.IsAlone);
+
+        // In a cluster the layout worker adds the partitions, because only it knows the fill of the other machines.
+        var fill = new ClusterCondition(set.IsAlone ? disks.Select(disk => FillOf(disk.Node, disk.Bytes)) : []);
+        ClusterLayoutResult planned = Plan(layout, set.Roster, disks, local.Process.Options, set.IsAlone, fill);
         ClusterLayout next = planned.Layout
             ?? throw new IOException($"the disks do not fit the cluster map: {string.Join("; ", planned.Faults)}");
         MapAnswer? answer = next == layout ? null : await shared.OfferAsync(next.ToJson(), layout.Version, token);

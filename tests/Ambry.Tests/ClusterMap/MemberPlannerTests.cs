@@ -14,14 +14,14 @@ public sealed class MemberPlannerTests
 
     [Fact]
     public void Members_leave_one_machine_only_after_the_others_have_theirs() =>
-        Changes(Set(4, 2, 2), [new("m0", 1), new("m0", 2), new("m0", 3)]).ShouldBe("+m1:1 +m2:1 -m0:2 -m0:3");
+        Changes(Set(4, 2, 2), [new("m0", 1), new("m0", 2), new("m0", 3)]).ShouldBe("+m1:1 +m2:1 +m1:2 -m0:3");
 
     [Fact]
-    public void Five_machines_get_five_members_and_one_machine_is_left_alone()
+    public void Five_machines_or_five_disks_of_one_get_five_members()
     {
         Changes(Set(1, 1, 1, 1), Three).ShouldBe("");
         Changes(Set(1, 1, 1, 1, 1, 1), Three).ShouldBe("+m3:1 +m4:1");
-        Changes(Set(6), [new("m0", 1)]).ShouldBe("");
+        Changes(Set(6), [new("m0", 1)]).ShouldBe("+m0:2 +m0:3 +m0:4 +m0:5");
     }
 
     [Fact]
@@ -58,10 +58,44 @@ public sealed class MemberPlannerTests
             .ShouldBe(new MemberChange(Three[2], Joins: true));
     }
 
-    private static string Changes(ClusterLayout layout, DataNodeId[] members)
+    [Theory]
+    [InlineData("3", 2, 4)]
+    [InlineData("5", 1, 6)]
+    [InlineData("7", 4, 8)]
+    [InlineData("9", 4, 9)]
+    [InlineData("1+1+1", 1, 2, 2, 2)]
+    [InlineData("2+2+1", 2, 2, 2, 2)]
+    [InlineData("1+1+1", 2, 8, 1, 1)]
+    [InlineData("3+3+3", 4, 4, 4, 4)]
+    public void Members_follow_the_parity_and_spread_over_machines(string spread, int parity, params int[] disks)
     {
+        ClusterLayout layout = Good(DiskSetLayout.Create(DisksOf(disks), parity));
+        DataNodeId[] first = [.. MemberPlanner.First(layout)];
+
+        string.Join('+', first.CountBy(node => node.Host).Select(machine => machine.Value)).ShouldBe(spread);
+        Changes(layout, first).ShouldBe("");
+        Changes(layout, first[..1]).ShouldBe(string.Join(' ', first[1..].Select(node => $"+{node}")));
+    }
+
+    [Fact]
+    public void More_members_wait_for_the_upgrade_for_room_and_for_a_silent_machine()
+    {
+        ClusterLayout layout = Set(2, 2, 2);
+
+        Changes(layout, Three).ShouldBe("+m0:2 +m1:2");
+        Changes(layout, Three, node => node with { Release = node.Node == "m2:1" ? 0 : 1 }).ShouldBe("");
+        Changes(layout, [.. MemberPlanner.First(layout)], node => node with { Release = 0 }).ShouldBe("");
+        Changes(layout, Three, node => node.Node == "m0:2" ? node with { FreeBytes = 0 } : node)
+            .ShouldBe("+m1:2 +m2:2");
+        MemberPlanner.Next(layout, Healthy(layout, Three[2], new("m2", 2)), [new(Three, Three[..2])]).ShouldBeNull();
+    }
+
+    private static string Changes(
+        ClusterLayout layout, DataNodeId[] members, Func<NodeCondition, NodeCondition>? report = null)
+    {
+        var condition = new ClusterCondition(Reports(layout).Select(report ?? (node => node)));
         List<string> changes = [];
-        while (changes.Count < 9 && MemberPlanner.Next(layout, Healthy(layout), [new(members, members)]) is { } change)
+        while (changes.Count < 9 && MemberPlanner.Next(layout, condition, [new(members, members)]) is { } change)
         {
             members = change.Joins ? [.. members, change.Node] : [.. members.Except([change.Node])];
             changes.Add($"{(change.Joins ? '+' : '-')}{change.Node}");

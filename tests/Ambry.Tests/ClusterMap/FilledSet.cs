@@ -1,0 +1,116 @@
+using Ambry.Access.Policies;
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Ambry.Protocol;
+using Shouldly;
+using static Ambry.Tests.ClusterMap.Clusters;
+using static Ambry.Tests.ClusterMap.PlannedCluster;
+
+namespace Ambry.Tests.ClusterMap;
+
+/// <summary>A disk set whose partitions hold bytes. Its nodes follow a map at once, and each step is checked.</summary>
+internal sealed class FilledSet(ClusterLayout first)
+{
+    private readonly Dictionary<uint, long> _replicaBytes = [];
+
+    public ClusterLayout Layout { get; private set; } = first;
+
+    public DataNodeId[] Members { get; private set; } = [.. MemberPlanner.First(first)];
+
+    public DataNodeId[] Silent { get; set; } = [];
+
+    public IReadOnlyList<PartitionEntry> Partitions => Layout.PartitionLayout.Partitions;
+
+    public DataNodeId[] Nodes => [.. Layout.HardwareLayout.Datacenters[0].DataNodes.Select(ClusterPlanner.IdOf)];
+
+    public ClusterCondition Condition => new(Reports(Layout, Silent).Select(node => node with
+    {
+        Replicas = [.. node.Replicas.Select(r => r with { UsedBytes = BytesOf(r.Partition), Sealed = IsSealed(r) })],
+        FreeBytes = node.FreeBytes
+            - node.Replicas.Sum(r => BytesOf(r.Partition) + (2 * DiskSetLayout.SegmentBytesFor(node.FreeBytes!.Value))),
+    }));
+
+    public FaultTolerance Tolerance => FaultTolerance.Of(Layout, Condition, [new(Members, Members)]);
+
+    public void Apply(ClusterLayoutResult change)
+    {
+        LayoutChangeRules.Check(Layout, Good(change)).ShouldBeEmpty();
+        Layout = Good(change);
+        RoomByNode().Values.ShouldAllBe(room => room >= 0, "the headroom of a disk is used");
+    }
+
+    public void Grow(IReadOnlyList<SetDisk> disks)
+    {
+        Apply(DiskSetLayout.Admit(Layout, disks));
+        Apply(DiskSetLayout.Use(Layout, nodes: null, Condition));
+        Settle();
+    }
+
+    /// <summary>Runs both planners until they rest.</summary>
+    public void Settle()
+    {
+        for (int steps = 0; ; steps++)
+        {
+            ClusterCondition condition = Condition;
+            LayoutStep step = LayoutPlanner.Next(Layout, condition, Members);
+            steps.ShouldBeLessThan(300, step.Text);
+            if (step.Layout is { } next)
+            {
+                Apply(new(next, []));
+            }
+            else if (MemberPlanner.Next(Layout, condition, [new(Members, [.. Members.Except(Silent)])]) is { } change)
+            {
+                Members = change.Joins ? [.. Members, change.Node] : [.. Members.Except([change.Node])];
+            }
+            else
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Uploads in rounds, to the widest code that has room, and returns the bytes that were taken.</summary>
+    public long Fill(int rounds = int.MaxValue)
+    {
+        long total = 0;
+        for (long taken = 1; taken > 0 && rounds-- > 0; total += taken)
+        {
+            Dictionary<DataNodeId, long> room = RoomByNode();
+            taken = Partitions.Where(p => p.PartitionState != PartitionState.ReadOnly)
+                .GroupBy(p => p.Coding?.Data ?? 1).OrderByDescending(kind => kind.Key)
+                .Select(kind => kind.Key * kind.Sum(partition => Write(partition, room)))
+                .FirstOrDefault(bytes => bytes > 0);
+            Settle();
+        }
+
+        return total;
+    }
+
+    private static long LimitOf(PartitionEntry partition) => (long)(partition.ReplicaCapacityInBytes * 0.95);
+
+    private long Write(PartitionEntry partition, Dictionary<DataNodeId, long> room)
+    {
+        long bytes = partition.Replicas.Select(replica => room[NodeOf(replica)])
+            .Concat([partition.ReplicaCapacityInBytes / 4, LimitOf(partition) - BytesOf(partition.Id)]).Min();
+        _replicaBytes[partition.Id] = BytesOf(partition.Id) + bytes;
+        foreach (ReplicaEntry replica in partition.Replicas)
+        {
+            room[NodeOf(replica)] -= bytes;
+        }
+
+        return bytes;
+    }
+
+    private long BytesOf(uint partition) => _replicaBytes.GetValueOrDefault(partition);
+
+    private bool IsSealed(ReplicaCondition replica) =>
+        BytesOf(replica.Partition) >= LimitOf(Partitions[(int)replica.Partition]);
+
+    private Dictionary<DataNodeId, long> RoomByNode()
+    {
+        ClusterCondition condition = Condition;
+        return Layout.HardwareLayout.Datacenters[0].DataNodes.ToDictionary(
+            ClusterPlanner.IdOf,
+            node => SetSpace.UsableBytes(condition.Find(ClusterPlanner.IdOf(node)), node.Disks[0].CapacityInBytes));
+    }
+}
