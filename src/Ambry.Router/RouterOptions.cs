@@ -43,7 +43,7 @@ public sealed class RouterOptions
     /// </summary>
     public int CodeFromBytes { get; set; } = 128 * 1024;
 
-    /// <summary>Local replicas that a chunk is sent to; at least the success target.</summary>
+    /// <summary>Local replicas that a chunk is sent to, except in a disk set; at least the success target.</summary>
     public int PutParallelism { get; set; } = 3;
 
     /// <summary>

@@ -83,7 +83,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
 
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
         var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.UpdateTtl);
-        IAnswerTracker quorum = FragmentTracker.Around(tracker, partition, replicas, ReplicaOperation.UpdateTtl);
+        IAnswerTracker quorum = DomainTracker.Around(tracker, partition, replicas, ReplicaOperation.UpdateTtl);
         FanOut fanOut = FanOut.Start(
             services,
             replicas,
@@ -129,7 +129,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             return read;
         }
 
-        IAnswerTracker quorum = FragmentTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
+        IAnswerTracker quorum = DomainTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
         FanOut fanOut = FanOut.Start(
             services,
             asked,

@@ -9,8 +9,13 @@ namespace Ambry.Router;
 /// </summary>
 /// <param name="Responses">Counts the responses. <paramref name="Quorum"/> judges them.</param>
 internal sealed record ChunkAttempt(
-    FanOut FanOut, QuorumTracker Responses, IAnswerTracker Quorum, ChunkBuffer? Scratch) : IDisposable
+    PartitionId Partition, FanOut FanOut, QuorumTracker Responses, IAnswerTracker Quorum, ChunkBuffer? Scratch)
+    : IDisposable
 {
+    private const int SilentTicksMax = 4;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
     /// <param name="fragments">Null for a partition that serves whole blobs.</param>
     /// <param name="target">The fewest replicas that can be a quorum.</param>
     public static ChunkAttempt Start(
@@ -22,15 +27,37 @@ internal sealed record ChunkAttempt(
         ChunkFragments? fragments)
     {
         var responses = new QuorumTracker(replicas.Count, target, ReplicaOperation.Put);
-        IAnswerTracker quorum = FragmentTracker.Around(responses, partition, replicas, ReplicaOperation.Put);
+        IAnswerTracker quorum = DomainTracker.Around(responses, partition, replicas, ReplicaOperation.Put);
         FanOut fanOut = FanOut.Start(
             services,
             replicas,
             quorum,
             (replica, token) => services.Peers.PutAsync(
                 replica.Node, fragments?.Blob.ToRequest(request, replica.Fragment!.Value.Number) ?? request, token));
-        return new ChunkAttempt(fanOut, responses, quorum, fragments?.Scratch);
+        return new ChunkAttempt(partition.Id, fanOut, responses, quorum, fragments?.Scratch);
     }
 
+    /// <summary>
+    /// Abandons a coded put two seconds after k fragments are stored. A code may need every machine, and a hung one
+    /// would hold the put for the network's whole time limit, while copies need only two.
+    /// </summary>
+    /// <returns>Null for other partitions. The caller disposes it once the put is decided.</returns>
+    public ITimer? WatchForSilence(TimeProvider time, Partition partition) =>
+        partition.FragmentQuorum is { Domain: not FailureDomain.Node, Code.Data: var data } ? Watch(time, data) : null;
+
     public void Dispose() => Scratch?.Dispose();
+
+    private ITimer Watch(TimeProvider time, int data)
+    {
+        int ticks = 0;
+        return time.CreateTimer(OnTick, null, Tick, Tick);
+
+        void OnTick(object? state)
+        {
+            if (Responses.Successes >= data && ++ticks == SilentTicksMax)
+            {
+                FanOut.Abandon(areHanging: true);
+            }
+        }
+    }
 }

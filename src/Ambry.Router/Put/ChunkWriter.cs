@@ -47,8 +47,12 @@ internal sealed class ChunkWriter(
 
                 BlobId id = NewId(view, options, kind, partition.Id);
                 (last, error) = await SendAsync(partition, id, options, userMetadata, buffer, slips > 0);
-                await (last?.FanOut.Decided ?? Task.CompletedTask);
-                if (last is { Quorum.Reached: true })
+                using (slips == 0 && view.IsDiskSet ? last?.WatchForSilence(services.Time, partition) : null)
+                {
+                    await (last?.FanOut.Decided ?? Task.CompletedTask);
+                }
+
+                if (last is { Quorum.Reached: true } && !(view.IsDiskSet && await IsFullAsync(last, choice.WasSealed)))
                 {
                     OnStored(id, choice);
                     return new ChunkResult(RouterError.None, id, buffer.Length);
@@ -80,6 +84,21 @@ internal sealed class ChunkWriter(
     }
 
     /// <summary>
+    /// A full replica never catches up, so in a disk set its refusal outweighs the quorum. A refusal needs no sync and
+    /// nearly always comes first; only a put to a partition that refused lately waits for all responses.
+    /// </summary>
+    private static async ValueTask<bool> IsFullAsync(ChunkAttempt attempt, bool wasSealed)
+    {
+        FanOut fanOut = attempt.FanOut;
+        if (wasSealed)
+        {
+            await fanOut.Settled;
+        }
+
+        return attempt.Responses.ReadOnlySeen;
+    }
+
+    /// <summary>
     /// A hung replica must not pin the memory of a chunk that the quorum has. It is abandoned after a timeout or under
     /// memory pressure, and gets the chunk by replication.
     /// </summary>
@@ -95,6 +114,11 @@ internal sealed class ChunkWriter(
             services.Options.PutStragglerWait,
             Timeout.InfiniteTimeSpan);
         await fanOut.Settled;
+        if (attempt.Responses.ReadOnlySeen && services.Map.Current.IsDiskSet)
+        {
+            chooser.MarkSealed(attempt.Partition);
+        }
+
         attempt.Dispose();
         buffer.Dispose();
     }

@@ -28,7 +28,8 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
     /// <summary>The order in which grades are tried. <c>IsPreferred</c> is the kind of partition.</summary>
     private static readonly (Grade Grade, bool IsPreferred)[] Order =
     [
-        (Grade.AllUp, true), (Grade.QuorumUp, true), (Grade.AllUp, false), (Grade.QuorumUp, false),
+        (Grade.AllUp, true), (Grade.Narrow, true), (Grade.QuorumUp, true),
+        (Grade.AllUp, false), (Grade.Narrow, false), (Grade.QuorumUp, false),
         (Grade.QuorumEligible, true), (Grade.QuorumEligible, false), (Grade.Sealed, true), (Grade.Sealed, false),
     ];
 
@@ -39,6 +40,7 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
     private Grade[] _grades = [];
     private bool[] _isCoded = [];
     private bool _hasBothKinds;
+    private int _dataMax;
     private SyncGroup[] _groups = [];
     private int[] _deck = [];
     private int _dealt;
@@ -49,6 +51,9 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
     private enum Grade : byte
     {
         AllUp,
+
+        /// <summary>All up, but its disk set has a wider code, which takes less space.</summary>
+        Narrow,
         QuorumUp,
         QuorumEligible,
         Sealed,
@@ -150,6 +155,7 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
                 .Select(p => p.Serving).ToArray();
             _isCoded = Array.ConvertAll(_candidates, p => p.ServesFragments);
             _hasBothKinds = _isCoded.Contains(true) && _isCoded.Contains(false);
+            _dataMax = view.IsDiskSet ? _candidates.Max(p => p.Coding?.Data) ?? 0 : 0;
             _grades = new Grade[_candidates.Length];
             _groups = groups.GetValue(view, _ => SyncGroup.Of(_candidates));
             _deck = Enumerable.Range(0, _candidates.Length).ToArray();
@@ -165,7 +171,7 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
         for (int i = 0; i < _candidates.Length; i++)
         {
             _grades[i] = GetGrade(_candidates[i], now);
-            allGood &= _grades[i] == Grade.AllUp;
+            allGood &= _grades[i] <= Grade.Narrow;
         }
 
         _regradeAt = allGood ? long.MaxValue : now + ToTicks(GradesKept);
@@ -190,10 +196,11 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
 
         int target = partition.Redundancy.WriteQuorum(services.Options.PutSuccessTarget);
         FragmentQuorum? fragments = partition.ServesFragments ? partition.FragmentQuorum : null;
-        return !(fragments?.IsMetBy(TakesPuts) ?? eligible >= target) ? Grade.TooFew
+        return !(fragments?.IsMetBy(TakesPuts) ?? (eligible >= target && partition.IsSpreadBy(TakesPuts)))
+                ? Grade.TooFew
             : isSealed ? Grade.Sealed
-            : up == partition.LocalReplicas.Count ? Grade.AllUp
-            : fragments?.IsMetBy(IsUp) ?? up >= target ? Grade.QuorumUp
+            : up == partition.LocalReplicas.Count ? (partition.Coding?.Data < _dataMax ? Grade.Narrow : Grade.AllUp)
+            : fragments?.IsMetBy(IsUp) ?? (up >= target && partition.IsSpreadBy(IsUp)) ? Grade.QuorumUp
             : Grade.QuorumEligible;
     }
 

@@ -86,9 +86,16 @@ internal sealed class ReplicaSelector(RouterServices services)
             }
         }
 
-        if (hasSlipped || up.Count < successTarget)
+        if (hasSlipped || up.Count < successTarget
+            || (partition.NeedsTwoMachines && !partition.IsSpreadBy(up.Contains)))
         {
             up.AddRange(down);
+        }
+
+        // The first few might share a machine, and a disk set promises every copy.
+        if (partition.NeedsTwoMachines || services.Map.Current.IsDiskSet)
+        {
+            return partition.IsSpreadBy(IsWritable) ? up : [];
         }
 
         return up.Count > services.Options.PutParallelism ? up.GetRange(0, services.Options.PutParallelism) : up;

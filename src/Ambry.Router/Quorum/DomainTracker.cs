@@ -3,22 +3,25 @@ using Ambry.Protocol;
 
 namespace Ambry.Router;
 
-/// <summary>Adds a coded partition's <see cref="FragmentQuorum"/> to another tracker's rule. Pure.</summary>
-internal sealed class FragmentTracker : IAnswerTracker
+/// <summary>
+/// Adds a partition's failure domains to another tracker's rule: its <see cref="FragmentQuorum"/>, or
+/// <see cref="Partition.NeedsTwoMachines"/>. Pure.
+/// </summary>
+internal sealed class DomainTracker : IAnswerTracker
 {
     private readonly IAnswerTracker _inner;
-    private readonly FragmentQuorum _quorum;
+    private readonly Partition _partition;
     private readonly ReplicaOperation _operation;
     private readonly List<DataNodeId> _stored = [];
 
     // The replicas that were asked and have not failed.
     private readonly List<DataNodeId> _possible;
 
-    private FragmentTracker(
-        IAnswerTracker inner, FragmentQuorum quorum, IReadOnlyList<Replica> asked, ReplicaOperation operation)
+    private DomainTracker(
+        IAnswerTracker inner, Partition partition, IReadOnlyList<Replica> asked, ReplicaOperation operation)
     {
         _inner = inner;
-        _quorum = quorum;
+        _partition = partition;
         _operation = operation;
         _possible = [.. asked.Select(replica => replica.Node)];
     }
@@ -30,10 +33,12 @@ internal sealed class FragmentTracker : IAnswerTracker
 
     public bool AllAnswered => _inner.AllAnswered;
 
-    /// <summary>Returns <paramref name="inner"/> itself for a partition that serves whole blobs.</summary>
+    /// <summary>Returns <paramref name="inner"/> itself for a partition whose replicas only need counting.</summary>
     public static IAnswerTracker Around(
         IAnswerTracker inner, Partition partition, IReadOnlyList<Replica> asked, ReplicaOperation operation) =>
-        partition.ServesFragments ? new FragmentTracker(inner, partition.FragmentQuorum!, asked, operation) : inner;
+        partition.ServesFragments || partition.NeedsTwoMachines
+            ? new DomainTracker(inner, partition, asked, operation)
+            : inner;
 
     public void Report(Replica replica, PeerError error)
     {
@@ -49,6 +54,7 @@ internal sealed class FragmentTracker : IAnswerTracker
         }
     }
 
-    private bool IsMetBy(List<DataNodeId> nodes) =>
-        nodes.Count > _quorum.Code.Data && _quorum.IsMetBy(replica => nodes.Contains(replica.Node));
+    private bool IsMetBy(List<DataNodeId> nodes) => _partition.FragmentQuorum is { } quorum
+        ? nodes.Count > quorum.Code.Data && quorum.IsMetBy(replica => nodes.Contains(replica.Node))
+        : _partition.IsSpreadBy(replica => nodes.Contains(replica.Node));
 }
