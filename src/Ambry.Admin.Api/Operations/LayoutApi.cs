@@ -32,6 +32,15 @@ public static class LayoutApi
         Page = "resize.md#replace-a-node-or-machine",
     };
 
+    public static readonly AdminOperation<RetireRequest, LayoutEdit> Retire = new(
+        "POST /cluster/decommission",
+        "ambry:PutClusterMap",
+        OperatorRight.Operate,
+        "Begins to move everything off a disk or machine of a disk set, which then leaves the map.")
+    {
+        Page = "resize.md#retire-a-disk-or-machine",
+    };
+
     public static readonly AdminOperation<AddRequest, LayoutEdit> Add = new(
         "POST /cluster/add",
         "ambry:PutClusterMap",
@@ -50,6 +59,9 @@ public sealed record ConvertRequest(string? Coding, IReadOnlyList<uint>? Partiti
 /// <param name="Old">A node's HOST:PORT, a machine, or the host of one machine; like the next.</param>
 public sealed record ReplaceRequest(string Old, string New, bool DryRun = false);
 
+/// <param name="Name">A node's HOST:PORT, a machine, or the host of one machine.</param>
+public sealed record RetireRequest(string Name, bool DryRun = false);
+
 /// <param name="Names">Nodes or machines; null for all that wait.</param>
 public sealed record AddRequest(IReadOnlyList<string>? Names = null, bool DryRun = false);
 
@@ -59,6 +71,7 @@ public sealed record LayoutEdit(long Version, IReadOnlyList<string> Lost);
 
 [JsonSerializable(typeof(ConvertRequest))]
 [JsonSerializable(typeof(ReplaceRequest))]
+[JsonSerializable(typeof(RetireRequest))]
 [JsonSerializable(typeof(AddRequest))]
 [JsonSerializable(typeof(LayoutEdit))]
 internal sealed partial class LayoutJson : JsonSerializerContext;

@@ -100,6 +100,15 @@ public sealed record ListBlobsRequest(
 /// <param name="Node">The node, as HOST:PORT, in a process with several.</param>
 public sealed record GiveUpRequest(string Blob, string? Node = null);
 
+/// <summary>One request for a disk of another machine, as the peer network carries it.</summary>
+public sealed record RelayedRequest(
+    NodeRequest? Status = null, ListBlobsRequest? ListBlobs = null, GiveUpRequest? GiveUp = null);
+
+/// <param name="Body">The response, or the message of an error.</param>
+public sealed record RelayedAnswer(int Code, byte[] Body);
+
+[JsonSerializable(typeof(RelayedRequest))]
+[JsonSerializable(typeof(RelayedAnswer))]
 [JsonSerializable(typeof(ReplicaRequest))]
 [JsonSerializable(typeof(ReplicationRequest))]
 [JsonSerializable(typeof(RequestSwitches))]

@@ -33,9 +33,11 @@ internal static class ClusterHandlers
             : await node.Maps.OfferAsync(request.Map, "An operator", editedFrom, call.Token));
     });
 
-    public static readonly AdminHandler GetStatus = AdminHandler.Immediate(
-        ClusterApi.GetStatus, (call, request) => NodeReports.Of(
-            call.Process.Node, request.Node is null ? null : StorageHandlers.StorageOf(call, request.Node)));
+    public static readonly AdminHandler GetStatus = AdminHandler.Of(ClusterApi.GetStatus, async (call, request) =>
+        request.Node is null
+            ? NodeReports.Of(call.Process.Node, null)
+            : await call.Process.Monitor.Relay.TryAskAsync(call, request)
+                ?? NodeReports.Of(call.Process.Node, StorageHandlers.StorageOf(call, request.Node)));
 
     private static AdminResult<MapVerdict> ToResult(MapAnswer answer)
     {

@@ -46,6 +46,13 @@ internal static class LayoutHandlers
                 layout, IdsOf(layout, request.Old), IdsOf(layout, request.New), condition, members));
     });
 
+    public static readonly AdminHandler Retire = AdminHandler.Of(LayoutApi.Retire, async (call, request) =>
+    {
+        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        return await EditAsync(call, request.DryRun, layout => Unknown(layout, [request.Name])
+            ?? ReplacementPlanner.Retire(layout, IdsOf(layout, request.Name), condition));
+    });
+
     public static readonly AdminHandler Add = AdminHandler.Of(LayoutApi.Add, async (call, request) =>
     {
         ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);

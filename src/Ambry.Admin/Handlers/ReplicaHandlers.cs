@@ -44,6 +44,11 @@ internal static class ReplicaHandlers
 
     public static readonly AdminHandler ListBlobs = AdminHandler.Of(ReplicaApi.ListBlobs, async (call, request) =>
     {
+        if (request.Node is not null && await call.Process.Monitor.Relay.TryAskAsync(call, request) is { } relayed)
+        {
+            return relayed;
+        }
+
         StorageNode node = StorageOf(call, request.Node);
         if (request is not { Max: >= 1 and <= StorageNode.MaxPageRecords, Content: null or "" or "verify" })
         {
@@ -57,6 +62,11 @@ internal static class ReplicaHandlers
 
     public static readonly AdminHandler GiveUp = AdminHandler.Of(ReplicaApi.GiveUp, async (call, request) =>
     {
+        if (request.Node is not null && await call.Process.Monitor.Relay.TryAskAsync(call, request) is { } relayed)
+        {
+            return relayed;
+        }
+
         StorageNode node = StorageOf(call, request.Node);
         if (!BlobId.TryParse(request.Blob, out BlobId id))
         {

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Audit;
+using Ambry.Admin.Dispatch;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node;
@@ -36,6 +37,7 @@ internal sealed class StatusMonitor
         History = node.Lifetime.Own(new HistoryFile(folder, node.WorkerLog));
         Survey = new ClusterSurvey(view, _reporter, node.Options.Node, network);
         Audit = new ClusterAudit(() => view.Node.StorageNodes, network is null ? null : network.AuditAsync, view.Time);
+        Relay = new NodeRelay(view, network);
     }
 
     public HistoryFile History { get; }
@@ -44,12 +46,15 @@ internal sealed class StatusMonitor
 
     public ClusterAudit Audit { get; }
 
+    public NodeRelay Relay { get; }
+
     /// <param name="network">Null for a process without peers.</param>
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         var monitor = new StatusMonitor(view, node, folder, network);
         network?.Reporter = monitor.AnswerPeer;
-        network?.Auditor = monitor.Audit.AnswerPeerAsync;
+        network?.Auditor = async (json, token) =>
+            await monitor.Relay.TryAnswerAsync(json, token) ?? await monitor.Audit.AnswerPeerAsync(json, token);
         var interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(HistoryRings.StepSeconds));
 
         // The first run falls into the start of the process, and has nothing to record.

@@ -49,7 +49,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         others[entry] = newest;
         newest = others.Values.MaxBy(map => map.Version)!;
         _behind = [.. others.Where(pair => pair.Value.Version < newest.Version).Select(pair => pair.Key)];
-        _known = [.. AdminsOf(newest).Values];
+        _known = [.. AdminsOf(newest).Values.Distinct()];
         return newest;
     }
 
@@ -118,11 +118,17 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         return answers;
     }
 
+    /// <summary>The admin listener that answers for each node. In a disk set the given one answers for all.</summary>
+    public Dictionary<DataNodeId, DataNodeId> AdminsOf(ClusterLayout layout) => layout.HardwareLayout.DiskSet is null
+        ? ListenersOf(layout)
+        : layout.HardwareLayout.Datacenters[0].DataNodes.ToDictionary(IdOf, _ => entry);
+
     /// <summary>The address of the admin listener by node, in the order of the layout.</summary>
-    public static Dictionary<DataNodeId, DataNodeId> AdminsOf(ClusterLayout layout) => layout.HardwareLayout.Datacenters
-        .SelectMany(d => d.DataNodes)
-        .Where(n => n.AdminPort > 0)
-        .ToDictionary(IdOf, n => new DataNodeId(n.Hostname, n.AdminPort));
+    public static Dictionary<DataNodeId, DataNodeId> ListenersOf(ClusterLayout layout) =>
+        layout.HardwareLayout.Datacenters
+            .SelectMany(d => d.DataNodes)
+            .Where(n => n.AdminPort > 0)
+            .ToDictionary(IdOf, n => new DataNodeId(n.Hostname, n.AdminPort));
 
     /// <summary>Names a node in a request to an admin listener that the nodes of a disk set share; else null.</summary>
     public static string? NameOf(DataNodeId node, ClusterLayout layout) =>

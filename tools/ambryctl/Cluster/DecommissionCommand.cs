@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
@@ -11,6 +12,11 @@ namespace Ambry.Control.Cluster;
 /// </summary>
 internal static class DecommissionCommand
 {
+    private static readonly Argument<string> Name = new("NODE")
+    {
+        Description = "HOST:PORT of a data node, as the map has it. In a disk set also a machine.",
+    };
+
     private static readonly Option<bool> Plan = new("--plan")
     {
         Description = "Only show which replica would go where.",
@@ -33,9 +39,10 @@ internal static class DecommissionCommand
             "Move every replica of a node to others and take it out of the map. In stages: new replicas are added and "
             + "catch up, the old ones stop taking writes, are drained, and go. It waits for each, shows the progress, "
             + "and may be interrupted and run again. A node that is a member of the metadata store is refused until "
-            + "another has taken its place there.")
+            + "another has taken its place there. In a disk set the servers do all that, and a node that does not "
+            + "answer counts as lost.")
         {
-            ClusterOptions.Node, ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, Plan, Gone, Keep,
+            Name, ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, Plan, Gone, Keep,
         };
         command.SetAction((parsed, token) => RunAsync(parsed, io, token));
         return command;
@@ -44,7 +51,7 @@ internal static class DecommissionCommand
     private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         var faults = new Faults();
-        DataNodeId? word = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults);
+        string name = parsed.GetValue(Name)!;
         using IMapSource source = ClusterOptions.Source(parsed, io, faults);
         bool isPlan = parsed.GetValue(Plan);
         if (source.Nodes is null && !isPlan)
@@ -53,12 +60,16 @@ internal static class DecommissionCommand
         }
 
         faults.ThrowIfAny();
-        DataNodeId node = word!.Value;
         ClusterLayout layout = await source.ReadAsync(token);
         if (layout.HardwareLayout.DiskSet is not null)
         {
-            throw new UsageException("a disk leaves a disk set by `ambryctl cluster replace OLD NEW`.");
+            return source.Nodes is null || parsed.GetValue(Keep)
+                ? throw new UsageException("the servers of a disk set plan this: give --admin, and no --keep.")
+                : await RetireAsync(parsed, io, new RetireRequest(name, isPlan), token);
         }
+
+        DataNodeId node = ClusterArguments.Node(name, "NODE", faults) ?? default;
+        faults.ThrowIfAny();
 
         if (isPlan)
         {
@@ -81,6 +92,23 @@ internal static class DecommissionCommand
         return isEmpty && (parsed.GetValue(Keep) || await RemoveAsync(io, source.Nodes!, run, node, token))
             ? 0
             : ControlLine.Failed;
+    }
+
+    private static async Task<int> RetireAsync(
+        ParseResult parsed, ControlStreams io, RetireRequest request, CancellationToken token)
+    {
+        using AdminTarget target = AdminTarget.Of(parsed.GetValue(ClusterOptions.Admin)!, parsed, io);
+        LayoutEdit edit = (await target.CallAsync(LayoutApi.Retire, request, token)).Value;
+        await LayoutVerbs.PrintLostAsync(io, edit);
+        await LayoutVerbs.PrintAsync(io, edit, request.DryRun);
+        if (request.DryRun)
+        {
+            return 0;
+        }
+
+        int code = await new ProgressWatch(io, target).RunAsync(progress => progress.Replacements > 0, token);
+        io.Result.Set("mayBeStopped", code == 0);
+        return code;
     }
 
     /// <summary>Rejects a node that the metadata store needs.</summary>

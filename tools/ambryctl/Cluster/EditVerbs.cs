@@ -184,7 +184,7 @@ internal static class EditVerbs
         var faults = new Faults();
         DataNodeId node = ClusterArguments.Node(parsed.GetValue(ClusterOptions.Node)!, "NODE", faults)!.Value;
         DiskLayout disk = ClusterArguments.Disk(parsed.GetValue(Disk)!, "--disk", faults)!;
-        if (!ClusterNodes.AdminsOf(from).TryGetValue(node, out DataNodeId admin))
+        if (!nodes.AdminsOf(from).TryGetValue(node, out DataNodeId admin))
         {
             return null;
         }

@@ -51,7 +51,7 @@ internal static class GiveUpCommand
         using ClusterNodes nodes = ClusterOptions.Cluster(parsed.GetValue(Admin)!, parsed, io, faults);
         faults.ThrowIfAny();
         ClusterLayout layout = await nodes.ReadAsync(token);
-        Dictionary<DataNodeId, DataNodeId> admins = ClusterNodes.AdminsOf(layout);
+        Dictionary<DataNodeId, DataNodeId> admins = nodes.AdminsOf(layout);
         IReadOnlyDictionary<DataNodeId, NodeAnswer> answers = await nodes.AskAsync(admins.Keys, layout, token);
         bool isDone = true;
         foreach ((DataNodeId node, NodeAnswer answer) in answers.Where(pair => pair.Value.Status is null))
@@ -63,7 +63,7 @@ internal static class GiveUpCommand
         foreach (string blob in blobs)
         {
             DataNodeId[] missing = [.. answers.Where(pair => IsMissing(pair.Value.Status, blob)).Select(p => p.Key)];
-            isDone &= await GiveUpAsync(io, nodes.Client, blob, missing, layout, token);
+            isDone &= await GiveUpAsync(io, nodes, blob, missing, layout, token);
         }
 
         return isDone ? 0 : ControlLine.Failed;
@@ -74,7 +74,7 @@ internal static class GiveUpCommand
 
     private static async Task<bool> GiveUpAsync(
         ControlStreams io,
-        AdminClient client,
+        ClusterNodes nodes,
         string blob,
         DataNodeId[] missing,
         ClusterLayout layout,
@@ -91,7 +91,7 @@ internal static class GiveUpCommand
         {
             var request = new GiveUpRequest(blob, ClusterNodes.NameOf(node, layout));
             AdminAnswer answer =
-                await client.SendAsync(ClusterNodes.AdminsOf(layout)[node], ReplicaApi.GiveUp, request, token);
+                await nodes.Client.SendAsync(nodes.AdminsOf(layout)[node], ReplicaApi.GiveUp, request, token);
             io.Result.Append("replicas", new { Blob = blob, Node = node.ToString(), Ok = answer.IsSuccess });
             isDone &= answer.IsSuccess;
             await (answer.IsSuccess

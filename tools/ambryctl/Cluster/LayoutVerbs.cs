@@ -71,6 +71,23 @@ internal static class LayoutVerbs
             new Command("add", "Use the disks or machines that wait to join a disk set.") { Names }, io, AddAsync),
     ];
 
+    public static async Task PrintLostAsync(ControlStreams io, LayoutEdit edit)
+    {
+        io.Result.Append("lost", edit.Lost);
+        foreach (string node in edit.Lost)
+        {
+            await io.Output.WriteLineAsync($"{node} counts as lost; its replicas are restored from the others.");
+        }
+    }
+
+    public static Task PrintAsync(ControlStreams io, LayoutEdit edit, bool isDryRun)
+    {
+        io.Result.Set("version", edit.Version);
+        io.Result.Set("dryRun", isDryRun);
+        return io.Output.WriteLineAsync(
+            isDryRun ? "dry run: the change is possible" : $"Version {edit.Version} of the map records the change.");
+    }
+
     private static Command Create(
         Command command,
         ControlStreams io,
@@ -135,11 +152,7 @@ internal static class LayoutVerbs
         var request = new ReplaceRequest(
             parsed.GetValue(Old)!, parsed.GetValue(New)!, parsed.GetValue(ClusterOptions.DryRun));
         LayoutEdit edit = (await target.CallAsync(LayoutApi.Replace, request, token)).Value;
-        io.Result.Append("lost", edit.Lost);
-        foreach (string node in edit.Lost)
-        {
-            await io.Output.WriteLineAsync($"{node} counts as lost; its replicas are restored from the others.");
-        }
+        await PrintLostAsync(io, edit);
 
         return await FinishAsync(parsed, io, target, edit, progress => progress.Replacements > 0, token);
     }
@@ -161,10 +174,7 @@ internal static class LayoutVerbs
         CancellationToken token)
     {
         bool isDryRun = parsed.GetValue(ClusterOptions.DryRun);
-        io.Result.Set("version", edit.Version);
-        io.Result.Set("dryRun", isDryRun);
-        await io.Output.WriteLineAsync(
-            isDryRun ? "dry run: the change is possible" : $"Version {edit.Version} of the map records the change.");
+        await PrintAsync(io, edit, isDryRun);
         return isDryRun || parsed.GetValue(NoWait) ? 0 : await new ProgressWatch(io, target).RunAsync(isRunning, token);
     }
 

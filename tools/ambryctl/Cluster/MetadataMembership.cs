@@ -30,7 +30,7 @@ internal static class MetadataHolds
         ClusterNodes nodes, ClusterLayout layout, DataNodeId node, CancellationToken token)
     {
         bool isNowhere = false;
-        IEnumerable<KeyValuePair<DataNodeId, DataNodeId>> admins = ClusterNodes.AdminsOf(layout)
+        IEnumerable<KeyValuePair<DataNodeId, DataNodeId>> admins = nodes.AdminsOf(layout)
             .OrderBy(pair => pair.Key == node ? 0 : 1);
         foreach ((DataNodeId asked, DataNodeId admin) in admins)
         {

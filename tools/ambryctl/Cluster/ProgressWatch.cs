@@ -22,7 +22,7 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
     {
         (int Count, string Noun)[] kinds =
         [
-            (progress.Conversions, "conversion"), (progress.Replacements, "node replacement"), (progress.Moves, "move"),
+            (progress.Conversions, "conversion"), (progress.Replacements, "leaving node"), (progress.Moves, "move"),
             (progress.Refills, "replica refill"),
         ];
         return string.Join(", ", kinds.Where(kind => kind.Count > 0)

@@ -46,7 +46,7 @@ internal static class PushCommand
             .OfType<DataNodeId>()];
         faults.ThrowIfAny();
         ClusterLayout layout = await MapFile.ReadAsync(parsed.GetValue(File)!, token);
-        DataNodeId[] admins = given.Length > 0 ? given : [.. ClusterNodes.AdminsOf(layout).Values];
+        DataNodeId[] admins = given.Length > 0 ? given : [.. ClusterNodes.ListenersOf(layout).Values];
         if (admins.Length == 0)
         {
             throw new UsageException("no node of the map has an adminPort; give --admin HOST:PORT.");

@@ -61,6 +61,11 @@ internal static class RebalanceCommand
 
         faults.ThrowIfAny();
         ClusterLayout layout = await source.ReadAsync(token);
+        if (layout.HardwareLayout.DiskSet is not null)
+        {
+            return await WatchAsync(parsed, io, layout, token);
+        }
+
         if (!isApply)
         {
             await MoveText.PrintAsync(io, layout, MovePlanner.Rebalance(layout, maxMoves));
@@ -68,6 +73,23 @@ internal static class RebalanceCommand
         }
 
         return await ApplyAsync(io, source.Nodes!, maxMoves, atOnce, token) ? 0 : ControlLine.Failed;
+    }
+
+    /// <summary>The capacities in the map of a disk set say nothing about its fill, so only the servers plan.</summary>
+    private static async Task<int> WatchAsync(
+        ParseResult parsed, ControlStreams io, ClusterLayout layout, CancellationToken token)
+    {
+        await io.Output.WriteLineAsync(
+            "A disk set moves replicas by itself, from disks with less than a quarter free to emptier ones.");
+        ReplicaMove[] running = [.. ReplicaMoves.InProgress(layout).Select(move => move with { Reason = "running" })];
+        await MoveText.PrintAsync(io, layout, new MovePlan(running, []));
+        if (!parsed.GetValue(Apply))
+        {
+            return 0;
+        }
+
+        using AdminTarget target = AdminTarget.Of(parsed.GetValue(ClusterOptions.Admin)!, parsed, io);
+        return await new ProgressWatch(io, target).RunAsync(_ => true, token);
     }
 
     /// <summary>

@@ -90,11 +90,10 @@ internal static class RemovePartitionsCommand
         /// </summary>
         public async Task<bool> AreEmptyAsync(ClusterLayout layout, CancellationToken token)
         {
-            Dictionary<DataNodeId, DataNodeId> admins = ClusterNodes.AdminsOf(layout);
             bool areEmpty = true;
             foreach (PartitionEntry partition in PartitionsOf(layout))
             {
-                if (await FaultOfAsync(partition, admins, token) is { } fault)
+                if (await FaultOfAsync(partition, layout, token) is { } fault)
                 {
                     areEmpty = false;
                     await io.Error.WriteLineAsync($"ambryctl: partition {partition.Id}: {fault}");
@@ -108,8 +107,9 @@ internal static class RemovePartitionsCommand
             layout.PartitionLayout.Partitions.Where(p => ids.Contains(new PartitionId(p.Id)));
 
         private async Task<string?> FaultOfAsync(
-            PartitionEntry partition, Dictionary<DataNodeId, DataNodeId> admins, CancellationToken token)
+            PartitionEntry partition, ClusterLayout layout, CancellationToken token)
         {
+            Dictionary<DataNodeId, DataNodeId> admins = nodes.AdminsOf(layout);
             DataNodeId[] places = [.. partition.Replicas.Select(r => new DataNodeId(r.Hostname, r.Port))];
             if (Array.Find(places, node => !admins.ContainsKey(node)) is { Host: not null } silent)
             {
@@ -123,7 +123,10 @@ internal static class RemovePartitionsCommand
                     new PartitionId(partition.Id),
                     [.. places.Select(node => admins[node])],
                     withContent: false,
-                    PartitionComparison.MaxIds);
+                    PartitionComparison.MaxIds)
+                {
+                    Names = [.. places.Select(node => ClusterNodes.NameOf(node, layout))],
+                };
                 await comparison.CompareAsync(io.Time.GetUtcNow(), token);
                 return comparison.LiveBlobs > 0 ? $"holds {Formats.Count(comparison.LiveBlobs, "blob")}" : null;
             }

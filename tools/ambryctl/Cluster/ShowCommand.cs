@@ -55,12 +55,6 @@ internal static class ShowCommand
             await EditText.PrintWarningsAsync(layout, io.Error);
         }
 
-        if (source.Nodes is not null && layout.HardwareLayout.DiskSet is not null && !isStatus)
-        {
-            await io.Output.WriteLineAsync("\n`ambryctl status` shows the state of the disks and replicas.");
-            return 0;
-        }
-
         return source.Nodes is null ? 0 : await PrintLiveAsync(io, source.Nodes, layout, isStatus, token);
     }
 

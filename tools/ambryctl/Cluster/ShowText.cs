@@ -79,6 +79,7 @@ internal static class ShowText
                     node.AdminPort > 0 ? Formats.Number(node.AdminPort) : "-",
                     Word(node.HardwareState)
                         + (node.IsJoining ? ", waits to be added" : "")
+                        + (node.IsRetiring ? ", retiring" : "")
                         + (node.ReplacedBy is { } successor ? $", replaced by {successor}" : ""),
                     Formats.Number(replicas.GetValueOrDefault(ClusterNodes.IdOf(node))));
             }

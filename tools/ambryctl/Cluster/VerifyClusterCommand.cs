@@ -90,7 +90,6 @@ internal static class VerifyClusterCommand
     private sealed class ClusterVerification(ControlStreams io, ClusterNodes nodes, ClusterLayout layout)
     {
         private readonly ClusterView _view = new(layout, new DataCenterId(layout.HardwareLayout.Datacenters[0].Id));
-        private readonly Dictionary<DataNodeId, DataNodeId> _admins = ClusterNodes.AdminsOf(layout);
         private long _liveBlobs;
         private int _different;
         private int _notAsked;
@@ -141,14 +140,15 @@ internal static class VerifyClusterCommand
             // Leaving replicas accept no more writes, and out-of-service ones may be far behind.
             Replica[] serving = [.. replicas.Where(r => ReplicaEligibility.MayVoteNotFound(r.State))];
             DataNodeId[] places = [.. serving.Select(r => r.Node)];
-            DataNodeId[] silent = [.. places.Where(node => !_admins.ContainsKey(node))];
+            Dictionary<DataNodeId, DataNodeId> admins = nodes.AdminsOf(layout);
+            DataNodeId[] silent = [.. places.Where(node => !admins.ContainsKey(node))];
             if (silent.Length > 0)
             {
                 throw new IOException($"partition {id}: {silent[0]} has no adminPort in the map");
             }
 
             var comparison = new PartitionComparison(
-                nodes.Client, id, [.. places.Select(node => _admins[node])], WithContent, PartitionComparison.MaxIds)
+                nodes.Client, id, [.. places.Select(node => admins[node])], WithContent, PartitionComparison.MaxIds)
             {
                 Names = [.. places.Select(node => ClusterNodes.NameOf(node, layout))],
                 Fragments = partition.Coding is null ? null : [.. serving.Select(r => r.Fragment)],
