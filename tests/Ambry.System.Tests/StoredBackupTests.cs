@@ -109,6 +109,7 @@ public sealed class StoredBackupTests : IAsyncLifetime
         LoseMetadata();
         await using var blobs = new OfflineBlobs(DevDefaults.For(_ambry.DataFolder));
         await blobs.LockAsync();
+        FileDisk disk = blobs.Local.Folder!;
         await blobs.OpenAsync(default);
         List<string> warnings = [];
         var restore = new StoredBackupRestore(blobs, line =>

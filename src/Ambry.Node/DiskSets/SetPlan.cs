@@ -43,7 +43,7 @@ internal sealed record SetPlan(
             roster = roster.With(roster.Find(plan.Node!.Value)! with { Place = plan.Facts.Place });
         }
 
-        roster = Add(Replace(roster, layout, plans), plans, isAlone: files.Find(SharedFiles.ClusterSecret) is null);
+        roster = Add(Replace(roster, layout, plans), plans);
         var made = new SetPlan(roster with { Sequence = roster.Sequence + 1 }, layout, files, plans);
         made.Check(accepted);
         return made;
@@ -170,7 +170,7 @@ internal sealed record SetPlan(
     }
 
     /// <summary>Makes new nodes of the folders beyond the roster.</summary>
-    private static SetRoster Add(SetRoster roster, List<FolderPlan> plans, bool isAlone)
+    private static SetRoster Add(SetRoster roster, List<FolderPlan> plans)
     {
         int count = plans.Count(plan => plan.Fault != SetRules.Retired);
         if (count <= roster.Disks.Count)
@@ -199,8 +199,7 @@ internal sealed record SetPlan(
             plans[plans.IndexOf(plan)] = new FolderPlan(plan.Facts, FolderStep.Fill, node);
         }
 
-        int wanted = isAlone ? SetRules.MembersFor(roster.Disks.Count) - roster.Members.Count : 0;
-        return roster with { Joining = [.. roster.Nodes.Except(roster.Members).Take(wanted)] };
+        return roster;
     }
 
     private void Check(AcceptedLoss accepted)

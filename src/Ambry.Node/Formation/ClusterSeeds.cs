@@ -30,7 +30,7 @@ internal static class ClusterSeeds
             DiskSetLayout.Create([.. disks.SelectMany(own => own)], parity, $"ambry-{id.ToString()[..8]}");
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the cluster cannot be created: {string.Join("; ", made.Faults)}.");
-        string[] members = [.. disks.Take(SetRules.MembersFor(disks.Length)).Select(own => own[0].Node.ToString())];
+        string[] members = [.. MemberPlanner.First(layout).Select(member => member.ToString())];
         return new ClusterSeed(id, layout.ToJson(), members, shards, NewSecretText())
         {
             KeyRing = makesRing

@@ -280,7 +280,11 @@ internal sealed class LocalNode : IMetadataService
         MetadataNodeSetup setup = _local.Metadata.ToMember(_local.Layer(_folder), Id, Fence.Metadata);
         if (Set is { Roster: var roster })
         {
-            int sharers = Math.Max(1, roster.Members.Union(roster.Joining).Intersect(roster.Nodes).Count());
+            // A grown or restored store gets its further members later.
+            int planned = Set.Layout.HardwareLayout.DiskSet is null
+                ? DiskSetLayout.DisksMin
+                : MemberPlanner.First(Set.Layout).Intersect(roster.Nodes).Count();
+            int sharers = Math.Max(Math.Max(1, planned), roster.Members.Intersect(roster.Nodes).Count());
             MetadataOptions options = setup.Options;
             setup = setup with
             {

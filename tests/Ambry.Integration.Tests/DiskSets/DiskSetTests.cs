@@ -74,11 +74,12 @@ public sealed class DiskSetTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_set_that_lost_two_of_its_three_metadata_replicas_is_restored_from_its_own_backup()
+    public async Task A_set_that_lost_two_of_its_three_metadata_replicas_is_recovered_from_the_third()
     {
         await StartAsync(1, 2, 3, 4);
         await PutAsync();
         await _server!.Node.Maintenance!.Backups!.TakeAsync(default);
+        await PutAsync();
         await UntilWholeAsync(disks: 4);
         await StopAsync();
         foreach (string folder in (string[])[Folder(1), Folder(2)])
@@ -88,8 +89,6 @@ public sealed class DiskSetTests : IAsyncLifetime
         }
 
         (await Create(1, 2, 3, 4).RefuseAsync()).ShouldContain("2 of the 3 disks with the metadata store are lost");
-        (await RestoreAsync()).ShouldBe(1);
-        Directory.Move($"{Folder(3)}/mapping", Folder(9));
         (await RestoreAsync()).ShouldBe(0);
 
         await StartAsync(1, 2, 3, 4);
@@ -123,7 +122,7 @@ public sealed class DiskSetTests : IAsyncLifetime
 
     private Task UntilWholeAsync(int disks) => UntilAsync(
         () => Set.Nodes.Count == disks
-            && Set.Roster is { Members.Count: 3, Joining: [] }
+            && Set.Roster.Members.Count == 3
             && Set.Roster.Members.All(member => Set.Find(member) is { Fence.Metadata.IsRejoining: false })
             && Set.Nodes.SelectMany(node => node.Storage!.Replicas).All(replica => replica.IsInSync)
             && Set.Nodes.SelectMany(node => node.Storage!.Replication!.Lags).All(lag => lag.LagBytes == 0),

@@ -27,7 +27,7 @@ public sealed class SetFolderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_missing_key_ring_is_copied_and_a_different_one_is_refused()
+    public async Task A_missing_key_ring_is_copied_and_an_edit_of_one_copy_is_neither_used_nor_overwritten()
     {
         await StartAsync(1, 2, 3);
         await File.WriteAllTextAsync(PathOf(2, "keys"), KeyRing.NewKey());
@@ -35,7 +35,16 @@ public sealed class SetFolderTests : IDisposable
         await StartAsync(1, 2, 3);
         (await File.ReadAllTextAsync(PathOf(3, "keys"))).ShouldBe(await File.ReadAllTextAsync(PathOf(2, "keys")));
 
-        await File.WriteAllTextAsync(PathOf(3, "keys"), KeyRing.NewKey());
+        string edit = KeyRing.NewKey();
+        await File.WriteAllTextAsync(PathOf(3, "keys"), edit);
+        RunningSet set = await StartAsync(1, 2, 3);
+
+        set.Warnings.ShouldContain(line => line.Contains("the copies of the key ring ('keys') differ"));
+        set.FindText("keys").ShouldBe(await File.ReadAllTextAsync(PathOf(2, "keys")));
+        (await File.ReadAllTextAsync(PathOf(3, "keys"))).ShouldBe(edit);
+
+        await File.WriteAllTextAsync(PathOf(1, "keys"), edit);
+        await File.WriteAllTextAsync(PathOf(2, "keys"), KeyRing.NewKey());
         (await RefuseAsync(1, 2, 3)).ShouldContain("the copies of the key ring ('keys') differ");
     }
 
@@ -81,7 +90,7 @@ public sealed class SetFolderTests : IDisposable
 
         set.Slots.ShouldAllBe(slot => slot.Entry != null);
         set.Roster.Members.ShouldBe([DevLayout.Node]);
-        set.Roster.Joining.Count.ShouldBe(2);
+        set.Roster.Disks.Count(disk => disk.IsAdded).ShouldBe(2);
     }
 
     [Fact]
@@ -153,6 +162,26 @@ public sealed class SetFolderTests : IDisposable
         }
 
         (await RefuseAsync(4, 5, 3)).ShouldContain("is the former disk of node");
+    }
+
+    [Fact]
+    public async Task A_start_finishes_a_restore_that_ended_at_its_commit_and_a_late_disk_follows()
+    {
+        RunningSet before = await StartAsync(1, 2, 3);
+        Array.ForEach([1, 2, 3], disk => Directory.CreateDirectory(PathOf(disk, "mapping/old")));
+        Directory.CreateDirectory(PathOf(3, "built/new"));
+        using (var folder = new SetFolder(PathOf(3), TimeProvider.System))
+        {
+            DiskLabel label = (await folder.SurveyAsync(readsMap: false)).Label!;
+            await SetEpochs.CommitAsync(folder, label, before.Seed with { Epoch = 7, Members = [label.Node] }, "built");
+        }
+
+        await StartAsync(9, 2, 3);
+        await StartAsync(1, 2, 3);
+
+        Directory.GetDirectories(_root, "old", SearchOption.AllDirectories).Order()
+            .ShouldBe(Enumerable.Range(1, 3).Select(disk => PathOf(disk, "mapping.former-1/old")));
+        Directory.Exists(PathOf(3, "mapping/new")).ShouldBeTrue();
     }
 
     private string PathOf(int disk, string name = "") => Path.Combine($"{_root}/d{disk}", name);

@@ -54,4 +54,26 @@ public sealed class FaultToleranceTests
         FaultTolerance.Of(layout, condition, []).Text
             .ShouldBe("Unprotected: partition 1 depends on a single disk, so no disk may fail.");
     }
+
+    [Theory]
+    [InlineData(10, 2)]
+    [InlineData(9, 1)]
+    public void A_replica_counts_once_it_has_what_its_peers_had_at_the_first_report(long pulled, int disks)
+    {
+        ClusterLayout layout = Replicated(2, 1, 1, 1);
+
+        ClusterCondition proven = SyncProof.Apply(layout, At(10, _ => 5), At(20, node => node == "m0:1" ? pulled : 15));
+
+        FaultTolerance tolerance = FaultTolerance.Of(layout, proven, []);
+        (tolerance.Disks, tolerance.InSync).ShouldBe((disks, disks == 2));
+
+        ClusterCondition At(long last, Func<string, long> pulledBy) => new(Reports(layout).Select(node => node with
+        {
+            Replicas = [.. node.Replicas.Select(replica => replica with
+            {
+                LastLsn = last,
+                Pulled = Reports(layout).ToDictionary(peer => peer.Node, _ => pulledBy(node.Node)),
+            })],
+        }));
+    }
 }

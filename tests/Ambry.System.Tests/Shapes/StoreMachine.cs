@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Faults.Disks;
+using Ambry.Host;
+using Ambry.Host.Serving;
+using Ambry.Integration.Tests.Losses;
+using Ambry.Integration.Tests.Support;
+using Ambry.Metadata.Quotas;
+using Ambry.Node.Cluster;
+using Ambry.Node.Formation;
+using Ambry.Testing.Network;
+using Shouldly;
+
+namespace Ambry.SystemTests.Shapes;
+
+/// <summary>One server of a <see cref="ShapedStore"/>: in this process, or a published program.</summary>
+internal sealed class StoreMachine(string root, int disks)
+{
+    public const string Token = "the-token-of-the-tests";
+
+    public static readonly IReadOnlyDictionary<string, string> Variables = new Dictionary<string, string>
+    {
+        ["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey,
+        ["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey,
+        ["AMBRY_ADMIN_TOKEN"] = Token,
+    };
+
+    private readonly ConcurrentDictionary<string, DiskSwitch> _switches = [];
+    private CancellationTokenSource? _stop;
+    private Task _serving = Task.CompletedTask;
+
+    public string Root => root;
+
+    public string Host { get; set; } = "127.0.0.1";
+
+    public int Port { get; set; } = FreePorts.Next([.. Enumerable.Range(NodePorts.Distance, 4)]);
+
+    public string Url => $"http://{Host}:{Port}";
+
+    public string Admin { get; } = $"127.0.0.1:{FreePorts.Next()}";
+
+    public List<string> Folders { get; } = [.. Enumerable.Range(1, disks).Select(number => $"{root}/d{number}")];
+
+    public bool IsRunning => _stop is not null;
+
+    /// <summary>Whether the server sees that its folders are on one device.</summary>
+    public bool SeesDevices { get; set; }
+
+    public DiskSwitch SwitchOf(string folder) => _switches.GetOrAdd(folder, _ => new DiskSwitch());
+
+    /// <param name="programs">Null to serve in this process.</param>
+    public void Start(string[] words, string? programs)
+    {
+        CancellationToken stop = (_stop = new CancellationTokenSource()).Token;
+        _serving = Task.Run(() => programs is null ? ServeAsync(words, stop) : RunAsync(programs, words, stop));
+    }
+
+    /// <exception cref="StartupException">The server has refused to start.</exception>
+    public Task ThrowIfEndedAsync() => _serving.IsCompleted ? _serving.WaitAsync(Poll.Limit) : Task.CompletedTask;
+
+    public async Task StopAsync()
+    {
+        using CancellationTokenSource? stop = Interlocked.Exchange(ref _stop, null);
+        if (stop is not null)
+        {
+            await stop.CancelAsync();
+            await Task.WhenAny(_serving).WaitAsync(Poll.Limit);
+            _serving = Task.CompletedTask;
+        }
+    }
+
+    private static async Task RunAsync(string programs, string[] words, CancellationToken stop)
+    {
+        var (start, log) = (new ProcessStartInfo($"{programs}/ambry", words), new OutputLog());
+        Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
+        using Process process = ChildProcess.Launch(start, log);
+        await process.WaitForExitAsync(stop);
+        throw new StartupException(log.ToString());
+    }
+
+    private async Task ServeAsync(string[] words, CancellationToken stop)
+    {
+        var (parsed, error) = CommandLine.Parse(words);
+        error.ShouldBeNull();
+        ServerMode mode = ServerCommand.IsCluster(parsed.CommandResult) ? ServerMode.Cluster : ServerMode.Minio;
+        ServerOptions read =
+            ServerOptionsReader.Read(await ServerStart.ReadAsync(mode, parsed, Variables, stop)).Require();
+        ServerOptions options = read with
+        {
+            MetadataStore = read.MetadataStore with { ElectionTimeout = TestNode.ElectionTimeout },
+            DiskSet = read.DiskSet is { } set && !SeesDevices
+                ? set with { FindDevice = folder => new FolderDevice(folder, [folder]) }
+                : read.DiskSet,
+        };
+        var server = new ServerProcess(options)
+        {
+            Layer = disk => disk.Name.EndsWith(DevLayout.MountPath, StringComparison.Ordinal)
+                ? new FaultyDisk(disk, SwitchOf(Path.GetDirectoryName(disk.Name)!))
+                : disk,
+        };
+        await server.ServeAsync(stop);
+    }
+}
