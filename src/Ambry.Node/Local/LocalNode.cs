@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Log;
