@@ -89,14 +89,8 @@ internal static class ClusterConditions
         replica.UsedBytes)
     {
         CatchingUp = ProcessRules.StateOf(replica) == ProcessRules.CatchingUp,
-        Lags = lags.Any(lag => lag.LagBytes > 0 && lag.LastError switch
-        {
-            PeerError.None => engine!.AwaitedBy(lag.Partition).Contains(lag.Peer),
-
-            // The peer is missing then, not this replica.
-            PeerError.Unreachable or PeerError.ReplicaUnavailable or PeerError.PartitionUnknown => false,
-            _ => true,
-        }),
+        Lags = lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
+            && (lag.LastError != PeerError.None || engine!.AwaitedBy(lag.Partition).Contains(lag.Peer))),
         LastLsn = ProcessRules.StateOf(replica) == ProcessRules.Down ? 0 : replica.LastLsn,
         Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => lag.Peer.ToString(), lag => lag.Pulled.Lsn),
         ComparedShare = replica.Check is { } check

@@ -17,7 +17,10 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
 
     /// <summary>The positions that the storage node must reach.</summary>
     public ReplicaPositions Positions { get; } = new((fence?.Replicas ?? []).Where(
-        entry => !entry.Value.IsOnlyCopy || !options.AcceptedLoss.HasFlag(AcceptedLoss.Content)));
+        entry => !entry.Value.IsOnlyCopy || !options.AcceptedLoss.HasFlag(AcceptedLoss.Content)))
+    {
+        RefusesLoss = !options.AcceptedLoss.HasFlag(AcceptedLoss.Content),
+    };
 
     /// <summary>Runs before the disks open, because opening creates what is missing.</summary>
     /// <exception cref="StartupException">The map lacks a partition, or the only disk has no replica.</exception>

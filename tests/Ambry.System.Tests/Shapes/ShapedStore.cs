@@ -80,6 +80,11 @@ internal sealed class ShapedStore : IAsyncDisposable
             using AmazonS3Client s3 = Connect(machine);
             await UntilAsync(() => TryAsync(() => s3.ListBucketsAsync()), $"{machine.Url} does not serve");
         }
+
+        if (_shape == Shape.OwnMap && _objects.Count == 0)
+        {
+            await UntilAsync(async () => (await ControlAsync("credential", "seal")).Exit == 0, "nothing is sealed");
+        }
     }
 
     public Task StopAsync() => Task.WhenAll(Machines.Select(machine => machine.StopAsync()));
