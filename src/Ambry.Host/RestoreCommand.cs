@@ -13,14 +13,12 @@ using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
-using Ambry.Node.MetadataStore;
 using Ambry.Node.Restore;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Host;
 
 /// <summary>
-/// `ambry restore`: restores a data folder's metadata store from a file or from a backup on the data disks, while no
+/// `ambry restore`: restores a data folder's metadata store from surviving replicas or from a backup, while no
 /// process uses the folder. Blobs are not changed.
 /// </summary>
 internal static class RestoreCommand
@@ -30,7 +28,7 @@ internal static class RestoreCommand
     private static readonly Option<string[]> Data = new("--data")
     {
         Description = "The data folder of the process that is to have the metadata store; it must not have one. "
-            + "For a disk set, all its folders: as a range like /data{1...4}, or by repeating the option.",
+            + "For a disk set, all its folders, unchanged: as a range like /data{1...4}, or by repeating the option.",
         HelpName = "DIR",
     };
 
@@ -43,7 +41,7 @@ internal static class RestoreCommand
 
     private static readonly Option<string> BackupFile = new("--file")
     {
-        Description = "A file from 'ambryctl mapping backup'. Without it, the newest backup on the data disks.",
+        Description = "A file from 'ambryctl mapping backup'. Without it, the newest state on the data disks.",
         HelpName = "FILE",
     };
 
@@ -51,6 +49,18 @@ internal static class RestoreCommand
     {
         Description = "Restore this backup of the data disks, not the newest.",
         HelpName = "ID",
+    };
+
+    private static readonly Option<string[]> Replica = new("--replica")
+    {
+        Description = "The folder 'mapping' of a surviving metadata replica, moved aside; repeat it for each one. "
+            + "A disk set and a cluster from URLs find their replicas themselves.",
+        HelpName = "DIR",
+    };
+
+    private static readonly Option<bool> BackupOnly = new("--backup-only")
+    {
+        Description = "Restore exactly the backup: use no surviving replica, and add no later object from the disks.",
     };
 
     private static readonly Option<bool> List = new("--list")
@@ -73,9 +83,9 @@ internal static class RestoreCommand
     public static Command Create()
     {
         var command = new Command(
-            "restore", "Put a backup of the metadata store into a data folder that has none, while nothing runs on it.")
+            "restore", "Restore the metadata store of a stopped process from surviving replicas or from a backup.")
         {
-            Data, Config, BackupFile, Backup, List, Keys, WithoutKeys,
+            Data, Config, BackupFile, Backup, Replica, BackupOnly, List, Keys, WithoutKeys,
         };
         command.Validators.Add(RequireOneForm);
         command.SetAction(RunAsync);
@@ -106,11 +116,13 @@ internal static class RestoreCommand
     {
         // Check the arguments first: a wrong name must not leave a new folder behind.
         using Stream? file = parsed.GetValue(BackupFile) is { } path ? File.OpenRead(Path.GetFullPath(path)) : null;
+        string[] replicas = [.. (parsed.GetValue(Replica) ?? []).Select(RequireFolder)];
         string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
             folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
         ServerOptions options = await ReadOptionsAsync(parsed, folders, token);
         string data = options.DataFolder;
-        if (file is null && options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data))
+        bool isEmpty = options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data);
+        if (file is null && isEmpty)
         {
             throw new IOException(
                 $"{data} holds no store, and so no backups. Name the data folder, or a backup with {BackupFile.Name}.");
@@ -123,70 +135,45 @@ internal static class RestoreCommand
             throw new IOException($"{data} is one disk of a set: name all its folders.");
         }
 
-        RunningSet? set = blobs.Local.Set;
-        data = set is null ? data : SetRestore.TargetOf(set.Plan).Facts.Folder;
-        using var disk = new FileDisk(data);
-        RestoreSummary done;
-        if (file is not null)
-        {
-            done = await ToFolderAsync(file);
-        }
-        else
+        if (parsed.GetValue(List))
         {
             await blobs.OpenAsync(token);
-            var stored = new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"));
-            if (parsed.GetValue(List))
-            {
-                return await stored.ListAsync(token);
-            }
-
-            done = await stored.RunAsync(parsed.GetValue(Backup), ToFolderAsync, token);
+            return await new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"))
+                .ListAsync(token);
         }
 
-        return FormattableString.Invariant(
-            $"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
-            + "Let no clients in before 'ambryctl mapping verify' has ended.";
-
-        async Task<RestoreSummary> ToFolderAsync(Stream source)
-        {
-            if (set is not null)
-            {
-                await SetRestore.BeginAsync(set);
-            }
-
-            return await RestoreAsync(parsed, options, disk, source, token);
-        }
-    }
-
-    private static async Task<RestoreSummary> RestoreAsync(
-        ParseResult parsed, ServerOptions options, FileDisk disk, Stream source, CancellationToken token)
-    {
+        data = blobs.Local.Set is { } set ? SetRestore.TargetOf(set.Plan).Facts.Folder : data;
+        using var disk = new FileDisk(data);
         string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
-        Func<string, string?> environment = keys is null
-            ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
-            : _ => null;
-        KeyRing? ring = await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
-        var access = new RestoredAccess();
-        RestoreSummary done = await MetadataRestore.ToFolderAsync(
-            disk,
-            ProcessMetadata.Folder,
-            source,
-            new MetadataRestoreOptions
-            {
-                LogSegmentBytes = MetadataSettings.SegmentBytesDefault,
-                CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
-                OnSetting = access.Count,
-            },
-            TimeProvider.System,
-            NullLoggerFactory.Instance,
-            token);
+        KeyRing? ring = await ReadRingAsync(options, disk, keys, token);
+        var sources = new RestoreSources(file, parsed.GetValue(Backup), replicas, parsed.GetValue(BackupOnly));
+        RestoreSummary done = await new StoreRestore(blobs, disk, sources, ProcessLife.PrintErrorAsync)
+        {
+            BlobFault = isEmpty ? $"{data} holds no content." : null,
+            CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
+        }.RunAsync(token);
         if (keys is not null && !disk.FileExists(KeyRingFile.FileName))
         {
             await disk.WriteSecretAsync(KeyRingFile.FileName, await File.ReadAllBytesAsync(keys, token), token);
         }
 
-        await ProcessLife.PrintErrorAsync(access.WarningFor(done.CreatedAt));
-        return done;
+        IEnumerable<string> lines = blobs.Local.Set is null ? [] : await SetRestore.CommitAsync(blobs.Local, token);
+        return string.Join('\n', lines.Append(
+            FormattableString.Invariant($"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}")
+            + ". Let no clients in before 'ambryctl mapping verify' has ended."));
+    }
+
+    private static string RequireFolder(string path) => Directory.Exists(path)
+        ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
+        : throw new IOException($"the replica {path} is not a folder. Nothing was restored.");
+
+    private static async Task<KeyRing?> ReadRingAsync(
+        ServerOptions options, FileDisk disk, string? keys, CancellationToken token)
+    {
+        Func<string, string?> environment = keys is null
+            ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
+            : _ => null;
+        return await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
     }
 
     private static async Task<ServerOptions> ReadOptionsAsync(
@@ -221,10 +208,16 @@ internal static class RestoreCommand
         {
             result.AddError($"Name either the folder with {Data.Name}, or its configuration with {Config.Name}.");
         }
-        else if (new Option[] { BackupFile, Backup, List }.Count(o => result.GetResult(o) is { Implicit: false }) > 1)
+        else if (CountGiven(BackupFile, Backup, Replica, List) > 1)
         {
-            result.AddError($"{BackupFile.Name}, {Backup.Name} and {List.Name} exclude each other.");
+            result.AddError($"{BackupFile.Name}, {Backup.Name}, {Replica.Name} and {List.Name} exclude each other.");
         }
+        else if (CountGiven(Replica, BackupOnly) > 1)
+        {
+            result.AddError($"{Replica.Name} and {BackupOnly.Name} exclude each other.");
+        }
+
+        int CountGiven(params Option[] all) => all.Count(option => result.GetResult(option) is { Implicit: false });
     }
 
     /// <summary>An access key that cannot be unsealed would later be rejected with no visible cause.</summary>

@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Recovery;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
@@ -170,6 +171,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _stop.Dispose();
         Metadata.Log.Closed(_logger, _setup.Folder);
     }
+
+    internal ValueTask<ReplicaLog> ReadLogAsync(LogRequest request, CancellationToken token) =>
+        ReplicaLog.ReadAsync(_parts, request, Leads(request.Shard), token);
 
     /// <summary>Runs one supervision round: truncates the log, restarts stopped groups and balances leaders.</summary>
     internal async ValueTask SuperviseOnceAsync(CancellationToken token)

@@ -47,7 +47,9 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
 
         _lock = disk.TryLock($"{folder}/lock")
             ?? throw new IOException($"The metadata store in {folder} is in use by another process.");
-        int shardCount = await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
+        int shardCount = options.IsRestoring
+            ? options.ShardCount
+            : await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
         var logOptions = new AppendLogOptions { SegmentBytes = options.LogSegmentBytes, Mode = options.Durability };
         _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);
         options.OnLogOpened?.Invoke(_log);

@@ -21,6 +21,12 @@ public sealed record MetadataRestoreOptions
 
     /// <summary>Called for each setting that <see cref="CheckSetting"/> has not refused.</summary>
     public Action<Setting>? OnSetting { get; init; }
+
+    /// <summary>The options of the store that <see cref="Amend"/> receives.</summary>
+    public MetadataOptions Store { get; init; } = new();
+
+    /// <summary>May change the restored store before its folder becomes usable. An exception aborts.</summary>
+    public Func<ShardedMetadataStore, RestorePoint, Task>? Amend { get; init; }
 }
 
 /// <summary>The result of a restore.</summary>
@@ -49,10 +55,21 @@ public static class MetadataRestore
     /// <exception cref="MetadataRestoreException">The folder is in use, or the backup is damaged, is truncated or has
     /// another shard count.</exception>
     /// <exception cref="IOException">The disk or the stream failed.</exception>
-    public static async ValueTask<RestoreSummary> ToFolderAsync(
+    public static ValueTask<RestoreSummary> ToFolderAsync(
         IDisk disk,
         string folder,
         Stream source,
+        MetadataRestoreOptions options,
+        TimeProvider time,
+        ILoggerFactory logs,
+        CancellationToken token) =>
+        RunAsync(disk, folder, run => run.ReadAsync(source, token), options, time, logs, token);
+
+    /// <param name="read">Reads the source into the run.</param>
+    internal static async ValueTask<RestoreSummary> RunAsync(
+        IDisk disk,
+        string folder,
+        Func<RestoreRun, ValueTask<RestoreSummary>> read,
         MetadataRestoreOptions options,
         TimeProvider time,
         ILoggerFactory logs,
@@ -65,8 +82,22 @@ public static class MetadataRestore
         try
         {
             var run = new RestoreRun(disk, folder, options, time, logger);
-            var summary = await run.ReadAsync(source, token).ConfigureAwait(false);
-            await target.EndAsync(summary, options, time, logger, token).ConfigureAwait(false);
+            var summary = await read(run).ConfigureAwait(false);
+            await target.CompleteAsync(summary, options, time, logger, token).ConfigureAwait(false);
+            if (options.Amend is { } amend)
+            {
+                var opening = options.Store with
+                {
+                    ShardCount = summary.Shards,
+                    LogSegmentBytes = options.LogSegmentBytes,
+                    IsRestoring = true,
+                };
+                await using var store = await LocalMetadataStore.OpenAsync(disk, folder, opening, time, logs, token)
+                    .ConfigureAwait(false);
+                await amend(store, run.Point).ConfigureAwait(false);
+            }
+
+            await target.EndAsync(token).ConfigureAwait(false);
             isDone = true;
             SnapshotLog.Restored(logger, summary.Shards, summary.Items, folder);
             return summary;

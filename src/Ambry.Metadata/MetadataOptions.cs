@@ -65,6 +65,9 @@ public sealed record MetadataOptions
     /// </summary>
     public Action<AppendLog>? OnLogOpened { get; init; }
 
+    /// <summary>Set by a restore, which alone may open the folder that it has not finished.</summary>
+    internal bool IsRestoring { get; init; }
+
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     internal void Validate()
     {

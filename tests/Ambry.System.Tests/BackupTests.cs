@@ -29,7 +29,7 @@ public sealed class BackupTests : IDisposable
         exit.ShouldBe(0, said);
         await stop.CancelAsync();
         int beside = await writer;
-        await PutAsync(client, "too-late", 1);
+        await PutAsync(client, "later", 1);
 
         (exit, said) = await RestoreAsync(ambry.DataFolder, BackupFile);
         exit.ShouldBe(1);
@@ -44,7 +44,7 @@ public sealed class BackupTests : IDisposable
 
         await ambry.StartAsync();
         await ShouldHaveAsync(client, beside);
-        (await client.SendAsync("GET", "/kept/too-late")).Status.ShouldBe(404);
+        (await client.SendAsync("GET", "/kept/later")).Body.ShouldBe(Content(1));
         await PutAsync(client, "before-1", 77);
         (await client.SendAsync("GET", "/kept/before-1")).Body.ShouldBe(Content(77));
         (await ambry.TerminateAsync()).ShouldBe(0);
@@ -72,6 +72,7 @@ public sealed class BackupTests : IDisposable
         (exit, said) = await Programs.AmbryAsync("restore", "--data", data, "--file", BackupFile, "--keys", keys);
         exit.ShouldBe(0, said);
         said.ShouldContain("warning: every revocation since");
+        said.ShouldContain("warning: later objects were not searched");
         said.ShouldContain("1 access key(s) and 0 named KMS key(s) are enabled");
         (await File.ReadAllTextAsync(Path.Combine(data, "keys"))).ShouldBe(await File.ReadAllTextAsync(keys));
     }
@@ -98,12 +99,7 @@ public sealed class BackupTests : IDisposable
 
         for (int i = 0; i < beside; i++)
         {
-            var got = await client.SendAsync("GET", $"/kept/beside-{i}");
-            got.Status.ShouldBeOneOf(200, 404);
-            if (got.Status == 200)
-            {
-                got.Body.ShouldBe(Content(i));
-            }
+            (await client.SendAsync("GET", $"/kept/beside-{i}")).Body.ShouldBe(Content(i));
         }
     }
 

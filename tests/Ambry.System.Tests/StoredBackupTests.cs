@@ -143,6 +143,8 @@ public sealed class StoredBackupTests : IAsyncLifetime
     [Theory]
     [InlineData(1, "holds no store", "restore", "--data", "DIR")]
     [InlineData(2, "Name either", "restore")]
+    [InlineData(1, "is not a folder", "restore", "--data", "DIR", "--replica", "DIR")]
+    [InlineData(2, "exclude each other", "restore", "--data", "DIR", "--replica", "x", "--backup-only")]
     [InlineData(2, "exclude each other", "restore", "--data", "DIR", "--file", "x", "--list")]
     [InlineData(2, "from 1 to 1000", "dev", "--data", "DIR", "--metadata-backups-kept", "0")]
     [InlineData(2, "must be a duration", "server", "DIR", "--garbage-scan-interval", "7")]

@@ -20,6 +20,7 @@ internal enum MetadataRequestKind : byte
     /// <summary>Like Watch, but a follower may relay it to the leader.</summary>
     WatchThrough = 11,
     Level = 12,
+    Log = 13,
 }
 
 /// <summary>A request to a metadata replica. Immutable.</summary>
@@ -31,6 +32,10 @@ internal sealed record StatusRequest() : MetadataRequest(MetadataRequestKind.Sta
 
 /// <summary>Asks for the <see cref="Commands.CommandLevel"/> that a member knows.</summary>
 internal sealed record LevelRequest() : MetadataRequest(MetadataRequestKind.Level);
+
+/// <summary>Reads a member's own Raft log, committed or not. It needs no leader.</summary>
+/// <param name="From">The first entry to return; 0 for none.</param>
+internal sealed record LogRequest(int Shard, long From) : MetadataRequest(MetadataRequestKind.Log);
 
 /// <param name="MayForward">A follower may relay the request to the leader instead of returning a hint.</param>
 /// <param name="Command">Encoded; a view of the request's bytes when it was decoded.</param>

@@ -34,6 +34,10 @@ internal static class MetadataRequestCodec
                 writer.Bool(read.MayForward);
                 ShardQueryCodec.Write(writer, read.Query);
                 break;
+            case LogRequest log:
+                writer.Count(log.Shard, MaxShard);
+                writer.Number(log.From);
+                break;
             case WatchRequest watch:
                 writer.Number(watch.Since);
                 writer.Count(watch.WaitMilliseconds, MaxWaitMilliseconds);
@@ -74,6 +78,7 @@ internal static class MetadataRequestCodec
             MetadataRequestKind.Ping => new PingRequest(),
             MetadataRequestKind.Status => new StatusRequest(),
             MetadataRequestKind.Level => new LevelRequest(),
+            MetadataRequestKind.Log => new LogRequest(reader.Count(MaxShard), reader.NumberUpTo(long.MaxValue)),
             MetadataRequestKind.Submit => new SubmitRequest(
                 reader.Count(MaxShard), reader.Bool(), View.Read(ref reader, source, RecordLimits.CommandBytes)),
             MetadataRequestKind.Read => ReadRead(ref reader),

@@ -29,6 +29,7 @@ internal static class MetadataRights
             [MetadataRequestKind.GiveLeadership] = Metadata,
             [MetadataRequestKind.Snapshot] = Metadata,
             [MetadataRequestKind.Promote] = Metadata,
+            [MetadataRequestKind.Log] = Metadata,
         }.ToFrozenDictionary();
 
     /// <summary>Whether the roles permit the request. The handler rejects requests that do not decode.</summary>

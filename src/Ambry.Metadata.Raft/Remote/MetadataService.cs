@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Recovery;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
@@ -21,6 +22,9 @@ internal sealed record MetadataServiceSetup(
 {
     /// <summary>Handles snapshot requests; null if this member serves none.</summary>
     public Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>? ServeSnapshot { get; init; }
+
+    /// <summary>Reads the log of one of the shards; null if this member has no Raft logs.</summary>
+    public Func<LogRequest, CancellationToken, ValueTask<ReplicaLog>>? ReadLog { get; init; }
 }
 
 /// <summary>
@@ -54,6 +58,7 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
         setup.Time,
         setup.Logs.CreateLogger<MetadataService>())
         {
+            ReadLog = node.ReadLogAsync,
             ServeSnapshot = snapshots is null
             ? null
             : async (request, token) => await snapshots.Source.AnswerAsync(request, token).ConfigureAwait(false),
@@ -114,6 +119,9 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
             GiveLeadershipRequest give => await GiveAsync(give, token).ConfigureAwait(false),
             PromotionRequest promote => await PromoteAsync(promote, token).ConfigureAwait(false),
             SnapshotRequest snapshot => await SnapshotAsync(snapshot, token).ConfigureAwait(false),
+            LogRequest log => log.Shard < setup.Shards.Count && setup.ReadLog is { } readLog
+                ? MetadataReply.Done((await readLog(log, token).ConfigureAwait(false)).Write())
+                : MetadataReply.Of(ReplyStatus.BadRequest),
             _ => throw new UnreachableException(),
         };
 

@@ -50,7 +50,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
     /// Called when the shards are complete. Starts the log after all their indexes, like a truncated single-process
     /// log, so versions keep increasing.
     /// </summary>
-    public async ValueTask EndAsync(
+    public async ValueTask CompleteAsync(
         RestoreSummary summary,
         MetadataRestoreOptions options,
         TimeProvider time,
@@ -67,6 +67,11 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
         await log.DisposeAsync().ConfigureAwait(false);
         await new RestoreMark(options.CheckSetting is not null).WriteAsync(disk, folder, token).ConfigureAwait(false);
         await MetadataManifest.CreateAsync(disk, folder, summary.Shards, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the folder usable.</summary>
+    public async ValueTask EndAsync(CancellationToken token)
+    {
         disk.Delete(_mark);
         await disk.SyncDirectoryAsync(folder, token).ConfigureAwait(false);
     }

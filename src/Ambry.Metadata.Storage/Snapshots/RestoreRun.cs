@@ -3,15 +3,17 @@ using Ambry.Log;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Engine;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Storage.Snapshots;
 
-/// <summary>Reads a backup into shard folders and reconciles them into one store. Used once.</summary>
+/// <summary>Reads a backup or replicas into shard folders and reconciles them into one store. Used once.</summary>
 internal sealed class RestoreRun(
     IDisk disk, string folder, MetadataRestoreOptions options, TimeProvider time, ILogger logger)
 {
     private readonly SortedDictionary<int, long> _indexes = [];
+    private readonly HashSet<BlobId> _garbage = [];
     private ShardImport? _import;
     private RestoredShards? _restored;
     private int _shard = -1;
@@ -19,6 +21,11 @@ internal sealed class RestoreRun(
     private long _items;
     private long _itemsOfShard;
     private long _deletionsDropped;
+    private KnownIds? _identity;
+    private bool _wasRestored;
+
+    /// <summary>Set once the source is read.</summary>
+    public RestorePoint Point { get; private set; } = new([]);
 
     /// <exception cref="CorruptRecordException">The backup is damaged or truncated.</exception>
     /// <exception cref="MetadataRestoreException">The backup's shard count is not the required one.</exception>
@@ -37,30 +44,85 @@ internal sealed class RestoreRun(
         {
             byte[] trailer = await ReadShardsAsync(reader, header.ShardCount, token).ConfigureAwait(false);
             await reader.CheckEndAsync(trailer, _indexes.Count, _items, token).ConfigureAwait(false);
-            var shards = await OpenRestoredAsync(header.ShardCount, token).ConfigureAwait(false);
-            if (!header.HasReferences)
-            {
-                await shards.ReferenceIds.MarkIncompleteAsync(token).ConfigureAwait(false);
-            }
-
-            await shards.AlignAsync(header.CreatedAt, time.GetUtcNow(), token).ConfigureAwait(false);
-            return new RestoreSummary(
-                header.CreatedAt,
-                header.Name,
-                header.StoreId,
-                header.ShardCount,
-                _items,
-                shards.ReferenceIds.Index,
-                _deletionsDropped,
-                shards.ReferenceIds.Added);
+            return await ReconcileAsync(header, [.. _indexes.Select(_ => header.CreatedAt)], token)
+                .ConfigureAwait(false);
         }
         finally
         {
-            await DropImportAsync().ConfigureAwait(false);
-            if (_restored is { } restored)
+            await CloseAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Reads the shards by number, each from a scratch copy that the caller fills.</summary>
+    public async ValueTask<RestoreSummary> ReadAsync(
+        int shardCount, Func<int, StagedShard, ValueTask> stage, CancellationToken token)
+    {
+        try
+        {
+            List<DateTimeOffset> times = [];
+            DateTimeOffset? backedUpAt = null;
+            for (int shard = 0; shard < shardCount; shard++)
             {
-                await restored.DisposeAsync().ConfigureAwait(false);
+                await using var staged = new StagedShard(disk, $"{folder}/staged", time, logger);
+                await stage(shard, staged).ConfigureAwait(false);
+                await BeginImportAsync(shard, staged.State.AppliedIndex, token).ConfigureAwait(false);
+                await foreach (var page in staged.ReadAsync(token).ConfigureAwait(false))
+                {
+                    await AppendAsync([.. page], token).ConfigureAwait(false);
+                }
+
+                await EndImportAsync(token).ConfigureAwait(false);
+                times.Add(staged.CompleteUntil);
+                backedUpAt = staged.IsFromBackup ? staged.CompleteUntil : backedUpAt;
             }
+
+            var header = new BackupHeader(backedUpAt ?? times.Max(), shardCount, Name: null, StoreId: null);
+            var summary = await ReconcileAsync(header, times, token).ConfigureAwait(false);
+
+            // These replicas know of no write since their own restore, which has decided on the blobs before it.
+            Point = _wasRestored ? Point with { BornAt = time.GetUtcNow() } : Point;
+            return summary;
+        }
+        finally
+        {
+            await CloseAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<RestoreSummary> ReconcileAsync(
+        BackupHeader header, List<DateTimeOffset> times, CancellationToken token)
+    {
+        var shards = await OpenRestoredAsync(header.ShardCount, token).ConfigureAwait(false);
+        if (!header.HasReferences)
+        {
+            await shards.ReferenceIds.MarkIncompleteAsync(token).ConfigureAwait(false);
+        }
+
+        Point = new RestorePoint(times)
+        {
+            BornAt = _identity?.BornAt ?? header.CreatedAt,
+            Generations = _identity?.Ids ?? [],
+            Garbage = _garbage,
+            LastBucket = await shards.ReserveBucketIdsAsync(token).ConfigureAwait(false),
+        };
+        await shards.AlignAsync(header.CreatedAt, time.GetUtcNow(), token).ConfigureAwait(false);
+        return new RestoreSummary(
+            header.CreatedAt,
+            header.Name,
+            header.StoreId,
+            header.ShardCount,
+            _items,
+            shards.ReferenceIds.Index,
+            _deletionsDropped,
+            shards.ReferenceIds.Added);
+    }
+
+    private async ValueTask CloseAsync()
+    {
+        await DropImportAsync().ConfigureAwait(false);
+        if (_restored is { } restored)
+        {
+            await restored.DisposeAsync().ConfigureAwait(false);
         }
     }
 
@@ -97,6 +159,11 @@ internal sealed class RestoreRun(
         Require(shard < shardCount && !_indexes.ContainsKey(shard), "has a shard that it should not have");
         Require(_import is null || shard == _shard, "has its shards in each other");
         Require(_restored is null, "has a shard behind its references");
+        await BeginImportAsync(shard, index, token).ConfigureAwait(false);
+    }
+
+    private async ValueTask BeginImportAsync(int shard, long index, CancellationToken token)
+    {
         await DropImportAsync().ConfigureAwait(false);
         (_shard, _index, _itemsOfShard) = (shard, index, 0);
         _import = await ShardImport.BeginAsync(
@@ -115,7 +182,14 @@ internal sealed class RestoreRun(
             }
         }
 
-        _deletionsDropped += items.RemoveAll(IsDeletion);
+        foreach (var item in items.Where(item => item.Key.Span.SequenceEqual(MetadataIdentityRecord.Key)))
+        {
+            _identity = MetadataIdentityRecord.DecodeStored(item.Value);
+            _wasRestored = _identity is null;
+        }
+
+        _garbage.UnionWith(items.Select(FindDeletion).OfType<BlobId>());
+        _deletionsDropped += items.RemoveAll(item => FindDeletion(item) is not null);
         items.RemoveAll(IsClosedMark);
         try
         {
@@ -133,10 +207,15 @@ internal sealed class RestoreRun(
     {
         var (shard, items) = BackupReader.DecodeShard(payload);
         Require(shard == _shard && items == _itemsOfShard, "has a shard that is not whole");
+        await EndImportAsync(token).ConfigureAwait(false);
+    }
+
+    private async ValueTask EndImportAsync(CancellationToken token)
+    {
         await _import!.CompleteAsync(_index, token).ConfigureAwait(false);
         await DropImportAsync().ConfigureAwait(false);
-        _indexes.Add(shard, _index);
-        _items += items;
+        _indexes.Add(_shard, _index);
+        _items += _itemsOfShard;
     }
 
     private async ValueTask AddReferencesAsync(byte[] payload, int shardCount, CancellationToken token)
@@ -158,9 +237,9 @@ internal sealed class RestoreRun(
     /// A blob queued for deletion may have a key in a shard that was read at another moment. The blob stays; the
     /// garbage scan finds it if it is unreferenced.
     /// </summary>
-    private static bool IsDeletion(ShardItem item) =>
+    private static BlobId? FindDeletion(ShardItem item) =>
         item.Key.Length > 0 && item.Key.Span[0] == StateKeys.GarbageTable
-        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) && entry.DeleteBlob is not null;
+        && GarbageCodec.TryDecode(item.Value.Span, 0, 0, out var entry) ? entry.DeleteBlob : null;
 
     /// <summary>
     /// Closed marks fence off late writes during a bucket deletion. A restored store has no late writes, and the

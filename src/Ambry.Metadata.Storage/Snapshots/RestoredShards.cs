@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Engine;
 using Microsoft.Extensions.Logging;
 
@@ -41,6 +42,33 @@ internal sealed class RestoredShards : IAsyncDisposable
             await shards.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <summary>
+    /// A replica's system shard may lack a bucket whose keys another shard has. The next bucket must not inherit them.
+    /// </summary>
+    /// <returns>The last id that the system shard had assigned.</returns>
+    public async ValueTask<BucketId> ReserveBucketIdsAsync(CancellationToken token)
+    {
+        var context = await ReferenceRepair.BeginAsync(_states[0], token).ConfigureAwait(false);
+        var stored = await context.Writes.GetAsync(StateKeys.NextBucket, token).ConfigureAwait(false);
+        uint assigned = stored is { } counter ? (uint)StoredValues.Counter(counter) : 0;
+        uint last = assigned;
+        foreach (var state in _states)
+        {
+            foreach (byte table in (byte[])[StateKeys.ObjectTable, StateKeys.UploadTable])
+            {
+                byte[] end = StateKeys.Table((byte)(table + 1));
+                while (await state.ScanAsync(StateKeys.BucketPrefix(table, new(last + 1)), end, 1, token)
+                    .ConfigureAwait(false) is [_])
+                {
+                    last = (uint)await context.NextAsync(StateKeys.NextBucket, token).ConfigureAwait(false);
+                }
+            }
+        }
+
+        await ReferenceIds.ApplyAsync(_states[0], context, token).ConfigureAwait(false);
+        return new BucketId(assigned);
     }
 
     /// <summary>

@@ -24,7 +24,7 @@ internal static class MetadataIdentityRecord
     /// </summary>
     public const int MaxIds = 4096;
 
-    private static readonly byte[] Key = StateKeys.Setting(Setting);
+    public static readonly byte[] Key = StateKeys.Setting(Setting);
 
     public static byte[] Encode(KnownIds known)
     {
@@ -64,6 +64,10 @@ internal static class MetadataIdentityRecord
             : throw new CorruptRecordException("The metadata store's identity does not decode.");
     }
 
+    /// <summary>Like <see cref="Decode"/>, for the value of <see cref="Key"/> in the system shard.</summary>
+    public static KnownIds? DecodeStored(ReadOnlyMemory<byte> stored) =>
+        Decode(StoredValues.Setting(Setting, stored).Value.Span);
+
     /// <summary>Clears the identity's value and keeps its version. Returns other items unchanged.</summary>
     public static ShardItem Forget(ShardItem item) => item.Key.Span.SequenceEqual(Key)
         ? item with
@@ -76,5 +80,8 @@ internal static class MetadataIdentityRecord
 /// <summary>The stored ids of a metadata store, oldest first.</summary>
 internal sealed record KnownIds(DateTimeOffset BornAt, IReadOnlyList<Guid> Ids)
 {
+    /// <summary>Whether one of the two is an earlier state of the other, with no restore between them.</summary>
+    public bool SharesHistoryWith(KnownIds other) => Ids.Contains(other.Ids[^1]) || other.Ids.Contains(Ids[^1]);
+
     public KnownIds With(Guid id) => this with { Ids = [.. Ids.TakeLast(MetadataIdentityRecord.MaxIds - 1), id] };
 }

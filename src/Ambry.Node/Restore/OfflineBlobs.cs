@@ -39,6 +39,9 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
 
     public IReadOnlyList<PartitionId> Partitions => _own.Partitions;
 
+    /// <summary>The data nodes of the cluster map.</summary>
+    public IEnumerable<DataNodeId> Nodes => NodesOf(Local.Maps);
+
     /// <inheritdoc cref="LocalNodes.LockToReadAsync"/>
     public async Task LockAsync() => Local = await LocalNodes.LockToReadAsync(_node);
 

@@ -11,11 +11,12 @@ internal sealed class RestoredAccess
 {
     private int _accessKeys;
     private int _masterKeys;
-    private bool _isSite;
+
+    public bool IsSite { get; private set; }
 
     public void Count(Setting setting)
     {
-        _isSite |= setting.Name == SharedNames.Group;
+        IsSite |= setting.Name == SharedNames.Group;
         if (setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal))
         {
             _accessKeys += CredentialRecord.TryParse(setting.Name, setting.Value) is { IsEnabled: true } ? 1 : 0;
@@ -26,11 +27,12 @@ internal sealed class RestoredAccess
         }
     }
 
-    public string WarningFor(DateTimeOffset backedUpAt) =>
-        FormattableString.Invariant($"warning: every revocation since {backedUpAt:u} is undone: of access keys, ")
+    public string WarningFor(DateTimeOffset backedUpAt, bool isCertain = true) =>
+        FormattableString.Invariant($"warning: every revocation since {backedUpAt:u} ")
+        + $"{(isCertain ? "is" : "may be")} undone: of access keys, "
         + $"accounts, sessions, policies, ACLs and KMS keys. {_accessKeys} access key(s) and {_masterKeys} named KMS "
         + "key(s) are enabled. Review 'ambryctl credential list' and 'ambryctl kms list' before clients connect."
-        + (_isSite
+        + (IsSite
             ? " This store is a site: it refuses writes until it has caught up with the other sites. "
                 + "Follow 'ambryctl site status'."
             : "");

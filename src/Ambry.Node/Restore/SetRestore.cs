@@ -3,7 +3,6 @@ using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
-using Ambry.Protocol;
 
 namespace Ambry.Node.Restore;
 
@@ -92,32 +91,6 @@ internal static class SetRestore
         return set.IsAlone
             ? [kept]
             : [kept, "Start this machine. The others follow it by themselves, and get a new cluster secret."];
-    }
-
-    /// <summary>
-    /// Records the only replica on all disks, before it exists. A start in between refuses its missing folder, and
-    /// works again if the former folders are put back.
-    /// </summary>
-    /// <exception cref="StartupException">A disk still has a metadata store.</exception>
-    public static Task BeginAsync(RunningSet set)
-    {
-        string[] used =
-        [
-            .. set.Plan.Folders.Where(folder => folder.Facts.Entries.Contains(ProcessMetadata.Folder))
-                .Select(folder => $"{folder.Facts.Folder}/{ProcessMetadata.Folder}"),
-        ];
-        if (used.Length > 0)
-        {
-            throw new StartupException($"move {string.Join(", ", used)} aside first. Nothing was restored.");
-        }
-
-        DataNodeId only = TargetOf(set.Plan).Node!.Value;
-        return set.ChangeRosterAsync(roster => roster with
-        {
-            Shards = 0,
-            Members = [only],
-            Joining = [.. roster.Nodes.Except([only]).Take(SetRules.MembersFor(roster.Disks.Count) - 1)],
-        });
     }
 
     /// <summary>A disk that is absent now could return with a replica of the former metadata store.</summary>

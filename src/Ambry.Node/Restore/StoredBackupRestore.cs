@@ -61,6 +61,26 @@ internal sealed class StoredBackupRestore(OfflineBlobs blobs, Func<string, Task>
             + "restore a file with --file, or rebuild the keys with 'ambryctl mapping rebuild'.");
     }
 
+    /// <summary>Returns the newest backup that can be read now; null if there is none.</summary>
+    public async Task<IndexedBackup?> FindNewestAsync(CancellationToken token)
+    {
+        foreach (StoredBackup backup in (await FindAsync(token)).Backups)
+        {
+            try
+            {
+                return await IndexedBackup.ReadAsync(
+                    async () => await new BackupBlobs(blobs.Router).OpenAsync(backup.BlobId, token), token);
+            }
+            catch (Exception fault) when (fault is BlobReadException or InvalidDataException or CorruptRecordException)
+            {
+                await warn(FormattableString.Invariant(
+                    $"the backup {backup.Blob} of {backup.Label.TakenAt:u} is passed over. {fault.Message}"));
+            }
+        }
+
+        return null;
+    }
+
     private IReadOnlyList<StoredBackup> Choose(FoundBackups found, string? named) => found switch
     {
         _ when named is not null => found.Backups.FirstOrDefault(backup => backup.Blob == named) is { } backup

@@ -10,8 +10,6 @@ namespace Ambry.Objects.Backups;
 /// </summary>
 public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
 {
-    private const int PageRecords = 2048;
-
     public async ValueTask<FoundBackups> RunAsync(CancellationToken token)
     {
         var blobs = new Dictionary<BlobId, BlobListItem>();
@@ -20,12 +18,7 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
         foreach (var partition in listing.Partitions)
         {
             var replicas = listing.ReplicasOf(partition);
-            int listed = 0;
-            foreach (var node in replicas)
-            {
-                listed += await TryListAsync(BlobListPosition.Start(partition, node), blobs, token) ? 1 : 0;
-            }
-
+            int listed = await listing.ListAsync(partition, blob => Keep(blobs, blob), token);
             bool isReadable = listed >= listing.ReplicasNeededFor(partition);
             (!isReadable ? unlisted : listed < replicas.Count ? partlyListed : null)?.Add(partition);
         }
@@ -60,30 +53,11 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
         return (read.Error, read.Error == RouterError.None ? BackupLabel.TryDecode(read.UserMetadata) : null);
     }
 
-    private async ValueTask<bool> TryListAsync(
-        BlobListPosition position, Dictionary<BlobId, BlobListItem> blobs, CancellationToken token)
+    private static void Keep(Dictionary<BlobId, BlobListItem> blobs, BlobListItem blob)
     {
-        long end = -1;
-        while (true)
+        if (BackupBlobs.Contains(blob.Id))
         {
-            var page = await listing.ReadAsync(position, PageRecords, token);
-            if (page.Error != RouterError.None)
-            {
-                return false;
-            }
-
-            foreach (var blob in page.Blobs.Where(blob => BackupBlobs.Contains(blob.Id)))
-            {
-                blobs[blob.Id] = blob;
-            }
-
-            end = end < 0 || page.Next.Token.Incarnation != position.Token.Incarnation ? page.LastLsn : end;
-            if (page.Next.Token.Lsn >= end || page.Next == position)
-            {
-                return page.Next.Token.Lsn >= end;
-            }
-
-            position = page.Next;
+            blobs[blob.Id] = blob;
         }
     }
 }

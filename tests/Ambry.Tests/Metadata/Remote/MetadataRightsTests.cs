@@ -32,6 +32,7 @@ public sealed class MetadataRightsTests
         ShouldBeFor(Metadata, new GiveLeadershipRequest(0, null));
         ShouldBeFor(Metadata, new SnapshotRequest(new byte[] { 1 }));
         ShouldBeFor(Metadata, new PromotionRequest(0, 1, 1, 1, []));
+        ShouldBeFor(Metadata, new LogRequest(0, 1));
     }
 
     [Fact]

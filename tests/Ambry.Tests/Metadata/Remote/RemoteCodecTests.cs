@@ -138,6 +138,7 @@ public sealed class RemoteCodecTests
             new PingRequest(),
             new StatusRequest(),
             new LevelRequest(),
+            new LogRequest(3, 1L << 40),
             new SubmitRequest(1023, true, new byte[] { 1, 2, 3 }),
             .. queries.Select(query => new ReadRequest(7, false, query)),
             new WatchRequest(MetadataRequestKind.Watch, ulong.MaxValue, 1000),

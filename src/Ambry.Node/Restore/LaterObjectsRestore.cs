@@ -1,0 +1,72 @@
+using Ambry.Metadata;
+using Ambry.Objects.Consistency;
+
+namespace Ambry.Node.Restore;
+
+/// <summary>Runs <see cref="LaterObjects"/> in a restore, and prints its progress and result. Used once.</summary>
+/// <param name="print">Prints a line for the operator.</param>
+internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time, Func<string, Task> print)
+{
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
+
+    private long _printedAt = time.GetTimestamp();
+
+    public async Task RunAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
+    {
+        // These writes were acknowledged, perhaps under a higher limit, so no quota may refuse them now.
+        UsageReport usage = await store.Quotas.ReadAsync(token) ?? new([], []);
+        UsageLine[] limited = [.. usage.Buckets.Concat(usage.Owners).Where(line => line.Quota != default)];
+        await SetQuotasAsync(store, limited.Select(line => line with { Quota = default }), token);
+        LaterObjectsReport report = await new LaterObjects(blobs, blobs.Router, store, time, ProgressAsync)
+            .RunAsync(point, token);
+        await SetQuotasAsync(store, limited, token);
+        foreach ((_, string line) in Describe(report).Where(one => one.Count > 0))
+        {
+            await print(line);
+        }
+    }
+
+    private static async Task SetQuotasAsync(
+        ShardedMetadataStore store, IEnumerable<UsageLine> lines, CancellationToken token)
+    {
+        foreach (UsageLine line in lines)
+        {
+            if (line.Bucket is null)
+            {
+                await store.Quotas.SetAsync(line.Owner, line.Quota, token);
+            }
+            else if (await store.FindBucketAsync(line.Bucket, token) is { } bucket)
+            {
+                await store.Quotas.SetAsync(bucket, line.Quota, token);
+            }
+        }
+    }
+
+    private static (long Count, string Line)[] Describe(LaterObjectsReport report) =>
+    [
+        (1, $"{report.Added} later object(s) were found on the disks and added. {report.Removed} version(s) were "
+            + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "
+            + "recent deletes, copies, renames, tags, ACLs, changed locks, users or settings."),
+        (report.CreatedBuckets.Count, "warning: these later buckets have default settings, and belong to the writer "
+            + $"of their first object: {string.Join(", ", report.CreatedBuckets)}."),
+        (report.ChangedBuckets.Count, "versioning or object lock is enabled, as the later objects show, in: "
+            + $"{string.Join(", ", report.ChangedBuckets)}."),
+        (report.RefusedBuckets.Count, "warning: these later buckets are left out, because an earlier bucket with keys "
+            + $"has the name or the owner has too many: {string.Join(", ", report.RefusedBuckets)}."),
+        (report.Foreign, $"{report.Foreign} blob(s) of deleted buckets or of another store are left out."),
+        (report.Unreadable, $"warning: {report.Unreadable} later blob(s) cannot be read, and are left out."),
+        (report.WithoutContent, $"warning: the content of {report.WithoutContent} restored version(s) is gone. "
+            + "'ambryctl mapping verify' lists those that no later object has replaced."),
+        (report.Unlisted.Count, $"warning: later objects were not searched on {report.Unlisted.Count} partition(s), "
+            + "whose data nodes did not answer."),
+    ];
+
+    private async Task ProgressAsync(string line)
+    {
+        if (time.GetElapsedTime(_printedAt) >= ProgressInterval)
+        {
+            _printedAt = time.GetTimestamp();
+            await print(line + ".");
+        }
+    }
+}

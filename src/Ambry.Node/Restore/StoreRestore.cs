@@ -1,0 +1,135 @@
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Metadata;
+using Ambry.Metadata.Storage;
+using Ambry.Node.MetadataStore;
+
+namespace Ambry.Node.Restore;
+
+/// <summary>The sources that the operator chose for a restore. Immutable.</summary>
+/// <param name="File">A backup; null to search the disks.</param>
+/// <param name="Backup">The id of a backup on the data disks; null for the newest.</param>
+/// <param name="Replicas">The full paths of metadata folders that were moved aside.</param>
+/// <param name="IsBackupOnly">Neither replicas nor later blobs are used.</param>
+internal sealed record RestoreSources(Stream? File, string? Backup, IReadOnlyList<string> Replicas, bool IsBackupOnly);
+
+/// <summary>
+/// Restores the metadata store of a stopped process from replicas or a backup, and adds the later objects. The former
+/// folders stay in force until the new one is complete. Used once.
+/// </summary>
+/// <param name="blobs">Locked, and not yet open.</param>
+/// <param name="disk">The data folder that gets the store.</param>
+/// <param name="print">Prints a line for the operator.</param>
+internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSources sources, Func<string, Task> print)
+{
+    private RestoredAccess _access = new();
+
+    /// <summary>Why the blobs cannot be searched; null if they can.</summary>
+    public string? BlobFault { get; set; }
+
+    /// <inheritdoc cref="MetadataRestoreOptions.CheckSetting"/>
+    public Action<Setting>? CheckSetting { get; init; }
+
+    private NodeContext Process => blobs.Local.Process;
+
+    private string Folder => blobs.Local.Set is null ? ProcessMetadata.Folder : SetRestore.Staging;
+
+    /// <summary>Writes the new store. In a set, <see cref="SetRestore.CommitAsync"/> then puts it in force.</summary>
+    /// <exception cref="IOException">Nothing was restored.</exception>
+    /// <exception cref="StartupException">The folders are unusable, or need no restore.</exception>
+    public async Task<RestoreSummary> RunAsync(CancellationToken token)
+    {
+        await OpenBlobsAsync(token);
+        await using var search = new SurvivorSearch(blobs, print);
+        if (blobs.Local.Set is { } set)
+        {
+            await search.AddSetAsync(set, token);
+            RemoveTree(Folder);
+        }
+
+        foreach (string replica in sources.Replicas)
+        {
+            await search.AddFolderAsync(replica, token);
+        }
+
+        var stored = new StoredBackupRestore(blobs, line => print($"warning: {line}"));
+        bool usesReplicas = search.Replicas.HasCopies && sources is { File: null, Backup: null, IsBackupOnly: false };
+        RestoreSummary done;
+        if (usesReplicas)
+        {
+            IndexedBackup? backup = BlobFault is null ? await stored.FindNewestAsync(token) : null;
+            done = await search.Replicas.RestoreAsync(disk, Folder, backup, BeginAttempt(token), token);
+        }
+        else if (sources.Replicas.Count > 0)
+        {
+            throw new IOException("the replicas are empty, still joining or damaged. Nothing was restored.");
+        }
+        else
+        {
+            done = sources.File is { } file
+                ? await FromBackupAsync(file)
+                : await stored.RunAsync(sources.Backup, FromBackupAsync, token);
+        }
+
+        await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
+        return done;
+
+        Task<RestoreSummary> FromBackupAsync(Stream source) => MetadataRestore.ToFolderAsync(
+            disk, Folder, source, BeginAttempt(token), Process.Time, Process.Logs, token).AsTask();
+    }
+
+    private async Task OpenBlobsAsync(CancellationToken token)
+    {
+        bool isOptional = blobs.Local.Set is null && (sources.File is not null || sources.Replicas.Count > 0);
+        try
+        {
+            if (!isOptional || (BlobFault is null && !sources.IsBackupOnly))
+            {
+                await blobs.OpenAsync(token);
+            }
+        }
+        catch (Exception fault) when (isOptional && fault is StartupException or IOException)
+        {
+            BlobFault = fault.Message;
+        }
+    }
+
+    private MetadataRestoreOptions BeginAttempt(CancellationToken token)
+    {
+        _access = new RestoredAccess();
+        return new MetadataRestoreOptions
+        {
+            LogSegmentBytes = MetadataSettings.SegmentBytesDefault,
+            CheckSetting = CheckSetting,
+            OnSetting = _access.Count,
+            Store = Process.Options.MetadataStore.ToOptions(),
+            Amend = sources.IsBackupOnly ? null : (store, point) => AddLaterObjectsAsync(store, point, token),
+        };
+    }
+
+    private Task AddLaterObjectsAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
+    {
+        // A blob lacks its version's number, so the other sites would receive the version a second time.
+        if ((_access.IsSite ? "a site gets them from the other sites." : BlobFault) is { } cause)
+        {
+            return print($"warning: later objects were not searched: {cause}");
+        }
+
+        return new LaterObjectsRestore(blobs, Process.Time, print).RunAsync(store, point, token);
+    }
+
+    private void RemoveTree(string folder)
+    {
+        foreach (string name in disk.ListDirectories(folder))
+        {
+            RemoveTree($"{folder}/{name}");
+        }
+
+        foreach (string name in disk.ListFiles(folder))
+        {
+            disk.Delete($"{folder}/{name}");
+        }
+
+        disk.DeleteDirectory(folder);
+    }
+}

@@ -1,0 +1,154 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>The first blob of an object.</summary>
+/// <param name="Root">Its metadata without the object's attributes.</param>
+/// <param name="MayBeEarlier">It was stored just before the source's time, and perhaps refused by then.</param>
+internal sealed record LaterBlob(BlobId Id, DateTimeOffset CreatedAt, ObjectBlobMetadata Root, bool MayBeEarlier)
+{
+    public ObjectKey Key => new(Root.Key);
+
+    /// <summary>Two lists of one upload are one version.</summary>
+    public Guid Write => Root.UploadId == Guid.Empty ? Root.ReferenceId : Root.UploadId;
+}
+
+/// <summary>
+/// Finds the live blobs of the objects that a restored store lacks. It lists every replica, and reads and keeps only
+/// the blobs since the restore point. Changes nothing. Used once.
+/// </summary>
+internal sealed class LaterBlobSearch(
+    IBlobListing listing, IBlobRouter router, IMetadataStore metadata, RestorePoint point, LaterObjectsReport report)
+{
+    /// <summary>A blob is stored before its commit, which may wait for an election. Clocks differ too.</summary>
+    private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
+
+    private readonly List<LaterBlob> _found = [];
+    private readonly HashSet<Guid> _own = [.. point.Generations];
+    private readonly HashSet<Guid> _suspect = [];
+
+    /// <summary>A bucket's id may change in a restore, but its name and time of creation do not.</summary>
+    public static async ValueTask<BucketRecord?> FindBucketAsync(
+        IMetadataStore store, ObjectBlobMetadata root, CancellationToken token) =>
+        await store.FindBucketAsync(root.BucketName, token) is { } bucket && bucket.CreatedAt == root.BucketCreatedAt
+            ? bucket
+            : null;
+
+    /// <summary>Returns the blobs by key, each key's oldest first.</summary>
+    public async ValueTask<List<List<LaterBlob>>> RunAsync(Func<string, Task> progress, CancellationToken token)
+    {
+        var since = point.ShardTimes.Min() - Overlap;
+        foreach (var (done, partition) in listing.Partitions.Index())
+        {
+            await progress($"searched {done} of {listing.Partitions.Count} partitions for later objects");
+            await SearchAsync(partition, since > point.BornAt ? since : point.BornAt, token);
+        }
+
+        // A process that the source does not know belongs to the store whose buckets it wrote to.
+        _suspect.ExceptWith(_own);
+        report.Foreign += _found.RemoveAll(blob => _suspect.Contains(blob.Root.StoreId));
+        List<List<LaterBlob>> keys = [];
+        foreach (var key in _found.GroupBy(
+            blob => (blob.Root.BucketName, blob.Root.BucketCreatedAt, Convert.ToBase64String(blob.Root.Key.Span))))
+        {
+            keys.Add(await ChooseAsync(
+                [.. key.OrderBy(blob => (blob.CreatedAt, blob.Root.LastModified, blob.Root.CommitDeadline))], token));
+        }
+
+        return keys.FindAll(key => key.Count > 0);
+    }
+
+    private async ValueTask SearchAsync(PartitionId partition, DateTimeOffset since, CancellationToken token)
+    {
+        Dictionary<BlobId, DateTimeOffset> blobs = [];
+        if (await listing.ListAsync(partition, Keep, token) < listing.ReplicasNeededFor(partition))
+        {
+            report.Unlisted.Add(partition);
+            return;
+        }
+
+        foreach (var some in blobs.Chunk(LaterObjects.InFlight))
+        {
+            var reads = await Task.WhenAll(
+                some.Select(blob => router.GetPropertiesOfReadableAsync(blob.Key, token).AsTask()));
+            foreach (var (blob, read) in some.Zip(reads))
+            {
+                report.Unreadable += read.Error is RouterError.None or RouterError.NotFound ? 0 : 1;
+                if (ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root)
+                    && root is { PartNumber: 0, IsChunk: false, IsPartGroup: false })
+                {
+                    await AddAsync(blob.Key, blob.Value, root with { Headers = [], UserMetadata = [] }, token);
+                }
+            }
+        }
+
+        void Keep(BlobListItem blob)
+        {
+            if (blob.CreatedAt >= since && blob.Id.Kind is not (BlobKind.Chunk or BlobKind.Loan)
+                && blob.Id.Account == ObjectStore.Account && blob.Id.Container == ObjectStore.Container)
+            {
+                blobs[blob.Id] = blob.CreatedAt;
+            }
+        }
+    }
+
+    private async ValueTask AddAsync(BlobId id, DateTimeOffset at, ObjectBlobMetadata root, CancellationToken token)
+    {
+        if (await FindBucketAsync(metadata, root, token) is { } bucket)
+        {
+            _own.Add(root.StoreId);
+            var known = point.TimeOf(bucket, new ObjectKey(root.Key));
+            if (at >= known - Overlap)
+            {
+                _found.Add(new LaterBlob(id, at, root, MayBeEarlier: at < known));
+            }
+        }
+        else if (root.BucketId > point.LastBucket.Value && root.BucketCreatedAt >= point.ShardTimes[0] - Overlap)
+        {
+            _found.Add(new LaterBlob(id, at, root, MayBeEarlier: false));
+        }
+        else
+        {
+            _suspect.Add(root.StoreId);
+            report.Foreign++;
+        }
+    }
+
+    /// <param name="blobs">The blobs of one key, oldest first.</param>
+    private async ValueTask<List<LaterBlob>> ChooseAsync(List<LaterBlob> blobs, CancellationToken token)
+    {
+        HashSet<BlobId> used = [];
+        ObjectVersion? current = null;
+        if (await FindBucketAsync(metadata, blobs[0].Root, token) is { } bucket)
+        {
+            var references = await metadata.ListReferencesAsync(bucket.Id, blobs[0].Key, token);
+            LaterObjects.Require(references.Error);
+            used.UnionWith(references.Blobs);
+            current = (await metadata.FindObjectAsync(bucket, blobs[0].Key, token)).Version;
+        }
+
+        HashSet<Guid> writes =
+            [.. blobs.Where(blob => used.Contains(blob.Id) || point.Garbage.Contains(blob.Id)).Select(b => b.Write)];
+
+        // A later null version has replaced an earlier one, or has taken over its content in an append.
+        var lastNull = blobs.FindLast(blob => blob.Root.Mode != VersionMode.On);
+        List<LaterBlob> chosen = [];
+        foreach (var blob in blobs.Where(blob => blob.Root.Mode == VersionMode.On || blob.Id == lastNull?.Id))
+        {
+            if (writes.Add(blob.Write) && (current is null || await FollowsAsync(blob, current, token)))
+            {
+                chosen.Add(blob);
+            }
+        }
+
+        return chosen;
+    }
+
+    /// <summary>A write that was perhaps refused replaces an object only if the object's blob is deleted.</summary>
+    private async ValueTask<bool> FollowsAsync(LaterBlob blob, ObjectVersion current, CancellationToken token) =>
+        blob.CreatedAt >= current.LastModified
+        && (!blob.MayBeEarlier || blob.Root.Mode == VersionMode.On || current.IsDeleteMarker
+            || (await router.GetPropertiesAsync(current.Blob.Id, token)).Error == RouterError.NotFound);
+}

@@ -1,0 +1,239 @@
+using System.Runtime.CompilerServices;
+using Ambry.Metadata;
+using Ambry.Router;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>
+/// Brings a restored metadata store up to the blobs: adds the objects that were written after its source, and removes
+/// the versions whose blobs were deleted since. It changes no blob and leaves none queued for deletion. The rules:
+/// docs/adr/0089-restore-from-survivors.md. Used once, with no other writer and no garbage collection.
+/// </summary>
+/// <param name="progress">Receives a line after each small step.</param>
+public sealed class LaterObjects(
+    IBlobListing listing, IBlobRouter router, IMetadataStore metadata, TimeProvider time, Func<string, Task> progress)
+{
+    /// <summary>Enough to keep the disks busy, and to let commits share a sync.</summary>
+    internal const int InFlight = 32;
+
+    private const int PageItems = 1000;
+
+    private readonly LaterObjectsReport _report = new();
+    private readonly VersionRebuilder _versions = new(router, new RebuildOptions().ETagBytesMax);
+
+    /// <exception cref="IOException">The metadata store failed, and must be discarded.</exception>
+    public async Task<LaterObjectsReport> RunAsync(RestorePoint point, CancellationToken token)
+    {
+        var keys = await new LaterBlobSearch(listing, router, metadata, point, _report).RunAsync(progress, token);
+        var buckets = keys.GroupBy(key => (key[0].Root.BucketName, key[0].Root.BucketCreatedAt))
+            .OrderByDescending(bucket => bucket.Key.BucketCreatedAt)
+            .DistinctBy(bucket => bucket.Key.BucketName)
+            .OrderBy(bucket => bucket.Key.BucketCreatedAt)
+            .ToList();
+        foreach (var bucket in await metadata.ListBucketsAsync(token))
+        {
+            await RemoveDeletedAsync(bucket, token);
+        }
+
+        List<LaterBlob> added = [];
+        foreach (var ofBucket in buckets)
+        {
+            if (await PrepareBucketAsync([.. ofBucket.SelectMany(key => key)], token) is not { } bucket)
+            {
+                continue;
+            }
+
+            // The null versions from before versioning was enabled must be committed before it is enabled here.
+            added.AddRange(await AddAsync(bucket, ofBucket.Select(key => key.TakeWhile(IsUnversioned)), token));
+            bucket = await EnableVersioningAsync(bucket, [.. ofBucket.SelectMany(key => key)], token);
+            added.AddRange(await AddAsync(bucket, ofBucket.Select(key => key.SkipWhile(IsUnversioned)), token));
+        }
+
+        await new LaterSharedParts(router, metadata).AddReferencesAsync(added.Select(blob => blob.Id), token);
+        await KeepBlobsAsync(token);
+        return _report;
+
+        static bool IsUnversioned(LaterBlob blob) => blob.Root.Mode != VersionMode.On;
+    }
+
+    internal static void Require(MetadataError error)
+    {
+        if (error != MetadataError.None)
+        {
+            throw new IOException($"The restored store does not take the later objects: {error}.");
+        }
+    }
+
+    internal static async IAsyncEnumerable<VersionListItem> ListVersionsAsync(
+        IMetadataStore store,
+        BucketRecord bucket,
+        ReadOnlyMemory<byte> prefix,
+        [EnumeratorCancellation] CancellationToken token)
+    {
+        for (VersionListQuery? query = new(prefix, default, default, null, PageItems); query is not null;)
+        {
+            var page = await store.ListVersionsAsync(bucket, query, token);
+            Require(page.Error);
+            foreach (var item in page.Items.Where(item => !item.Version!.IsDeleteMarker))
+            {
+                yield return item;
+            }
+
+            query = page is { IsTruncated: true, Items: [.., var last] }
+                ? query with { KeyMarker = last.Key, VersionMarker = new VersionRef(last.Version!.Number) }
+                : null;
+        }
+    }
+
+    /// <summary>A deleted blob stays readable until its compaction, so its key would serve outdated content.</summary>
+    private async ValueTask RemoveDeletedAsync(BucketRecord bucket, CancellationToken token)
+    {
+        long done = 0;
+        await foreach (var some in ListVersionsAsync(metadata, bucket, default, token).Chunk(InFlight))
+        {
+            bool?[] outcomes = await Task.WhenAll(some.Select(item => RemoveIfDeletedAsync(bucket, item, token)));
+            _report.Removed += outcomes.Count(isRemoved => isRemoved == true);
+            _report.WithoutContent += outcomes.Count(isRemoved => isRemoved == false);
+            done += some.Length;
+            await progress($"checked {done} versions in {bucket.Name}");
+        }
+    }
+
+    /// <summary>Returns whether the version was removed; null unless its blob is missing.</summary>
+    private async Task<bool?> RemoveIfDeletedAsync(BucketRecord bucket, VersionListItem item, CancellationToken token)
+    {
+        var blob = item.Version!.Blob.Id;
+        if (_report.Unlisted.Contains(blob.Partition)
+            || (await router.GetPropertiesAsync(blob, token)).Error != RouterError.NotFound)
+        {
+            return null;
+        }
+
+        // A blob that is only absent may be on a disk that returns.
+        if ((await router.GetPropertiesAsync(blob, ReadScope.IncludeDeleted, token)).Error != RouterError.None)
+        {
+            return false;
+        }
+
+        LockCheck? check = BucketLock.Of(bucket) is null ? null : new(time.GetUtcNow(), BypassesGovernance: true);
+        var result = await metadata.DeleteVersionAsync(
+            bucket, new ObjectKey(item.Key), VersionRef.Of(item.Version), default, check, token);
+        return result.Error == MetadataError.None;
+    }
+
+    /// <summary>Finds or creates the bucket of some blobs. An earlier bucket's policy must not apply to them.</summary>
+    private async ValueTask<BucketRecord?> PrepareBucketAsync(List<LaterBlob> blobs, CancellationToken token)
+    {
+        var first = blobs.MinBy(blob => blob.CreatedAt)!.Root;
+        if (await LaterBlobSearch.FindBucketAsync(metadata, first, token) is not { } bucket)
+        {
+            var seed = new BucketSeed(first.BucketName, first.Owner, first.BucketRegion, 0, first.BucketCreatedAt);
+            bool isFree = await metadata.FindBucketAsync(seed.Name, token) is not { } earlier
+                || await metadata.DeleteBucketAsync(earlier, token) == MetadataError.None;
+            if (!isFree || await metadata.CreateBucketAsync(seed, token) is not (MetadataError.None, { } created))
+            {
+                _report.RefusedBuckets.Add(seed.Name);
+                return null;
+            }
+
+            _report.CreatedBuckets.Add(seed.Name);
+            bucket = created;
+        }
+
+        if (blobs.Exists(blob => blob.Root.BucketId != bucket.Id.Value))
+        {
+            // A garbage scan would look for these blobs' keys under the other id.
+            Require(await metadata.MarkRebuiltAsync(token));
+        }
+
+        return bucket;
+    }
+
+    private async ValueTask<BucketRecord> EnableVersioningAsync(
+        BucketRecord bucket, List<LaterBlob> blobs, CancellationToken token)
+    {
+        bool isLocked = blobs.Exists(blob => blob.Root.Fields.Find(VersionFields.Lock) is not null);
+        if (bucket.Versioning != VersioningMode.Enabled
+            && (isLocked || blobs.Exists(blob => blob.Root.Mode == VersionMode.On)))
+        {
+            await SetAsync(BucketSettings.Versioning, BucketSettings.ToBytes(VersioningMode.Enabled));
+        }
+
+        if (isLocked && BucketLock.Of(bucket) is null)
+        {
+            await SetAsync(BucketSettings.ObjectLock, default(BucketLock).Encode());
+        }
+
+        return bucket;
+
+        async Task SetAsync(string name, ReadOnlyMemory<byte>? value)
+        {
+            var result = await metadata.SetBucketSettingAsync(bucket, name, value, token);
+            Require(result.Error);
+            bucket = result.Bucket!;
+            _report.ChangedBuckets.Add(bucket.Name);
+        }
+    }
+
+    /// <summary>Commits several keys at once, and the versions of each in order. Returns the readable ones.</summary>
+    private async ValueTask<List<LaterBlob>> AddAsync(
+        BucketRecord bucket, IEnumerable<IEnumerable<LaterBlob>> keys, CancellationToken token)
+    {
+        List<LaterBlob> all = [];
+        foreach (var some in keys.Chunk(InFlight))
+        {
+            LaterBlob[] added = [.. (await Task.WhenAll(some.Select(AddKeyAsync))).SelectMany(key => key)];
+            all.AddRange(added);
+            _report.Added += added.Length;
+            _report.Unreadable += some.Sum(key => key.Count()) - added.Length;
+            await progress($"added {_report.Added} later objects");
+        }
+
+        return all;
+
+        Task<List<LaterBlob>> AddKeyAsync(IEnumerable<LaterBlob> key) => key.ToAsyncEnumerable()
+            .Where((blob, stop) => TryAddAsync(bucket, blob, stop)).ToListAsync(token).AsTask();
+    }
+
+    private async ValueTask<bool> TryAddAsync(BucketRecord bucket, LaterBlob blob, CancellationToken token)
+    {
+        var read = await router.GetPropertiesAsync(blob.Id, token);
+        if (read.Properties is not { } properties || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root)
+            || (await _versions.MakeAsync(blob.Id, root!, properties, token)).Version is not { } version)
+        {
+            return false;
+        }
+
+        if (BucketLock.Of(bucket) is { } locks && ObjectLock.Of(version) is { Retention: null } own)
+        {
+            // The default may have been set while the content was uploaded.
+            var held = own with { Retention = locks.RetentionFrom(blob.CreatedAt) };
+            version = version with { Fields = held.AddTo(version.Fields) };
+        }
+
+        // An upload that stayed open would delete the object's parts when it is aborted or expires.
+        if (version.UploadId is { } id && await metadata.FindUploadAsync(bucket, blob.Key, id, token) is { } upload)
+        {
+            version = version with { Tags = upload.Tags };
+            Require(await metadata.AbortUploadAsync(bucket, blob.Key, id, token));
+        }
+
+        Require((await metadata.CommitObjectAsync(bucket, blob.Key, version, default, token)).Error);
+        return true;
+    }
+
+    /// <summary>A replaced blob or an upload's part may be a piece of a later object.</summary>
+    private async ValueTask KeepBlobsAsync(CancellationToken token)
+    {
+        for (int shard = 0; shard < metadata.ShardCount; shard++)
+        {
+            ulong after = 0;
+            while (await metadata.ReadGarbageQueueAsync(shard, after, PageItems, token) is [.., var last] items)
+            {
+                ulong[] deletions = [.. items.Where(item => item.DeleteBlob is not null).Select(item => item.Sequence)];
+                Require(await metadata.AcknowledgeGarbageAsync(shard, deletions, token));
+                after = last.Sequence;
+            }
+        }
+    }
+}

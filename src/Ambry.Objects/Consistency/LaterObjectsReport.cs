@@ -1,0 +1,33 @@
+using Ambry.Protocol;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>The changes of <see cref="LaterObjects"/> so far. Not thread safe.</summary>
+public sealed class LaterObjectsReport
+{
+    /// <summary>The versions that were added.</summary>
+    public long Added { get; internal set; }
+
+    /// <summary>The versions that were removed, because their blobs are deleted.</summary>
+    public long Removed { get; internal set; }
+
+    /// <summary>The versions that stay although their blobs are not found, or deleted under a lock.</summary>
+    public long WithoutContent { get; internal set; }
+
+    /// <summary>The later blobs that could not be read.</summary>
+    public long Unreadable { get; internal set; }
+
+    /// <summary>The later blobs of other stores and of deleted buckets.</summary>
+    public long Foreign { get; internal set; }
+
+    public ISet<string> CreatedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The buckets whose later blobs show that versioning or object lock was enabled.</summary>
+    public ISet<string> ChangedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The later buckets that could not be created, as when a restored one with keys has the name.</summary>
+    public ISet<string> RefusedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The partitions of which too few replicas answered to read a blob.</summary>
+    public ISet<PartitionId> Unlisted { get; } = new HashSet<PartitionId>();
+}

@@ -1,0 +1,98 @@
+using Ambry.Metadata;
+using Ambry.Protocol;
+using Ambry.Router;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>
+/// Adds the references of the shared parts in later objects, so that deleting a source keeps their bytes. Used once,
+/// when all keys are in place.
+/// </summary>
+internal sealed class LaterSharedParts(IBlobRouter router, IMetadataStore metadata)
+{
+    /// <exception cref="IOException">A part cannot be read, or the metadata store failed.</exception>
+    public async ValueTask AddReferencesAsync(IEnumerable<BlobId> objects, CancellationToken token)
+    {
+        List<ReferenceRelease> keyless = [];
+        foreach (var composite in objects.Where(blob => blob.Kind == BlobKind.Composite))
+        {
+            var list = await router.GetPartsAsync(composite, ReadScope.Live, token);
+            Require(list.Error);
+            foreach (var part in list.Parts.Where(part => part.Id.Kind == BlobKind.Loan))
+            {
+                var read = await router.GetPropertiesAsync(part.Id, token);
+                Require(read.Error);
+                if (ObjectBlobMetadata.TryDecode(read.UserMetadata, out var found) && found!.SharedPart is { } shared
+                    && !await TryAddToVersionAsync(shared, token))
+                {
+                    keyless.Add(shared);
+                }
+            }
+        }
+
+        var bySource = keyless.ToLookup(shared => shared.Blob);
+        HashSet<BlobId> open = [.. keyless.Select(shared => shared.Blob)];
+        for (int shard = 0; shard < metadata.ShardCount && open.Count > 0; shard++)
+        {
+            await AddToSetsAsync(shard, bySource, open, token);
+        }
+
+        if (open.Count > 0)
+        {
+            // These sources have no reference at all. The mark keeps an operator from giving them up as garbage.
+            LaterObjects.Require(await metadata.MarkRebuiltAsync(token));
+        }
+    }
+
+    private static void Require(RouterError error)
+    {
+        if (error != RouterError.None)
+        {
+            throw new IOException($"A part of a later object can no longer be read: {error}.");
+        }
+    }
+
+    private async ValueTask<bool> TryAddToVersionAsync(ReferenceRelease shared, CancellationToken token)
+    {
+        var key = shared.OwningKey.Key;
+        if (await metadata.FindBucketAsync(shared.OwningKey.Bucket.Name, token) is not { } bucket)
+        {
+            return false;
+        }
+
+        var source = await LaterObjects.ListVersionsAsync(metadata, bucket, key.Bytes, token)
+            .TakeWhile(item => item.Key.Length == key.Bytes.Length)
+            .Select(item => item.Version!)
+            .FirstOrDefaultAsync(version => version.Blob.Id == shared.Blob, token);
+        if (source is not null)
+        {
+            LaterObjects.Require(await metadata.AddReferenceAsync(bucket, key, source, shared.ReferenceId, token));
+        }
+
+        return source is not null;
+    }
+
+    /// <summary>Handles the sources that only copies or other parts still reference.</summary>
+    private async ValueTask AddToSetsAsync(
+        int shard, ILookup<BlobId, ReferenceRelease> bySource, HashSet<BlobId> open, CancellationToken token)
+    {
+        ReadOnlyMemory<byte> from = default;
+        do
+        {
+            var page = await metadata.ListSharedAsync(shard, from, token);
+            LaterObjects.Require(page.Error);
+            foreach (var present in page.References.Where(reference => open.Remove(reference.Blob)))
+            {
+                foreach (var (blob, owner, id) in bySource[present.Blob])
+                {
+                    // Only the blob and the reference id of the source count.
+                    var source = ObjectVersion.Marker(new(present.ReferenceId, default, "")) with { Blob = new(blob) };
+                    LaterObjects.Require(await metadata.AddReferenceAsync(owner.Bucket, owner.Key, source, id, token));
+                }
+            }
+
+            from = page.Next;
+        }
+        while (!from.IsEmpty);
+    }
+}
