@@ -217,8 +217,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     }
 
     /// <summary>
-    /// Steps down in one shard if this member leads more than its share among reachable members. The new leader may
-    /// exceed its share too, so balancing takes a few rounds.
+    /// Steps down in one shard if this member leads more than its share. The new leader may exceed its share too, so
+    /// balancing takes a few rounds. It waits while a member is silent, because an election then takes seconds.
     /// </summary>
     internal async ValueTask<bool> BalanceOnceAsync(CancellationToken token)
     {
@@ -230,7 +230,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         var led = _shards.Where(shard => shard.IsLeader).ToArray();
         int live = led.SelectMany(shard => shard.Group.LiveMembers).Distinct().Count();
         int share = (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1);
-        if (led.Length <= share)
+        if (led.Length <= share || led.Any(shard => shard.Members.Except(shard.Group.LiveMembers).Any()))
         {
             return false;
         }

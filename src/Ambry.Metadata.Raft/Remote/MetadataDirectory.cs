@@ -12,7 +12,7 @@ internal sealed class MetadataDirectory
 {
     private const int MaxMembers = 128;
 
-    /// <summary>An unresponsive member is tried last for this long.</summary>
+    /// <summary>An unresponsive leader is tried last for this long; any other member until it responds.</summary>
     private static readonly TimeSpan SuspectFor = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -102,7 +102,7 @@ internal sealed class MetadataDirectory
                     continue;
                 }
 
-                if (!IsSuspectLocked(member))
+                if (!_suspects.ContainsKey(member))
                 {
                     return member;
                 }
@@ -118,7 +118,7 @@ internal sealed class MetadataDirectory
     {
         lock (_gate)
         {
-            return IsSuspectLocked(node);
+            return _suspects.ContainsKey(node);
         }
     }
 
