@@ -28,7 +28,11 @@ internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisp
 
     public void CreateDirectory(string path)
     {
-        ThrowIfFull(path);
+        if (!Directory.Exists(Path.Combine(disk.Name, path)))
+        {
+            ThrowIfFull(path);
+        }
+
         disk.CreateDirectory(path);
     }
 
