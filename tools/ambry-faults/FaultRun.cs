@@ -25,8 +25,14 @@ internal sealed class FaultRun(
     /// <summary>Runs to the end, or until the cluster fails to recover; the report shows which.</summary>
     public async Task<RunReport> RunAsync(CancellationToken token)
     {
-        using var health = new ClusterHealth(target.Nodes, options.AdminToken, time);
+        using var health = new ClusterHealth(target.Nodes, options.AdminToken, time) { Report = ReportLine };
         await health.WaitAsync(isIdle: false, StartLimit, token);
+        if (target.Nodes.Max(node => node.StruckTogetherMax) is { } disks)
+        {
+            // A new store may still be adding the metadata replicas that the loss of so many disks needs.
+            await health.WaitForMembersAsync((2 * disks) + 1, StartLimit, token);
+        }
+
         string bucket = string.Create(CultureInfo.InvariantCulture, $"faults-{time.GetUtcNow():yyyyMMddHHmmss}");
         S3Answer made = await clients.Of(0).S3.SendAsync(HttpMethod.Put, $"/{bucket}");
         if (made.Status != HttpStatusCode.OK)

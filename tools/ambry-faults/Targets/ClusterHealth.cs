@@ -10,6 +10,7 @@ namespace Ambry.Faults.Targets;
 internal sealed class ClusterHealth : IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(20);
 
     private readonly IReadOnlyList<TargetNode> _nodes;
     private readonly TimeProvider _time;
@@ -28,6 +29,9 @@ internal sealed class ClusterHealth : IDisposable
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", adminToken);
         }
     }
+
+    /// <summary>Receives the cause of a long wait from time to time.</summary>
+    public Action<string>? Report { get; init; }
 
     /// <summary>Waits until all nodes are ready and all copies of data and metadata are in sync.</summary>
     /// <param name="isIdle">No client writes: no replica may lack a byte that another one has.</param>
@@ -58,11 +62,18 @@ internal sealed class ClusterHealth : IDisposable
     private async Task WaitAsync(Func<TargetNode, Task<string?>> check, TimeSpan limit, CancellationToken token)
     {
         long start = _time.GetTimestamp();
+        long reported = start;
         while (await FindFaultAsync(check, token) is { } fault)
         {
             if (_time.GetElapsedTime(start) > limit)
             {
                 throw new FaultException($"The cluster has not recovered after {limit}: {fault}");
+            }
+
+            if (_time.GetElapsedTime(reported) > ReportInterval)
+            {
+                reported = _time.GetTimestamp();
+                Report?.Invoke($"      waiting for {fault}");
             }
 
             await Task.Delay(PollInterval, _time, token);

@@ -143,7 +143,7 @@ internal sealed class UpgradeRun(
     }
 
     private ClusterHealth HealthOf(IEnumerable<LocalNode> nodes) =>
-        new([.. nodes.Select(UpgradeCluster.ToTarget)], options.AdminToken, time);
+        new([.. nodes.Select(UpgradeCluster.ToTarget)], options.AdminToken, time) { Report = output.WriteLine };
 
     private Task LogAsync(string line) => output.WriteLineAsync($"{time.GetUtcNow():HH:mm:ss}  {line}");
 }
