@@ -13,9 +13,6 @@ namespace Ambry.Node.DiskSets;
 internal sealed record SetRoster(
     Guid StoreId, long Sequence, int Shards, IReadOnlyList<DataNodeId> Members, IReadOnlyList<RosterEntry> Disks)
 {
-    /// <summary>Local nodes that have yet to become metadata replicas.</summary>
-    public IReadOnlyList<DataNodeId> Joining { get; init; } = [];
-
     /// <summary>Rises with each restore. A metadata replica of an earlier epoch never opens again.</summary>
     public long Epoch { get; init; }
 

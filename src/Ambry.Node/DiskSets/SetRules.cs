@@ -122,9 +122,6 @@ internal static class SetRules
             || left.DistinctBy(replica => replica.Fragment).Count() >= (partition.Coding?.Data ?? 1);
     }
 
-    /// <summary>The number of metadata replicas on a machine with this many disks.</summary>
-    public static int MembersFor(int disks) => disks >= 5 ? 5 : 3;
-
     /// <summary>Names a node that no disk of the machine has had.</summary>
     public static DataNodeId NextNode(IEnumerable<DataNodeId> used) =>
         used.Any() && used.MaxBy(node => node.Port) is var last
