@@ -19,6 +19,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// <summary>Assumed by a member that waits to be added, and so knows of no others.</summary>
     private const int UsualMembers = 3;
 
+    /// <summary>Elections pick a random winner, so one shard for each member would take many of them.</summary>
+    private const int ShareMin = 2;
+
     private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly MetadataNodeSetup _setup;
@@ -229,7 +232,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
         var led = _shards.Where(shard => shard.IsLeader).ToArray();
         int live = led.SelectMany(shard => shard.Group.LiveMembers).Distinct().Count();
-        int share = (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1);
+        int share = Math.Max(ShareMin, (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1));
         if (led.Length <= share || led.Any(shard => shard.Members.Except(shard.Group.LiveMembers).Any()))
         {
             return false;

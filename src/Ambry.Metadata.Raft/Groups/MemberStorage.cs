@@ -249,11 +249,17 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         members.CopyTo(bytes, HeaderBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(^HashBytes..), StableHash.Of(bytes.AsSpan(..^HashBytes)));
         string draft = _path + ".tmp";
-        using (var file = _disk.Open(draft, create: true))
+        try
         {
+            using var file = _disk.Open(draft, create: true);
             file.Truncate(0);
             await file.WriteAsync(0, [bytes], token).ConfigureAwait(false);
             await file.SyncAsync(token).ConfigureAwait(false);
+        }
+        catch (DiskFullException full)
+        {
+            // Nothing has changed, so the group goes on as with a full log.
+            throw new LogFullException(full.Message, full);
         }
 
         _disk.Rename(draft, _path);

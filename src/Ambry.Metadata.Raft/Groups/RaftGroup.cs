@@ -289,7 +289,8 @@ internal sealed partial class RaftGroup : IAsyncDisposable
 
     private bool MustNotLead => _isDraining || LacksState;
 
-    private bool HasStopped() => _cluster is not { } cluster || State.IsStuck || DotNextInternals.HasStopped(cluster);
+    private bool HasStopped() =>
+        _cluster is not { } cluster || State.IsStuck || State.IsCommitStuck || DotNextInternals.HasStopped(cluster);
 
     private async ValueTask StartClusterAsync(CancellationToken token)
     {

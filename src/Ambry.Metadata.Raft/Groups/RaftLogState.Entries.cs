@@ -311,7 +311,15 @@ internal sealed partial class RaftLogState
 
         if (newest is { } found)
         {
-            await _host.TakeConfigurationAsync(found.Index, found.Payload).ConfigureAwait(false);
+            try
+            {
+                await _host.TakeConfigurationAsync(found.Index, found.Payload).ConfigureAwait(false);
+            }
+            catch (LogFullException) when (LedTerm is not null)
+            {
+                IsCommitStuck = true;
+                throw;
+            }
         }
 
         _configurations.RemoveAll(entry => entry.Index <= to);

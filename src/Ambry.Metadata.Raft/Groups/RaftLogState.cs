@@ -67,6 +67,9 @@ internal sealed partial class RaftLogState
     /// <summary>Whether this leader's first entry found no room. The library does not recover from that.</summary>
     public bool IsStuck { get; private set; }
 
+    /// <summary>Whether this leader found no room to commit a membership, which ends the library's rounds.</summary>
+    public bool IsCommitStuck { get; private set; }
+
     /// <summary>
     /// The index that a leader must apply before it serves reads. Its first entry commits everything acknowledged in
     /// earlier terms; later changes are applied before they are acknowledged.
@@ -101,7 +104,7 @@ internal sealed partial class RaftLogState
     /// <summary>Clears all observations of a leader before the library restarts.</summary>
     public void ResetForStart()
     {
-        IsStuck = false;
+        IsStuck = IsCommitStuck = false;
         _othersTerm = -1;
         Volatile.Write(ref _agreedIndex, long.MaxValue);
     }

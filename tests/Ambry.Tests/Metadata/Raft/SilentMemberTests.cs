@@ -30,7 +30,7 @@ public sealed class SilentMemberTests(ITestOutputHelper output)
     [Trait("Speed", "Slow")]
     public async Task No_shard_is_handed_over_while_a_member_is_silent()
     {
-        await using var cluster = new MetadataCluster(output.WriteLine, shards: 2)
+        await using var cluster = new MetadataCluster(output.WriteLine, shards: 3)
         {
             Timing = MetadataCluster.Patient with { SupervisionPeriod = TimeSpan.FromHours(1) },
         };

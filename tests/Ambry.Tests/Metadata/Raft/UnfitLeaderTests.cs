@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Testing;
@@ -47,6 +48,33 @@ public sealed class UnfitLeaderTests(ITestOutputHelper output)
         refused.ShouldBe(MetadataError.Full);
         (await cluster.LeaderAsync(0, full)).ShouldNotBeNull();
         (await cluster.SubmitAsync(0, Large(0))).Error.ShouldBe(MetadataError.None);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_member_without_room_for_a_new_membership_goes_on_when_it_has_room(bool isLeader)
+    {
+        await using var cluster = new MetadataCluster(output.WriteLine);
+        await cluster.OpenAllAsync(3);
+        await cluster.SubmitAsync(0, MetadataLoad.Create("one"));
+        await cluster.SettledContentsAsync(0);
+        var leader = await cluster.LeaderAsync(0);
+        var followers = cluster.Nodes.Values.Where(node => node != leader).ToArray();
+        var full = isLeader ? leader : followers[0];
+        int writes = 0;
+        ((SimDisk)cluster.DiskOf(full.Self)).WriteFault = path =>
+            path.Contains("/members-") && Interlocked.Increment(ref writes) == 1
+                ? new DiskFullException("The disk is full.", null)
+                : null;
+
+        _ = leader.Shards[0].RemoveMemberAsync(followers[1].Self, default).AsTask();
+        var shard = full.Shards[0];
+        await cluster.UntilAsync(() => shard.Group.HasFailed || shard.Members.Count == 2, "the new membership");
+
+        shard.Group.HasFailed.ShouldBeFalse();
+        writes.ShouldBeGreaterThan(1);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("two"))).Error.ShouldBe(MetadataError.None);
     }
 
     [Fact]
