@@ -176,6 +176,7 @@ internal sealed class LayoutFollower(
             await flags.SetAsync(ReplicaFlags.Dropped, CancellationToken.None);
             await replica.Host.CloseStoreAsync(replica, logger);
             await flags.DeleteFolderAsync(CancellationToken.None);
+            await replica.Host.MeasureAsync();
             Log.ReplicaDropped(logger, replica.Partition, replica.Host.MountPath);
         }
         catch (IOException e)

@@ -127,6 +127,26 @@ public sealed class SetLossTests : IAsyncLifetime
         await _data.ShouldReadBackAsync(_set);
     }
 
+    [Fact]
+    public async Task Damaged_replicas_are_rebuilt_without_an_operator()
+    {
+        _whole.Remove($"d1/{_replicated}/store.descriptor");
+        _whole.Remove($"d2/{_coded}/log");
+        await _set.StartAsync();
+        await Poll.UntilAsync(
+            () => Task.FromResult(((string[])[$"{_root}/d1/disk0/damaged", $"{_root}/d2/disk0/damaged"])
+                .All(aside => Directory.Exists(aside) && Directory.GetDirectories(aside) is [])
+                && _set.Node.StorageNodes.SelectMany(node => node.Replicas).All(r => r.IsServing && r.IsInSync)),
+            TestNode.Limit,
+            "the rebuilds do not end");
+        await _set.StopAsync();
+
+        // Every coded object now needs the rebuilt fragment.
+        _whole.Remove($"d3/{_coded}");
+        await _set.StartAsync();
+        await _data.ShouldReadBackAsync(_set);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("/store.descriptor")]
