@@ -23,7 +23,7 @@ internal sealed class LayoutCluster(INodeComponents node, ClusterSurvey survey) 
         MetadataReports.Of(await Members.StatusAsync(token)) is var report
         && report.Shards.Count > 0 && report.Shards.All(shard => shard.Leader is not null)
             ? ClusterConditions.GroupsOf(report)
-            : throw new IOException("the members of the metadata store are not known while a shard has no leader");
+            : [];
 
     public ValueTask<MapAnswer> OfferAsync(ClusterLayout next, long editedFrom, CancellationToken token) =>
         node.SharedMap!.OfferAsync(next.ToJson(), editedFrom, token);

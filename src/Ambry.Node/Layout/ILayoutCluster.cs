@@ -17,7 +17,7 @@ internal interface ILayoutCluster
 
     Task<ClusterCondition> ReadConditionAsync(CancellationToken token);
 
-    /// <exception cref="IOException">The members of a shard are not known.</exception>
+    /// <summary>Returns no group while a shard has no leader, because its members are not known then.</summary>
     Task<IReadOnlyList<VotingGroup>> ReadGroupsAsync(CancellationToken token);
 
     ValueTask<MapAnswer> OfferAsync(ClusterLayout next, long editedFrom, CancellationToken token);

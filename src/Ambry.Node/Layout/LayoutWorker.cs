@@ -36,9 +36,14 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
         }
 
         ClusterCondition condition = await cluster.ReadConditionAsync(token);
-        IReadOnlyCollection<DataNodeId> members = ReplacementPlanner.InProgress(layout).Count == 0
-            ? []
-            : [.. (await cluster.ReadGroupsAsync(token)).SelectMany(group => group.Members)];
+        bool needsMembers = ReplacementPlanner.InProgress(layout).Count > 0;
+        DataNodeId[] members =
+            needsMembers ? [.. (await cluster.ReadGroupsAsync(token)).SelectMany(group => group.Members)] : [];
+        if (needsMembers && members.Length == 0)
+        {
+            return 0;
+        }
+
         LayoutStep step = LayoutPlanner.Next(layout, condition, members);
         if (step.Layout is not { } next)
         {
