@@ -26,7 +26,7 @@ internal sealed class SetSpace
             long size = node.Disks[0].CapacityInBytes;
             _disks[id] = new DiskSpace(node, Domains.MachineOf(id))
             {
-                Answers = condition is null || report?.FreeBytes is not null,
+                Answers = condition is null || FreeBytesOf(report, size) is not null,
                 StoredBytes = report?.Replicas.Sum(replica => replica.UsedBytes) ?? 0,
                 FreeBytes = condition is null ? size : Math.Max(0, UsableBytes(report, size)),
             };
@@ -52,8 +52,8 @@ internal sealed class SetSpace
         && disk.Layout.Disks[0].HardwareState == HardwareState.Available);
 
     /// <summary>The free bytes of a disk above the headroom of its stores; 0 if it does not answer.</summary>
-    public static long UsableBytes(NodeCondition? node, long diskBytes) => node is { FreeBytes: { } free }
-        ? Math.Min(free, diskBytes) - ((node.Replicas.Count + 4) * DiskSetLayout.SegmentBytesFor(diskBytes))
+    public static long UsableBytes(NodeCondition? node, long diskBytes) => FreeBytesOf(node, diskBytes) is { } free
+        ? Math.Min(free, diskBytes) - ((node!.Replicas.Count + 4) * DiskSetLayout.SegmentBytesFor(diskBytes))
         : 0;
 
     /// <summary>The space that a new replica with so much content takes.</summary>
@@ -91,6 +91,10 @@ internal sealed class SetSpace
         to.Take(BytesOf(partition, from));
         return new(new PartitionId(partition.Id), DiskOf(from).Node, from.MountPath, to.Node, to.MountPath, "");
     }
+
+    /// <summary>A node measures its disk only once it has a replica. Until then the disk counts as empty.</summary>
+    private static long? FreeBytesOf(NodeCondition? node, long diskBytes) =>
+        node is { FreeBytes: null, Replicas.Count: 0 } ? diskBytes : node?.FreeBytes;
 }
 
 /// <summary>One disk of a <see cref="SetSpace"/>.</summary>

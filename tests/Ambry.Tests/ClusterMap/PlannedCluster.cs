@@ -42,7 +42,7 @@ internal static class PlannedCluster
             .Select(isLeaving => new ReplicaCondition(partition.Id, !isLeaving, isLeaving, Sealed: false, 0)))
         select new NodeCondition(id.ToString(), layout.Version, [.. replicas])
         {
-            FreeBytes = node.Disks[0].CapacityInBytes,
+            FreeBytes = replicas.Any() ? node.Disks[0].CapacityInBytes : null,
             Release = 1,
         };
 
