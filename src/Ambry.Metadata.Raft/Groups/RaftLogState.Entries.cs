@@ -296,19 +296,11 @@ internal sealed partial class RaftLogState
         {
             var entries = await _log.ReadAsync(
                 index, Math.Min(to, _scanTo), ReplicateBytesMax, CancellationToken.None).ConfigureAwait(false);
-            foreach (var entry in entries.Where(entry => entry.Kind == RaftLogKinds.Configuration))
-            {
-                newest = entry;
-            }
-
+            newest = entries.Cast<RaftLogEntry?>().LastOrDefault(e => e?.Kind == RaftLogKinds.Configuration, newest);
             index += entries.Count;
         }
 
-        foreach (var entry in _configurations.Where(entry => entry.Index <= to))
-        {
-            newest = entry;
-        }
-
+        newest = _configurations.Cast<RaftLogEntry?>().LastOrDefault(entry => entry?.Index <= to, newest);
         if (newest is { } found)
         {
             try
