@@ -25,6 +25,7 @@ public sealed class DiskWorker
     private readonly HashSet<HostedReplica> _stale = [];
     private DateTimeOffset _probedAt;
     private bool _loggedAllOut;
+    private Task _measuring = Task.CompletedTask;
 
     /// <param name="all">All disks of the node, this one too.</param>
     internal DiskWorker(
@@ -79,6 +80,13 @@ public sealed class DiskWorker
         TimeSpan interval = _disk.Health.State == DiskState.Healthy
             ? _options.ProbeInterval
             : _options.ProbeIntervalWhenBad;
+
+        // A set plans by the free space. The call is not awaited, because a hung disk must still get its probe.
+        if (_measuring.IsCompleted && _disk.Health.State == DiskState.Healthy
+            && _opener.View.Layout.HardwareLayout.DiskSet is not null)
+        {
+            _measuring = _disk.MeasureAsync().AsTask();
+        }
 
         // A time before the last probe means that the clock was set back.
         bool isDue = now - _probedAt >= interval || now < _probedAt;
