@@ -145,7 +145,7 @@ internal static class RestoreCommand
         data = blobs.Local.Set is { } set ? SetRestore.TargetOf(set.Plan).Facts.Folder : data;
         using var disk = new FileDisk(data);
         string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
-        KeyRing? ring = await ReadRingAsync(options, disk, keys, token);
+        KeyRing? ring = await ReadRingAsync(options, blobs.Local.Secrets, keys, token);
         var sources = new RestoreSources(file, parsed.GetValue(Backup), replicas, parsed.GetValue(BackupOnly));
         RestoreSummary done = await new StoreRestore(blobs, disk, sources, ProcessLife.PrintErrorAsync)
         {
@@ -168,7 +168,7 @@ internal static class RestoreCommand
         : throw new IOException($"the replica {path} is not a folder. Nothing was restored.");
 
     private static async Task<KeyRing?> ReadRingAsync(
-        ServerOptions options, FileDisk disk, string? keys, CancellationToken token)
+        ServerOptions options, ISecretFolder disk, string? keys, CancellationToken token)
     {
         Func<string, string?> environment = keys is null
             ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
@@ -192,7 +192,9 @@ internal static class RestoreCommand
             settings.Read(ServerSettings.DataDir, [data], SettingsOrigin.Flag(Data.Name));
         }
 
-        if (folders.Length > 1)
+        // A machine of a cluster may have one folder.
+        if (folders.Length > 1 || (data is not null && File.Exists($"{data}/{SharedFiles.ClusterSecret}")
+            && File.Exists($"{data}/{DiskLabel.FileName}")))
         {
             settings.SetDefault(ModeSettings.Folders, [.. folders.Select(MinioFolder.ToFullPath)]);
         }

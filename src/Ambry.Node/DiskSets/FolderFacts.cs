@@ -19,6 +19,8 @@ internal sealed record FolderFacts(FolderPlace Place, FolderKind Kind)
     /// <summary>The size of the file system.</summary>
     public long TotalBytes { get; init; }
 
+    public long FreeBytes { get; init; }
+
     /// <summary>The names in the folder.</summary>
     public IReadOnlyList<string> Entries { get; init; } = [];
 

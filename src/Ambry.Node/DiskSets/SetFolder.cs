@@ -141,6 +141,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
         {
             Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
             TotalBytes = new DriveInfo(path).TotalSize,
+            FreeBytes = new DriveInfo(path).AvailableFreeSpace,
         });
         return facts.Kind is FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished
             ? ReadFiles(facts, readsMap)

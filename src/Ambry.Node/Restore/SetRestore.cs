@@ -7,7 +7,7 @@ using Ambry.Node.MetadataStore;
 namespace Ambry.Node.Restore;
 
 /// <summary>
-/// Prepares a stopped disk set for a restore. The first disk with data becomes the only metadata replica, and the next
+/// Prepares a stopped disk set for a restore. One disk with data becomes the only metadata replica, and the next
 /// start adds the others.
 /// </summary>
 internal static class SetRestore
@@ -51,8 +51,12 @@ internal static class SetRestore
         return new RunningSet(node, plan with { Roster = roster }, slots);
     }
 
-    /// <summary>The disk that gets the metadata store.</summary>
-    public static FolderPlan TargetOf(SetPlan plan) => plan.Folders.First(folder => folder.Step == FolderStep.Keep);
+    /// <summary>The disk that gets the metadata store: the first that is not much fuller than another.</summary>
+    public static FolderPlan TargetOf(SetPlan plan)
+    {
+        FolderPlan[] kept = [.. plan.Folders.Where(folder => folder.Step == FolderStep.Keep)];
+        return kept.First(folder => folder.Facts.FreeBytes >= kept.Max(other => other.Facts.FreeBytes) / 2);
+    }
 
     /// <summary>Makes the store in <see cref="Staging"/> the only replica. Returns lines for the operator.</summary>
     /// <exception cref="IOException">The target disk failed.</exception>
