@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Disks;
 
