@@ -27,9 +27,8 @@ internal sealed class ChunkWriter(
         PartitionId[] tried = [];
         RouterError error = RouterError.InsufficientCapacity;
         ChunkAttempt? last = null;
-        using IDisposable? permit = kind == BlobKind.Chunk
-            ? await services.WritePermits.TakeAsync(buffer.Length)
-            : null;
+        using IDisposable? permit =
+            kind == BlobKind.Chunk ? await services.WritePermits.TakeAsync(buffer.Length) : null;
         try
         {
             ClusterView view = services.Map.Current;
