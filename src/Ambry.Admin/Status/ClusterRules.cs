@@ -144,7 +144,7 @@ internal static class ClusterRules
         let name = $"{node.Hostname}:{node.Port}"
         let isWhole = node.HardwareState == HardwareState.Unavailable
         let disk = node.Disks.FirstOrDefault(each => each.HardwareState == HardwareState.Unavailable)?.MountPath
-        where node.ReplacedBy is null && (isWhole || disk is not null)
+        where !node.IsLeaving && (isWhole || disk is not null)
         let finding = Attention(
             "maintenance",
             $"The {(isWhole ? "node" : $"disk {disk}")} is in maintenance and gets no requests",

@@ -60,7 +60,7 @@ public sealed class FaultToleranceTests
     [InlineData(9, 1)]
     public void A_replica_counts_once_it_has_what_its_peers_had_at_the_first_report(long pulled, int disks)
     {
-        ClusterLayout layout = Replicated(2, 1, 1, 1);
+        ClusterLayout layout = Replicated(3, 1, 1, 1);
 
         ClusterCondition proven = SyncProof.Apply(layout, At(10, _ => 5), At(20, node => node == "m0:1" ? pulled : 15));
 
