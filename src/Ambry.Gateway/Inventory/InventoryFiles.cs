@@ -11,13 +11,13 @@ namespace Ambry.Gateway.Inventory;
 
 /// <summary>
 /// Stores the files of one report in S3's layout, as S3's service and under the destination's policy, quota and
-/// encryption. Data files have new names in every attempt, so no attempt damages another. One caller at a time.
+/// encryption. Each data file has a new name, so no attempt damages another. One caller at a time.
 /// </summary>
 internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord source, InventoryConfiguration inventory)
 {
     private const string Service = "s3.amazonaws.com";
 
-    private readonly List<(string Key, long SizeBytes, string Md5)> _files = [];
+    public List<ReportFile> Stored { get; } = [];
 
     public InventoryColumn[] Columns { get; } = InventoryColumns.Of(inventory);
 
@@ -26,6 +26,8 @@ internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord so
     private string Folder => inventory.DestinationPrefix is "" or [.., '/']
         ? $"{inventory.DestinationPrefix}{source.Name}/{inventory.Id}"
         : $"{inventory.DestinationPrefix}/{source.Name}/{inventory.Id}";
+
+    public string KeyOf(ReportFile file) => $"{Folder}/data/{file.Id}.{(IsParquet ? "parquet" : "csv.gz")}";
 
     public async Task AddAsync(IReadOnlyList<object?[]> rows, CancellationToken token)
     {
@@ -41,16 +43,16 @@ internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord so
         }
 
         byte[] content = buffer.ToArray();
-        string key = $"{Folder}/data/{delivery.Ids.NextId()}.{(IsParquet ? "parquet" : "csv.gz")}";
-        await PutAsync(key, IsParquet ? "application/octet-stream" : "application/gzip", content, token);
-        _files.Add((key, content.Length, Md5Of(content)));
+        var file = new ReportFile(delivery.Ids.NextId(), content.Length, Md5Of(content));
+        await PutAsync(KeyOf(file), IsParquet ? "application/octet-stream" : "application/gzip", content, token);
+        Stored.Add(file);
     }
 
     /// <summary>Writes the symlink file, the manifest, and last its checksum. Returns the manifest's key.</summary>
     public async Task<string> FinishAsync(DateTimeOffset startedAt, CancellationToken token)
     {
         string Time(string format) => startedAt.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
-        string links = string.Concat(_files.Select(file => $"s3://{inventory.Destination}/{file.Key}\n"));
+        string links = string.Concat(Stored.Select(file => $"s3://{inventory.Destination}/{KeyOf(file)}\n"));
         await PutAsync(
             $"{Folder}/hive/dt={Time("yyyy-MM-dd-HH-mm")}/symlink.txt",
             "text/plain",
@@ -85,8 +87,8 @@ internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord so
             : string.Join(", ", Columns.Select(column => column.Name)),
         ["files"] = new JsonArray(
         [
-            .. _files.Select(
-                file => new JsonObject { ["key"] = file.Key, ["size"] = file.SizeBytes, ["MD5checksum"] = file.Md5 }),
+            .. Stored.Select(
+                file => new JsonObject { ["key"] = KeyOf(file), ["size"] = file.Size, ["MD5checksum"] = file.Md5 }),
         ]),
     };
 

@@ -35,11 +35,16 @@ public sealed class InventoryReports
     public Task<List<InventoryConfiguration>> ListAsync(BucketRecord bucket, CancellationToken token) =>
         InventoryConfiguration.ListAsync(_store, bucket, token);
 
-    /// <summary>Writes a whole report. A failure leaves at most files that no checksum confirms.</summary>
+    /// <summary>Writes the rest of a report. A failure leaves at most files that no checksum confirms.</summary>
+    /// <param name="keep">Stores a position from which a later attempt can continue.</param>
     /// <exception cref="S3Exception">The destination refuses a file.</exception>
     /// <exception cref="IOException">The bucket cannot be listed.</exception>
     public async Task<WrittenReport> WriteAsync(
-        BucketRecord bucket, InventoryConfiguration inventory, DateTimeOffset startedAt, CancellationToken token)
+        BucketRecord bucket,
+        InventoryConfiguration inventory,
+        ReportPosition from,
+        Func<ReportPosition, Task> keep,
+        CancellationToken token)
     {
         try
         {
@@ -49,9 +54,10 @@ public sealed class InventoryReports
                 await _rules.Lifecycle.FindAsync(bucket, token),
                 await _rules.Replication.FindStatusAsync(bucket, token));
             var files = new InventoryFiles(_delivery, bucket, inventory);
-            long rows = await WriteDataAsync(source, inventory, files, token);
+            files.Stored.AddRange(from.Files);
+            long rows = await WriteDataAsync(source, inventory, files, from, keep, token);
             await RequireUnchangedAsync(bucket, inventory, token);
-            var report = new WrittenReport(startedAt, await files.FinishAsync(startedAt, token), rows);
+            var report = new WrittenReport(from.StartedAt, await files.FinishAsync(from.StartedAt, token), rows);
             _metrics.InventoryEnded("written", rows);
             return report;
         }
@@ -60,6 +66,24 @@ public sealed class InventoryReports
             _metrics.InventoryEnded(IsRefusal(fault) ? "refused" : "failed", rows: 0);
             throw;
         }
+    }
+
+    /// <summary>Whether the data files of a position still exist. A lifecycle rule may have removed them.</summary>
+    public async Task<bool> CanContinueAsync(
+        BucketRecord bucket, InventoryConfiguration inventory, ReportPosition from, CancellationToken token)
+    {
+        var files = new InventoryFiles(_delivery, bucket, inventory);
+        foreach (var file in from.Files)
+        {
+            var query = new VersionListQuery(Encoding.UTF8.GetBytes(files.KeyOf(file)), default, default, null, 1);
+            if ((await _store.ListVersionsAsync(inventory.Destination, query, token)).Value
+                is not { Items: [{ Version.IsDeleteMarker: false }] })
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Whether the bucket's owner must act, and not the operator.</summary>
@@ -79,11 +103,17 @@ public sealed class InventoryReports
     }
 
     private async Task<long> WriteDataAsync(
-        InventorySource source, InventoryConfiguration inventory, InventoryFiles files, CancellationToken token)
+        InventorySource source,
+        InventoryConfiguration inventory,
+        InventoryFiles files,
+        ReportPosition from,
+        Func<ReportPosition, Task> keep,
+        CancellationToken token)
     {
-        var query = new VersionListQuery(Encoding.UTF8.GetBytes(inventory.Prefix), default, default, null, PageItems);
+        VersionRef? after = from.Key.IsEmpty ? null : new VersionRef(from.Version);
+        var query = new VersionListQuery(Encoding.UTF8.GetBytes(inventory.Prefix), default, from.Key, after, PageItems);
         var rows = new List<object?[]>();
-        long count = 0, characters = 0;
+        long count = from.Rows, characters = 0;
         while (query is not null)
         {
             var listed = await _store.ListVersionsAsync(source.Bucket.Ref, query, token);
@@ -101,6 +131,7 @@ public sealed class InventoryReports
                 {
                     await RequireUnchangedAsync(source.Bucket, inventory, token);
                     await files.AddAsync(rows, token);
+                    await keep(new(from.StartedAt, one.Key, one.Version!.Number, count, files.Stored));
                     rows.Clear();
                     characters = 0;
                 }

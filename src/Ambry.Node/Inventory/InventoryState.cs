@@ -25,6 +25,9 @@ public sealed record InventoryState
     /// <summary>Identifies an operator's request for a report, until an attempt that began after it ends.</summary>
     public Guid? Request { get; init; }
 
+    /// <summary>Null unless an attempt runs or was interrupted.</summary>
+    public UnfinishedReport? Unfinished { get; init; }
+
     internal static string NameOf(BucketRecord bucket, string setting) => $"{Prefix}{bucket.Id.Value}/{setting}";
 
     /// <summary>An absent or unreadable setting makes a report due, which is always safe.</summary>
@@ -63,6 +66,9 @@ public sealed record InventoryState
                 : Report is null || PeriodOf(Report.StartedAt) - PeriodOf(now) is not (0 or 1));
     }
 }
+
+/// <summary>It continues only under the same configuration and request.</summary>
+public sealed record UnfinishedReport(string Digest, Guid? Request, ReportPosition Position);
 
 public sealed record InventoryFailure(DateTimeOffset At, string Message);
 

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Node.Inventory;
 
 /// <summary>
-/// Writes the inventory reports that are due, one at a time. The state changes only when an attempt ends, so an
-/// interrupted report stays due. A lease keeps the other gateways from repeating the work; safety does not depend on
+/// Writes the inventory reports that are due, one at a time. An interrupted report stays due, and continues
+/// after its last data file. A lease keeps the other gateways from repeating the work; safety does not depend on
 /// it. It shares the day and the choice of the site with lifecycle rules. One <see cref="RunOnceAsync"/> at a time.
 /// </summary>
 /// <param name="isShared">False if no other process uses the metadata store.</param>
@@ -18,6 +18,9 @@ public sealed class InventoryWorker(
     LifecycleServices services, InventoryReports reports, bool isShared, ILogger logger)
 {
     private const int UpdateAttemptsMax = 5;
+
+    /// <summary>The list of more data files would not fit into a setting.</summary>
+    private const int KeptFilesMax = 50_000;
 
     private readonly WorkLease _lease =
         new(services.Metadata.Settings, "mapping/inventory/lease", services.Ids.NextId(), services.Time, isShared);
@@ -127,10 +130,10 @@ public sealed class InventoryWorker(
             return;
         }
 
-        var after = before with { Digest = inventory.Digest, Failure = null };
+        var after = before with { Digest = inventory.Digest, Failure = null, Unfinished = null };
         try
         {
-            after = after with { Report = await reports.WriteAsync(bucket, inventory, now, token) };
+            after = after with { Report = await WriteAsync(bucket, inventory, before, now, token) };
         }
         catch (Exception fault) when (!token.IsCancellationRequested)
         {
@@ -148,6 +151,33 @@ public sealed class InventoryWorker(
             NameOf(bucket, inventory),
             present => after with { Request = present.Request == before.Request ? null : present.Request },
             token);
+    }
+
+    private async Task<WrittenReport> WriteAsync(
+        BucketRecord bucket,
+        InventoryConfiguration inventory,
+        InventoryState state,
+        DateTimeOffset now,
+        CancellationToken token)
+    {
+        var from = state.Unfinished is { Position.Files: not null } begun
+            && (begun.Digest, begun.Request) == (inventory.Digest, state.Request)
+            && await reports.CanContinueAsync(bucket, inventory, begun.Position, token)
+                ? begun.Position
+                : ReportPosition.Start(now);
+        int kept = from.Files.Count;
+        return await reports.WriteAsync(bucket, inventory, from, KeepAsync, token);
+
+        // Each position lists all files, so a long report stores it ever less often.
+        async Task KeepAsync(ReportPosition at)
+        {
+            if (at.Files.Count > kept + (kept / 32) && at.Files.Count <= KeptFilesMax)
+            {
+                kept = at.Files.Count;
+                var unfinished = new UnfinishedReport(inventory.Digest, state.Request, at);
+                await UpdateAsync(NameOf(bucket, inventory), last => last with { Unfinished = unfinished }, token);
+            }
+        }
     }
 
     private async Task UpdateAsync(string name, Func<InventoryState, InventoryState> change, CancellationToken token)

@@ -201,6 +201,39 @@ public sealed class InventoryTests : AccessTest
         (await ReadReportAsync()).ShouldBe(["\"bucket\",\"x\"\n"]);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 3)]
+    public async Task An_interrupted_report_continues_after_its_files_if_they_exist(bool isDeleted, int written)
+    {
+        for (int i = 0; i < 250; i++)
+        {
+            await ExpectAsync("200", Owner, $"PUT /bucket/{i}");
+        }
+
+        await EnableAsync(Configuration());
+        using var stop = new CancellationTokenSource();
+        World.Store.BeforeInstall = async () =>
+        {
+            if (await KeysAsync() is [_])
+            {
+                await stop.CancelAsync();
+                stop.Token.ThrowIfCancellationRequested();
+            }
+        };
+        await Should.ThrowAsync<OperationCanceledException>(Worker.RunOnceAsync(stop.Token).AsTask());
+        World.Store.BeforeInstall = null;
+        string first = (await KeysAsync()).ShouldHaveSingleItem();
+        await ExpectAsync("204", Owner, $"DELETE /reports/{(isDeleted ? first : "other")}");
+        World.Time.Advance(TimeSpan.FromSeconds(61));
+
+        await CreateWorker().RunOnceAsync(default);
+
+        (await KeysAsync()).Count(key => key != first && key.Contains("/data/")).ShouldBe(written);
+        var lines = (await ReadReportAsync()).SelectMany(text => text.TrimEnd().Split('\n')).ToList();
+        (lines.Count, lines.Distinct().Count(), (await StateAsync()).Report!.Rows).ShouldBe((251, 251, 251L));
+    }
+
     private protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
