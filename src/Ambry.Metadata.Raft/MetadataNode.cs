@@ -19,7 +19,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// <summary>Assumed by a member that waits to be added, and so knows of no others.</summary>
     private const int UsualMembers = 3;
 
-    /// <summary>Elections pick a random winner, so one shard for each member would take many of them.</summary>
+    /// <summary>Elections pick a random winner, so one shard for each of five members would take many.</summary>
     private const int ShareMin = 2;
 
     private static readonly TimeSpan DrainPoll = TimeSpan.FromMilliseconds(50);
@@ -52,6 +52,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     /// <summary>Whether every shard has a known leader and a healthy local copy.</summary>
     public bool IsReady => _isStarted && _shards.TrueForAll(shard => shard.IsOpen && shard.Leader is not null);
+
+    /// <summary>Whether a group has stopped until this member opens again.</summary>
+    public bool HasFailedGroup => _shards.Exists(shard => shard.Group.HasFailed);
 
     public DataNodeId Self => _setup.Self;
 
@@ -232,7 +235,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
         var led = _shards.Where(shard => shard.IsLeader).ToArray();
         int live = led.SelectMany(shard => shard.Group.LiveMembers).Distinct().Count();
-        int share = Math.Max(ShareMin, (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1));
+        int share = (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1);
+        share = live > UsualMembers ? Math.Max(ShareMin, share) : share;
         if (led.Length <= share || led.Any(shard => shard.Members.Except(shard.Group.LiveMembers).Any()))
         {
             return false;
