@@ -85,6 +85,7 @@ internal sealed class LocalNode : IMetadataService
         Storage?.Disks.FirstOrDefault(disk => disk.State is DiskState.Failed or DiskState.ReadOnly) is { } bad
             ? $"{(bad.State == DiskState.Failed ? "has failed" : "is read-only")}: {bad.Reason}"
         : (_member.Fault ?? Fence.Metadata.LogFault) is { } fault ? $"has a failed metadata replica: {fault}"
+        : Member is { HasFailedGroup: true } ? "has a metadata replica with a stopped shard; see the log"
         : null;
 
     /// <summary>Why disks or replicas do not serve, or lack records. Only a node that reads has them.</summary>
