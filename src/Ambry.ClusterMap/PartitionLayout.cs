@@ -13,11 +13,21 @@ public sealed record PartitionEntry(
     long ReplicaCapacityInBytes,
     IReadOnlyList<ReplicaEntry> Replicas)
 {
+    /// <summary>The class of a disk set's partition that is sealed only while one of its disks lacks room.</summary>
+    public const string AwaitsRoom = "awaits-room";
+
     /// <summary>The code of the fragment replicas; null for a replicated partition.</summary>
     public ErasureCode? Coding { get; init; }
 
     /// <summary>Null unless a conversion is queued or running.</summary>
     public Conversion? Conversion { get; init; }
+
+    /// <summary>Sets a state that the servers keep, also when room returns.</summary>
+    internal PartitionEntry WithState(PartitionState state) => this with
+    {
+        PartitionState = state,
+        PartitionClass = PartitionClass == AwaitsRoom ? "default" : PartitionClass,
+    };
 }
 
 /// <param name="ReplicaState">The requested state: STANDBY to serve, INACTIVE to leave, OFFLINE to be out of

@@ -126,7 +126,7 @@ public static class ClusterPlanner
     /// <summary>Seals partitions (<see cref="PartitionState.ReadOnly"/>) or opens them again.</summary>
     public static ClusterLayoutResult SetPartitionState(
         ClusterLayout layout, IReadOnlyCollection<PartitionId> partitions, PartitionState state) =>
-        WithPartitions(layout, partitions, p => p with { PartitionState = state });
+        WithPartitions(layout, partitions, p => p.WithState(state));
 
     /// <summary>
     /// Takes serving replicas of partitions out of service (<see cref="ReplicaState.Offline"/>) or returns offline ones

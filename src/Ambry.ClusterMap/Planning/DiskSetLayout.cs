@@ -137,7 +137,7 @@ public static class DiskSetLayout
         bool spansMachines = domains.SpansMachines;
         int parity = layout.HardwareLayout.DiskSet!.Parity;
         PartitionEntry[] old = [.. layout.PartitionLayout.Partitions.Select(partition => IsWeaker(partition)
-            ? partition with { PartitionState = PartitionState.ReadOnly }
+            ? partition.WithState(PartitionState.ReadOnly)
             : partition)];
         ClusterLayout kept = layout with { PartitionLayout = layout.PartitionLayout with { Partitions = old } };
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(kept, condition).AddFirst();

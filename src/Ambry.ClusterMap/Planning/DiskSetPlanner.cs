@@ -10,6 +10,20 @@ internal static class DiskSetPlanner
         layout.HardwareLayout.Datacenters[0].DataNodes
             .All(node => condition.Find(ClusterPlanner.IdOf(node)) is not { Release: < 1 });
 
+    /// <summary>Opens partitions whose disks have room again. Otherwise each filling would add more of them.</summary>
+    public static LayoutStep Reopen(ClusterLayout layout, ClusterCondition condition)
+    {
+        var space = new SetSpace(layout, condition);
+        HashSet<DiskSpace> roomy = [.. space.InUse.Where(disk => disk.Answers && disk.FreeBytes > disk.MarginBytes)];
+        PartitionId[] ready = [.. layout.PartitionLayout.Partitions
+            .Where(p => p is { PartitionClass: PartitionEntry.AwaitsRoom, Conversion: null }
+                && p.Replicas.All(replica => roomy.Contains(space.DiskOf(replica))))
+            .Select(p => new PartitionId(p.Id))];
+        return ready.Length == 0 ? LayoutStep.None : LayoutStep.Of(
+            ClusterPlanner.WithPartitions(layout, ready, p => p.WithState(PartitionState.ReadWrite)),
+            $"opened {ready.Length} partitions whose disks have room again");
+    }
+
     /// <summary>Adds partitions where room runs out, and seals those on a full disk if others stay open.</summary>
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {
@@ -18,7 +32,7 @@ internal static class DiskSetPlanner
             [.. new SetSpace(layout, condition).InUse.Where(disk => disk.IsFull).Select(disk => disk.Node)];
         PartitionEntry[] closed = [.. all.Select(
             p => IsOpen(p) && p.Replicas.Any(r => fullDisks.Contains(ClusterPlanner.NodeOf(r)))
-                ? p with { PartitionState = PartitionState.ReadOnly }
+                ? p with { PartitionState = PartitionState.ReadOnly, PartitionClass = PartitionEntry.AwaitsRoom }
                 : p)];
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(
             layout with { PartitionLayout = layout.PartitionLayout with { Partitions = closed } }, condition).AddRoom();

@@ -38,6 +38,7 @@ public static class LayoutPlanner
 
         // Free space does not depend on the map, so reports from before the last edit count too.
         yield return isDiskSet ? new SetMoves(layout, reported).Next() : LayoutStep.None;
+        yield return isDiskSet ? DiskSetPlanner.Reopen(layout, reported) : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
     }
 

@@ -99,6 +99,23 @@ public sealed class DiskSetLayoutTests
     }
 
     [Fact]
+    public void A_disk_that_fills_again_and_again_adds_partitions_only_once()
+    {
+        ClusterLayout layout = Set(6);
+        List<int> counts = [];
+        for (int round = 0; round < 5; round++)
+        {
+            var full = new ClusterCondition(
+                Reports(layout).Select(node => node.Node == "m0:1" ? node with { FreeBytes = 1000 } : node));
+            layout = Run(LayoutPlanner.Next(layout, full, []).Layout.ShouldNotBeNull())[^1];
+            counts.Add(layout.PartitionLayout.Partitions.Count);
+        }
+
+        counts.Distinct().ShouldHaveSingleItem();
+        layout.PartitionLayout.Partitions.ShouldAllBe(p => p.PartitionState == PartitionState.ReadWrite);
+    }
+
+    [Fact]
     public void Disks_that_are_all_full_change_nothing()
     {
         ClusterLayout layout = Set(4);
