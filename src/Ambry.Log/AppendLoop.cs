@@ -251,9 +251,12 @@ internal sealed class AppendLoop
         {
             if (append.IsSync || append.IsSeal)
             {
+                // Its caller may make room and append at once, which this refusal must not cover.
                 append.SetException(new DiskFullException(full.Message, full));
+                break;
             }
-            else if (append != PendingAppend.WakeUp)
+
+            if (append != PendingAppend.WakeUp)
             {
                 _batch.Add(append);
             }
