@@ -13,6 +13,9 @@ namespace Ambry.Node.DiskSets;
 internal sealed record SetRoster(
     Guid StoreId, long Sequence, int Shards, IReadOnlyList<DataNodeId> Members, IReadOnlyList<RosterEntry> Disks)
 {
+    /// <summary>Always empty. Release 0.3.0 needs the field to read a label.</summary>
+    public IReadOnlyList<DataNodeId> Joining { get; } = [];
+
     /// <summary>Rises with each restore. A metadata replica of an earlier epoch never opens again.</summary>
     public long Epoch { get; init; }
 
