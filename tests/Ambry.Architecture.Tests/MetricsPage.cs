@@ -259,6 +259,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     {
         metrics.Served(PeerOperation.Get, PeerError.None, TimeSpan.Zero);
         metrics.Refused(PeerOperation.Get);
+        metrics.Rebuilt("/disk0");
     }
 
     private static void Measure(HandleMetrics metrics)

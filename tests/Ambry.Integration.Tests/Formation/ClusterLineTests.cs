@@ -77,7 +77,10 @@ public sealed class ClusterLineTests
         var finder = new OwnMachine(
             async (host, token) =>
             {
-                await Task.Delay(TimeSpan.FromSeconds(slowSeconds), time, token);
+                var answered = new TaskCompletionSource();
+                await using ITimer timer = time.CreateTimer(
+                    _ => answered.SetResult(), null, TimeSpan.FromSeconds(slowSeconds), Timeout.InfiniteTimeSpan);
+                await answered.Task.WaitAsync(token);
                 return [IPAddress.Parse(Hosts[host == "b" && staleAnswers-- > 0 ? "me" : host])];
             },
             address => address.ToString() == Hosts["me"]);
