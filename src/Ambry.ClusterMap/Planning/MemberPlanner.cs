@@ -13,6 +13,9 @@ public static class MemberPlanner
     /// <summary>Room for the log's segments and the first tables. A small disk needs a share of its size.</summary>
     private const long RoomBytesMax = 1L << 30;
 
+    /// <summary>Two segments of the log, and the empty tables.</summary>
+    private const long RoomBytesMin = 72L << 20;
+
     /// <summary>The members of a new disk set.</summary>
     public static IReadOnlyList<DataNodeId> First(ClusterLayout layout) =>
         Choose(layout, Staying(layout).Select(ClusterPlanner.IdOf), layout.HardwareLayout.DiskSet!.Parity);
@@ -96,7 +99,7 @@ public static class MemberPlanner
         bool isUpgraded = DiskSetPlanner.IsUpgraded(layout, condition);
         DataNodeId[] chosen = Choose(
             layout,
-            Staying(layout).Where(IsCandidate).Select(ClusterPlanner.IdOf)
+            Staying(layout).Where(IsCandidate).OrderBy(IsTight).Select(ClusterPlanner.IdOf)
                 .OrderBy(node => (!inSync.Contains(node), !complete.Contains(node), !members.Contains(node)))
                 .ThenBy(node => !successors.Contains(node)),
             isUpgraded ? layout.HardwareLayout.DiskSet!.Parity : 1);
@@ -120,6 +123,10 @@ public static class MemberPlanner
             .ThenByDescending(node => members.Count(other => domains.MachineOf(other) == domains.MachineOf(node)))
             .Select(node => new MemberChange(node, Joins: false)).FirstOrDefault();
 
+        bool IsTight(DataNodeLayout node) => !members.Contains(ClusterPlanner.IdOf(node))
+            && node.Disks[0].CapacityInBytes is var size
+            && SetSpace.UsableBytes(condition.Find(ClusterPlanner.IdOf(node)), size) < size / 4;
+
         bool IsCandidate(DataNodeLayout node) => ClusterPlanner.IdOf(node) is var id
             && (complete.Contains(id)
                 || (condition.Find(id) is { } report && (members.Contains(id) || HasRoom(node, report))));
@@ -127,7 +134,7 @@ public static class MemberPlanner
 
     private static bool HasRoom(DataNodeLayout node, NodeCondition report) =>
         node is { HardwareState: HardwareState.Available, Disks: [{ CapacityInBytes: var size }] }
-        && SetSpace.UsableBytes(report, size) >= Math.Min(size / 20, RoomBytesMax);
+        && SetSpace.UsableBytes(report, size) >= Math.Clamp(size / 20, RoomBytesMin, RoomBytesMax);
 
     /// <summary>Whether the group keeps its majority without a member, and one more if it has that now.</summary>
     private static bool CanSpare(VotingGroup group, DataNodeId node)
