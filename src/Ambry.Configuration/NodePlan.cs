@@ -1,5 +1,3 @@
-using Ambry.ClusterMap;
-
 namespace Ambry.Configuration;
 
 /// <summary>What the shape of a store decides for its processes. Immutable.</summary>

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Host.Serving;
 using Ambry.Node.Local;
 
 namespace Ambry.S3.Embedded;

@@ -7,7 +7,6 @@ using Ambry.ClusterMap.Status;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Local;
-using Ambry.Protocol;
 using StorageNode = Ambry.Server.StorageNode;
 
 namespace Ambry.Admin.Status;

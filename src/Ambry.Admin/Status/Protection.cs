@@ -1,4 +1,3 @@
-using Ambry.Access.Policies;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;

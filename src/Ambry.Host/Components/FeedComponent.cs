@@ -5,7 +5,6 @@ using Ambry.Gateway;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Metadata.Storage;
 using Ambry.Node;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Ambry.Columnar;
-using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Gateway.Inventory;
 using Ambry.Node;

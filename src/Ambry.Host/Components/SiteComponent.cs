@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
-using Ambry.Metadata.Storage;
 using Ambry.Node;
 using Ambry.Node.Sites;
 using Ambry.Node.Workers;

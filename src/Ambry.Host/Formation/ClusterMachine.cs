@@ -2,7 +2,6 @@ using Ambry.Admin;
 using Ambry.Configuration;
 using Ambry.Host.Components;
 using Ambry.Host.Serving;
-using Ambry.Network;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
 using Ambry.Node.Workers;

@@ -1,6 +1,5 @@
 using Ambry.ClusterMap;
 using Ambry.Configuration;
-using Ambry.Metadata.Quotas;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;

@@ -10,7 +10,6 @@ using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node;
 using Ambry.Node.Credentials;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Microsoft.Extensions.Logging;
 

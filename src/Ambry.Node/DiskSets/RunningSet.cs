@@ -2,11 +2,8 @@ using System.Text;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Metadata.Raft;
 using Ambry.Node.Cluster;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
-using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,6 @@
 using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.Workers;
 using Ambry.Objects;

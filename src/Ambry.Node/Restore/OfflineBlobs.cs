@@ -1,12 +1,8 @@
 using System.Diagnostics.Metrics;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
-using Ambry.Disks;
 using Ambry.Node.Cluster;
-using Ambry.Node.DiskSets;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
-using Ambry.Node.Peers;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Server;

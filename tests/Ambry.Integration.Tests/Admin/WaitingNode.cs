@@ -11,7 +11,6 @@ using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
-using Ambry.Node.Fences;
 using Ambry.Node.Inventory;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;

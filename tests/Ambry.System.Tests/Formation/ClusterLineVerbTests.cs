@@ -5,9 +5,6 @@ using Ambry.Control;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Formation;
 using Ambry.SystemTests.Cluster;
-using Ambry.Testing.Network;
-using Shouldly;
-using Xunit;
 
 namespace Ambry.SystemTests.Formation;
 

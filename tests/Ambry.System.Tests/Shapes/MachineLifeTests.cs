@@ -3,8 +3,6 @@ using Ambry.Admin.Api;
 using Ambry.Configuration;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.DiskSets;
-using Ambry.Testing.Network;
-using Shouldly;
 
 namespace Ambry.SystemTests.Shapes;
 

@@ -2,7 +2,6 @@ using System.Net;
 using Ambry.Admin.Api;
 using Ambry.ClusterMap.Planning;
 using Ambry.Integration.Tests.Support;
-using Shouldly;
 
 namespace Ambry.SystemTests.Shapes;
 

@@ -3,7 +3,6 @@ using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Formation;
-using Shouldly;
 
 namespace Ambry.SystemTests.Shapes;
 

@@ -4,13 +4,10 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Admin.Api;
-using Ambry.ClusterMap;
 using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Support;
-using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
 using Ambry.Testing.Metadata;
-using Shouldly;
 
 namespace Ambry.SystemTests.Shapes;
 

@@ -2,9 +2,6 @@ using System.Diagnostics;
 using Ambry.ClusterMap.Planning;
 using Ambry.Faults.Disks;
 using Ambry.Integration.Tests.Support;
-using Ambry.Metadata.Quotas;
-using Ambry.S3.Client;
-using Shouldly;
 using Xunit.Abstractions;
 
 namespace Ambry.SystemTests.Shapes;

@@ -7,11 +7,8 @@ using Ambry.Host;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Losses;
 using Ambry.Integration.Tests.Support;
-using Ambry.Metadata.Quotas;
 using Ambry.Node.Cluster;
 using Ambry.Node.Formation;
-using Ambry.Testing.Network;
-using Shouldly;
 
 namespace Ambry.SystemTests.Shapes;
 

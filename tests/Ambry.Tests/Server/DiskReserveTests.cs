@@ -1,5 +1,4 @@
 using Ambry.Disks;
-using Ambry.Node.DiskSets;
 using Ambry.Protocol;
 using Ambry.Store.Compaction;
 using Ambry.Testing;

@@ -1,4 +1,3 @@
-using Ambry.Node.DiskSets;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Microsoft.Extensions.Time.Testing;
