@@ -13,10 +13,11 @@ namespace Ambry.Network;
 /// </summary>
 internal sealed class PeerDialer
 {
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandshakeMin = TimeSpan.FromSeconds(1);
 
     private readonly NetworkServices _services;
     private readonly TimeSpan _connectTimeout;
+    private readonly TimeSpan _handshakeTimeout;
     private readonly FrozenDictionary<DataNodeId, DataNodeId> _routes;
     private readonly Func<DataNodeId, DataNodeId>? _locate;
     private readonly ConcurrentDictionary<string, HostAddresses> _hosts = new();
@@ -30,6 +31,7 @@ internal sealed class PeerDialer
     {
         _services = services;
         _connectTimeout = options.ConnectTimeout;
+        _handshakeTimeout = 2 * _connectTimeout > HandshakeMin ? 2 * _connectTimeout : HandshakeMin;
         _routes = options.Routes.ToFrozenDictionary(route => route.To, route => route.Via);
         _locate = options.Locate;
         _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, reports: true);
@@ -55,7 +57,7 @@ internal sealed class PeerDialer
         try
         {
             using Stream stream = (await OpenAsync(node).ConfigureAwait(false)).Stream;
-            using var limit = new CancellationTokenSource(HandshakeTimeout, _services.Time);
+            using var limit = new CancellationTokenSource(_handshakeTimeout, _services.Time);
             ProofOutcome outcome = _secrets is null
                 ? ProofOutcome.Proven
                 : await ProofExchange.OfferAsync(stream, _secrets.Own, node, limit.Token).ConfigureAwait(false);
@@ -134,7 +136,7 @@ internal sealed class PeerDialer
     /// </summary>
     private async Task<bool> ProveAsync(Stream stream, DataNodeId node, PeerSecrets secrets)
     {
-        using var limit = new CancellationTokenSource(HandshakeTimeout, _services.Time);
+        using var limit = new CancellationTokenSource(_handshakeTimeout, _services.Time);
         ProofOutcome outcome;
         try
         {
@@ -201,7 +203,7 @@ internal sealed class PeerDialer
 
     private async Task<Stream> HandshakeAsync(Stream stream, string host)
     {
-        using var limit = new CancellationTokenSource(HandshakeTimeout, _services.Time);
+        using var limit = new CancellationTokenSource(_handshakeTimeout, _services.Time);
         var secure = new SslStream(stream, leaveInnerStreamOpen: false);
         await secure.AuthenticateAsClientAsync(_tls!.ForClient(host), limit.Token).ConfigureAwait(false);
         return secure;
