@@ -87,7 +87,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         {
             findings.Add(Findings.Attention(
                 "degraded",
-                $"Replicas of {tolerance.Limit} lack recent writes",
+                $"Replicas of {tolerance.Limit} are missing, or lack recent writes",
                 "Wait before you stop a machine. If this lasts, look for a slow or full disk.",
                 "status.md#fault-tolerance"));
         }

@@ -37,10 +37,11 @@ public sealed record FaultTolerance(
     public static FaultTolerance Of(ClusterLayout layout, ClusterCondition condition, IEnumerable<VotingGroup> groups)
     {
         var domains = new NodeDomains(layout, condition);
+        IReadOnlyList<DataNodeId> due = layout.HardwareLayout.DiskSet is null ? [] : MemberPlanner.First(layout);
         Part[] parts =
         [
             .. layout.PartitionLayout.Partitions.Select(partition => Of(partition, domains, condition)),
-            .. groups.Select(group => Of(group, domains)),
+            .. groups.Select(group => Of(group, due, domains)),
         ];
         (int disks, int machines) = (parts.Min(part => part.Now.Disks), parts.Min(part => part.Now.Machines));
         int plannedDisks = Math.Max(disks, parts.Min(part => part.Planned.Disks));
@@ -83,15 +84,17 @@ public sealed record FaultTolerance(
             domains.Tolerated(partition.Coding, replicas, FailureDomain.Machine));
     }
 
-    private static Part Of(VotingGroup group, NodeDomains domains)
+    /// <param name="due">The members that a disk set's parity asks for.</param>
+    private static Part Of(VotingGroup group, IReadOnlyList<DataNodeId> due, NodeDomains domains)
     {
-        int majority = (group.Members.Count / 2) + 1;
+        IReadOnlyList<DataNodeId> planned = due.Count > group.Members.Count ? due : group.Members;
+        (int, int) now = Count(group.InSync, group.Members.Count);
         bool isWhole = group.InSync.Count >= Math.Max(1, group.Members.Count);
-        return new("the metadata store", Count(group.InSync), Count(group.Members), group.Members.Count == 1, isWhole);
+        return new("the metadata store", now, Count(planned, planned.Count), group.Members.Count == 1, isWhole);
 
-        (int, int) Count(IReadOnlyList<DataNodeId> nodes) => (
-            NodeDomains.Tolerated(nodes.Select(node => domains.KeyOf(node, FailureDomain.Node)), majority),
-            NodeDomains.Tolerated(nodes.Select(domains.MachineOf), majority));
+        (int, int) Count(IReadOnlyList<DataNodeId> nodes, int members) => (
+            NodeDomains.Tolerated(nodes.Select(node => domains.KeyOf(node, FailureDomain.Node)), (members / 2) + 1),
+            NodeDomains.Tolerated(nodes.Select(domains.MachineOf), (members / 2) + 1));
     }
 
     private static string Phrase(int disks, int machines) =>

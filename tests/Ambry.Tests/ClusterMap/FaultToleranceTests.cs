@@ -25,6 +25,17 @@ public sealed class FaultToleranceTests
     }
 
     [Fact]
+    public void A_set_with_fewer_members_than_its_parity_needs_is_degraded()
+    {
+        ClusterLayout layout = Set(2, 2, 2);
+        DataNodeId[] members = [new("m0", 1), new("m1", 1), new("m2", 1)];
+
+        FaultTolerance tolerance = FaultTolerance.Of(layout, Healthy(layout), [new(members, members)]);
+
+        (tolerance.State, tolerance.Disks, tolerance.PlannedDisks).ShouldBe((FaultTolerance.Degraded, 1, 2));
+    }
+
+    [Fact]
     public void The_figures_equal_those_of_trying_every_loss()
     {
         ClusterLayout layout = Set(3, 2, 2);
