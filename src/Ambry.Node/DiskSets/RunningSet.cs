@@ -130,6 +130,20 @@ internal sealed class RunningSet : ISecretFolder
     /// <summary>Returns one of the <see cref="SharedFiles"/>; null if no disk has had it.</summary>
     public string? FindText(string name) => _files.Find(name);
 
+    /// <summary>The names of a disk's damaged files that the other disks can mend.</summary>
+    public IEnumerable<string> FindDamage(FolderFacts disk)
+    {
+        bool hasBadMap = disk.MapSum is { } sum && disk.Label?.Roster.Sums is [_, ..] sums && !sums.Contains(sum);
+        string?[] names =
+        [
+            disk.IsLabelLost ? DiskLabel.FileName : null,
+            hasBadMap ? DevLayout.FileName : null,
+            .. _files.DueOn(disk).Select(file => file.Name).Where(name => disk.Files.ContainsKey(name)
+                && SharedFiles.IsDamaged(name, disk.Files[name].Text, _files.Find(name))),
+        ];
+        return names.OfType<string>();
+    }
+
     public ValueTask<byte[]?> TryReadSecretAsync(string path, int maxBytes, CancellationToken token) =>
         new(FindText(path) is { } text ? Encoding.UTF8.GetBytes(text) : null);
 
@@ -205,15 +219,7 @@ internal sealed class RunningSet : ISecretFolder
 
     private void ReportDamage(FolderFacts disk)
     {
-        bool hasBadMap = disk.MapSum is { } sum && disk.Label?.Roster.Sums is [_, ..] sums && !sums.Contains(sum);
-        string?[] names =
-        [
-            disk.IsLabelLost ? DiskLabel.FileName : null,
-            hasBadMap ? DevLayout.FileName : null,
-            .. _files.DueOn(disk).Select(file => file.Name).Where(name => disk.Files.ContainsKey(name)
-                && SharedFiles.IsDamaged(name, disk.Files[name].Text, _files.Find(name))),
-        ];
-        foreach (string name in names.OfType<string>())
+        foreach (string name in FindDamage(disk))
         {
             Log.FileMended(_logger, disk.Folder, name);
         }

@@ -91,10 +91,16 @@ internal static class SetRestore
             }
         }
 
-        string kept = $"Former metadata replicas are kept as {SetEpochs.FormerPrefix}N, and never open again.";
+        string[] lines =
+        [
+            .. set.Plan.Folders.Where(disk => disk.Step == FolderStep.Keep).SelectMany(
+                disk => set.FindDamage(disk.Facts),
+                (disk, name) => $"{disk.Facts.Folder}/{name} was damaged, and is replaced with an intact copy."),
+            $"Former metadata replicas are kept as {SetEpochs.FormerPrefix}N, and never open again.",
+        ];
         return set.IsAlone
-            ? [kept]
-            : [kept, "Start this machine. The others follow it by themselves, and get a new cluster secret."];
+            ? lines
+            : [.. lines, "Start this machine. The others follow it by themselves, and get a new cluster secret."];
     }
 
     /// <summary>A disk that is absent now could return with a replica of the former metadata store.</summary>
