@@ -113,7 +113,10 @@ public sealed class DiskSetTests : IAsyncLifetime
             S3 = single.S3! with { Listen = new ListenAddress("127.0.0.1", 0) },
             SegmentBytes = DevLayout.SegmentBytesMin,
             MetadataStore = single.MetadataStore with { Shards = 2 },
-        });
+        })
+        {
+            PlansLayout = true,
+        };
     }
 
     private Task StartAsync(params int[] disks) => (_server = Create(disks)).StartAsync();

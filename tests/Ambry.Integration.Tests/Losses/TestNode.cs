@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using Amazon.Runtime;
 using Amazon.S3;
+using Ambry.Admin;
+using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
@@ -21,6 +23,10 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
     private ServiceProvider? _services;
     private GatewayListeners? _listeners;
     private ServerNode? _node;
+    private MetricsText? _metrics;
+
+    /// <summary>Whether the workers run that add members and copies.</summary>
+    public bool PlansLayout { get; init; }
 
     public ServerNode Node => _node!;
 
@@ -80,6 +86,13 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
         await Task.Run(async () =>
         {
             _node = await ServerNode.OpenAsync(options with { AcceptedLoss = accepted }, d => d, logs, Meters, default);
+            if (PlansLayout)
+            {
+                _metrics = new MetricsText();
+                var view = new ProcessView(new ReadinessState(), _metrics, TimeProvider.System) { Opened = _node };
+                view.Monitor = _node.StartMonitor(view);
+            }
+
             _listeners = new GatewayListeners(LogLevel.None, certificate: null);
             await _listeners.StartAsync(options, _node, logs, () => null, default);
         });
@@ -93,11 +106,12 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
 
     public Task StopAsync() => Task.Run(async () =>
     {
+        using (_metrics)
         await using (_services)
         await using (_node)
         await using (_listeners)
         {
-            (_services, _node, _listeners) = (null, null, null);
+            (_metrics, _services, _node, _listeners) = (null, null, null, null);
         }
     });
 
