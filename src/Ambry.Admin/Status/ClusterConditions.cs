@@ -87,17 +87,17 @@ internal static class ClusterConditions
         Drained: replica is { State: ReplicaState.Inactive, Drained: true },
         replica.Sealed,
         replica.UsedBytes)
-    {
-        CatchingUp = ProcessRules.StateOf(replica) == ProcessRules.CatchingUp,
-        Lags = lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
-            && (lag.LastError != PeerError.None || engine!.AwaitedBy(lag.Partition).Contains(lag.Peer))),
-        LastLsn = ProcessRules.StateOf(replica) == ProcessRules.Down ? 0 : replica.LastLsn,
-        Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => lag.Peer.ToString(), lag => lag.Pulled.Lsn),
-        ComparedShare = replica.Check is { } check
+        {
+            CatchingUp = ProcessRules.StateOf(replica) == ProcessRules.CatchingUp,
+            Lags = lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
+                && (lag.LastError != PeerError.None || engine!.AwaitedBy(lag.Partition).Contains(lag.Peer))),
+            LastLsn = ProcessRules.StateOf(replica) == ProcessRules.Down ? 0 : replica.LastLsn,
+            Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => lag.Peer.ToString(), lag => lag.Pulled.Lsn),
+            ComparedShare = replica.Check is { } check
             ? check.Passed ? 1 : Math.Min(1, (double)check.CheckedLsn / Math.Max(1, check.LastLsn))
             : 0,
-        Problem = replica.Check?.Problem is { } problem ? Findings.Clip(problem)
+            Problem = replica.Check?.Problem is { } problem ? Findings.Clip(problem)
             : replica.Gaps is [var gap, ..] ? $"it lacks the blob {gap.Blob}: {gap.Reason}"
             : null,
-    };
+        };
 }
