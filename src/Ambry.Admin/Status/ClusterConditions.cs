@@ -80,24 +80,24 @@ internal static class ClusterConditions
         .Select(member => PeerRoutes.TryNode(member.Node, out DataNodeId node) ? node : (DataNodeId?)null)
         .OfType<DataNodeId>()];
 
-    private static ReplicaCondition Of(
-        ReplicaStatus replica, ReplicationEngine? engine, IEnumerable<ReplicaLag> lags) => new(
-        replica.Partition,
-        InSync: replica.Level && ProcessRules.StateOf(replica) == ProcessRules.Serving,
-        Drained: replica is { State: ReplicaState.Inactive, Drained: true },
-        replica.Sealed,
-        replica.UsedBytes)
+    private static ReplicaCondition Of(ReplicaStatus replica, ReplicationEngine? engine, IEnumerable<ReplicaLag> lags)
+    {
+        string state = ProcessRules.StateOf(replica);
+        bool isInSync = replica.Level && state == ProcessRules.Serving;
+        bool isDrained = replica is { State: ReplicaState.Inactive, Drained: true };
+        return new ReplicaCondition(replica.Partition, isInSync, isDrained, replica.Sealed, replica.UsedBytes)
         {
-            CatchingUp = ProcessRules.StateOf(replica) == ProcessRules.CatchingUp,
+            CatchingUp = state == ProcessRules.CatchingUp,
             Lags = lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
                 && (lag.LastError != PeerError.None || engine!.AwaitedBy(lag.Partition).Contains(lag.Peer))),
-            LastLsn = ProcessRules.StateOf(replica) == ProcessRules.Down ? 0 : replica.LastLsn,
-            Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => lag.Peer.ToString(), lag => lag.Pulled.Lsn),
+            LastLsn = state == ProcessRules.Down ? 0 : replica.LastLsn,
+            Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => $"{lag.Peer}", lag => lag.Pulled.Lsn),
             ComparedShare = replica.Check is { } check
-            ? check.Passed ? 1 : Math.Min(1, (double)check.CheckedLsn / Math.Max(1, check.LastLsn))
-            : 0,
+                ? check.Passed ? 1 : Math.Min(1, (double)check.CheckedLsn / Math.Max(1, check.LastLsn))
+                : 0,
             Problem = replica.Check?.Problem is { } problem ? Findings.Clip(problem)
-            : replica.Gaps is [var gap, ..] ? $"it lacks the blob {gap.Blob}: {gap.Reason}"
-            : null,
+                : replica.Gaps is [var gap, ..] ? $"it lacks the blob {gap.Blob}: {gap.Reason}"
+                : null,
         };
+    }
 }
