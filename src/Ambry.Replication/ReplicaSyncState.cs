@@ -194,8 +194,15 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
         }
 
         _confirmed = bound;
-        return bound.Gaps.IsMissing(id);
+        return bound.Gaps.IsMissing(id) && !HasNeverHadFragment(bound, id);
     }
+
+    /// <summary>
+    /// A gap that only a peer's silence caused says nothing of this replica's own fragment. If it abstained, replicas
+    /// with such gaps would take each other for holders of an unfinished blob, and none could close its gap.
+    /// </summary>
+    private bool HasNeverHadFragment(ReplicaBinding bound, BlobId id) => Coded is { IsConverting: false }
+        && bound.Gaps.Items.All(gap => gap.Id != id || gap.Error == PeerError.DiskUnavailable);
 
     /// <summary>Whether a peer in this state of the layout is asked for records.</summary>
     public static bool IsPulledFrom(ReplicaState state) =>

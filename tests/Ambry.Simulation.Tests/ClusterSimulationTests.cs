@@ -104,6 +104,11 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     public void Swapped_fragments_are_found_out() =>
         FindPlanted(PlantedFaults.SwapFragments, "wrong bytes", isCoded: true);
 
+    /// <summary>In this seed a put stores too few fragments while a disk is dead, which is then replaced.</summary>
+    [Fact]
+    public void The_gaps_of_an_unfinished_blob_close_once_its_silent_holder_is_replaced() =>
+        ClusterSimulation.Run(new(21) { IsCoded = true }).Blobs.ShouldBePositive();
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
