@@ -93,6 +93,15 @@ internal sealed class GapFiller(ReplicationServices services)
             .FetchAsync([new WantedBlob(gap.Id, isUnsure ? ContentAnswer.Unsure : ContentAnswer.Absent)], token);
         FetchedBlob blob = response.Blobs[0];
         binding.Gaps.SetUndecided(gap.Id, blob.Error == PeerError.Unreachable);
+        if (blob.Error == PeerError.NotLevel)
+        {
+            binding.Stalemates[gap.Id] = true;
+        }
+        else
+        {
+            binding.Stalemates.TryRemove(gap.Id, out _);
+        }
+
         if (blob.Error != PeerError.None)
         {
             return blob.Error == PeerError.NotFound;

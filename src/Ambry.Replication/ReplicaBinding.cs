@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Store;
@@ -38,6 +39,9 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
 
     /// <summary>The skipped blobs that are still missing.</summary>
     public GapTable Gaps { get; } = new(known.Gaps);
+
+    /// <summary>The gaps whose last attempt failed only on abstentions: no peer was silent or damaged.</summary>
+    public ConcurrentDictionary<BlobId, bool> Stalemates { get; } = new();
 
     /// <summary>How far the peers have pulled from this store.</summary>
     public PeerProgress Progress => _progress ?? throw new InvariantViolationException("a binding knows its peers");

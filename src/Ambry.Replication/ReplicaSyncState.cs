@@ -198,10 +198,11 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     }
 
     /// <summary>
-    /// A gap that only a peer's silence caused says nothing of this replica's own fragment. If it abstained, replicas
-    /// with such gaps would take each other for holders of an unfinished blob, and none could close its gap.
+    /// A gap that only a peer's silence caused says nothing of this replica's own fragment. It says so once all
+    /// peers answer; otherwise replicas with such gaps would take each other for holders, and none could close its gap.
     /// </summary>
     private bool HasNeverHadFragment(ReplicaBinding bound, BlobId id) => Coded is { IsConverting: false }
+        && bound.Stalemates.ContainsKey(id)
         && bound.Gaps.Items.All(gap => gap.Id != id || gap.Error == PeerError.DiskUnavailable);
 
     /// <summary>Whether a peer in this state of the layout is asked for records.</summary>
