@@ -4,8 +4,8 @@ LEGEND="SHORT and FULL are minutes on two cores, after up to seven for the insta
 A check without SHORT runs only with --full or by name, and one with equal minutes has one form. Three shared checks run at once."
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
-tests       10    10    alone   anything: these are README's tests
-system      3.5   20    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+tests       11    11    alone   anything: these are README's tests
+system      5     30    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
