@@ -199,7 +199,7 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
 
     /// <summary>
     /// A gap that only a peer's silence caused says nothing of this replica's own fragment. It says so once all
-    /// peers answer; otherwise replicas with such gaps would take each other for holders, and none could close its gap.
+    /// peers answer; otherwise replicas with such gaps would wait for each other, and none could close its gap.
     /// </summary>
     private bool HasNeverHadFragment(ReplicaBinding bound, BlobId id) => Coded is { IsConverting: false }
         && bound.Stalemates.ContainsKey(id)

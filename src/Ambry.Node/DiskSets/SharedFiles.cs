@@ -49,12 +49,12 @@ internal sealed class SharedFiles
         string? ringFault = null;
         foreach (string name in Names)
         {
-            FolderFacts[] holders =
+            FolderFacts[] sources =
             [
                 .. disks.Where(disk => disk.Files.ContainsKey(name)
                     && (name != ClusterSecret || (disk.Label?.Roster.Epoch ?? 0) == roster.Epoch)),
             ];
-            FileCopy[] valid = [.. holders.Select(disk => disk.Files[name]).Where(copy => IsValid(name, copy.Text))];
+            FileCopy[] valid = [.. sources.Select(disk => disk.Files[name]).Where(copy => IsValid(name, copy.Text))];
             FileSum? sum = roster.Sums.FirstOrDefault(known => known.Name == name);
             FileCopy? proven = valid.FirstOrDefault(copy => sum is null
                 ? 2 * valid.Count(other => other.Text == copy.Text) > valid.Length
@@ -63,12 +63,12 @@ internal sealed class SharedFiles
                 .MaxBy(copy => (copy.Crc == sum?.Crc || copy.WrittenAt > sum?.WrittenAt, copy.WrittenAt));
             if (name == KeyRingFile.FileName)
             {
-                ringFault = FindRingFault([.. holders.Where(d => !IsDamaged(name, d.Files[name].Text, proven?.Text))]);
+                ringFault = FindRingFault([.. sources.Where(d => !IsDamaged(name, d.Files[name].Text, proven?.Text))]);
                 chosen = ringFault is null ? chosen : null;
             }
 
             // If all copies are invalid, the reader of the file reports why.
-            if ((chosen ?? proven ?? (valid is [] ? holders.FirstOrDefault()?.Files[name] : null)) is { } taken)
+            if ((chosen ?? proven ?? (valid is [] ? sources.FirstOrDefault()?.Files[name] : null)) is { } taken)
             {
                 files = files.SetItem(name, taken);
             }

@@ -176,14 +176,14 @@ internal sealed class LocalNodes
         }
     }
 
-    private static FileDisk LockFolder(NodeContext process, string holder)
+    private static FileDisk LockFolder(NodeContext process, string owner)
     {
         // Followers read the log of a Raft member, so it keeps the page cache.
         ServerOptions options = process.Options;
         bool isDirect = !options.CachesUploads && options.MetadataStore.Place == MetadataPlace.Local;
         var disk = process.Lifetime.Own(new FileDisk(options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
         process.Lifetime.Own(
-            disk.TryLock(LockFile) ?? throw new StartupException($"{options.DataFolder} is held by {holder}."));
+            disk.TryLock(LockFile) ?? throw new StartupException($"{options.DataFolder} is held by {owner}."));
         return disk;
     }
 
