@@ -88,7 +88,7 @@ internal static class ClusterConditions
         return new ReplicaCondition(replica.Partition, isInSync, isDrained, replica.Sealed, replica.UsedBytes)
         {
             CatchingUp = state == ProcessRules.CatchingUp,
-            Lags = lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
+            Lags = replica.Gaps.Count > 0 || lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }
                 && (lag.LastError != PeerError.None || engine!.AwaitedBy(lag.Partition).Contains(lag.Peer))),
             LastLsn = state == ProcessRules.Down ? 0 : replica.LastLsn,
             Pulled = lags.Where(lag => lag.Pulled.Lsn > 0).ToDictionary(lag => $"{lag.Peer}", lag => lag.Pulled.Lsn),
