@@ -156,7 +156,7 @@ internal sealed class MemberCaller(
             _asked.Clear();
             _hints.Clear();
             var pause = _pause;
-            _pause = _pause * 2 < caller.Limits.PauseMax ? _pause * 2 : caller.Limits.PauseMax;
+            _pause = Backoff.Doubled(_pause, caller.Limits.PauseMax);
             return pause;
         }
 

@@ -1,5 +1,6 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
+using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
 
@@ -46,7 +47,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
             }
 
             await Task.Delay(pause, caller.Time, CancellationToken.None).ConfigureAwait(false);
-            pause = pause * 2 < caller.Limits.PauseMax ? pause * 2 : caller.Limits.PauseMax;
+            pause = Backoff.Doubled(pause, caller.Limits.PauseMax);
         }
     }
 

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Remote;
@@ -75,8 +76,7 @@ internal sealed class ShardRepair(GroupSnapshots snapshots, RaftLogs logs, TimeP
             return false;
         }
 
-        attempts.Pause = attempts.Begun is null ? PauseMin : TimeSpan.FromTicks(
-            Math.Min(attempts.Pause.Ticks * 2, PauseMax.Ticks));
+        attempts.Pause = attempts.Begun is null ? PauseMin : Backoff.Doubled(attempts.Pause, PauseMax);
         attempts.Begun = time.GetTimestamp();
         return true;
     }

@@ -10,8 +10,7 @@ internal sealed record SnapshotReading(
     /// <summary>Backs off according to the number of consecutive failures.</summary>
     public Task PauseAsync(int failures, CancellationToken token)
     {
-        var pause = Options.Pause * (1 << Math.Min(failures, 10));
-        pause = pause < Options.PauseMax ? pause : Options.PauseMax;
+        var pause = Backoff.Doubled(Options.Pause, Options.PauseMax, failures);
         // Up to 25% jitter, so that members disconnected together do not retry together.
         pause += pause * (Ids.NextInt(256) / 1024.0);
         return Task.Delay(pause, Time, token);

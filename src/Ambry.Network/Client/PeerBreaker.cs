@@ -102,8 +102,8 @@ internal sealed class PeerBreaker
         }
     }
 
-    private static TimeSpan PauseAfter(TcpPeerClientOptions options, int attempts) => TimeSpan.FromTicks(Math.Min(
-        options.BreakMin.Ticks << Math.Min(attempts, 16), options.BreakMax.Ticks));
+    private static TimeSpan PauseAfter(TcpPeerClientOptions options, int attempts) =>
+        Backoff.Doubled(options.BreakMin, options.BreakMax, attempts);
 
     private long EndOf(TimeSpan pause) =>
         _time.GetTimestamp() + (long)(pause.TotalSeconds * _time.TimestampFrequency);

@@ -1,6 +1,7 @@
 using Ambry.Configuration;
 using Ambry.Node.Local;
 using Ambry.Node.Workers;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.DiskSets;
@@ -141,7 +142,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
     private void PauseLonger()
     {
         bool wasLongAgo = _retryPause == TimeSpan.Zero || _time.GetElapsedTime(_triedAt) > 2 * RetryPauseMax;
-        _retryPause = wasLongAgo ? RetryPauseMin : 2 * _retryPause < RetryPauseMax ? 2 * _retryPause : RetryPauseMax;
+        _retryPause = wasLongAgo ? RetryPauseMin : Backoff.Doubled(_retryPause, RetryPauseMax);
         _triedAt = _time.GetTimestamp();
     }
 

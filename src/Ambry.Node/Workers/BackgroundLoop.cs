@@ -92,10 +92,9 @@ internal sealed class BackgroundLoop : IAsyncDisposable
 
     private async Task PauseAfterFailureAsync(int failures)
     {
-        var pause = _interval.Pause * Math.Pow(2, failures);
         try
         {
-            await Task.Delay(pause < LongestPause ? pause : LongestPause, _time, _stop.Token);
+            await Task.Delay(Backoff.Doubled(_interval.Pause, LongestPause, failures), _time, _stop.Token);
         }
         catch (OperationCanceledException)
         {

@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Objects.Backups;
 
 /// <summary>
@@ -43,7 +45,7 @@ public sealed record BackupCatalog(
     {
         var (since, wait) = (AttemptedAt, CurrentAt) switch
         {
-            ({ } at, _) when Attempts > 0 => (at, RetryDelayMin * Math.Pow(2, Math.Min(Attempts - 1, 20))),
+            ({ } at, _) when Attempts > 0 => (at, Backoff.Doubled(RetryDelayMin, interval, Attempts - 1)),
             (_, { } at) => (at, interval),
             _ => (BornAt, FirstDelay),
         };

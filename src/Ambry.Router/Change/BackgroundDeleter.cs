@@ -142,8 +142,8 @@ public sealed class BackgroundDeleter
             return false;
         }
 
-        double factor = Math.Min(Math.Pow(2, item.Attempts), MaxBackoffFactor);
-        long wait = ToTicks(_options.BackgroundDeleteBackoff * factor);
+        TimeSpan first = _options.BackgroundDeleteBackoff;
+        long wait = ToTicks(Backoff.Doubled(first, first * MaxBackoffFactor, item.Attempts));
         Enqueue(item with { Attempts = attempts, DueAt = _time.GetTimestamp() + wait });
         return false;
     }
