@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ambry.Metadata;
+using Ambry.Protocol;
 
 namespace Ambry.Objects;
 
@@ -99,9 +100,8 @@ public sealed class WorkLease(ISystemSettings settings, string name, Guid owner,
         var stored = await settings.FindAsync(name, token);
         var now = time.GetUtcNow();
 
-        // A lease that ends far in the future comes from a wrong clock.
         if (WorkJson.TryRead(stored?.Value, WorkJson.Default.LeaseRecord) is { } held
-            && held.Owner != owner && held.End > now && held.End < now + (2 * Length))
+            && held.Owner != owner && Leases.IsHeld(held.End, Length, now))
         {
             return false;
         }

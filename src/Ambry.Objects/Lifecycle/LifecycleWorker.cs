@@ -104,8 +104,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
             return false;
         }
 
-        // A lease that ends far in the future comes from a wrong clock.
-        if (progress.Worker != _id && progress.LeaseEnd > now && progress.LeaseEnd < now + (2 * LeaseLength))
+        if (progress.Worker != _id && Leases.IsHeld(progress.LeaseEnd, LeaseLength, now))
         {
             return false;
         }
