@@ -114,33 +114,28 @@ public sealed class InventoryReports
         var query = new VersionListQuery(Encoding.UTF8.GetBytes(inventory.Prefix), default, from.Key, after, PageItems);
         var rows = new List<object?[]>();
         long count = from.Rows, characters = 0;
-        while (query is not null)
+        var versions = VersionWalk.RunAsync(query, async next =>
         {
-            var listed = await _store.ListVersionsAsync(source.Bucket.Ref, query, token);
-            var page = listed.Error == ObjectError.None
+            var listed = await _store.ListVersionsAsync(source.Bucket.Ref, next, token);
+            return listed.Error == ObjectError.None
                 ? listed.Value!
                 : throw new IOException($"The bucket cannot be listed: {listed.Error}.");
-            foreach (var one in page.Items.Where(
-                one => inventory.HasAllVersions || (one.IsLatest && !one.Version!.IsDeleteMarker)))
+        });
+        await foreach (var one in versions.Where(
+            one => inventory.HasAllVersions || (one.IsLatest && !one.Version!.IsDeleteMarker)))
+        {
+            var item = new InventoryItem(source, one.Key, one.Version!, one.IsLatest);
+            rows.Add([.. files.Columns.Select(column => column.Read(item))]);
+            characters += rows[^1].OfType<string>().Sum(text => text.Length);
+            count++;
+            if (rows.Count >= _delivery.Options.InventoryFileRowsMax || characters >= FileCharactersMax)
             {
-                var item = new InventoryItem(source, one.Key, one.Version!, one.IsLatest);
-                rows.Add([.. files.Columns.Select(column => column.Read(item))]);
-                characters += rows[^1].OfType<string>().Sum(text => text.Length);
-                count++;
-                if (rows.Count >= _delivery.Options.InventoryFileRowsMax || characters >= FileCharactersMax)
-                {
-                    await RequireUnchangedAsync(source.Bucket, inventory, token);
-                    await files.AddAsync(rows, token);
-                    await keep(new(from.StartedAt, one.Key, one.Version!.Number, count, files.Stored));
-                    rows.Clear();
-                    characters = 0;
-                }
+                await RequireUnchangedAsync(source.Bucket, inventory, token);
+                await files.AddAsync(rows, token);
+                await keep(new(from.StartedAt, one.Key, one.Version!.Number, count, files.Stored));
+                rows.Clear();
+                characters = 0;
             }
-
-            // The marker is a number also for a null version, which may be deleted before the next page.
-            query = page.IsTruncated
-                ? query with { KeyMarker = page.Items[^1].Key, VersionMarker = new(page.Items[^1].Version!.Number) }
-                : null;
         }
 
         await RequireUnchangedAsync(source.Bucket, inventory, token);

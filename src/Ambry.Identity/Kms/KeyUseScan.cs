@@ -58,21 +58,9 @@ internal sealed class KeyUseScan(IMetadataStore metadata, string keyName)
         }
     }
 
-    private async ValueTask<string?> FindVersionAsync(BucketRecord bucket, CancellationToken token)
-    {
-        var query = new VersionListQuery(default, default, default, null, PageItems);
-        while (true)
-        {
-            var page = await metadata.ListVersionsAsync(bucket, query, token);
-            Require(page.Error);
-            bool isUsed = page.Items.Any(item => Uses(item.Version?.Fields));
-            if (isUsed || !page.IsTruncated)
-            {
-                return isUsed ? "an object version" : null;
-            }
-
-            var last = page.Items[^1];
-            query = query with { KeyMarker = last.Key, VersionMarker = VersionRef.Of(last.Version!) };
-        }
-    }
+    private async ValueTask<string?> FindVersionAsync(BucketRecord bucket, CancellationToken token) =>
+        await metadata.WalkVersionsAsync(bucket, VersionWalk.All, token).AnyAsync(
+            item => Uses(item.Version?.Fields), token)
+            ? "an object version"
+            : null;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Ambry.Metadata;
 using Ambry.Router;
 
@@ -64,26 +63,10 @@ public sealed class LaterObjects(
         }
     }
 
-    internal static async IAsyncEnumerable<VersionListItem> ListVersionsAsync(
-        IMetadataStore store,
-        BucketRecord bucket,
-        ReadOnlyMemory<byte> prefix,
-        [EnumeratorCancellation] CancellationToken token)
-    {
-        for (VersionListQuery? query = new(prefix, default, default, null, PageItems); query is not null;)
-        {
-            var page = await store.ListVersionsAsync(bucket, query, token);
-            Require(page.Error);
-            foreach (var item in page.Items.Where(item => !item.Version!.IsDeleteMarker))
-            {
-                yield return item;
-            }
-
-            query = page is { IsTruncated: true, Items: [.., var last] }
-                ? query with { KeyMarker = last.Key, VersionMarker = new VersionRef(last.Version!.Number) }
-                : null;
-        }
-    }
+    internal static IAsyncEnumerable<VersionListItem> ListVersionsAsync(
+        IMetadataStore store, BucketRecord bucket, ReadOnlyMemory<byte> prefix, CancellationToken token) =>
+        store.WalkVersionsAsync(bucket, VersionWalk.All with { Prefix = prefix }, token)
+            .Where(item => !item.Version!.IsDeleteMarker);
 
     /// <summary>A deleted blob stays readable until its compaction, so its key would serve outdated content.</summary>
     private async ValueTask RemoveDeletedAsync(BucketRecord bucket, CancellationToken token)

@@ -74,17 +74,9 @@ public sealed class MetadataVerifier
 
     private async ValueTask<bool> WalkNamesAsync(BucketWalk walk, CancellationToken token)
     {
-        var query = new VersionListQuery(default, default, default, null, PageItems);
-        while (true)
+        try
         {
-            var page = await _metadata.ListVersionsAsync(walk.Bucket, query, token);
-            if (page.Error != MetadataError.None)
-            {
-                // A bucket that was deleted meanwhile has no keys.
-                return page.Error == MetadataError.NoSuchBucket;
-            }
-
-            foreach (var item in page.Items)
+            await foreach (var item in _metadata.WalkVersionsAsync(walk.Bucket, VersionWalk.All, token))
             {
                 if (item.Version is { Kind: VersionKind.Object } version)
                 {
@@ -92,17 +84,12 @@ public sealed class MetadataVerifier
                 }
             }
 
-            if (!page.IsTruncated || page.Items.Count == 0)
-            {
-                return true;
-            }
-
-            var last = page.Items[^1];
-            query = query with
-            {
-                KeyMarker = last.Key,
-                VersionMarker = last.Version is null ? null : VersionRef.Of(last.Version),
-            };
+            return true;
+        }
+        catch (IOException)
+        {
+            // The report counts the bucket as unread.
+            return false;
         }
     }
 
