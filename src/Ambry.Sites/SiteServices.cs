@@ -21,8 +21,6 @@ public sealed record SiteServices(
     TimeProvider Time,
     ILogger Logger)
 {
-    private const int AttemptsMax = 16;
-
     internal ChangeFeed Feed => Metadata.Feed;
 
     internal SiteOperations Sites => Metadata.Sites;
@@ -46,23 +44,14 @@ public sealed record SiteServices(
         string name, JsonTypeInfo<T> type, Func<T?, T?> change, CancellationToken token)
         where T : class
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            var stored = await Metadata.Settings.FindAsync(name, token);
-            T? next = change(stored is null ? null : SiteJson.Read(stored.Value.Span, type));
-            byte[] value = next is null ? [] : SiteJson.Write(next, type);
-            if (value.AsSpan().SequenceEqual(stored is null ? default : stored.Value.Span))
-            {
-                return next;
-            }
+        T? next = null;
+        Require(await LocalSettings.Of(Metadata.Settings).UpdateAsync(name, Change, token), name);
+        return next;
 
-            var result = await Local.ChangeSettingAsync(
-                name, next is null ? default(ReadOnlyMemory<byte>?) : value, stored?.Version ?? 0, token);
-            if (result.Error != MetadataError.PreconditionFailed || attempt == AttemptsMax)
-            {
-                Require(result.Error, name);
-                return next;
-            }
+        byte[]? Change(Setting? stored)
+        {
+            next = change(stored is null ? null : SiteJson.Read(stored.Value.Span, type));
+            return next is null ? null : SiteJson.Write(next, type);
         }
     }
 

@@ -7,9 +7,6 @@ namespace Ambry.Identity.Accounts;
 /// <summary>Admin operations on access keys. All state is in the settings; thread safe.</summary>
 internal sealed class CredentialService(ISystemSettings settings, SecretSeal seal, TimeProvider time)
 {
-    /// <summary>Concurrent changes to the same key are rare.</summary>
-    private const int AttemptsMax = 5;
-
     private const string AccessAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
@@ -75,31 +72,28 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
     public async ValueTask<MetadataError> ChangeAsync(
         string accessKey, Func<CredentialRecord, CredentialRecord?> change, string? secretKey, CancellationToken token)
     {
-        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        bool isMissing = false;
+        MetadataError error = await settings.UpdateAsync(CredentialRecord.Prefix + accessKey, EditAsync, token);
+        return isMissing ? MetadataError.NoSuchKey : error;
+
+        async ValueTask<byte[]?> EditAsync(Setting? setting)
         {
-            string name = CredentialRecord.Prefix + accessKey;
-            if (await settings.FindAsync(name, token) is not { } setting
-                || CredentialRecord.TryParse(name, setting.Value) is not { } record
+            if (setting is null || CredentialRecord.TryParse(setting.Name, setting.Value) is not { } record
                 || change(record) is not { } changed)
             {
-                return MetadataError.NoSuchKey;
+                isMissing = true;
+                return setting?.Value.ToArray();
             }
 
-            if (secretKey is not null)
+            if (secretKey is null)
             {
-                (CredentialRecord? stored, string? fault) =
-                    await seal.CloseAsync(changed with { SecretKey = secretKey, SealedSecret = null }, settings, token);
-                changed = stored ?? throw new IOException(fault);
+                return changed.ToJson();
             }
 
-            SettingResult kept = await settings.PutAsync(name, changed.ToJson(), setting.Version, token);
-            if (kept.Error != MetadataError.PreconditionFailed)
-            {
-                return kept.Error;
-            }
+            (CredentialRecord? stored, string? fault) =
+                await seal.CloseAsync(changed with { SecretKey = secretKey, SealedSecret = null }, settings, token);
+            return stored?.ToJson() ?? throw new IOException(fault);
         }
-
-        return MetadataError.PreconditionFailed;
     }
 
     /// <returns>NoSuchKey when there is none.</returns>

@@ -15,9 +15,6 @@ internal sealed class KeyUseLog(IKeyCache keys)
 {
     private const string Prefix = "key-use/";
 
-    /// <summary>Each failed attempt means that another gateway has written.</summary>
-    private const int AttemptsMax = 8;
-
     /// <summary>A busy key is only read within this time, so its requests take no lock and allocate nothing.</summary>
     private static readonly TimeSpan Resolution = TimeSpan.FromSeconds(1);
 
@@ -69,14 +66,8 @@ internal sealed class KeyUseLog(IKeyCache keys)
     {
         foreach (var group in _pending.ToArray().GroupBy(use => SettingOf(use.Key)))
         {
-            MetadataError error = MetadataError.PreconditionFailed;
-            for (int attempt = 0; attempt < AttemptsMax && error == MetadataError.PreconditionFailed; attempt++)
-            {
-                Setting? setting = await settings.FindAsync(group.Key, token);
-                byte[] merged = Merge(Parse(setting), group, now);
-                error = (await settings.PutAsync(group.Key, merged, setting?.Version ?? 0, token)).Error;
-            }
-
+            MetadataError error =
+                await settings.UpdateAsync(group.Key, setting => Merge(Parse(setting), group, now), token);
             if (error != MetadataError.None)
             {
                 throw new IOException($"The metadata store refused the write ({error}).");

@@ -15,8 +15,6 @@ namespace Ambry.Identity.Kms;
 /// </remarks>
 internal sealed class KmsKeyStore(ISystemSettings settings, SecretSeal seal, TimeProvider time)
 {
-    private const int AttemptsMax = 8;
-
     public KeyRing? Ring => seal.Ring;
 
     public static byte[] DeriveDefault(KeyRing ring, string id) => ring.DeriveKey(id, "objects");
@@ -42,27 +40,23 @@ internal sealed class KmsKeyStore(ISystemSettings settings, SecretSeal seal, Tim
     /// <summary>Changes a key atomically. Null stands for an absent key, before and after.</summary>
     public async ValueTask ChangeAsync(string name, Func<KmsKey?, KmsKey?> change, CancellationToken token)
     {
-        string path = KmsKey.Prefix + name;
-        var result = new SettingResult(MetadataError.PreconditionFailed, 0);
-        for (int attempt = 0; attempt < AttemptsMax && result.Error == MetadataError.PreconditionFailed; attempt++)
-        {
-            Setting? setting = await settings.FindAsync(path, token);
-            KmsKey? before = setting is null ? null : KmsKey.Parse(setting);
-            KmsKey? after = change(before);
-            if (ReferenceEquals(before, after))
+        MetadataError error = await settings.UpdateAsync(
+            KmsKey.Prefix + name,
+            setting =>
             {
-                return;
-            }
+                KmsKey? before = setting is null ? null : KmsKey.Parse(setting);
+                KmsKey? after = change(before);
+                if (ReferenceEquals(before, after))
+                {
+                    return setting?.Value.ToArray();
+                }
 
-            result = after is null
-                ? await settings.DeleteAsync(path, setting!.Version, token)
-                : await settings.PutAsync(
-                    path, JsonSerializer.SerializeToUtf8Bytes(after, KmsKey.Json), setting?.Version ?? 0, token);
-        }
-
-        if (result.Error != MetadataError.None)
+                return after is null ? null : JsonSerializer.SerializeToUtf8Bytes(after, KmsKey.Json);
+            },
+            token);
+        if (error != MetadataError.None)
         {
-            throw new IOException($"The key {name} cannot be stored now ({result.Error}); try again.");
+            throw new IOException($"The key {name} cannot be stored now ({error}); try again.");
         }
     }
 

@@ -2,6 +2,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
+using Ambry.Metadata.Sites;
 
 namespace Ambry.Identity.Secrets;
 
@@ -16,6 +17,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
     /// </summary>
     private const int RoundsMax = 5;
 
+    // Sealing keeps the content that sites share, and a disk set seals before its gateway can reach the primary site.
     private readonly ISystemSettings _settings = LocalSettings.Of(settings);
 
     /// <summary>Whether there is nothing to do.</summary>

@@ -11,8 +11,6 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
 {
     public const int RevocationsMax = 10_000;
 
-    private const int AttemptsMax = 8;
-
     /// <summary>Longer than the longest session, with half a day for wrong clocks.</summary>
     private static readonly TimeSpan RevocationLife = TimeSpan.FromHours(48);
 
@@ -54,20 +52,15 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
 
     private async ValueTask ChangeAsync(Func<SessionState?, ValueTask<SessionState?>> change, CancellationToken token)
     {
-        MetadataError error = MetadataError.PreconditionFailed;
-        for (int attempt = 0; attempt < AttemptsMax && error == MetadataError.PreconditionFailed; attempt++)
-        {
-            Setting? setting = await settings.FindAsync(SessionState.SettingName, token);
-            SessionState? before = setting is null ? null : SessionState.Parse(setting);
-            SessionState? after = await change(before);
-            if (after is null || ReferenceEquals(before, after))
+        MetadataError error = await settings.UpdateAsync(
+            SessionState.SettingName,
+            async setting =>
             {
-                return;
-            }
-
-            error = (await settings.PutAsync(SessionState.SettingName, after.ToJson(), setting?.Version ?? 0, token))
-                .Error;
-        }
+                SessionState? before = setting is null ? null : SessionState.Parse(setting);
+                SessionState? after = await change(before);
+                return after is null || ReferenceEquals(before, after) ? setting?.Value.ToArray() : after.ToJson();
+            },
+            token);
 
         if (error != MetadataError.None)
         {

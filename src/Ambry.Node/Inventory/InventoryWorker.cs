@@ -17,8 +17,6 @@ namespace Ambry.Node.Inventory;
 public sealed class InventoryWorker(
     LifecycleServices services, InventoryReports reports, bool isShared, ILogger logger)
 {
-    private const int UpdateAttemptsMax = 5;
-
     /// <summary>The list of more data files would not fit into a setting.</summary>
     private const int KeptFilesMax = 50_000;
 
@@ -182,14 +180,7 @@ public sealed class InventoryWorker(
 
     private async Task UpdateAsync(string name, Func<InventoryState, InventoryState> change, CancellationToken token)
     {
-        var error = MetadataError.PreconditionFailed;
-        for (int attempt = 0; attempt < UpdateAttemptsMax && error == MetadataError.PreconditionFailed; attempt++)
-        {
-            var stored = await Settings.FindAsync(name, token);
-            byte[] value = change(InventoryState.Read(stored)).ToBytes();
-            error = (await Settings.PutAsync(name, value, stored?.Version ?? 0, token)).Error;
-        }
-
+        var error = await Settings.UpdateAsync(name, stored => change(InventoryState.Read(stored)).ToBytes(), token);
         if (error != MetadataError.None)
         {
             throw new IOException($"The state of an inventory cannot be stored: {error}.");

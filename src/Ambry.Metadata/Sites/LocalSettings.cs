@@ -1,13 +1,7 @@
-using Ambry.Metadata;
-using Ambry.Metadata.Sites;
+namespace Ambry.Metadata.Sites;
 
-namespace Ambry.Identity.Secrets;
-
-/// <summary>
-/// Settings whose changes stay at this site. Only for sealing: it keeps the content that sites share, and a disk set
-/// seals before its gateway can reach the primary site. Thread safe.
-/// </summary>
-internal sealed class LocalSettings(ControlRouting store) : ISystemSettings
+/// <summary>Settings whose changes stay at this site, although the group shares them. Thread safe.</summary>
+public sealed class LocalSettings(ControlRouting store) : ISystemSettings
 {
     public static ISystemSettings Of(ISystemSettings settings) =>
         settings is ControlRouting routed ? new LocalSettings(routed) : settings;
