@@ -21,6 +21,9 @@ public static class BucketSettings
     /// <summary>The notification rules, as S3's XML document with the range of the feed that each one covers.</summary>
     public const string Notification = "notification";
 
+    /// <summary>Present if the bucket may have imported versions.</summary>
+    public const string Imported = "imported";
+
     public const int MaxCount = 64;
 
     public const int MaxNameBytes = 64;

@@ -123,7 +123,7 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     /// <summary>Deletes a version for a lifecycle rule; PreconditionFailed if the expiry no longer applies.</summary>
     public ValueTask<ObjectResult> ExpireAsync(
         BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token) =>
-        _objects.ExpireAsync(bucket, key, expiry, marker, token);
+        Imports.ExpireAsync(bucket, key, expiry, marker, token);
 
     public ValueTask<ObjectResult> SetLockAsync(
         BucketRecord bucket,

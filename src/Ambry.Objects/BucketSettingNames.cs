@@ -63,7 +63,7 @@ public static class BucketSettingNames
     public const string Fallback = "fallback";
 
     /// <summary>Present if the bucket may have versions with a source's ids.</summary>
-    public const string Imported = "imported";
+    public const string Imported = Metadata.BucketSettings.Imported;
 
     /// <summary>The number, in decimal digits, of the only site that accepts the bucket's writes.</summary>
     public const string WritingSite = "writing-site";

@@ -27,7 +27,7 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
     public async Task<KeyOutcome> CompareAsync(ObjectKey key, KeyState state, CancellationToken token)
     {
         var outcome = new KeyOutcome();
-        if (!state.Source.All(state.HasArrived) || !state.IsInOrder || state.Extra.Any())
+        if (!state.Source.All(state.HasArrived) || !state.IsInOrder || state.Extra.Any() || state.Expiry is not null)
         {
             var listed = await Pair.Source.ListKeyAsync(Pair.There, key, token);
             if (Repairs && listed.Count > 0)
@@ -39,6 +39,11 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
             listed = outcome.Copied > 0 ? await Pair.Source.ListKeyAsync(Pair.There, key, token) : listed;
             state = new KeyState(listed, await copier.ListHereAsync(key, token));
             await JudgeAsync(key, state, outcome, token);
+        }
+
+        if (state.Cover is { } cover && state.Source[0].LastModified > cover.LastModified)
+        {
+            outcome.Problems.Add($"{state.Source[0]}: it is current at the source, and an earlier write here hides it");
         }
 
         foreach (SourceVersion version in ReadsContent ? state.Source.Where(state.HasArrived) : [])

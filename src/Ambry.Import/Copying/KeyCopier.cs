@@ -85,8 +85,20 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
                 return outcome;
             }
 
+            // A null marker has the place of the source's null version. Any other hides outdated versions meanwhile.
+            bool isInTheWay = state.Expiry is { IsNull: true } && listed.Any(version => version.Id is null);
+            if (isInTheWay)
+            {
+                await RemoveExpiryAsync(key, state, token);
+            }
+
             if (await TryCopyAsync(state, work, outcome, mayRetry: attempt < AttemptsMax, token))
             {
+                if (!isInTheWay && listed.Count > 0 && outcome.Missing is [])
+                {
+                    await RemoveExpiryAsync(key, state, token);
+                }
+
                 if (pair.Fallback != default && mark == KeyMark.None && work.Only is null
                     && outcome is { Missing: [], Problems: [] })
                 {
@@ -104,6 +116,15 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
     /// <summary>Removes an imported version that the source no longer has.</summary>
     public async Task RemoveAsync(ObjectKey key, ObjectVersion version, CancellationToken token) =>
         VersionCopier.Require(await services.Objects.ReviseAsync(pair.Here, key, pair.Fallback, version, null, token));
+
+    /// <summary>The rules wait during the import, and then judge the key with the source's present versions.</summary>
+    public async Task RemoveExpiryAsync(ObjectKey key, KeyState state, CancellationToken token)
+    {
+        if (state.Expiry is { } marker)
+        {
+            (await services.Metadata.Imports.RemoveExpiryAsync(pair.Here, key, marker, token)).Require();
+        }
+    }
 
     /// <summary>Returns false if the key must be read again.</summary>
     private async Task<bool> TryCopyAsync(

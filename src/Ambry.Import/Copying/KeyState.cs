@@ -1,5 +1,6 @@
 using Ambry.Import.Sources;
 using Ambry.Metadata;
+using Ambry.Metadata.Importing;
 using Ambry.Objects;
 
 namespace Ambry.Import.Copying;
@@ -16,6 +17,11 @@ internal sealed class KeyState
 
     public KeyState(IReadOnlyList<SourceVersion> source, IReadOnlyList<ObjectVersion> local)
     {
+        if (local is [var top, ..] && top.IsExpiryOfImported())
+        {
+            (Expiry, local) = (top, [.. local.Skip(1)]);
+        }
+
         // A listing may repeat a version at the border of a page.
         (Source, Local) = (source.Count > 1 ? [.. source.DistinctBy(IdOf)] : source, local);
         foreach (ObjectVersion version in local)
@@ -26,7 +32,18 @@ internal sealed class KeyState
 
     public IReadOnlyList<SourceVersion> Source { get; }
 
+    /// <summary>Without <see cref="Expiry"/>.</summary>
     public IReadOnlyList<ObjectVersion> Local { get; }
+
+    /// <summary>The delete marker that a lifecycle rule here has put over the imported versions.</summary>
+    public ObjectVersion? Expiry { get; }
+
+    /// <summary>The write here that hides the source's current version, which has arrived.</summary>
+    public ObjectVersion? Cover =>
+        Source is [var newest, ..] && Local is [{ IsImported: false } top, ..] && HasArrived(newest)
+        && Find(newest)!.IsImported && !(top.IsDeleteMarker && newest.IsMarker)
+            ? top
+            : null;
 
     /// <summary>The imported versions that the source does not have.</summary>
     public IEnumerable<ObjectVersion> Extra =>

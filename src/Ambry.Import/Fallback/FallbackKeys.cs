@@ -28,7 +28,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
 
         // The source may have replaced an imported null version, or added a newer one, since an earlier run.
         if (here is null ? local.Error is not (ObjectError.NoSuchKey or ObjectError.NoSuchVersion)
-            : !here.IsImported || (versionId is not null && !here.IsNull))
+            : here.IsWrittenHere() || (versionId is not null && !here.IsNull))
         {
             return local;
         }
@@ -38,7 +38,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         {
             var listed = await ListAsync(copier, key, token);
             SourceVersion? wanted = listed.FirstOrDefault(one => versionId is null || KeyState.IdOf(one) == versionId);
-            if (wanted is null || (here is not null && Covers(here, wanted, listed)))
+            if (wanted is null || (here is { IsImported: true } && Covers(here, wanted, listed)))
             {
                 return local;
             }

@@ -113,7 +113,7 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
         }
 
         ObjectVersion? current = await copier.FindCurrentAsync(key, token);
-        if (current is not { IsImported: false })
+        if (current?.IsWrittenHere() != true)
         {
             current = await copier.FindMarkAsync(key, token) == KeyMark.None
                 ? version.ToListed(Pair.Here.Owner)

@@ -51,6 +51,17 @@ public sealed class ImportOperations
             new ReviseImportedCommand(bucket.Id, key, fallback, VersionRef.Of(version), version.ReferenceId, now, tags),
             token);
 
+    /// <summary>Removes one of <see cref="ExpiryMarkers"/>, and never an object that has replaced it.</summary>
+    public async ValueTask<MetadataError> RemoveExpiryAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion marker, CancellationToken token)
+    {
+        var removed = await _objects.DeleteVersionAsync(
+            bucket, key, VersionRef.Of(marker), new WriteCondition(IfNoneMatch: "*"), check: null, token);
+        return removed.Error is MetadataError.NoSuchVersion or MetadataError.PreconditionFailed
+            ? MetadataError.None
+            : removed.Error;
+    }
+
     public async ValueTask<MetadataError> MarkAsync(
         BucketRecord bucket, ObjectKey key, Guid fallback, KeyMark mark, CancellationToken token) =>
         (await _shards.ChangeObjectAsync(bucket, key, new MarkKeyCommand(bucket.Id, key, fallback, mark), token)).Error;
@@ -92,6 +103,27 @@ public sealed class ImportOperations
         }
 
         return MetadataError.None;
+    }
+
+    /// <summary>Applies a lifecycle rule in a way that a later import can tell from a client's delete.</summary>
+    internal async ValueTask<ObjectResult> ExpireAsync(
+        BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token)
+    {
+        if (bucket.HasSetting(BucketSettings.Imported))
+        {
+            ObjectResult found = await _objects.FindVersionAsync(bucket, key, expiry.Version, token);
+            if (found.Error is not (MetadataError.None or MetadataError.NoSuchVersion))
+            {
+                return found;
+            }
+
+            if (found.Version is { IsImported: true })
+            {
+                marker = ExpiryMarkers.OverImported(marker);
+            }
+        }
+
+        return await _objects.ExpireAsync(bucket, key, expiry, marker, token);
     }
 
     internal async ValueTask<ObjectResult> FindAsync(
