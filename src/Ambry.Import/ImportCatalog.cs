@@ -30,6 +30,9 @@ internal sealed record ImportDefinition(string Name, string From)
     /// </summary>
     public IReadOnlyList<string> Unsettled { get; init; } = [];
 
+    /// <summary>Whether the last run has ended, also with problems.</summary>
+    public bool IsIdle { get; init; }
+
     /// <summary>The id of the fall-back; empty for none.</summary>
     public Guid Fallback { get; init; }
 

@@ -218,6 +218,7 @@ internal sealed class ImportRun
         }
 
         _job.Count(ImportCounters.SecondsLeft, 0);
+        await ChangeAsync(import => import with { IsIdle = true }, token);
         if (IsClean)
         {
             // A bucket that was never set up, or the users, are given up by a run that leaves them out.

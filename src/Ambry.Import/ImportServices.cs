@@ -2,6 +2,7 @@ using Ambry.Access;
 using Ambry.Gateway;
 using Ambry.Gateway.InProcess;
 using Ambry.Import.Copying;
+using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -36,6 +37,11 @@ internal sealed record ImportServices(
     /// <summary>The account that owns the imported buckets.</summary>
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, Options.OwnerId, Options.OwnerDisplayName));
+
+    /// <summary>Whether a run may still add older versions to the bucket's keys.</summary>
+    public async ValueTask<bool> IsCopyingAsync(BucketRecord bucket, CancellationToken token) =>
+        BucketSetup.ImportOf(bucket) is { } name && await Catalog.FindAsync(name, token) is { IsIdle: false } import
+        && import.Unsettled.Contains(bucket.Name);
 
     public async Task<IImportSource> OpenAsync(ImportDefinition import, bool isPatient, CancellationToken token) =>
         Sources.Open(import, await Catalog.FindKeysAsync(import.Name, token), isPatient);

@@ -99,6 +99,7 @@ internal sealed partial class ImportStart(ImportServices services)
         From = asked.From,
         Authority = asked.Authority,
         Start = asked.Start,
+        IsIdle = false,
         Unsettled = [.. old.Unsettled.Union(asked.Unsettled)],
         Fallback = old.Fallback == default ? asked.Fallback : old.Fallback,
         FallbackSince = old.FallbackSince ?? asked.FallbackSince,
