@@ -30,4 +30,11 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 9206, Level = LogLevel.Information, Message = "The site {Peer} has joined.")]
     public static partial void PeerJoined(ILogger logger, string peer);
+
+    [LoggerMessage(
+        EventId = 9210,
+        Level = LogLevel.Error,
+        Message = "This site was rolled back to a copy of about {CopiedAt:u}: the site {Peer} has seen a later state. "
+            + "It refuses writes until it has caught up. Run 'ambryctl site status'.")]
+    public static partial void RolledBack(ILogger logger, string peer, DateTimeOffset copiedAt);
 }

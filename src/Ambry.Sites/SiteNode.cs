@@ -77,7 +77,8 @@ public sealed class SiteNode : IAsyncDisposable
         {
             bool mayExpire = await _membership.FindAsync(token) is not { } view
                 || (view is { IsDeciding: true, State.RestoredFrom: null }
-                    && await new SiteSurvey(_services, _membership).WaitForOwnAsync(CaughtUpLife, token));
+                    && await new SiteSurvey(_services, _membership).WaitForOwnAsync(CaughtUpLife, token)
+                    && (await _membership.RequireAsync(token)).IsDeciding);
             _caughtUp = finding = new Finding(mayExpire, _services.Time.GetTimestamp());
         }
 

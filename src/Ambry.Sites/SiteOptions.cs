@@ -3,6 +3,9 @@ namespace Ambry.Sites;
 /// <summary>How a site works with its peers. Immutable.</summary>
 public sealed record SiteOptions
 {
+    /// <summary>A greater difference between two sites' clocks is reported. NTP keeps them far closer.</summary>
+    public static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
+
     /// <summary>How long a tombstone stays at least, after every peer has merged it.</summary>
     public TimeSpan TombstoneRetention { get; init; } = TimeSpan.FromDays(7);
 

@@ -75,6 +75,23 @@ public sealed class ControlRouting : ISystemSettings
         return page.FirstValue is { } stored ? StoredValues.Bucket(stored).Record : null;
     }
 
+    /// <summary>
+    /// Makes all shards refuse clients' writes, as after a restore whose number is above that of the state.
+    /// </summary>
+    /// <exception cref="IOException">A shard is unavailable. The system shard changes last.</exception>
+    public async ValueTask RefuseWritesAsync(
+        SiteState state, DateTimeOffset copiedAt, DateTimeOffset now, CancellationToken token)
+    {
+        var command = new JoinSiteCommand(state.Site, state.NextRestore(now), copiedAt);
+        foreach (IShard shard in _shards.All.Reverse())
+        {
+            if (await _shards.ChangeAsync(shard, command, token) is not MetadataError.None and var error)
+            {
+                throw new IOException($"The metadata store cannot be changed now: {error}.");
+            }
+        }
+    }
+
     /// <summary>Returns who makes a shared change, or else an error that means no effect.</summary>
     internal async ValueTask<(IControlChanges? Changes, MetadataError Error)> RouteAsync(CancellationToken token)
     {

@@ -13,7 +13,9 @@ internal sealed class SiteSurvey(SiteServices services, Membership membership)
         Dictionary<int, string> merged = [];
         foreach (var peer in (await membership.RequireAsync(token)).Peers)
         {
-            if (await PeerProgress.FindAsync(services, peer.Member, token) is { Comparison: null } progress)
+            // The sequences of a feed repeat after a rollback.
+            if (await PeerProgress.FindAsync(services, peer.Member, token) is { Comparison: null } progress
+                && !(progress.PeerRestores < peer.Contact?.Header?.Restores))
             {
                 merged[peer.Member.Number] = progress.Merged;
             }

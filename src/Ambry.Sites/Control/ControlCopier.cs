@@ -23,8 +23,12 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
     private readonly SettingCopies _settings = new(services);
     private readonly BucketCopies _buckets = new(services, membership);
     private (Roles Roles, ulong Position, long WholeAt)? _last;
+    private long _appliedEpoch;
 
     public IReadOnlyList<string> Notes => _buckets.Notes;
+
+    /// <summary>The group's epoch at the last page that was applied; 0 before the first.</summary>
+    public long AppliedEpoch => Volatile.Read(ref _appliedEpoch);
 
     public async Task RunAsync(Action onWorking, CancellationToken token)
     {
@@ -46,6 +50,7 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
 
             await (isCopied ? CopyAsync(page, token) : AdoptAsync(page, roles.IsAdopting, token));
             _last = (roles, page.Position, page.IsWhole ? services.Time.GetTimestamp() : last!.Value.WholeAt);
+            Volatile.Write(ref _appliedEpoch, roles.Epoch);
         }
     }
 

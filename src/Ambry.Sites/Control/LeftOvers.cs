@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
+using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Control;
@@ -23,7 +24,14 @@ internal static class LeftOvers
             && deletion?.EmptyAt?.Contains(state.Site) != false
             && await services.Metadata.Settings.FindAsync(kept, token) is null)
         {
-            await RemoveAsync(services, bucket, token);
+            // A site that was rolled back has accepted writes until it reached a peer.
+            var marks = await services.FindAsync(HistoryMarks.SettingName, SiteJson.Default.HistoryMarks, token);
+            var rollback = marks?.LastRollback;
+            await RemoveAsync(
+                services,
+                bucket,
+                version => !(state.RestoredFrom <= rollback?.CopiedAt && version.LastModified > rollback.WritesSince),
+                token);
         }
 
         bool isDeleted = await new BucketSteps(services).TryDeleteAsync(bucket, token);
@@ -35,12 +43,14 @@ internal static class LeftOvers
     /// The bucket was empty at every site when it was deleted, and its tombstones went with it. Clients had therefore
     /// lifted every lock but a compliance retention, which still protects its version if it binds by this site's clock.
     /// </summary>
-    private static async Task RemoveAsync(SiteServices services, BucketRecord bucket, CancellationToken token)
+    private static async Task RemoveAsync(
+        SiteServices services, BucketRecord bucket, Func<ObjectVersion, bool> isOld, CancellationToken token)
     {
         for (VersionListQuery? query = new(default, default, default, null, 1000); query is not null;)
         {
             var page = await services.Metadata.ListVersionsAsync(bucket, query, token);
-            await Lanes.ForEachAsync(page.Items, Removals, async item => SiteServices.Require(
+            var old = page.Items.Where(item => isOld(item.Version!)).ToList();
+            await Lanes.ForEachAsync(old, Removals, async item => SiteServices.Require(
                 await services.Content.MergeAsync(bucket, new ObjectKey(item.Key), TombstoneOf(item.Version!), token),
                 "a tombstone"));
             query = page is { IsTruncated: true, Items: [.., var last] }

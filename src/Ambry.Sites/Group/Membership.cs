@@ -10,9 +10,12 @@ internal sealed class Membership(SiteServices services)
 {
     private readonly ConcurrentDictionary<int, SiteClient> _clients = [];
     private volatile GroupView? _known;
+    private RollbackGuard? _guard;
 
     /// <summary>As of the last read, which a worker repeats every second. Null outside a group.</summary>
     public GroupView? Known => _known;
+
+    public RollbackGuard Guard => LazyInitializer.EnsureInitialized(ref _guard, () => new(services, this));
 
     /// <summary>Null outside a group.</summary>
     public async ValueTask<GroupView?> FindAsync(CancellationToken token)
@@ -24,7 +27,8 @@ internal sealed class Membership(SiteServices services)
         }
 
         var peers = group.Present().Where(one => one.Number != state.Site).Select(ClientOf);
-        return _known = new GroupView(group, state, [.. peers]);
+        var marks = await services.FindAsync(HistoryMarks.SettingName, SiteJson.Default.HistoryMarks, token);
+        return _known = new GroupView(group, state, [.. peers], marks ?? HistoryMarks.None);
     }
 
     public async ValueTask<GroupView> RequireAsync(CancellationToken token) =>
@@ -68,14 +72,14 @@ internal sealed class Membership(SiteServices services)
 
     private SiteClient ClientOf(SiteMember member)
     {
-        var client = _clients.GetOrAdd(member.Number, _ => new SiteClient(services, member));
+        var client = _clients.GetOrAdd(member.Number, _ => new SiteClient(services, member, Guard));
         client.Member = member;
         return client;
     }
 }
 
 /// <summary>The group as one site sees it at one moment. Immutable.</summary>
-internal sealed record GroupView(SiteGroup Group, SiteState State, IReadOnlyList<SiteClient> Peers)
+internal sealed record GroupView(SiteGroup Group, SiteState State, IReadOnlyList<SiteClient> Peers, HistoryMarks Marks)
 {
     public SiteMember Self => Group.Find(State.Site)!;
 

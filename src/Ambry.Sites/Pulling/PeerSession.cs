@@ -301,6 +301,12 @@ internal sealed class PeerSession
             return (await _services.Metadata.Settings.FindAsync(name, token))?.Version == _storedVersion;
         }
 
+        // The progress holds only for the peer's present history, so a rollback behind it must be detected.
+        if (Peer.Contact is not { Header: null })
+        {
+            await Peer.CallAsync(SiteCalls.Mark, new Nothing(), token);
+        }
+
         var result = await _services.Local.ChangeSettingAsync(
             name, SiteJson.Write(next, SiteJson.Default.PeerProgress), _storedVersion, token);
         if (result.Error == MetadataError.PreconditionFailed)

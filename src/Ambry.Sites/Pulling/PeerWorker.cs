@@ -26,6 +26,9 @@ internal sealed class PeerWorker : IAsyncDisposable
 
     public SiteClient Peer { get; }
 
+    /// <inheritdoc cref="ControlCopier.AppliedEpoch"/>
+    public long AppliedEpoch => _control.AppliedEpoch;
+
     public PeerTrouble Trouble => new(Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]), _control.Notes);
 
     public async ValueTask DisposeAsync()

@@ -92,7 +92,9 @@ internal sealed class SiteWorker(SiteServices services, Membership membership, S
 
         foreach (var peer in view.Peers)
         {
-            if (await PeerProgress.FindAsync(services, peer.Member, token) is not { Comparison: null })
+            // Writes under the old settings of a bucket could replace versions that the group keeps.
+            if (_peers[peer.Member.Number].AppliedEpoch != view.Group.Epoch
+                || await PeerProgress.FindAsync(services, peer.Member, token) is not { Comparison: null })
             {
                 return;
             }

@@ -27,11 +27,15 @@ public sealed class SiteService
         var (source, steps) = (new ControlSource(services, membership), new BucketSteps(services));
         _content = new ContentSource(services, scans);
         Add(SiteCalls.Begin, BeginAsync);
+        Add(SiteCalls.Mark, (_, request, _) => new(request), needsMark: _ => true);
         Add(SiteCalls.Progress, (_, _, token) => new SiteSurvey(services, membership).ReadOwnAsync(token));
         Add(SiteCalls.Pull, (peer, request, token) => PullAsync(feed, peer, request, token));
         Add(SiteCalls.Scan, (_, request, token) => scans.ScanAsync(request, token));
         Add(SiteCalls.Find, (_, request, token) => scans.FindAsync(request, token));
-        Add(SiteCalls.Control, (_, request, token) => source.ReadAsync(request, token));
+        Add(
+            SiteCalls.Control,
+            (_, request, token) => source.ReadAsync(request, token),
+            needsMark: page => page is not { IsWhole: false, Buckets: [], Settings: [] });
         Add(SiteCalls.Change, (_, request, token) => control.Decisions.AnswerAsync(request, token));
         Add(
             SiteCalls.Copied,
@@ -73,10 +77,25 @@ public sealed class SiteService
             view?.Peers.Select(peer => peer.Member).FirstOrDefault(one => one.Fingerprint == fingerprint);
     }
 
+    /// <param name="needsMark">Chooses the replies whose state a rollback must not take back unnoticed.</param>
     private void Add<TRequest, TReply>(
-        SiteCall<TRequest, TReply> call, Func<SiteMember, TRequest, CancellationToken, ValueTask<TReply>> answer) =>
+        SiteCall<TRequest, TReply> call,
+        Func<SiteMember, TRequest, CancellationToken, ValueTask<TReply>> answer,
+        Func<TReply, bool>? needsMark = null) =>
         _calls[call.Name] = async (caller, request, token) =>
-            SiteJson.Write(await answer(caller, SiteJson.Read(request, call.Request), token), call.Reply);
+        {
+            var (guard, header) = (_membership.Guard, SiteHeader.Find(request));
+            if (header is not null)
+            {
+                // After a rollback, the answer is that of a restored site.
+                await guard.AcceptAsync(caller, header, token);
+            }
+
+            var reply = await answer(caller, SiteJson.Read(request, call.Request), token);
+            bool issues = header is not null && needsMark?.Invoke(reply) == true;
+            var issued = issues ? await guard.IssueAsync(caller, token) : null;
+            return (guard.HeaderFor(caller) with { Issued = issued }).AddTo(SiteJson.Write(reply, call.Reply));
+        };
 
     private async ValueTask<SiteProgress> BeginAsync(SiteMember peer, Nothing request, CancellationToken token)
     {

@@ -20,6 +20,10 @@ internal static class SiteCalls
     public static readonly SiteCall<Nothing, SiteProgress> Progress =
         new("progress", SiteJson.Default.Nothing, SiteJson.Default.SiteProgress, 5);
 
+    /// <summary>The header of the reply has a new mark.</summary>
+    public static readonly SiteCall<Nothing, Nothing> Mark =
+        new("mark", SiteJson.Default.Nothing, SiteJson.Default.Nothing, 15);
+
     public static readonly SiteCall<PullRequest, SitePage> Pull =
         new("pull", SiteJson.Default.PullRequest, SiteJson.Default.SitePage, 15);
 

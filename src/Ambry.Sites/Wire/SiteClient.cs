@@ -7,7 +7,8 @@ namespace Ambry.Sites.Wire;
 /// Calls one peer, at the address that last answered. A call fails with an <see cref="IOException"/> once the peer has
 /// been silent for its limit. Thread safe.
 /// </summary>
-internal sealed class SiteClient(SiteServices services, SiteMember member)
+/// <param name="guard">Null before this store has joined.</param>
+internal sealed class SiteClient(SiteServices services, SiteMember member, RollbackGuard? guard = null)
 {
     public static readonly TimeSpan ContentLimit = TimeSpan.FromSeconds(20);
 
@@ -16,6 +17,7 @@ internal sealed class SiteClient(SiteServices services, SiteMember member)
 
     private volatile SiteMember _member = member;
     private volatile bool _isDown;
+    private volatile PeerContact? _contact;
     private int _address;
     private long _probedAt;
 
@@ -26,6 +28,9 @@ internal sealed class SiteClient(SiteServices services, SiteMember member)
     }
 
     public string Name => _member.Name;
+
+    /// <summary>Null until the peer has answered this process.</summary>
+    public PeerContact? Contact => _contact;
 
     /// <summary>Whether the last call got no answer.</summary>
     public bool IsDown => _isDown;
@@ -45,10 +50,11 @@ internal sealed class SiteClient(SiteServices services, SiteMember member)
     public async ValueTask<bool> GreetAsync(CancellationToken token)
     {
         int tried = Volatile.Read(ref _address);
-        var apart = new SiteClient(services, _member) { _address = tried };
+        var apart = new SiteClient(services, _member, guard) { _address = tried, _contact = _contact };
         try
         {
             await apart.CallAsync(SiteCalls.Find, new FindRequest([]), token);
+            _contact = apart._contact;
             return true;
         }
         catch (IOException)
@@ -65,14 +71,27 @@ internal sealed class SiteClient(SiteServices services, SiteMember member)
     public async ValueTask<TReply> CallAsync<TRequest, TReply>(
         SiteCall<TRequest, TReply> call, TRequest request, TimeSpan limit, CancellationToken token)
     {
-        await using Stream reply = await OpenAsync(call.Name, SiteJson.Write(request, call.Request), limit, token);
+        var (own, message) = (guard?.HeaderFor(_member), SiteJson.Write(request, call.Request));
+        long sentAt = services.Time.GetTimestamp();
+        await using Stream reply = await OpenAsync(call.Name, own?.AddTo(message) ?? message, limit, token);
         var bytes = new ArrayBufferWriter<byte>();
         for (int read = 1; read > 0; bytes.Advance(read))
         {
             read = await WithinAsync(limit, stop => reply.ReadAsync(bytes.GetMemory(4096), stop), token);
         }
 
-        return SiteJson.Read(bytes.WrittenSpan, call.Reply);
+        var header = SiteHeader.Find(bytes.WrittenSpan);
+        _contact = PeerContact.After(_contact, header, services.Time.GetUtcNow(), services.Time.GetElapsedTime(sentAt));
+        if (header is null && own?.Seen is not null)
+        {
+            // The snapshot of a machine also brings its earlier release back. Another gateway may be upgraded.
+            Volatile.Write(ref _address, (Volatile.Read(ref _address) + 1) % _member.Addresses.Count);
+            throw new IOException("it runs an earlier release than before, which cannot detect a rollback; upgrade it");
+        }
+
+        return header is null || guard is null || await guard.AcceptAsync(_member, header, token)
+            ? SiteJson.Read(bytes.WrittenSpan, call.Reply)
+            : throw new IOException("this site was rolled back");
     }
 
     public ValueTask<Stream> OpenAsync(IReadOnlyList<ContentRange> ranges, CancellationToken token) => OpenAsync(

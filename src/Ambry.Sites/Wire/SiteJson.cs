@@ -34,6 +34,8 @@ namespace Ambry.Sites.Wire;
 [JsonSerializable(typeof(PeerTrouble))]
 [JsonSerializable(typeof(PurgeState))]
 [JsonSerializable(typeof(Moment))]
+[JsonSerializable(typeof(SiteHeader))]
+[JsonSerializable(typeof(HistoryMarks))]
 [JsonSerializable(typeof(BucketDeletion))]
 internal sealed partial class SiteJson : JsonSerializerContext
 {

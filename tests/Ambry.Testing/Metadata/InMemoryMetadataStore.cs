@@ -49,9 +49,30 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
         States.Max(state => state.AppliedIndex),
         [.. States.Select(state => state.Items().Where(IsRestored).Select(MetadataIdentityRecord.Forget).ToArray())]);
 
+    /// <summary>Copies all shards at one moment, as a snapshot of the disk does.</summary>
+    internal MemoryBackup Snapshot(DateTimeOffset now) =>
+        new(now, States.Max(state => state.AppliedIndex), [.. States.Select(state => state.Items().ToArray())]);
+
+    /// <summary>Opens a snapshot as it is, so nothing marks it as old.</summary>
+    internal static Task<InMemoryMetadataStore> OpenAsync(
+        MemoryBackup snapshot, MetadataOptions options, IIdSource ids, TimeProvider time) =>
+        OpenAsync(Load(snapshot, options), options, ids, time);
+
     /// <summary>Opens a backup after the repairs that <see cref="RestoreRun"/> makes.</summary>
     internal static async Task<InMemoryMetadataStore> RestoreAsync(
         MemoryBackup backup, MetadataOptions options, IIdSource ids, TimeProvider time)
+    {
+        var states = Load(backup, options);
+        var repair = new ReferenceRepair(states, backup.Index);
+        await repair.AddCopiesAsync(default);
+        await QuotaRepair.RunAsync(states, repair, default);
+        await FeedRepair.RunAsync(states, repair, time.GetUtcNow(), default);
+        await SiteRepair.RunAsync(states, repair, backup.CreatedAt, time.GetUtcNow(), default);
+        states.ForEach(state => state.Apply(repair.Index, []));
+        return await OpenAsync(states, options, ids, time);
+    }
+
+    private static List<MemoryShardState> Load(MemoryBackup backup, MetadataOptions options)
     {
         var states = NewStates(options);
         foreach (var (state, items) in states.Zip(backup.Shards))
@@ -59,12 +80,13 @@ public sealed class InMemoryMetadataStore : ShardedMetadataStore
             state.Apply(backup.Index, [.. items.Select(item => new ShardChange(item.Key, item.Value))]);
         }
 
-        var (repair, bucketCache) = (new ReferenceRepair(states, backup.Index), new BucketCache());
-        await repair.AddCopiesAsync(default);
-        await QuotaRepair.RunAsync(states, repair, default);
-        await FeedRepair.RunAsync(states, repair, time.GetUtcNow(), default);
-        await SiteRepair.RunAsync(states, repair, backup.CreatedAt, time.GetUtcNow(), default);
-        states.ForEach(state => state.Apply(repair.Index, []));
+        return states;
+    }
+
+    private static async Task<InMemoryMetadataStore> OpenAsync(
+        List<MemoryShardState> states, MetadataOptions options, IIdSource ids, TimeProvider time)
+    {
+        var bucketCache = new BucketCache();
         await BucketCacheLoader.LoadAsync(states[0], bucketCache, default);
         var store = Start(options, states, bucketCache, ids, time);
         await store.Feed.RefreshAsync(default);

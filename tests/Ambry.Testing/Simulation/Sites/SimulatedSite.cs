@@ -101,6 +101,9 @@ internal sealed class SimulatedSite
 
     public SiteBackup BackUp() => new(Store.BackUp(Clock.GetUtcNow()), Router.Live, _world.History.Tick);
 
+    public SiteBackup Snapshot() =>
+        new(Store.Snapshot(Clock.GetUtcNow()), Router.Live, _world.History.Tick, IsSnapshot: true);
+
     /// <summary>Puts an earlier copy of the metadata in place, with its blobs. The site must be stopped.</summary>
     /// <param name="losesWrites">Whether the site may have changes that no peer has.</param>
     public async Task RestoreAsync(SiteBackup backup, bool losesWrites)
@@ -114,7 +117,9 @@ internal sealed class SimulatedSite
         }
 
         Restores++;
-        Open(await InMemoryMetadataStore.RestoreAsync(backup.Shards, _options, _ids, Clock));
+        Open(backup.IsSnapshot
+            ? await InMemoryMetadataStore.OpenAsync(backup.Shards, _options, _ids, Clock)
+            : await InMemoryMetadataStore.RestoreAsync(backup.Shards, _options, _ids, Clock));
     }
 
     public async Task<bool> IsRestoringAsync() => (await Store.Sites.FindStateAsync(default))?.RestoredFrom is not null;
@@ -233,7 +238,8 @@ internal sealed class SimulatedSite
 
 /// <param name="Blobs">The blobs that were not deleted.</param>
 /// <param name="Tick">Of the <see cref="SiteHistory"/>.</param>
-internal sealed record SiteBackup(MemoryBackup Shards, IReadOnlyList<BlobId> Blobs, int Tick);
+/// <param name="IsSnapshot">Whether it is put back without the mark of a restore.</param>
+internal sealed record SiteBackup(MemoryBackup Shards, IReadOnlyList<BlobId> Blobs, int Tick, bool IsSnapshot = false);
 
 /// <summary>The end of a site's feed, and how far the site has merged those of its peers.</summary>
 internal sealed record SiteMark(int Number, SiteProgress Progress)
