@@ -1,6 +1,6 @@
 namespace Ambry.S3.Client;
 
-/// <summary>A path-style request before it is signed. Immutable, so it can be sent again.</summary>
+/// <summary>A request before it is signed. Immutable, so it can be sent again.</summary>
 /// <param name="Path">Not encoded and without the first slash, such as "bucket/a key".</param>
 public sealed record ClientRequest(HttpMethod Method, string Path)
 {
@@ -9,6 +9,9 @@ public sealed record ClientRequest(HttpMethod Method, string Path)
 
     /// <summary>With names in lower case. All are signed.</summary>
     public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
+
+    /// <summary>For headers that are rewritten on the way, as Accept-Encoding is at GCS.</summary>
+    public IReadOnlyList<(string Name, string Value)> UnsignedHeaders { get; init; } = [];
 
     public ReadOnlyMemory<byte> Body { get; init; }
 

@@ -13,7 +13,7 @@ internal static class RequestSigner
 
     /// <param name="keys">Null leaves the request unsigned.</param>
     public static HttpRequestMessage Create(
-        Uri endpoint, ClientRequest request, S3Keys? keys, string region, DateTimeOffset now)
+        Uri endpoint, ClientRequest request, S3Keys? keys, string region, DateTimeOffset now, Func<string, string> fold)
     {
         string path = "/" + string.Join('/', request.Path.Split('/').Select(Uri.EscapeDataString));
         string query = string.Join('&', request.Query.Where(one => one.Value is not null)
@@ -35,7 +35,7 @@ internal static class RequestSigner
                 headers["x-amz-security-token"] = token;
             }
 
-            headers["authorization"] = Sign($"{request.Method}\n{path}\n{query}", headers, keys, region);
+            headers["authorization"] = Sign($"{request.Method}\n{path}\n{query}", headers, keys, region, fold);
         }
 
         string url = $"{endpoint.Scheme}://{endpoint.Authority}{path}{(query.Length > 0 ? "?" : "")}{query}";
@@ -48,7 +48,8 @@ internal static class RequestSigner
             message.Headers.ExpectContinue = request.Content is null ? null : true;
         }
 
-        foreach ((string name, string value) in headers)
+        foreach ((string name, string value) in headers.Select(one => (one.Key, one.Value))
+            .Concat(request.UnsignedHeaders))
         {
             _ = message.Headers.TryAddWithoutValidation(name, value)
                 || message.Content!.Headers.TryAddWithoutValidation(name, value);
@@ -57,11 +58,11 @@ internal static class RequestSigner
         return message;
     }
 
-    private static string Sign(string target, SortedDictionary<string, string> headers, S3Keys keys, string region)
+    private static string Sign(
+        string target, SortedDictionary<string, string> headers, S3Keys keys, string region, Func<string, string> fold)
     {
         string names = string.Join(';', headers.Keys);
-        string lines = string.Concat(headers.Select(header =>
-            $"{header.Key}:{string.Join(' ', header.Value.Split(' ', StringSplitOptions.RemoveEmptyEntries))}\n"));
+        string lines = string.Concat(headers.Select(header => $"{header.Key}:{fold(header.Value)}\n"));
         string canonical = $"{target}\n{lines}\n{names}\n{headers["x-amz-content-sha256"]}";
         string[] parts = [headers["x-amz-date"][..8], region, "s3", "aws4_request"];
         string scope = string.Join('/', parts);

@@ -1,17 +1,25 @@
+using System.Net;
 using System.Xml.Linq;
 
 namespace Ambry.S3.Client;
 
 /// <summary>
-/// Sends signed path-style requests to one S3 endpoint, and learns its region from the first refusal. It repeats no
-/// other request. A refusal throws <see cref="S3ClientException"/>; a broken connection throws what
-/// <see cref="HttpClient"/> throws. Thread safe.
+/// Sends signed requests to one S3 endpoint. It repeats a request only after a refusal of its region, its addressing or
+/// its folding of white space. Any other refusal throws <see cref="S3ClientException"/>; a broken connection throws
+/// what <see cref="HttpClient"/> throws. Thread safe.
 /// </summary>
 /// <param name="http">Belongs to the caller, which chooses its proxy, trust and timeouts.</param>
 /// <param name="keys">Null for unsigned requests.</param>
 public sealed class S3Client(HttpClient http, Uri endpoint, S3Keys? keys, TimeProvider time)
 {
+    /// <summary>Of Alibaba OSS, Tencent COS, Huawei OBS and Volcengine TOS.</summary>
+    private static readonly string[] PathRefusals =
+        ["SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired", "InvalidPathAccess"];
+
     private volatile string _region = "us-east-1";
+    private volatile S3Addressing _addressing;
+
+    public S3Addressing Addressing { get => _addressing; init => _addressing = value; }
 
     public Uri Endpoint => endpoint;
 
@@ -20,17 +28,21 @@ public sealed class S3Client(HttpClient http, Uri endpoint, S3Keys? keys, TimePr
     /// <summary>Returns a successful response before its body is read. The caller disposes it.</summary>
     public async Task<HttpResponseMessage> OpenAsync(ClientRequest request, CancellationToken token)
     {
-        string region = request.Region ?? _region;
+        bool mayLearn = _addressing == S3Addressing.Auto && FindHostedBucket(request) is not null;
         try
         {
-            return await OpenAsync(request, region, token);
+            return await OpenInRegionAsync(request, token);
         }
-        catch (S3ClientException refusal) when (
-            request.Region is null && refusal.Region is { Length: > 0 } wanted && wanted != region
-            && (int)refusal.Status is 301 or 400)
+        catch (S3ClientException refusal) when (mayLearn && (int)refusal.Status is 400 or 403)
         {
-            _region = wanted;
-            return await OpenAsync(request, wanted, token);
+            string code = await ExplainAsync(request, refusal, token);
+            if (!PathRefusals.Contains(code))
+            {
+                throw;
+            }
+
+            _addressing = S3Addressing.Virtual;
+            return await OpenInRegionAsync(request, token);
         }
     }
 
@@ -44,9 +56,85 @@ public sealed class S3Client(HttpClient http, Uri endpoint, S3Keys? keys, TimePr
     public async Task<XElement> ReadDocumentAsync(ClientRequest request, CancellationToken token) =>
         ResponseReader.ToDocument(await SendAsync(request, token));
 
-    private async Task<HttpResponseMessage> OpenAsync(ClientRequest request, string region, CancellationToken token)
+    /// <summary>Returns the code of a refusal. That of a HEAD has none, so a GET asks for it.</summary>
+    private async Task<string> ExplainAsync(ClientRequest request, S3ClientException refusal, CancellationToken token)
     {
-        using HttpRequestMessage message = RequestSigner.Create(endpoint, request, keys, region, time.GetUtcNow());
+        if (request.Method != HttpMethod.Head)
+        {
+            return refusal.Code;
+        }
+
+        try
+        {
+            var probe = new ClientRequest(HttpMethod.Get, FindHostedBucket(request)!) { Query = [("location", "")] };
+            using HttpResponseMessage response =
+                await OpenAsync(endpoint, probe, request.Region ?? _region, value => value, token);
+            return refusal.Code;
+        }
+        catch (S3ClientException explained)
+        {
+            return explained.Code;
+        }
+    }
+
+    /// <summary>Returns the request's bucket if a host name can carry it. MinIO's admin API has no bucket.</summary>
+    private string? FindHostedBucket(ClientRequest request) =>
+        endpoint.HostNameType == UriHostNameType.Dns && request.Region != ""
+        && request.Path.Split('/', 2)[0] is var bucket && Uri.CheckHostName($"{bucket}.s3") == UriHostNameType.Dns
+        && bucket.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '.')
+            ? bucket
+            : null;
+
+    private async Task<HttpResponseMessage> OpenInRegionAsync(ClientRequest request, CancellationToken token)
+    {
+        Uri server = endpoint;
+        if (_addressing == S3Addressing.Virtual && FindHostedBucket(request) is { } bucket)
+        {
+            server = new Uri($"{endpoint.Scheme}://{bucket}.{endpoint.Authority}");
+            request = request with { Path = request.Path.Split('/', 2) is [_, var key] ? key : "" };
+        }
+
+        string region = request.Region ?? _region;
+        try
+        {
+            return await OpenFoldedAsync(server, request, region, token);
+        }
+        catch (S3ClientException refusal) when (
+            request.Region is null && refusal.Region is { Length: > 0 } wanted && wanted != region
+            && (int)refusal.Status is 301 or 400)
+        {
+            _region = wanted;
+            return await OpenFoldedAsync(server, request, wanted, token);
+        }
+    }
+
+    private async Task<HttpResponseMessage> OpenFoldedAsync(
+        Uri server, ClientRequest request, string region, CancellationToken token)
+    {
+        using var foldings = HeaderFolding.For(request).GetEnumerator();
+        foldings.MoveNext();
+        while (true)
+        {
+            try
+            {
+                return await OpenAsync(server, request, region, foldings.Current, token);
+            }
+            catch (S3ClientException refusal) when (refusal.Status == HttpStatusCode.Forbidden)
+            {
+                // Not every server calls it SignatureDoesNotMatch.
+                if (!foldings.MoveNext() || !(refusal.Code + refusal.Message).Contains(
+                    "signature", StringComparison.OrdinalIgnoreCase))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private async Task<HttpResponseMessage> OpenAsync(
+        Uri server, ClientRequest request, string region, Func<string, string> fold, CancellationToken token)
+    {
+        using HttpRequestMessage message = RequestSigner.Create(server, request, keys, region, time.GetUtcNow(), fold);
         HttpResponseMessage response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, token);
         if (response.IsSuccessStatusCode)
         {

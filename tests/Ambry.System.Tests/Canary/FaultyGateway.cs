@@ -59,7 +59,7 @@ internal sealed class FaultyGateway(Uri store, S3Keys keys, PlantedFault fault) 
         await Before(request);
         S3Keys? signer = context.Request.Headers.Authorization.Count > 0 ? keys : null;
         using HttpRequestMessage message = S3.Client.RequestSigner.Create(
-            store, request, signer, "us-east-1", TimeProvider.System.GetUtcNow());
+            store, request, signer, "us-east-1", TimeProvider.System.GetUtcNow(), value => value);
         using HttpResponseMessage response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         context.Response.StatusCode = (int)response.StatusCode;
         foreach (var (name, values) in response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated))
