@@ -36,6 +36,7 @@ internal sealed class MinioSetup(
 
         settings.SetDefault(ModeSettings.Minio, new MinioOptions(ReadMetricsAccess(), ReadPublicUrl()));
         ReadCertificate();
+        ReadAuthorities();
         ReadRegion();
         await ReadAddressAsync(S3Settings.Listen, MinioFlags.Address, "MINIO_ADDRESS", token);
         ReadBitnamiPort();
@@ -273,6 +274,18 @@ internal sealed class MinioSetup(
         else if (given is not null && !settings.Has("s3Tls"))
         {
             Warn($"TLS is off: {folder} has no readable public.crt and private.key.");
+        }
+    }
+
+    /// <summary>MinIO also trusts its own certificate, which servers that replicate often share.</summary>
+    private void ReadAuthorities()
+    {
+        string? folder = parsed.GetValue(MinioFlags.CertsDir)
+            ?? (environment.GetValueOrDefault("HOME") is { } home ? Path.Combine(home, ".minio", "certs") : null);
+        string[] places = folder is null or "" ? [] : [Path.Combine(folder, "CAs"), Path.Combine(folder, "public.crt")];
+        if (Array.FindAll(places, Path.Exists) is { Length: > 0 } found)
+        {
+            settings.SetDefault(OutboundSettings.AuthoritiesKey, found);
         }
     }
 

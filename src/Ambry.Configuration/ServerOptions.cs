@@ -78,6 +78,8 @@ internal sealed record ServerOptions
     /// <summary>The full paths of the trees that an import may read.</summary>
     public IReadOnlyList<string> ImportFolders { get; init; } = [];
 
+    public OutboundNetwork Outbound { get; init; } = OutboundNetwork.Direct;
+
     public FeedOptions Feed { get; init; } = new();
 
     public SiteSettings Site { get; init; } = new();

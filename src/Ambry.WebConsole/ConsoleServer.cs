@@ -38,7 +38,9 @@ internal sealed class ConsoleServer : IDisposable
         _running = new RunningRequests(time);
         var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
         _cookies = new SessionCookies(sessions, _settings, time);
-        _oidc = _settings.Oidc is { } oidc ? new OidcClient(oidc, options.Identity.PrivateOrigins, time) : null;
+        _oidc = _settings.Oidc is { } oidc
+            ? new OidcClient(oidc, options.Identity.PrivateOrigins, options.Outbound, time)
+            : null;
         _admin = new AdminRelay(dispatcher);
         _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
         _archives = new ArchiveEndpoints(time);

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Ambry.Admin.Api;
 using Ambry.Feed;
 using Ambry.Feed.Targets;
@@ -126,22 +125,16 @@ internal static class TargetHandlers
     private static async Task<TargetDefinition> CheckAsync(
         FeedServices services, PutTargetRequest request, TargetSettings settings, CancellationToken token)
     {
-        TargetDefinition? target = null;
         try
         {
             TargetType type = services.TypeOf(request.Type);
-            target = TargetDefinition.Of(request.Name, type, settings);
+            var target = TargetDefinition.Of(request.Name, type, settings);
             await TargetAddresses.CheckAsync(settings.Check(type), token);
             return target;
         }
         catch (FormatException fault)
         {
             throw new AdminException(AdminError.Invalid(fault.Message));
-        }
-        catch (SocketException) when (target is not null)
-        {
-            // The server may not run yet. Its addresses are checked again before each use.
-            return target;
         }
     }
 }

@@ -41,10 +41,7 @@ internal sealed class WebhookTarget : IEventTarget
         _authorization = settings["auth_token"] is { } token ? token.Contains(' ') ? token : $"Bearer {token}"
             : url.UserInfo is "" ? null
             : $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)))}";
-        SocketsHttpHandler handler = TargetAddresses.CreateHandler(_endpoint);
-        handler.SslOptions = settings.LoadTls("cert_authority", "client_cert", "client_key");
-        handler.MaxConnectionsPerServer = ConnectionsMax;
-        _http = new HttpClient(handler);
+        _http = new HttpClient(TargetAddresses.CreateHandler(_endpoint, settings, ConnectionsMax));
     }
 
     public bool Reconnects => true;

@@ -46,10 +46,7 @@ internal sealed class PurgeTarget : IEventTarget
         (_origin, _hosts) = (endpoint.GetLeftPart(UriPartial.Authority), HostsOf(settings));
         _isByKey = settings.Choice("by", "url", "key") == "key";
         _authorization = settings["auth_token"] is { } token ? token.Contains(' ') ? token : $"Bearer {token}" : null;
-        SocketsHttpHandler handler = TargetAddresses.CreateHandler(endpoint);
-        handler.SslOptions = settings.LoadTls("cert_authority", "client_cert", "client_key");
-        handler.MaxConnectionsPerServer = ConnectionsMax;
-        _http = new HttpClient(handler);
+        _http = new HttpClient(TargetAddresses.CreateHandler(endpoint, settings, ConnectionsMax));
     }
 
     public bool Reconnects => true;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
@@ -30,6 +29,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
 
     /// <summary>Bounds the versions in flight over all shards, and with them the connections and buffers.</summary>
     public SemaphoreSlim Slots { get; } = new(32, 32);
+
+    /// <summary>Whether the operator has chosen to replicate without tags.</summary>
+    public static bool OmitsTags(TargetDefinition target) => !new TargetSettings(target.Shown).IsOn("tags", true);
 
     /// <param name="bucket">Null only checks that the keys are accepted.</param>
     public async Task TestAsync(string? bucket, CancellationToken token)
@@ -102,9 +104,7 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
     private (HttpClient, S3Client, string?) Open(TargetSettings settings)
     {
         Uri endpoint = settings.Url("endpoint", "https", "http");
-        SocketsHttpHandler handler = TargetAddresses.CreateHandler(endpoint);
-        handler.SslOptions = settings.LoadTls("cert_authority", "client_cert", "client_key");
-        handler.RequestHeaderEncodingSelector = handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8;
+        HttpMessageHandler handler = TargetAddresses.CreateHandler(endpoint, settings, int.MaxValue);
         var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         var keys = new S3Keys(settings.Require("access_key"), settings.Require("secret_key"));
         return (http, new S3Client(http, endpoint, keys, services.Time), settings["region"]);

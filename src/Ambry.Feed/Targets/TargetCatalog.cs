@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Network;
 
 namespace Ambry.Feed.Targets;
 
@@ -13,6 +14,8 @@ internal sealed class TargetCatalog(
 {
     private const string Prefix = "target/";
 
+    public OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
+
     public async Task<TargetDefinition?> FindAsync(string name, CancellationToken token) =>
         own.FirstOrDefault(target => target.Name == name)
         ?? (await settings.FindAsync(Prefix + name, token) is { } stored ? Parse(stored) : null);
@@ -21,8 +24,12 @@ internal sealed class TargetCatalog(
         [.. own.Concat((await settings.ListAsync(Prefix, token)).Select(Parse)).DistinctBy(target => target.Name)];
 
     public async Task<TargetSettings> OpenAsync(TargetDefinition target, CancellationToken token) =>
-        target.Variables ?? new TargetSettings(JsonSerializer.Deserialize<Dictionary<string, string>>(
-            await secrets.FindAsync(SecretOf(target), token) ?? throw new IOException("the target was changed"))!);
+        new(target.Variables?.Values ?? JsonSerializer.Deserialize<Dictionary<string, string>>(
+            await secrets.FindAsync(SecretOf(target), token) ?? throw new IOException("the target was changed"))!)
+        {
+            IsOfMinio = target.Variables is not null,
+            Network = Network,
+        };
 
     /// <summary>Each revision has its own secret, so an interruption never mixes old and new settings.</summary>
     public async Task PutAsync(TargetDefinition target, TargetSettings values, CancellationToken token)

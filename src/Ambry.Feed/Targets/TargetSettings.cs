@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Ambry.Network;
 using Ambry.S3.Names;
 
 namespace Ambry.Feed.Targets;
@@ -20,6 +21,11 @@ public sealed class TargetSettings(IReadOnlyDictionary<string, string> values)
     private const int ValueLengthMax = 16 * 1024;
 
     public IReadOnlyDictionary<string, string> Values => values;
+
+    /// <summary>Whether MinIO's variables define the target, so that MinIO's defaults apply.</summary>
+    public bool IsOfMinio { get; init; }
+
+    internal OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
 
     public string? this[string name] => values.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
 
@@ -73,15 +79,25 @@ public sealed class TargetSettings(IReadOnlyDictionary<string, string> values)
                 options.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(trusted);
             }
 
-            options.ClientCertificates =
-                this[certificate] is { } own ? [X509Certificate2.CreateFromPemFile(own, this[key])] : null;
-            return options;
+            if (this[certificate] is { } own)
+            {
+                X509Certificate2Collection chain = [];
+                chain.ImportFromPemFile(own);
+                var leaf = X509Certificate2.CreateFromPemFile(own, this[key]);
+                options.ClientCertificateContext = SslStreamCertificateContext.Create(leaf, chain, offline: true);
+                options.ClientCertificates = [leaf];
+            }
+
+            return Network.AddTrust(options);
         }
         catch (Exception fault) when (fault is CryptographicException or IOException or UnauthorizedAccessException)
         {
             throw new FormatException($"{authority}, {certificate} or {key} names no readable PEM file", fault);
         }
     }
+
+    /// <inheritdoc cref="OutboundNetwork.ListAllAuthorities"/>
+    public X509Certificate2Collection? ListAllAuthorities() => Network.ListAllAuthorities();
 
     /// <summary>Checks the settings of a type, and returns the servers that they name.</summary>
     internal IReadOnlyList<DnsEndPoint> Check(TargetType type)

@@ -39,7 +39,10 @@ internal static class FeedComponent
         var secrets = new OutboundSecrets(metadata.Settings, setup.Seal!);
         return new TargetHost(new FeedServices(
             metadata,
-            new TargetCatalog(metadata.Settings, secrets, node.Options.Feed.Targets),
+            new TargetCatalog(metadata.Settings, secrets, node.Options.Feed.Targets)
+            {
+                Network = node.Options.Outbound,
+            },
             node.Options.Feed,
             setup.Options,
             new FeedMetrics(meter, node.Time),

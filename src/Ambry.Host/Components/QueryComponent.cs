@@ -22,7 +22,7 @@ internal static class QueryComponent
     {
         (IamServices iam, SessionKeys keys) = (setup.Iam, setup.SessionKeys);
         var guard = new OutboundGuard(setup.PrivateOrigins, "oidc.privateOrigins");
-        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, IssuerDocuments.TimeLimit);
+        HttpMessageHandler handler = setup.Network.CreateHandler(guard, IssuerDocuments.TimeLimit);
         var documents = parts.Own(new IssuerDocuments(handler, guard, iam.Time));
         var issuers = new IssuerKeys(documents, iam.Time, logs.CreateLogger("Ambry.Identity.Oidc"));
         var actions = new QueryActions();
@@ -42,4 +42,5 @@ internal sealed record QuerySetup(
     SessionKeys SessionKeys,
     SessionCredentials Credentials,
     AccessFollower Access,
-    IReadOnlyList<string> PrivateOrigins);
+    IReadOnlyList<string> PrivateOrigins,
+    OutboundNetwork Network);

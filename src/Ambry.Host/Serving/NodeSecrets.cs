@@ -131,8 +131,13 @@ internal sealed class NodeSecrets
         : null;
 
     /// <summary>Call it with an S3 listener, once the metadata store is available.</summary>
-    public QuerySetup QuerySetupOf(ProcessMetadata metadata) =>
-        new(FindIam(metadata)!, SessionKeys, Credentials!, Access!, _node.Options.Identity.PrivateOrigins);
+    public QuerySetup QuerySetupOf(ProcessMetadata metadata) => new(
+        FindIam(metadata)!,
+        SessionKeys,
+        Credentials!,
+        Access!,
+        _node.Options.Identity.PrivateOrigins,
+        _node.Options.Outbound);
 
     /// <summary>Subscribes to accounts, IAM and access keys. Call before <see cref="ProcessMetadata.Drive"/>.</summary>
     public void Follow(ProcessMetadata metadata)

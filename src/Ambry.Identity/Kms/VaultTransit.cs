@@ -14,13 +14,13 @@ namespace Ambry.Identity.Kms;
 /// next request. Thread safe. Failures are those of <see cref="IKeyService"/>.
 /// </summary>
 /// <param name="engine">The engine's URL with a trailing slash, such as https://vault:8200/v1/transit/.</param>
-internal sealed class VaultTransit(Uri engine) : IDisposable
+internal sealed class VaultTransit(Uri engine, OutboundNetwork network) : IDisposable
 {
     private const int ReasonMax = 300;
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
-    private readonly HttpClient _http = new(CreateHandler(engine))
+    private readonly HttpClient _http = new(CreateHandler(engine, network))
     {
         Timeout = TimeLimit,
         MaxResponseContentBufferSize = 1024 * 1024,
@@ -64,12 +64,10 @@ internal sealed class VaultTransit(Uri engine) : IDisposable
     public void Dispose() => _http.Dispose();
 
     /// <summary>The operator names Vault, so its origin is listed. No redirect carries the token elsewhere.</summary>
-    private static SocketsHttpHandler CreateHandler(Uri engine)
+    private static HttpMessageHandler CreateHandler(Uri engine, OutboundNetwork network)
     {
         var guard = new OutboundGuard([engine.AbsoluteUri], "vault.address");
-        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, TimeLimit);
-        handler.MaxConnectionsPerServer = 64;
-        return handler;
+        return network.CreateHandler(guard, TimeLimit, pool => pool.MaxConnectionsPerServer = 64);
     }
 
     private static string ToVaultContext(byte[] context) => Convert.ToBase64String(SHA256.HashData(context));

@@ -14,18 +14,24 @@ public static class OutboundConnections
 
     private const int KeepAliveProbes = 3;
 
-    /// <summary>Follows no redirect and uses no proxy: either would lead to an address that was not checked.</summary>
-    public static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan connectLimit) => new()
+    /// <summary>
+    /// For the store's own machines and sites: it follows no redirect and uses no proxy. Other servers are reached with
+    /// <see cref="OutboundNetwork.CreateHandler"/>.
+    /// </summary>
+    public static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan connectLimit) =>
+        CreateHandler(guard, connectLimit, OutboundNetwork.Direct);
+
+    internal static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan limit, OutboundNetwork via) => new()
     {
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
-        ConnectTimeout = connectLimit,
+        ConnectTimeout = limit,
         PooledConnectionLifetime = TimeSpan.FromMinutes(1),
-        ConnectCallback = (context, token) => ConnectAsync(guard, context.InitialRequestMessage.RequestUri!, token),
+        ConnectCallback = (call, token) => ConnectAsync(via, guard, call.InitialRequestMessage.RequestUri!, token),
     };
 
-    /// <summary>Turns on TCP keep-alive for the connections of a handler from <see cref="CreateHandler"/>.</summary>
+    /// <summary>Turns on TCP keep-alive for the connections of a handler of this class.</summary>
     public static void UseKeepAlive(SocketsHttpHandler handler)
     {
         var connect = handler.ConnectCallback!;
@@ -47,18 +53,14 @@ public static class OutboundConnections
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
     }
 
-    private static async ValueTask<Stream> ConnectAsync(OutboundGuard guard, Uri url, CancellationToken token)
+    private static async ValueTask<Stream> ConnectAsync(
+        OutboundNetwork network, OutboundGuard guard, Uri url, CancellationToken token)
     {
-        IPAddress[] found = IPAddress.TryParse(url.IdnHost, out IPAddress? literal)
-            ? [literal]
-            : await Dns.GetHostAddressesAsync(url.IdnHost, token);
+        IPAddress[] found = await network.ResolveAsync(url.IdnHost, token);
         IPAddress[] allowed = [.. found.Where(address => guard.Allows(url, address))];
         if (allowed.Length == 0)
         {
-            string fault = url.Scheme == Uri.UriSchemeHttps ? "has no public address" : "is not HTTPS";
-            throw new IOException(guard.IsListedByCall
-                ? $"{url.Host} has a link-local or reserved address, which {guard.ListKey} cannot be"
-                : $"{url.Host} {fault}, and {guard.ListKey} does not list it");
+            throw new IOException(guard.Explain(url));
         }
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

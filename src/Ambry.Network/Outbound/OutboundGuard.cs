@@ -29,6 +29,10 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
             .Split(' ').Select(range => IPNetwork.Parse(range)),
     ];
 
+    /// <summary>The names of instance metadata, which may resolve only at a proxy.</summary>
+    private static readonly string[] NoServerNames =
+        ["metadata", "metadata.goog", "metadata.google.internal", "instance-data", "instance-data.ec2.internal"];
+
     private readonly HashSet<string> _privateOrigins = [.. privateOrigins.Select(origin => OriginOf(new Uri(origin)))];
 
     public string ListKey => listKey;
@@ -38,6 +42,9 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
     /// an address from which a cloud hands out the machine's credentials.
     /// </summary>
     public bool IsListedByCall { get; init; }
+
+    /// <summary>Whether the names below an origin's host count as listed, as S3's virtual hosts need.</summary>
+    public bool IncludesSubdomains { get; init; }
 
     /// <summary>Whether a text is a scheme, a host and an optional port.</summary>
     public static bool IsOrigin(string text) =>
@@ -50,14 +57,26 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
     public bool Allows(Uri url, IPAddress address) =>
         IsListed(url)
             ? !IsListedByCall || !NoServers.Any(range => range.Contains(Unmap(address)))
-            : url.Scheme == Uri.UriSchemeHttps && IsPublic(Unmap(address));
+            : url.Scheme == Uri.UriSchemeHttps && IsPublic(address);
 
-    public bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url));
+    public bool IsListed(Uri url) => _privateOrigins.Contains(OriginOf(url))
+        || (IncludesSubdomains && _privateOrigins.Any(origin => origin.Split("://") is [var scheme, var server]
+            && scheme == url.Scheme && OriginOf(url).EndsWith($".{server}", StringComparison.Ordinal)));
+
+    internal static bool IsPublic(IPAddress address) =>
+        Routed.Any(range => range.Contains(Unmap(address))) && !Special.Any(range => range.Contains(Unmap(address)));
+
+    /// <summary>Whether a proxy may be given a name that has no address here.</summary>
+    internal bool AllowsUnresolved(Uri url) =>
+        IsListed(url) && !(IsListedByCall && NoServerNames.Contains(url.IdnHost.TrimEnd('.')));
+
+    /// <summary>Words the refusal of a URL's addresses.</summary>
+    internal string Explain(Uri url) => IsListedByCall
+        ? $"{url.Host} has a link-local or reserved address, which {listKey} cannot be"
+        : $"{url.Host} {(url.Scheme == Uri.UriSchemeHttps ? "has no public address" : "is not HTTPS")}, "
+            + $"and {listKey} does not list it";
 
     private static IPAddress Unmap(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-
-    private static bool IsPublic(IPAddress address) =>
-        Routed.Any(range => range.Contains(address)) && !Special.Any(range => range.Contains(address));
 
     private static string OriginOf(Uri url) => $"{url.Scheme}://{url.IdnHost}:{url.Port}";
 }

@@ -22,11 +22,12 @@ internal sealed class OidcClient : IDisposable
     private readonly TimeProvider _time;
     private volatile Discovery? _discovery;
 
-    public OidcClient(ConsoleOidc settings, IReadOnlyList<string> privateOrigins, TimeProvider time)
+    public OidcClient(
+        ConsoleOidc settings, IReadOnlyList<string> privateOrigins, OutboundNetwork network, TimeProvider time)
     {
         (Settings, _time) = (settings, time);
         _guard = new OutboundGuard(privateOrigins, IdentitySettings.PrivateOriginsKey.Name);
-        _http = new HttpClient(OutboundConnections.CreateHandler(_guard, IssuerDocuments.TimeLimit))
+        _http = new HttpClient(network.CreateHandler(_guard, IssuerDocuments.TimeLimit))
         {
             MaxResponseContentBufferSize = IssuerDocuments.BytesMax,
             Timeout = 3 * IssuerDocuments.TimeLimit,

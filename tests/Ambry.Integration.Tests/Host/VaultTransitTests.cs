@@ -3,6 +3,7 @@ using Ambry.Configuration;
 using Ambry.Host;
 using Ambry.Identity.Kms;
 using Ambry.Integration.Tests.Support;
+using Ambry.Network;
 using Ambry.S3.Errors;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -23,7 +24,7 @@ public sealed class VaultTransitTests : IAsyncLifetime
         _server = HttpServers.Create(new ListenAddress("127.0.0.1", 0), _ => { }, LogLevel.None);
         _server.Run(AnswerAsync);
         await _server.StartAsync();
-        _vault = new VaultTransit(new Uri($"{_server.Urls.First()}/v1/transit/"));
+        _vault = new VaultTransit(new Uri($"{_server.Urls.First()}/v1/transit/"), OutboundNetwork.Direct);
     }
 
     public async Task DisposeAsync()

@@ -6,6 +6,7 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
+using Ambry.Network;
 using Ambry.Node.Credentials;
 using Ambry.Node.Workers;
 using Ambry.Objects;
@@ -55,7 +56,7 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
         var s3 = _parts.Own(new S3Gateway(objects, Credentials, time, new RandomIdSource(), logs, options));
         var iam = new IamServices(settings, _accounts, seal, time, logs);
         Uses = new KeyUseWriter(iam, logs);
-        var setup = new QuerySetup(iam, _keys, Credentials, _access, [.. privateOrigins]);
+        var setup = new QuerySetup(iam, _keys, Credentials, _access, [.. privateOrigins], OutboundNetwork.Direct);
         QueryEndpoint query = QueryComponent.Open(_parts, s3, options, setup, logs);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
