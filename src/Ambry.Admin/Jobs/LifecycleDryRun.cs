@@ -34,10 +34,13 @@ internal sealed class LifecycleDryRun(LifecycleServices services)
         var scan =
             new LifecycleScan(services.Metadata, bucket, new LifecycleSchedule(rules, services.Day), at, default);
         var rows = new List<RemovedItems>();
+        long held = 0;
         var first = new Dictionary<(string Rule, string Kind), DueItem>();
         while (!scan.IsFinished)
         {
-            var due = await scan.NextAsync(token);
+            var found = await scan.NextAsync(token);
+            var due = await services.ExceptHeldAsync(bucket, found, token);
+            held += found.Count - due.Count;
             due.ForEach(item => first.TryAdd((item.RuleId, item.Kind), item));
             rows = RemovedItems.Add(rows, at, due);
             job.Count("scanned", scan.ScannedCount);
@@ -50,6 +53,11 @@ internal sealed class LifecycleDryRun(LifecycleServices services)
                 .Select(row => $"{row.Kind}: {row.Count}, {row.Bytes} bytes, first '{first[(row.Rule, row.Kind)].Key}'")
                 .DefaultIfEmpty(rule.IsEnabled ? "nothing" : "disabled");
             job.Find($"rule '{rule.Id}': {string.Join("; ", parts)}");
+        }
+
+        if (held > 0)
+        {
+            job.Find($"{held} further versions are due, and stay until they are replicated");
         }
 
         return new JobResult(IsClean: true, $"as of {at:u}; nothing was removed");

@@ -23,18 +23,26 @@ public sealed record ReplicationStatus(ReplicationRules Rules, ITargetDirectory 
             return state.IsReplica ? Replica : null;
         }
 
-        string[] wanted = [.. present?.ListWanted(bucket, key, version, state) ?? []];
+        string[] wanted = [.. present?.ListCopies(bucket, key, version).Select(one => Of(one.Copy, version)) ?? []];
         string[] all =
             wanted.Length > 0 ? wanted : [.. state.Copies.Select(one => one.Failure is null ? Completed : Failed)];
         return all.Contains(Failed) ? Failed : all.Contains(Pending) ? Pending : all.FirstOrDefault();
     }
 
-    private IEnumerable<string> ListWanted(
-        BucketRecord bucket, ObjectKey key, ObjectVersion version, ReplicationState state) =>
+    /// <summary>Whether a destination lacks the version or its attributes, and no operator has skipped it.</summary>
+    public static bool IsOwed(RemoteCopy? copy, ObjectVersion version) =>
+        copy?.IsSkipped != true && Of(copy, version) != Completed;
+
+    /// <summary>The state of a version at each destination that the rules give it.</summary>
+    public IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> ListCopies(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version) =>
         from rule in Rules.Select(key, version, Targets.Feed.Replication.ShardOf(bucket, key))
         let target = Targets.FindCached(rule.Target)
-        let copy = target is null ? null : state.Find(ReplicationRules.DestinationOf(target, rule.Bucket))
-        select copy?.Failure is not null ? Failed
-            : copy?.Attributes == ReplicationRules.AttributesOf(version) ? Completed
-            : Pending;
+        select (rule, target is null
+            ? null
+            : ReplicationState.Of(version).Find(ReplicationRules.DestinationOf(target, rule.Bucket)));
+
+    private static string Of(RemoteCopy? copy, ObjectVersion version) => copy?.Failure is not null ? Failed
+        : copy?.Attributes == ReplicationRules.AttributesOf(version) ? Completed
+        : Pending;
 }

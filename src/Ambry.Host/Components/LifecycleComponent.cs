@@ -1,9 +1,12 @@
+using Ambry.Feed;
+using Ambry.Feed.Replication;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Metadata;
 using Ambry.Node;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
+using Ambry.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Components;
@@ -20,7 +23,8 @@ internal static class LifecycleComponent
         ShardedMetadataStore metadata,
         ObjectsMetrics? metrics,
         Action<BucketRecord, DueItem> onRemoved,
-        Func<CancellationToken, ValueTask<bool>> mayExpire)
+        SiteNode sites,
+        TargetHost targets)
     {
         NodeContext node = setup.Node;
         var logger = node.Logs.CreateLogger<LifecycleWorker>();
@@ -30,7 +34,8 @@ internal static class LifecycleComponent
             RemovalsPerSecond = node.Options.S3!.LifecycleRate,
             Metrics = metrics,
             OnRemoved = onRemoved,
-            MayExpireAsync = mayExpire,
+            MayExpireAsync = sites.MayExpireAsync,
+            Holds = [new ReplicationHolds(targets)],
         };
         if (services.Day.TotalDays < 1)
         {

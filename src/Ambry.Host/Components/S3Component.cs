@@ -96,7 +96,7 @@ internal static class S3Component
         var usage = new UsageWorker(metadataStore.Quotas, node.Meters);
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
         var lifecycle =
-            LifecycleComponent.Open(parts, setup, metadataStore, metrics, gateway.NoteExpired, sites.MayExpireAsync);
+            LifecycleComponent.Open(parts, setup, metadataStore, metrics, gateway.NoteExpired, sites, targets);
         var inventories = InventoryComponent.Open(parts, node, lifecycle, gateway);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
         QueryEndpoint query = QueryComponent.Open(parts, gateway, setup.Options, setup.Query!, logs);

@@ -9,7 +9,23 @@ namespace Ambry.Metadata.Feed;
 /// <param name="Failure">Why the version or its attributes did not arrive; null if they did.</param>
 public sealed record RemoteCopy(ulong Destination, string? VersionId, ulong Attributes, string? Failure)
 {
+    private const string Skipped = "skipped by an operator: ";
+    private const string Overtaken = "a newer version of the key had arrived before";
+
     public bool HasArrived => VersionId is not null;
+
+    /// <summary>Whether an operator has given the copy up. Earlier releases read that as any other failure.</summary>
+    public bool IsSkipped => Failure?.StartsWith(Skipped, StringComparison.Ordinal) == true;
+
+    /// <summary>Whether sending the version would hide a newer one at the destination.</summary>
+    public bool IsOvertaken => Failure?.EndsWith(Overtaken, StringComparison.Ordinal) == true;
+
+    public RemoteCopy AsSkipped(bool isSkipped) => isSkipped == IsSkipped
+        ? this
+        : this with { Failure = isSkipped ? Skipped + Failure : Failure![Skipped.Length..] };
+
+    public RemoteCopy AsOvertaken() =>
+        IsOvertaken ? this : this with { Failure = Failure is null ? Overtaken : $"{Failure}; {Overtaken}" };
 
     internal static RemoteCopy Read(ref RecordReader reader) =>
         new(reader.Number(), reader.OptionalText(), reader.Number(), reader.OptionalText());

@@ -8,6 +8,9 @@ public sealed record DueItem(string RuleId, ObjectKey Key, long SizeBytes, Expir
     /// <summary>Null for an upload and for a null version.</summary>
     public string? VersionId { get; init; }
 
+    /// <summary>As it was listed; null for an upload.</summary>
+    public ObjectVersion? Version { get; init; }
+
     /// <summary>The kind of item, as reports and metrics name it.</summary>
     public string Kind => Expiry?.Kind switch
     {

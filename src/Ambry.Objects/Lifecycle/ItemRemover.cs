@@ -46,8 +46,9 @@ internal sealed class ItemRemover(LifecycleServices services)
                 return false;
             }
 
-            var errors = await Task.WhenAll(batch.Select(item => RemoveAsync(bucket, item, token)));
-            removed.AddRange(batch.Where((_, index) => errors[index] == MetadataError.None));
+            var free = await services.ExceptHeldAsync(record, batch, token);
+            var errors = await Task.WhenAll(free.Select(item => RemoveAsync(bucket, item, token)));
+            removed.AddRange(free.Where((_, index) => errors[index] == MetadataError.None));
             if (Array.Find(errors, NeedsRetry) is not MetadataError.None and var error)
             {
                 throw new IOException($"The metadata store cannot delete: {error}.");

@@ -113,6 +113,7 @@ public sealed class LifecycleScan(
             due.Add(new DueItem(rule.Id, key.Key, version.SizeBytes, expiry, UploadId: null)
             {
                 VersionId = version.IsNull ? null : VersionIds.Format(version),
+                Version = version,
             });
         }
     }

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -27,6 +28,8 @@ public sealed record LifecycleServices(
     /// <summary>False while another site may know better which versions are current. Uploads are local.</summary>
     public Func<CancellationToken, ValueTask<bool>> MayExpireAsync { get; init; } = _ => new(true);
 
+    public IReadOnlyList<IReplicationHolds> Holds { get; init; } = [];
+
     /// <summary>During an import, rules would judge a key by a part of its versions.</summary>
     public static bool AppliesTo(BucketRecord bucket) =>
         bucket.HasSetting(BucketSettingNames.Lifecycle) && !bucket.HasSetting(BucketSettingNames.Import);
@@ -36,4 +39,19 @@ public sealed record LifecycleServices(
         await Metadata.FindRecordAsync(bucket.Ref, token) is { } present
             ? await Metadata.FindBucketSettingAsync(present, BucketSettingNames.Lifecycle, token) ?? default
             : default;
+
+    /// <summary>Leaves out the versions whose replication is pending or has failed, as AWS does.</summary>
+    public async ValueTask<List<DueItem>> ExceptHeldAsync(
+        BucketRecord bucket, IEnumerable<DueItem> due, CancellationToken token)
+    {
+        var byKind = due.ToLookup(item => item.Version is not null);
+        List<DueItem> versions = [.. byKind[true]];
+        foreach (IReplicationHolds holds in Holds.TakeWhile(_ => versions.Count > 0))
+        {
+            var held = await holds.FindHeldAsync(bucket, [.. versions.Select(one => (one.Key, one.Version!))], token);
+            versions = [.. versions.Where((_, index) => !held.Contains(index))];
+        }
+
+        return [.. versions, .. byKind[false]];
+    }
 }
