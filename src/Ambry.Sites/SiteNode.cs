@@ -37,7 +37,8 @@ public sealed class SiteNode : IAsyncDisposable
         var control = new GroupControl(services, _membership);
         Joins = new SiteJoins(services, _membership);
         Administration = new SiteAdministration(services, _membership);
-        Service = new SiteService(services, _membership, Joins, control);
+        Holds = new PeerHolds(services, _membership);
+        Service = new SiteService(services, _membership, Joins, control, Holds);
         Reads = new SiteReads(services, _membership);
         Verification = new SiteVerification(services, _membership);
         Repair = new SiteRepair(services, _membership);
@@ -54,6 +55,8 @@ public sealed class SiteNode : IAsyncDisposable
     public SiteService Service { get; }
 
     public SiteReads Reads { get; }
+
+    public PeerHolds Holds { get; }
 
     public SiteVerification Verification { get; }
 

@@ -28,6 +28,7 @@ internal static class LifecycleComponent
     {
         NodeContext node = setup.Node;
         var logger = node.Logs.CreateLogger<LifecycleWorker>();
+        sites.Holds.Local = new ReplicationHolds(targets);
         var services = new LifecycleServices(metadata, LifecycleDocument.RulesOf, node.Ids, node.Time, logger)
         {
             Day = setup.Options.LifecycleDay,
@@ -35,7 +36,7 @@ internal static class LifecycleComponent
             Metrics = metrics,
             OnRemoved = onRemoved,
             MayExpireAsync = sites.MayExpireAsync,
-            Holds = [new ReplicationHolds(targets)],
+            Holds = [sites.Holds.Local, sites.Holds],
         };
         if (services.Day.TotalDays < 1)
         {

@@ -20,7 +20,8 @@ public sealed class SiteService
     private readonly ContentSource _content;
     private readonly Dictionary<string, Func<SiteMember, byte[], CancellationToken, ValueTask<byte[]>>> _calls = [];
 
-    internal SiteService(SiteServices services, Membership membership, SiteJoins joins, GroupControl control)
+    internal SiteService(
+        SiteServices services, Membership membership, SiteJoins joins, GroupControl control, PeerHolds holds)
     {
         (_services, _membership, _joins, _readers) = (services, membership, joins, new PeerReaders(services));
         var (feed, scans) = (new FeedSource(services, membership), new ScanSource(services, membership));
@@ -30,6 +31,7 @@ public sealed class SiteService
         Add(SiteCalls.Mark, (_, request, _) => new(request), needsMark: _ => true);
         Add(SiteCalls.Progress, (_, _, token) => new SiteSurvey(services, membership).ReadOwnAsync(token));
         Add(SiteCalls.Pull, (peer, request, token) => PullAsync(feed, peer, request, token));
+        Add(PeerHolds.Call, (_, request, token) => holds.AnswerAsync(request, token));
         Add(SiteCalls.Scan, (_, request, token) => scans.ScanAsync(request, token));
         Add(SiteCalls.Find, (_, request, token) => scans.FindAsync(request, token));
         Add(
