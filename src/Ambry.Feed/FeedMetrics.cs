@@ -35,6 +35,12 @@ internal sealed class FeedMetrics
             "A target's backlog as a share of feed.bytesMax, in its worst shard; at 1 it loses records",
             one => one.Fill);
         Gauge("ambry.feed.overruns", "{overrun}", "How often the feed has overtaken a target", one => one.Overruns);
+        Gauge("ambry.feed.retrying", "{item}", "Items that have failed and are tried again", one => one.Retrying);
+        Gauge(
+            "ambry.feed.set_aside",
+            "{item}",
+            "A target's dead letters, up to 1,000, or its keys with failed versions",
+            one => one.SetAside);
 
         void Gauge(string name, string? unit, string description, Func<ReaderSurvey, double> read) =>
             meter.CreateObservableGauge(
@@ -46,7 +52,7 @@ internal sealed class FeedMetrics
 
     public void Publish(FeedSurvey survey) => _survey = survey;
 
-    /// <param name="outcome">sent, failed or rejected.</param>
+    /// <param name="outcome">sent, failed, rejected or skipped.</param>
     public void Attempted(string target, string outcome) => _deliveries.Add(1, Target(target), new("outcome", outcome));
 
     /// <summary>Starts the target's count of rejections at zero, so that an alert sees the first one.</summary>

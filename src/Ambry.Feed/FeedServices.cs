@@ -25,6 +25,12 @@ internal sealed record FeedServices(
     /// <summary>False if no other process uses the store. A restart then does not wait for leases.</summary>
     public bool IsShared { get; init; } = true;
 
+    /// <summary>For the messages that name a key.</summary>
+    public ILogger Audit { get; init; } = Logger;
+
+    /// <summary>Whether an import may still add older versions to a bucket. Set once, before any worker runs.</summary>
+    public Func<BucketRecord, CancellationToken, ValueTask<bool>> IsImportingAsync { get; set; } = (_, _) => new(false);
+
     /// <summary>Set once, before any worker runs: the gateway is built over the targets, which need the rest.</summary>
     public S3Gateway Gateway { get; set; } = null!;
 

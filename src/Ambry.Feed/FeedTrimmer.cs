@@ -33,7 +33,7 @@ internal sealed class FeedTrimmer(FeedServices services)
         }
 
         await feed.DeletedBuckets.ForgetAsync(await feed.GetTailAsync(token), token);
-        services.Metrics.Publish(await FeedSurvey.TakeAsync(feed, options.BytesMax, token));
+        services.Metrics.Publish(await FeedSurvey.TakeAsync(services, token));
         return unfinished;
     }
 }

@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Feed;
@@ -28,4 +29,20 @@ internal static partial class Log
         Level = LogLevel.Error,
         Message = "{Count} changes of the handle API are not in the feed, because the metadata store was unavailable.")]
     public static partial void BlobChangesLost(ILogger logger, long count);
+
+    [LoggerMessage(
+        EventId = 9010,
+        Level = LogLevel.Warning,
+        Message = "The target {Target} does not take {Item}, which is tried again: {Cause}")]
+    public static partial void ItemFails(ILogger logger, string target, PlainText item, PlainText cause);
+
+    [LoggerMessage(
+        EventId = 9011,
+        Level = LogLevel.Warning,
+        Message = "The target {Target} rejects {Item}, which is set aside; see 'ambryctl target items': {Cause}")]
+    public static partial void ItemSetAside(ILogger logger, string target, PlainText item, PlainText cause);
+
+    [LoggerMessage(
+        EventId = 9012, Level = LogLevel.Warning, Message = "An operator has skipped {Item} for the target {Target}.")]
+    public static partial void ItemSkipped(ILogger logger, PlainText item, string target);
 }

@@ -48,6 +48,30 @@ public static class TargetApi
         Page = "../bucket-replication.md",
     };
 
+    public static readonly AdminOperation<TargetItemsRequest, TargetItemPage> ListItems = new(
+        "GET /targets/{name}/items",
+        "ambry:ListTargetItems",
+        OperatorRight.Read,
+        "Names the next events, purges or versions that the target has not taken, with their causes.")
+    {
+        Page = "failed-items.md",
+    };
+
+    public static readonly AdminOperation<TargetItemsRequest, TargetItemPage> RetryItems = new(
+        "POST /targets/{name}/retry", "ambry:RetryTargetItems", OperatorRight.Operate, "Tries the next of them again.")
+    {
+        BodyBytesMax = 32 * 1024,
+
+        // One attempt may take the greatest timeout of a target.
+        Timeout = TimeSpan.FromMinutes(61),
+    };
+
+    public static readonly AdminOperation<TargetItemsRequest, TargetItemPage> SkipItems = new(
+        "POST /targets/{name}/skip", "ambry:SkipTargetItems", OperatorRight.Operate, "Gives the next of them up.")
+    {
+        BodyBytesMax = 32 * 1024,
+    };
+
     public static readonly AdminOperation<CountVersionsRequest, ReplicationPage> CountVersions = new(
         "GET /buckets/{name}/replication",
         "ambry:GetReplication",
@@ -87,7 +111,29 @@ public sealed record TargetLine(
     long Backlog,
     long LagSeconds,
     int Overruns,
-    string? Fault);
+    string? Fault)
+{
+    /// <summary>The items that have failed, and are tried again.</summary>
+    public long? Retrying { get; init; }
+
+    /// <summary>The dead letters, up to 1,000, or the keys with failed versions.</summary>
+    public long? SetAside { get; init; }
+}
+
+/// <param name="Key">Needs a bucket.</param>
+/// <param name="All">A skip without a bucket needs it.</param>
+/// <param name="From">The former page's Next.</param>
+public sealed record TargetItemsRequest(
+    string Name, string? Bucket = null, string? Key = null, bool? All = null, string? From = null);
+
+/// <param name="Next">Null after the last page. An earlier page may be empty.</param>
+public sealed record TargetItemPage(IReadOnlyList<TargetItemLine> Items, string? Next);
+
+/// <param name="State">After the call: retrying, set aside, skipped or delivered.</param>
+public sealed record TargetItemLine(string Bucket, string Key, string? VersionId, string State, string Cause)
+{
+    public const string SetAside = "set aside";
+}
 
 public sealed record TargetTypeLine(string Name, IReadOnlyList<TargetSettingLine> Settings);
 
@@ -107,7 +153,14 @@ public sealed record ReplicationPage(
     long Failed,
     long Replicas,
     IReadOnlyList<FailedVersion> Failures,
-    string? Next);
+    string? Next)
+{
+    /// <summary>The versions that no rule sends, and that no destination has as they are; null for none.</summary>
+    public long? Uncovered { get; init; }
+
+    /// <summary>Why the copies may be incomplete; null for no reason.</summary>
+    public IReadOnlyList<string>? Warnings { get; init; }
+}
 
 public sealed record FailedVersion(string Key, string VersionId, string Reason);
 
@@ -116,6 +169,8 @@ public sealed record FailedVersion(string Key, string VersionId, string Reason);
 [JsonSerializable(typeof(TestTargetRequest))]
 [JsonSerializable(typeof(ReplayRequest))]
 [JsonSerializable(typeof(TargetList))]
+[JsonSerializable(typeof(TargetItemsRequest))]
+[JsonSerializable(typeof(TargetItemPage))]
 [JsonSerializable(typeof(CountVersionsRequest))]
 [JsonSerializable(typeof(ReplicationPage))]
 internal sealed partial class TargetJson : JsonSerializerContext;

@@ -34,6 +34,16 @@ internal static class ReplicationReports
             (shard, next) = (page.Next is null ? shard + 1 : shard, page.Next);
         }
 
+        var general =
+            source is null || from is not null ? [] : await ReplicationWarnings.ListAsync(host, source, token);
+        string[] warnings =
+        [
+            .. seen.Where(one => !one.Version.IsDeleteMarker).SelectMany(one => CopiesOf(one.Key, one.Version))
+                .Where(one => one.Copy?.VersionId is "" or "null").Select(one => one.Rule).DistinctBy(rule => rule.Id)
+                .Select(ReplicationWarnings.OfNoVersioning)
+                .Union(general),
+        ];
+        int uncovered = seen.Count(one => !CopiesOf(one.Key, one.Version).Any() && LacksCopy(one.Version));
         var byStatus = seen.ToLookup(one => one.Status);
         return new ReplicationPage(
             byStatus[ReplicationStatus.Completed].Count(),
@@ -47,8 +57,18 @@ internal static class ReplicationReports
                     VersionIds.Format(one.Version),
                     ReplicationState.Of(one.Version).Copies.Last(copy => copy.Failure is not null).Failure!)),
             ],
-            shard < host.Feed.ShardCount ? $"{shard}.{Base64Url.EncodeToString(next)}" : null);
+            shard < host.Feed.ShardCount ? $"{shard}.{Base64Url.EncodeToString(next)}" : null)
+        {
+            Uncovered = uncovered > 0 ? uncovered : null,
+            Warnings = warnings is [] ? null : warnings,
+        };
+
+        IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> CopiesOf(ObjectKey key, ObjectVersion version) =>
+            rules?.ListCopies(bucket, key, version) ?? [];
     }
+
+    private static bool LacksCopy(ObjectVersion version) => ReplicationState.Of(version) is { Exemption: null } state
+        && !state.Copies.Any(copy => !copy.IsSkipped && !ReplicationStatus.IsOwed(copy, version));
 
     private static (int Shard, byte[]? Next) Parse(string? from, int shards) => from?.Split('.') switch
     {

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Feed;
+using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Metadata.Feed;
@@ -65,9 +66,8 @@ internal static class TargetHandlers
 
             await services.Catalog.RemoveAsync(request.Name, call.Token);
             await services.Feed.Readers.RemoveAsync(request.Name, call.Token);
-            return new TextLine(target.Buckets.Count == 0 || target.Type == KnownTarget.PurgeType
-                ? "the target is removed"
-                : $"the target is removed; the rules of {string.Join(", ", target.Buckets)} still name it");
+            call.Note = $"backlog {target.Backlog}";
+            return new TextLine(TargetReports.DescribeRemoval(target));
         });
 
     public static readonly AdminHandler Test = AdminHandler.Of<TestTargetRequest, TextLine>(
@@ -108,7 +108,8 @@ internal static class TargetHandlers
                 return AdminError.Invalid("only an S3 target has buckets to scan");
             }
 
-            await FeedHandlers.HostOf(call).Feed.Readers.ClearNotesAsync(request.Name, call.Token);
+            await FeedHandlers.HostOf(call).Feed.Readers.ChangeNotesAsync(
+                request.Name, (_, reader) => ScanProgress.Restart(reader, bucket: null), call.Token);
             return new TextLine("the target's buckets are scanned; see 'ambryctl replication status'");
         });
 
@@ -118,7 +119,7 @@ internal static class TargetHandlers
             ? await ReplicationReports.CountAsync(FeedHandlers.HostOf(call), bucket, request.From, call.Token)
             : AdminError.NotFound("there is no such bucket"));
 
-    private static async Task<TargetDefinition> RequireAsync(AdminContext call, string name) =>
+    public static async Task<TargetDefinition> RequireAsync(AdminContext call, string name) =>
         await FeedHandlers.HostOf(call).Services.Catalog.FindAsync(name, call.Token)
         ?? throw new AdminException(AdminError.NotFound("there is no such target"));
 

@@ -20,7 +20,7 @@ internal static class TargetReports
         FeedServices services = host.Services;
         var defined = (await services.Catalog.ListAsync(token)).ToDictionary(target => target.Name);
         var readers = (await services.Feed.RefreshAsync(token)
-            ? (await FeedSurvey.TakeAsync(services.Feed, services.Options.BytesMax, token)).Readers
+            ? (await FeedSurvey.TakeAsync(services, token)).Readers
             : []).ToDictionary(reader => reader.Name);
         ILookup<string, string> users = await FindUsersAsync(services.Metadata, token);
         return new TargetList(
@@ -38,7 +38,11 @@ internal static class TargetReports
                        reader?.Backlog.Records ?? 0,
                        (long)Math.Max(0, (services.Time.GetUtcNow() - reader?.Backlog.Oldest)?.TotalSeconds ?? 0),
                        reader?.Overruns ?? 0,
-                       host.FaultOf(name)),
+                       host.FaultOf(name))
+                {
+                    Retrying = reader?.Retrying ?? 0,
+                    SetAside = reader?.SetAside ?? 0,
+                },
             ],
             [
                 .. services.Options.Types.Select(type => new TargetTypeLine(
@@ -56,6 +60,21 @@ internal static class TargetReports
             ? [$"arn:aws:iam::{account}:role/{target.Name}"]
             : target.Type == KnownTarget.PurgeType ? []
             : [$"arn:aws:sqs:{region}:{account}:{target.Name}", $"arn:minio:sqs::{id}:{target.Type}"];
+    }
+
+    public static string DescribeRemoval(TargetLine target)
+    {
+        bool isNamed = target.Buckets.Count > 0 && target.Type != KnownTarget.PurgeType;
+        bool isS3 = target.Type == KnownTarget.S3Type;
+        string?[] parts =
+        [
+            "the target is removed",
+            isNamed ? $"the rules of {string.Join(", ", target.Buckets)} still name it" : null,
+            isNamed && isS3 ? "their versions count as pending, and do not expire" : null,
+            target.Backlog > 0 ? $"its backlog of {target.Backlog} records is dropped" : null,
+            target.SetAside > 0 && !isS3 ? "its dead letters stay in their bucket" : null,
+        ];
+        return string.Join("; ", parts.OfType<string>());
     }
 
     private static async Task<ILookup<string, string>> FindUsersAsync(IMetadataStore store, CancellationToken token)

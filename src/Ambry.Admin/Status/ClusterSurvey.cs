@@ -57,6 +57,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         ClusterLayout layout = view.Node.Maps.Live.Current.Layout;
         Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
         Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
+        Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         var own = new NodeSummary(OwnName, NodeSummary.Up, reporter.Describe(hasDetails: false));
@@ -69,7 +70,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
         List<StatusFinding> findings =
             [.. ClusterRules.Check(nodes, Layout, metadata), .. ClusterRules.CheckLayout(layout, tolerance, progress)];
-        foreach (StatusFinding finding in await ofSite)
+        foreach (StatusFinding finding in (await ofSite).Concat(await ofTargets ?? []))
         {
             findings.Insert(finding.Severity == StatusSummary.Failing ? 0 : findings.Count, finding);
         }

@@ -1,17 +1,14 @@
 using Ambry.Metadata.Feed;
+using Ambry.Protocol;
 
 namespace Ambry.Feed.Delivery;
 
 /// <summary>
 /// Delivers one shard's records to one target, at least once and in the order of each key. A lease keeps other
 /// processes from doing the same. A worker that outlives its lease may send duplicates, but cannot move the reader.
-/// <c>_gate</c> guards the progress.
 /// </summary>
 internal sealed class FeedWorker(FeedServices services, RunningTarget target, int shard)
 {
-    /// <summary>The keys that are in flight at once.</summary>
-    public const int Lanes = 16;
-
     /// <summary>The pause of the deliveries after a gateway dies.</summary>
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
 
@@ -23,8 +20,7 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     /// <summary>Lets a few batches gather at the head, so that a busy shard is not read for each one.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(10);
 
-    private readonly Lock _gate = new();
-    private FeedReader _progress = null!;
+    private volatile FeedReader _claimed = null!;
     private volatile string? _fault;
     private int _failingTicks;
 
@@ -68,9 +64,8 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
             return null;
         }
 
-        // A lease that ends far in the future comes from a wrong clock.
         var now = services.Time.GetUtcNow();
-        if (services.IsShared && stored?.LeaseEnd > now && stored.LeaseEnd < now + (2 * Lease))
+        if (services.IsShared && Leases.IsHeld(stored?.LeaseEnd, Lease, now))
         {
             return null;
         }
@@ -81,17 +76,19 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
     private async Task RunLeasedAsync(FeedReader reader, CancellationToken token)
     {
-        _progress = reader;
-        var head = (await Feed.ReadAsync(shard, reader.Position, waits: false, token)).Head;
-        IFeedConsumer consumer = target.CreateConsumer(shard, reader, head);
+        _claimed = reader;
         using var leased = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task keeping = KeepAsync(consumer, leased);
+        var (consumer, queue) = await ResumeAsync(reader, leased.Token);
+        Task keeping = KeepAsync(() => Snapshot(consumer, queue), leased);
         try
         {
-            for (bool hasWork = true; ; hasWork = await consumer.WorkAsync(leased.Token))
+            for (bool isScanning = true; ; _fault = null)
             {
-                await DeliverPageAsync(consumer, waits: !hasWork, leased.Token);
-                _fault = null;
+                await WaitForRoomAsync(consumer, queue, leased.Token);
+                await ReadPageAsync(consumer, queue, waits: !isScanning, leased.Token);
+                var scanned = await consumer.ScanAsync(leased.Token);
+                await queue.AddAsync(scanned ?? [], queue.Read);
+                isScanning = scanned is not null;
             }
         }
         catch (OperationCanceledException) when (leased.IsCancellationRequested)
@@ -102,70 +99,97 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
         finally
         {
             await leased.CancelAsync();
-            await keeping;
-            Task releasing = Feed.Readers
-                .AdvanceAsync(
-                    shard, Snapshot(consumer) with { LeaseEnd = DateTimeOffset.UnixEpoch }, CancellationToken.None)
-                .AsTask();
+            await Task.WhenAll(keeping, queue.WaitForEndAsync());
+            FeedReader last = Snapshot(consumer, queue) with { LeaseEnd = DateTimeOffset.UnixEpoch };
+            Task releasing = Feed.Readers.AdvanceAsync(shard, last, CancellationToken.None).AsTask();
             await releasing.WaitAsync(Tick, services.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await queue.AbandonAsync();
         }
     }
 
-    private async Task DeliverPageAsync(IFeedConsumer consumer, bool waits, CancellationToken token)
+    /// <summary>Starts the items that the former worker has left unfinished.</summary>
+    private async Task<(IFeedConsumer, DeliveryQueue)> ResumeAsync(FeedReader reader, CancellationToken token)
     {
-        var page = await Feed.ReadAsync(shard, _progress.Position, waits, token);
+        var note = QueueNote.Of(reader);
+        var page = await Feed.ReadAsync(shard, note.Read, waits: false, token);
+        IFeedConsumer consumer = target.CreateConsumer(shard, reader, page.Head);
+        var entries = note.ListEntries().ToDictionary(entry => entry.Sequence);
+        var found = await Feed.FindAsync(shard, entries.Keys.ToHashSet(), token);
+        if (found.Count < entries.Count && page.Fault == CursorFault.None)
+        {
+            NoteOverrun(consumer, reader.Position, page.Tail);
+        }
+
+        var items = await SelectAsync(consumer, found, token);
+        foreach (TargetItem item in items.DistinctBy(one => one.Id))
+        {
+            (_, item.Cause, item.IsRecorded) = entries[item.Record!.Position.Sequence];
+        }
+
+        var queue = new DeliveryQueue(services, target, note.Read, token);
+        await queue.AddAsync(items, note.Read);
+        return (consumer, queue);
+    }
+
+    private async Task WaitForRoomAsync(IFeedConsumer consumer, DeliveryQueue queue, CancellationToken token)
+    {
+        for (LookAhead? ahead = null; !await queue.WaitForRoomAsync(Tick / 4);)
+        {
+            if (queue is { IsFull: true, HasFailures: true })
+            {
+                await (ahead ??= new LookAhead(services, target, queue, shard)).StepAsync(consumer, token);
+            }
+        }
+    }
+
+    private async Task ReadPageAsync(IFeedConsumer consumer, DeliveryQueue queue, bool waits, CancellationToken token)
+    {
+        var page = await Feed.ReadAsync(shard, queue.Read, waits, token);
         if (page.Fault != CursorFault.None)
         {
-            Log.TargetOverrun(services.Logger, Name, shard, _progress.Position.Sequence, page.Tail.Sequence);
-            consumer.OnOverrun();
-            Change(reader => reader with { Position = page.Tail, Overruns = reader.Overruns + 1 });
+            NoteOverrun(consumer, queue.Read, page.Tail);
+            await queue.AddAsync([], page.Tail);
         }
 
-        if (page.Records is not [.., var last])
+        if (page.Records is [.., var last])
         {
-            return;
+            await queue.AddAsync(await SelectAsync(consumer, [.. page.Locate(queue.Read)], token), last.Position);
+            await Task.Delay(waits && last.Position == page.Head ? Linger : TimeSpan.Zero, services.Time, token);
         }
-
-        // A stale cache would drop the first records of a new rule.
-        await Feed.CatchUpAsync(token);
-        await DeliverAsync(consumer, await consumer.SelectAsync(page.Records, token), token);
-        Change(reader => reader with { Position = last.Position });
-        await Task.Delay(waits && last.Position == page.Head ? Linger : TimeSpan.Zero, services.Time, token);
     }
 
-    private async Task DeliverAsync(IFeedConsumer consumer, IReadOnlyList<FeedRecord> records, CancellationToken token)
+    private async Task<IReadOnlyList<TargetItem>> SelectAsync(
+        IFeedConsumer consumer, List<(FeedPosition Before, FeedRecord Record)> records, CancellationToken token)
     {
-        var (isDone, prefix) = (new bool[records.Count], 0);
-        var keys = records.Index().GroupBy(one => (one.Item.Bucket, one.Item.Key));
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Lanes, CancellationToken = token };
-        await Parallel.ForEachAsync(keys, options, async (ofKey, stop) =>
+        // A stale cache would drop the first records of a new rule.
+        await Feed.CatchUpAsync(token);
+        var before = records.ToDictionary(one => one.Record.Position, one => one.Before);
+        var items = await consumer.SelectAsync([.. records.Select(one => one.Record)], token);
+        foreach (TargetItem item in items)
         {
-            foreach (var (index, record) in ofKey)
-            {
-                await consumer.DeliverAsync(record, stop);
-                Change(reader =>
-                {
-                    for (isDone[index] = true; prefix < isDone.Length && isDone[prefix]; prefix++)
-                    {
-                        reader = reader with { Position = records[prefix].Position };
-                    }
+            item.Before = before[item.Record!.Position];
+        }
 
-                    return reader;
-                });
-            }
-        });
+        return items;
+    }
+
+    private void NoteOverrun(IFeedConsumer consumer, FeedPosition after, FeedPosition tail)
+    {
+        Log.TargetOverrun(services.Logger, Name, shard, after.Sequence, tail.Sequence);
+        consumer.OnOverrun();
+        _claimed = _claimed with { Overruns = _claimed.Overruns + 1 };
     }
 
     /// <summary>Stores the progress and renews the lease. Cancels the source once the reader is another's.</summary>
-    private async Task KeepAsync(IFeedConsumer consumer, CancellationTokenSource leased)
+    private async Task KeepAsync(Func<FeedReader> snapshot, CancellationTokenSource leased)
     {
-        for (FeedReader stored = _progress; !leased.IsCancellationRequested;)
+        for (FeedReader stored = _claimed; !leased.IsCancellationRequested;)
         {
             try
             {
                 await Task.Delay(Tick, services.Time, leased.Token);
-                var (next, now) = (Snapshot(consumer), services.Time.GetUtcNow());
+                var (next, now) = (snapshot(), services.Time.GetUtcNow());
                 bool isDue = next.Position != stored.Position || !next.Note.Span.SequenceEqual(stored.Note.Span)
                     || (services.IsShared && stored.LeaseEnd - now < Lease / 2);
                 next = isDue ? next with { LeaseEnd = now + Lease } : stored;
@@ -191,21 +215,11 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     }
 
     /// <summary>
-    /// The note is read second, so a position past an overrun is never stored with the note before it.
+    /// The consumer's note is read second, so a position past an overrun or a failure is never stored without it.
     /// </summary>
-    private FeedReader Snapshot(IFeedConsumer consumer)
+    private FeedReader Snapshot(IFeedConsumer consumer, DeliveryQueue queue)
     {
-        lock (_gate)
-        {
-            return _progress with { Note = consumer.Note };
-        }
-    }
-
-    private void Change(Func<FeedReader, FeedReader> change)
-    {
-        lock (_gate)
-        {
-            _progress = change(_progress);
-        }
+        QueueNote note = queue.ToNote();
+        return _claimed with { Position = note.From, Note = note.AddTo(consumer.Note) };
     }
 }

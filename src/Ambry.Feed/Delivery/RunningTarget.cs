@@ -23,7 +23,12 @@ internal sealed class RunningTarget : IAsyncDisposable
     {
         (_services, Definition) = (services, definition);
         Known = definition.ToKnown(services.GatewayOptions.OwnerId);
-        Retries = new TargetRetries(services, definition.Name);
+        Attempts = DeliverySettings.AttemptsOf(definition);
+
+        // The clients of brokers gather concurrent messages into batches, while HTTP needs a connection for each.
+        bool isHttp = FeedOptions.BuiltInTypes.Any(type => type.Name == definition.Type);
+        Limits = new AttemptLimits(isHttp ? 32 : 128, services.Time);
+        Retries = new TargetRetries(services, definition.Name, Limits);
         services.Metrics.Started(definition.Name);
         _events = new EventConnection(services, definition);
         _objects = new S3Target(services, definition);
@@ -38,16 +43,26 @@ internal sealed class RunningTarget : IAsyncDisposable
 
     public TargetRetries Retries { get; }
 
+    public AttemptLimits Limits { get; }
+
+    /// <summary>The failures that must count against an item before it is set aside.</summary>
+    public int Attempts { get; }
+
     /// <summary>Why this process cannot deliver; null if it can, or has nothing to deliver.</summary>
     public string? Fault =>
         Retries.Fault ?? _workers.Select(worker => worker.Fault).FirstOrDefault(one => one is not null);
 
     /// <param name="head">An earlier worker may have sent the records up to here.</param>
-    public IFeedConsumer CreateConsumer(int shard, FeedReader reader, FeedPosition head) =>
-        Known.Type == KnownTarget.S3Type
-        ? new Replicator(_services, Known, new KeySender(_services, this, _objects, shard), shard, reader.Note, head)
-        : Known.Type == KnownTarget.PurgeType ? new Purger(_services, this, _events)
-        : new Notifier(_services, this, _events);
+    public IFeedConsumer CreateConsumer(int shard, FeedReader reader, FeedPosition head)
+    {
+        var route = new EventRoute(_events, new DeadLetters(_services, Definition), head);
+        return Known.Type switch
+        {
+            KnownTarget.S3Type => new Replicator(new(_services, this, _objects, shard), reader.Note, head),
+            KnownTarget.PurgeType => new Purger(_services, this, route),
+            _ => new Notifier(_services, this, route),
+        };
+    }
 
     public async ValueTask DisposeAsync()
     {

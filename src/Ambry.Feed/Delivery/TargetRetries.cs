@@ -1,115 +1,189 @@
-using Ambry.Feed.Targets;
+using Ambry.Protocol;
 
 namespace Ambry.Feed.Delivery;
 
 /// <summary>
-/// Repeats the attempts at one target until they succeed. While the target fails, only one attempt runs at a time, so
-/// an outage costs one connection every few seconds. Thread safe.
+/// Paces the attempts of all shards at one target, and collects their outcomes. While the target seems to be away, one
+/// retry begins every two seconds. Thread safe; guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class TargetRetries(FeedServices services, string target)
+internal sealed class TargetRetries(FeedServices services, string target, AttemptLimits limits)
 {
     private const int FaultLengthMax = 300;
 
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+    /// <summary>The probes after each success that need no pause.</summary>
+    private const int FreeProbes = 4;
 
+    /// <summary>A timeout counts as several attempts, because the target may do the work each time.</summary>
+    private const int TimeoutWeight = 3;
+
+    private static readonly TimeSpan AheadPauseMin = TimeSpan.FromSeconds(5);
+
+    private readonly Backoff _pauses = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(2), services.Ids);
     private readonly SemaphoreSlim _probe = new(1, 1);
-    private string? _fault;
+    private readonly Lock _gate = new();
+    private readonly FaultEvidence _evidence = new();
+    private TaskCompletionSource? _nextSuccess;
+    private volatile string? _fault;
+    private (long At, TimeSpan Pause) _ahead;
+    private bool _isAway;
+    private bool _isLogged;
     private int _probes;
-    private int _running;
+    private int _keys;
 
-    /// <summary>Why the last attempt failed; null if it did not.</summary>
-    public string? Fault => Volatile.Read(ref _fault);
+    /// <summary>Why the last attempt failed; null if it did not, or if that was the fault of its item.</summary>
+    public string? Fault => _fault;
+
+    public bool SuggestsOutage => Locked(() => _isAway || _evidence.SuggestsOutage);
+
+    private Task NextSuccess =>
+        Locked(() => (_nextSuccess ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task);
 
     /// <summary>One line, with the innermost cause, which is the one that names the fault.</summary>
     public static string Describe(Exception fault)
     {
         string cause = fault.GetBaseException().Message;
-        string text =
-            (fault.Message.Contains(cause, StringComparison.Ordinal) ? fault.Message : $"{fault.Message} {cause}")
+        string text = fault is OperationCanceledException ? "it did not answer in time"
+            : (fault.Message.Contains(cause, StringComparison.Ordinal) ? fault.Message : $"{fault.Message} {cause}")
             .ReplaceLineEndings(" ");
         return text.Length <= FaultLengthMax ? text : $"{text[..FaultLengthMax]}…";
     }
 
-    /// <param name="attempt">Receives the number of attempts before it.</param>
-    /// <exception cref="RejectedException">From the attempt. It is not repeated.</exception>
-    public async Task RunAsync(Func<int, Task> attempt, CancellationToken token)
+    /// <summary>Counts the keys under way. Without any, no attempt here would clear the fault.</summary>
+    public void CountKeys(int change)
     {
-        Interlocked.Increment(ref _running);
+        lock (_gate)
+        {
+            _keys += change;
+            _fault = _keys == 0 ? null : _fault;
+        }
+    }
+
+    /// <summary>Waits between two attempts of a key. The end of an outage ends the wait.</summary>
+    public async Task PauseAsync(TimeSpan pause, CancellationToken token)
+    {
+        Task waiting = Locked(() => _isLogged)
+            ? NextSuccess.WaitAsync(pause, services.Time, token)
+            : Task.Delay(pause, services.Time, token);
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <param name="history">Null for an item that has not failed.</param>
+    public async Task WaitForTurnAsync(FailureHistory? history, CancellationToken token)
+    {
+        if (IsProbe())
+        {
+            await AttemptLimits.HoldAsync(_probe, WaitAsync, token);
+        }
+
+        bool IsProbe() => Locked(() => _isAway || (history is not null && !_evidence.IsPromising(history)));
+
+        async Task WaitAsync()
+        {
+            Task success = NextSuccess;
+            if (IsProbe() && Locked(() => ++_probes) - FreeProbes is > 0 and var level)
+            {
+                await success.WaitAsync(_pauses.After(level), services.Time, token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Allows one attempt out of a key's order, if nothing else can show whether the target works. An outage that ends
+    /// just before it reorders that key, so such attempts take at most a hundredth of the time.
+    /// </summary>
+    public bool TryTakeTurnAhead(FailureHistory history, int attempts, TimeSpan duration)
+    {
+        lock (_gate)
+        {
+            bool isDue = !_isAway && _evidence.IsUndecided(history, attempts)
+                && services.Time.GetElapsedTime(_ahead.At) >= _ahead.Pause;
+            _ahead = isDue ? (services.Time.GetTimestamp(), AheadPauseMin + (100 * duration)) : _ahead;
+            return isDue;
+        }
+    }
+
+    /// <summary>Makes one attempt, and notes a success. Only a cancellation throws.</summary>
+    /// <param name="send">Returns false if it had nothing to send.</param>
+    public async Task<Attempt> AttemptAsync(Func<Task<bool>> send, bool isRetry, CancellationToken token)
+    {
+        Attempt attempt = default;
+        await limits.RunAsync(async () => attempt = await RunAsync(send, isRetry, token), isRetry, token);
+        return attempt;
+    }
+
+    /// <summary>Notes that the target has taken a part of an item that fails.</summary>
+    public void NotePartialSuccess(bool hadFailed) => Succeeded(Locked(_evidence.Begin), hadFailed);
+
+    /// <summary>Returns the key's history with a failed attempt. One that found no connection adds nothing.</summary>
+    public FailureHistory? Failed(FailureHistory? history, Attempt attempt)
+    {
+        lock (_gate)
+        {
+            _isAway = attempt.IsAway;
+            history = _isAway
+                ? history
+                : _evidence.Failed(history, attempt.Began, attempt.IsTimeout ? TimeoutWeight : 1);
+            _fault = _isAway || !history!.HasCounted ? Describe(attempt.Fault!) : _fault;
+            if (!_isLogged && _fault is { } fault && (_isAway || _probes > 1))
+            {
+                _isLogged = true;
+                Log.TargetFails(services.Logger, target, fault);
+            }
+
+            return history;
+        }
+    }
+
+    private async Task<Attempt> RunAsync(Func<Task<bool>> send, bool isRetry, CancellationToken token)
+    {
+        var (began, started) = (Locked(_evidence.Begin), services.Time.GetTimestamp());
         try
         {
-            await RepeatAsync(attempt, token);
-        }
-        finally
-        {
-            // Once other gateways have all the work, no attempt here would clear the fault.
-            if (Interlocked.Decrement(ref _running) == 0)
+            bool hasSent = await send();
+            if (hasSent)
             {
-                Volatile.Write(ref _fault, null);
-                Volatile.Write(ref _probes, 0);
+                Succeeded(began, isRetry);
             }
+
+            return new Attempt(began, services.Time.GetElapsedTime(started), hasSent, null);
+        }
+        catch (Exception fault)
+        {
+            token.ThrowIfCancellationRequested();
+            services.Metrics.Attempted(target, "failed");
+            return new Attempt(began, services.Time.GetElapsedTime(started), HasSent: false, fault);
         }
     }
 
-    private async Task RepeatAsync(Func<int, Task> attempt, CancellationToken token)
+    private void Succeeded(long began, bool hadFailed)
     {
-        for (int failures = 0; ; failures++)
+        lock (_gate)
         {
-            bool isProbe = await WaitForTurnAsync(token);
-            try
+            _evidence.Succeeded(began, hadFailed);
+            _nextSuccess?.SetResult();
+            if (_isLogged)
             {
-                int level = isProbe ? ++_probes : failures;
-                await Task.Delay(level == 0 ? TimeSpan.Zero : PauseAfter(level), services.Time, token);
-                await attempt(failures);
-                Note("sent", fault: null);
-                return;
+                Log.TargetWorks(services.Logger, target);
             }
-            catch (RejectedException)
-            {
-                Note("rejected", fault: null);
-                throw;
-            }
-            catch (Exception fault)
-            {
-                token.ThrowIfCancellationRequested();
-                Note("failed", fault is OperationCanceledException ? "it did not answer in time" : Describe(fault));
-            }
-            finally
-            {
-                _ = isProbe ? _probe.Release() : 0;
-            }
+
+            (_nextSuccess, _fault, _isAway, _isLogged, _probes) = (null, null, false, false, 0);
         }
     }
 
-    private static TimeSpan PauseAfter(int failures) =>
-        PauseMin * (1 << Math.Min(failures - 1, 10)) is var pause && pause < PauseMax ? pause : PauseMax;
-
-    /// <summary>Returns true, and holds the probe's permit, if the target still fails.</summary>
-    private async ValueTask<bool> WaitForTurnAsync(CancellationToken token)
+    private T Locked<T>(Func<T> read)
     {
-        if (Fault is null)
+        lock (_gate)
         {
-            return false;
-        }
-
-        await _probe.WaitAsync(token);
-        bool stillFails = Fault is not null;
-        _ = stillFails ? 0 : _probe.Release();
-        return stillFails;
-    }
-
-    private void Note(string outcome, string? fault)
-    {
-        services.Metrics.Attempted(target, outcome);
-        string? before = Interlocked.Exchange(ref _fault, fault);
-        if (before is null && fault is not null)
-        {
-            Log.TargetFails(services.Logger, target, fault);
-        }
-        else if (before is not null && fault is null)
-        {
-            Volatile.Write(ref _probes, 0);
-            Log.TargetWorks(services.Logger, target);
+            return read();
         }
     }
+}
+
+/// <param name="Began">See <see cref="FaultEvidence.Begin"/>.</param>
+internal readonly record struct Attempt(long Began, TimeSpan Duration, bool HasSent, Exception? Fault)
+{
+    public bool IsAway => TargetAwayException.IsShownBy(Fault);
+
+    public bool IsTimeout => Fault is OperationCanceledException && !IsAway;
 }

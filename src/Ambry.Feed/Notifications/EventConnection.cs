@@ -1,3 +1,4 @@
+using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
 
 namespace Ambry.Feed.Notifications;
@@ -9,9 +10,9 @@ namespace Ambry.Feed.Notifications;
 internal sealed class EventConnection(FeedServices services, TargetDefinition definition) : IAsyncDisposable
 {
     private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SendLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(2);
 
+    private readonly TimeSpan _sendLimit = DeliverySettings.TimeoutOf(definition);
     private readonly Lock _gate = new();
     private Task<IEventTarget>? _open;
 
@@ -24,7 +25,7 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
             open = _open ??= Task.Run(OpenAsync, CancellationToken.None);
         }
 
-        using var limit = new CancellationTokenSource(SendLimit, services.Time);
+        using var limit = new CancellationTokenSource(_sendLimit, services.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         IEventTarget? target = null;
         try
@@ -36,6 +37,11 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
             fault is not RejectedException && !token.IsCancellationRequested && target?.Reconnects != true)
         {
             await CloseAsync(open);
+            if (target is null)
+            {
+                throw new TargetAwayException(fault);
+            }
+
             throw;
         }
     }

@@ -1,15 +1,13 @@
-using System.Security.Cryptography;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
-using Ambry.Gateway.InProcess;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 
 namespace Ambry.Feed.Notifications;
 
-/// <summary>Turns one shard's records into the events that buckets ask of one target, and sends them.</summary>
-internal sealed class Notifier(FeedServices services, RunningTarget target, EventConnection connection) : IFeedConsumer
+/// <summary>Turns one shard's records into the events that buckets ask of one target.</summary>
+internal sealed class Notifier(FeedServices services, RunningTarget target, EventRoute route) : IFeedConsumer
 {
     private static readonly ParsedSettings<IReadOnlyList<NotificationRule>> Rules =
         new(BucketSettings.Notification, NotificationRule.AllOf);
@@ -19,11 +17,14 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
 
     private string Name => target.Definition.Name;
 
-    /// <summary>Whether the target holds the latest event of each key, as MinIO's format "namespace" does.</summary>
-    private bool Mirrors => services.TypeOf(target.Known.Type).Settings.Any(setting => setting.Name == "format")
-        && !"access".Equals(target.Definition.Shown.GetValueOrDefault("format"), StringComparison.OrdinalIgnoreCase);
+    private bool Mirrors => IsMirror(services, target.Definition);
 
-    public async ValueTask<IReadOnlyList<FeedRecord>> SelectAsync(
+    /// <summary>Whether a target holds the latest event of each key, as MinIO's format "namespace" does.</summary>
+    public static bool IsMirror(FeedServices services, TargetDefinition target) =>
+        services.TypeOf(target.Type).Settings.Any(setting => setting.Name == "format")
+        && !"access".Equals(target.Shown.GetValueOrDefault("format"), StringComparison.OrdinalIgnoreCase);
+
+    public async ValueTask<IReadOnlyList<TargetItem>> SelectAsync(
         IReadOnlyList<FeedRecord> page, CancellationToken token)
     {
         _sources.Clear();
@@ -32,24 +33,13 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
             _sources[id] = await FindSourceAsync(id, token);
         }
 
-        return [.. page.Where(record => EventsOf(record).Any())];
-    }
-
-    public async ValueTask DeliverAsync(FeedRecord record, CancellationToken token)
-    {
-        Source source = _sources[record.Bucket]!;
-        foreach (BucketEvent found in EventsOf(record))
-        {
-            EventMessage message = await ToMessageAsync(found, source.Bucket, token);
-            try
-            {
-                await target.Retries.RunAsync(_ => connection.SendAsync(message, token), token);
-            }
-            catch (RejectedException rejection)
-            {
-                await SetAsideAsync(message, rejection.Message, token);
-            }
-        }
+        return
+        [
+            .. from found in page.SelectMany(EventsOf)
+            let bucket = _sources[found.Record.Bucket]!.Bucket
+            select new EventItem(
+                services, route, found.Record, found.Bucket, (late, stop) => ToMessageAsync(found, bucket, late, stop)),
+        ];
     }
 
     /// <summary>Several rules of one form that match the same record make one event.</summary>
@@ -90,21 +80,23 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
     }
 
     private async ValueTask<EventMessage> ToMessageAsync(
-        BucketEvent found, BucketRecord? bucket, CancellationToken token)
+        BucketEvent found, BucketRecord? bucket, bool isOvertaken, CancellationToken token)
     {
         FeedRecord record = found.Record;
         if (found.IsMinio && bucket is not null && record is { Kind: not RecordKind.Removed, IsDeleteMarker: false })
         {
-            var version = Require(await services.Metadata.FindVersionAsync(bucket, record.Key, record.Version, token));
+            var version =
+                (await services.Metadata.FindVersionAsync(bucket, record.Key, record.Version, token)).OrAbsent();
             found = found with { Version = version?.ReferenceId == record.ReferenceId ? version : null };
         }
 
         // Removing or changing one of several versions may leave the key as it is.
         bool removes = record.Kind == RecordKind.Removed || record.IsDeleteMarker;
-        bool changes = true;
-        if (record is { IsVersioned: true, Kind: not RecordKind.Added } && bucket is not null && Mirrors)
+        bool changes = !isOvertaken || !Mirrors;
+        if ((isOvertaken || record is { IsVersioned: true, Kind: not RecordKind.Added })
+            && bucket is not null && Mirrors)
         {
-            var current = Require(await services.Metadata.FindObjectAsync(bucket, record.Key, token));
+            var current = (await services.Metadata.FindObjectAsync(bucket, record.Key, token)).OrAbsent();
             changes =
                 removes ? current is null or { IsDeleteMarker: true } : current?.ReferenceId == record.ReferenceId;
         }
@@ -116,57 +108,6 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
             RemovesKey = removes,
             ChangesKey = changes,
         };
-    }
-
-    private static ObjectVersion? Require(ObjectResult result) => result.Error
-        is MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion or MetadataError.NoSuchBucket
-        ? result.Version
-        : throw new IOException($"the metadata store cannot answer: {result.Error}");
-
-    /// <summary>
-    /// Stores a rejected event durably before the reader passes it. A local file would be lost with its gateway.
-    /// </summary>
-    private async Task SetAsideAsync(EventMessage message, string reason, CancellationToken token)
-    {
-        string bucket = target.Definition.Shown.GetValueOrDefault(TargetSettings.DeadLetterBucket)
-            ?? TargetSettings.DeadLettersDefault;
-        bucket = bucket == TargetSettings.DeadLettersDefault ? await FindDefaultBucketAsync(token) : bucket;
-        ChangeOrigin.Current = new ChangeOrigin(ChangeCause.DeadLetter);
-        string key = $"{Name}/{message.Time.UtcDateTime:yyyy-MM-dd}/{message.Id}.json";
-        var write = new WriteRequest(bucket, key, new MemoryStream(message.Body.ToArray()))
-        {
-            LengthBytes = message.Body.Length,
-            UserMetadata = [new("reason", string.Concat(reason.Where(c => c is >= ' ' and <= '~').Take(300)))],
-
-            // Another account may have taken the name.
-            Headers =
-            [
-                new("Content-Type", "application/json"),
-                new("x-amz-expected-bucket-owner", services.GatewayOptions.AccountId),
-            ],
-        };
-        try
-        {
-            await services.Gateway.RootBuckets.EnsureAsync(bucket, policy: null, token);
-            await services.Gateway.InProcess.WriteAsync(services.Root, write, token);
-        }
-        catch (S3.Errors.S3Exception refusal)
-        {
-            throw new IOException(
-                $"the root account's bucket {bucket} takes no rejected event: {refusal.Message}", refusal);
-        }
-    }
-
-    /// <summary>An account that takes the default name must not stop the target for all others.</summary>
-    private async Task<string> FindDefaultBucketAsync(CancellationToken token)
-    {
-        const string Usual = TargetSettings.DeadLettersDefault;
-        string root = services.GatewayOptions.OwnerId;
-        return (await services.Metadata.FindBucketAsync(Usual, token))?.Owner is not { } owner || owner == root
-            ? Usual
-            : (await services.Metadata.ListBucketsAsync(token))
-                .FirstOrDefault(one => one.Owner == root && one.Name.StartsWith($"{Usual}-", StringComparison.Ordinal))
-                ?.Name ?? $"{Usual}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
     }
 
     /// <param name="Bucket">Null if it was deleted.</param>

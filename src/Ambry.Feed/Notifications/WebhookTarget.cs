@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
 
 namespace Ambry.Feed.Notifications;
@@ -25,7 +26,8 @@ internal sealed class WebhookTarget : IEventTarget
     };
 
     private const string SecretPrefix = "whsec_";
-    private const int ConnectionsMax = 32;
+    private const int ConnectionsMax = AttemptLimits.InFlightMax;
+    private const int RedirectsMax = 5;
 
     private readonly HttpClient _http;
     private readonly Uri _endpoint;
@@ -42,13 +44,36 @@ internal sealed class WebhookTarget : IEventTarget
             : url.UserInfo is "" ? null
             : $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)))}";
         _http = new HttpClient(TargetAddresses.CreateHandler(_endpoint, settings, ConnectionsMax));
+        _http.Timeout = Timeout.InfiniteTimeSpan;
     }
 
     public bool Reconnects => true;
 
     public async Task SendAsync(EventMessage message, CancellationToken token)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, _endpoint);
+        var (status, next) = await PostAsync(_endpoint, message, token);
+        for (int redirects = 0; next is not null && IsInOrigin(next) && redirects < RedirectsMax; redirects++)
+        {
+            (status, next) = await PostAsync(next, message, token);
+        }
+
+        if (status is not (>= 200 and < 300))
+        {
+            // Other refusals, such as 401 and 404, mostly come from a wrong setting or a deployment.
+            string reason = $"the webhook answered {status}"
+                + (next is null || IsInOrigin(next) ? "" : ", a redirect to another origin");
+            throw status is 400 or 413 or 422 ? new RejectedException(reason) : new IOException(reason);
+        }
+    }
+
+    /// <summary>Another origin must get neither the event nor the token.</summary>
+    private bool IsInOrigin(Uri url) =>
+        (url.Scheme, url.IdnHost, url.Port) == (_endpoint.Scheme, _endpoint.IdnHost, _endpoint.Port);
+
+    /// <summary>Also returns where to post instead. 302 and 303 may lead to a login page that answers 200.</summary>
+    private async Task<(int Status, Uri? Next)> PostAsync(Uri url, EventMessage message, CancellationToken token)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, url);
         request.Content =
             new ReadOnlyMemoryContent(message.Body) { Headers = { ContentType = new("application/json") } };
         string sentAt = $"{_time.GetUtcNow().ToUnixTimeSeconds()}";
@@ -64,14 +89,9 @@ internal sealed class WebhookTarget : IEventTarget
 
         _ = _authorization is not null && request.Headers.TryAddWithoutValidation("Authorization", _authorization);
         using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
-        if (!response.IsSuccessStatusCode)
-        {
-            // Other refusals, such as 401 and 404, come from a wrong setting or a deployment, and concern every event.
-            string reason = $"the webhook answered {(int)response.StatusCode}";
-            throw (int)response.StatusCode is 400 or 413 or 422
-                ? new RejectedException(reason)
-                : new IOException(reason);
-        }
+        int status = (int)response.StatusCode;
+        bool isMoved = status is 301 or 307 or 308 && response.Headers.Location is not null;
+        return (status, isMoved && Uri.TryCreate(url, response.Headers.Location, out Uri? next) ? next : null);
     }
 
     public ValueTask DisposeAsync()

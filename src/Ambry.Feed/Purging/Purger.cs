@@ -12,7 +12,7 @@ namespace Ambry.Feed.Purging;
 /// object private, and the removal of a version may uncover an older one. A site may also have served a peer's
 /// version of which it only ever gets the tombstone.
 /// </summary>
-internal sealed class Purger(FeedServices services, RunningTarget target, EventConnection connection) : IFeedConsumer
+internal sealed class Purger(FeedServices services, RunningTarget target, EventRoute route) : IFeedConsumer
 {
     /// <summary>For a bucket whose configuration is gone, while a cache may still have its pages.</summary>
     private const string UsualIndex = "index.html";
@@ -20,20 +20,25 @@ internal sealed class Purger(FeedServices services, RunningTarget target, EventC
     private static readonly ParsedSettings<WebsiteConfiguration> Websites =
         new(BucketSettingNames.Website, WebsiteConfiguration.Parse);
 
-    public ValueTask<IReadOnlyList<FeedRecord>> SelectAsync(IReadOnlyList<FeedRecord> page, CancellationToken token) =>
-        new([.. page.Where(one => (one.IsOfVersion || one.Kind == RecordKind.Tombstone) && IsCovered(NameOf(one)))]);
+    /// <summary>A rejected purge of a dead letter would make the next letter.</summary>
+    public ValueTask<IReadOnlyList<TargetItem>> SelectAsync(IReadOnlyList<FeedRecord> page, CancellationToken token) =>
+        new([
+            .. from record in page
+            where (record.IsOfVersion || record.Kind == RecordKind.Tombstone) && IsCovered(NameOf(record))
+                && record.Origin.Cause != ChangeCause.DeadLetter
+            select new EventItem(services, route, record, NameOf(record), (_, stop) => ToMessageAsync(record, stop)),
+        ]);
 
-    public async ValueTask DeliverAsync(FeedRecord record, CancellationToken token)
+    private async ValueTask<EventMessage> ToMessageAsync(FeedRecord record, CancellationToken token)
     {
         WebsiteConfiguration? site = services.Feed.FindBucket(record.Bucket) is { } bucket
             ? await Websites.FindAsync(services.Metadata, bucket, token)
             : null;
         string id = $"{record.Shard}-{record.Position.Sequence}";
-        var message = new EventMessage(id, "purge", $"{NameOf(record)}/{record.Key}", record.Time, Body: default)
+        return new EventMessage(id, "purge", $"{NameOf(record)}/{record.Key}", record.Time, Body: default)
         {
             IndexSuffix = site?.IndexSuffix ?? UsualIndex,
         };
-        await target.Retries.RunAsync(_ => connection.SendAsync(message, token), token);
     }
 
     private bool IsCovered(string bucket) => bucket is not "" && PurgeTarget.Covers(target.Definition, bucket);

@@ -1,4 +1,5 @@
 using Ambry.Feed.Delivery;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -6,134 +7,238 @@ using Ambry.Metadata.Feed;
 namespace Ambry.Feed.Replication;
 
 /// <summary>
-/// Brings one key of one shard up to date at a target, from the present state of its versions. The target orders
-/// versions by arrival, so they go oldest first, and never after a newer one. One caller for each key at a time.
+/// Brings one key up to date at one destination, from the present state of its versions. The target orders versions by
+/// arrival, so they go oldest first, and never after a newer one. One caller at a time.
 /// </summary>
-internal sealed class KeySender(FeedServices services, RunningTarget running, S3Target target, int shard)
+internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSender sender)
 {
     /// <summary>Bounds the memory of a key with a long history.</summary>
     private const int UnsentMax = 1024;
     private const int ListedMax = 256;
 
-    public IEnumerable<ReplicationRule> Select(ReplicatedBucket source, ObjectKey key, ObjectVersion version) =>
-        source.Rules.Select(key, version, shard).Where(rule => rule.Target == running.Known.Name);
+    /// <summary>Keeps a key whose versions all fail from costing an attempt for each, with every change.</summary>
+    private const int PassedTriesMax = 16;
 
-    /// <summary>Sends the versions that have no outcome yet.</summary>
-    /// <param name="mayHaveArrived">See <see cref="VersionSender.SendAsync"/>.</param>
-    public async Task SendNewAsync(
-        ReplicatedBucket source, ObjectKey key, Func<ObjectVersion, bool> mayHaveArrived, CancellationToken token)
-    {
-        foreach (string destination in source.DestinationsOf(running.Known.Name, key))
-        {
-            await SendUnsentAsync(source, key, destination, retries: false, mayHaveArrived, token);
-        }
-    }
+    // Of the present attempt: the failed versions since the last that arrived, and the versions that it has handled.
+    private readonly List<(ObjectVersion Version, string Cause)> _passed = [];
+    private readonly HashSet<VersionRef> _handled = [];
+    private (VersionRef Version, Exception Fault)? _failure;
 
-    /// <summary>Sends whatever these versions of a key lack at their destinations, also after a failure.</summary>
-    public async Task CompareAsync(
-        ReplicatedBucket source,
-        ObjectKey key,
-        IEnumerable<ObjectVersion> versions,
-        bool mayHaveArrived,
-        CancellationToken token)
+    public int Sent { get; private set; }
+
+    /// <summary>Whether the last attempt has left versions as failed.</summary>
+    public bool HasFailures { get; private set; }
+
+    /// <summary>Whether the key waits for an import, which adds its versions newest first.</summary>
+    public bool IsDeferred { get; private set; }
+
+    /// <summary>Whether the last attempt sent something, and then failed.</summary>
+    public bool WasInterrupted { get; private set; }
+
+    private FeedServices Services => route.Services;
+
+    private ObjectKey Key => item.Id.Key;
+
+    public Task AbortAsync() => sender.AbortAsync();
+
+    public async Task SendAsync(ReplicatedBucket source, SendMode mode, CancellationToken token)
     {
-        var wanted = versions.SelectMany(version => Select(source, key, version), (version, rule) => (version, rule));
-        foreach (var group in wanted.GroupBy(pair => pair.rule.Bucket, pair => pair.version))
+        var (before, known) = (Sent, mode == SendMode.InOrder ? null : _failure);
+        (_failure, IsDeferred) = (null, false);
+        try
         {
-            var sender = new VersionSender(services, running, target, source.Bucket, key, group.Key);
-            (ObjectVersion Version, RemoteCopy? Copy)[] states =
-                [.. group.Select(version => (version, ReplicationState.Of(version).Find(sender.Destination)))];
-            ulong? newestThere = states.All(state => state.Copy?.HasArrived == true)
-                ? null
-                : await SendUnsentAsync(source, key, group.Key, retries: true, _ => mayHaveArrived, token);
-            foreach (var (version, copy) in states)
+            ulong? newest = await SendUnsentAsync(source, mode, known, token);
+            foreach (VersionRef named in item.Versions.Where(one => !IsDeferred && !_handled.Contains(one)))
             {
-                if (copy is { VersionId: { } id }
-                    && (copy.Failure is not null || copy.Attributes != ReplicationRules.AttributesOf(version)))
-                {
-                    await sender.UpdateAsync(version, id, token);
-                }
-                else if (copy is null && newestThere is { } newest && VersionOrder.IsNewer(newest, version.Number))
-                {
-                    await sender.StoreAsync(version, null, "a newer version of the key had arrived before", token);
-                }
+                await CompareAsync(source, named, newest, mode, token);
+            }
+
+            if (mode == SendMode.Ahead && _passed.Count > 0)
+            {
+                throw new IOException(_passed[^1].Cause);
             }
         }
+        finally
+        {
+            WasInterrupted = Sent > before && _failure is not null;
+            _passed.Clear();
+            _handled.Clear();
+        }
     }
 
-    /// <summary>Returns the number of the newest version that had an outcome before; null for none.</summary>
-    /// <param name="retries">Whether a failed version counts as having none.</param>
-    private async Task<ulong?> SendUnsentAsync(
-        ReplicatedBucket source,
-        ObjectKey key,
-        string destination,
-        bool retries,
-        Func<ObjectVersion, bool> mayHaveArrived,
-        CancellationToken token)
+    public async Task RecordFailureAsync(CancellationToken token)
     {
-        var sender = new VersionSender(services, running, target, source.Bucket, key, destination);
-        ulong? first = null;
-        for (var (isFirst, sentUpTo) = (true, (ulong?)null); ; isFirst = false)
+        if (_failure is var (named, fault) && await sender.FindAsync(named, token) is { } version)
         {
-            var (unsent, hasMore, settled) = await ListUnsentAsync(source, key, destination, retries, sentUpTo, token);
-            first = isFirst ? settled : first;
+            await sender.FailAsync(version, TargetRetries.Describe(fault), isOvertaken: false, token);
+        }
+    }
+
+    private static bool HasCustomerKey(ObjectVersion version) =>
+        Envelope.Of(version.Fields)?.Kind == EncryptionKind.Customer;
+
+    private ReplicationRule? FindRule(ReplicatedBucket source, ObjectVersion version) =>
+        source.ListCopies(route.Known, Key, version, route.Shard)
+            .FirstOrDefault(one => one.Rule.Bucket == sender.Bucket).Rule;
+
+    /// <summary>Returns the number of the version at and below which none can be sent; null for none.</summary>
+    /// <param name="known">A failure of a moment ago, which is not repeated.</param>
+    private async Task<ulong?> SendUnsentAsync(
+        ReplicatedBucket source, SendMode mode, (VersionRef Version, Exception Fault)? known, CancellationToken token)
+    {
+        var (first, doneUpTo, hasAsked) = ((ulong?)null, (ulong?)null, false);
+        for (bool hasMore = true; hasMore;)
+        {
+            (var unsent, hasMore, ulong? settled) = await ListUnsentAsync(source, doneUpTo, token);
+            first = doneUpTo is null ? settled : first;
+            if (!hasAsked && unsent.Any(one => one.Version.IsImported))
+            {
+                // An import that has ended by now may have added versions since the listing.
+                await Services.Feed.CatchUpAsync(token);
+                IsDeferred = await Services.IsImportingAsync(
+                    Services.Feed.FindBucket(source.Bucket.Id) ?? source.Bucket, token);
+                (hasAsked, hasMore) = (true, !IsDeferred);
+                continue;
+            }
+
             foreach (var (version, rule) in unsent.Reverse())
             {
-                bool isRetry = ReplicationState.Of(version).Find(sender.Destination) is not null;
-                if (!await sender.SendAsync(version, rule, mayHaveArrived(version) || isRetry, token))
-                {
-                    // Its removal may have moved an older version past the listing, so that is read again.
-                    hasMore |= !await ExistsAsync(source, key, version, token);
-                    continue;
-                }
+                string? cause = known is var (named, fault) && named.Matches(version) ? TargetRetries.Describe(fault)
+                    : _passed.Count < PassedTriesMax ? null
+                    : mode == SendMode.Ahead ? throw new IOException(_passed[^1].Cause)
+                    : item.Record is null ? null
+                    : sender.CopyOf(version)?.Failure;
 
-                sentUpTo = version.Number;
+                // The removal of a version may have moved an older one past the listing, so that is read again.
+                bool exists = await SendVersionAsync(version, rule, mode, cause, token);
+                hasMore |= !exists && await sender.FindAsync(VersionRef.Of(version), token) is null;
+                doneUpTo = exists ? version.Number : doneUpTo;
             }
+        }
 
-            if (!hasMore)
+        return first;
+    }
+
+    /// <summary>Returns false if the version is gone.</summary>
+    /// <param name="cause">Unless it is null, the version fails for it without an attempt.</param>
+    private async Task<bool> SendVersionAsync(
+        ObjectVersion version, ReplicationRule rule, SendMode mode, string? cause, CancellationToken token)
+    {
+        _handled.UnionWith(item.Versions.Where(named => named.Matches(version)));
+        if (HasCustomerKey(version))
+        {
+            await FailAsync(version, "only the client has the key of this object", isOvertaken: false, token);
+            return true;
+        }
+
+        // An earlier worker's scan may have sent the older versions.
+        bool mayHaveArrived = !item.IsNew || VersionOrder.IsNewer(item.Record!.Number, version.Number)
+            || sender.CopyOf(version) is not null;
+        bool exists = true;
+        cause ??= await TryAsync(
+            version, mode, async () => exists = await sender.SendAsync(version, rule, mayHaveArrived, token), token);
+        if (cause is not null)
+        {
+            _passed.AddRange(_passed.Count < UnsentMax ? [(version, cause)] : []);
+            if (mode == SendMode.Last)
             {
-                return first;
+                await FailAsync(version, cause, isOvertaken: false, token);
             }
+        }
+        else if (exists)
+        {
+            foreach (var (older, why) in _passed)
+            {
+                await FailAsync(older, why, isOvertaken: true, token);
+            }
+
+            _passed.Clear();
+        }
+
+        return exists;
+    }
+
+    /// <summary>Sends the attributes of a version that has arrived, or marks one that no longer can.</summary>
+    private async Task CompareAsync(
+        ReplicatedBucket source, VersionRef named, ulong? newest, SendMode mode, CancellationToken token)
+    {
+        if (await sender.FindAsync(named, token) is not { } version || FindRule(source, version) is null
+            || !ReplicationStatus.IsOwed(sender.CopyOf(version), version))
+        {
+            return;
+        }
+
+        if (sender.CopyOf(version) is { VersionId: { } id })
+        {
+            SendMode own = mode == SendMode.Last ? mode : SendMode.InOrder;
+            if (await TryAsync(version, own, () => sender.UpdateAsync(version, id, token), token) is { } cause)
+            {
+                await FailAsync(version, cause, isOvertaken: false, token);
+            }
+        }
+        else if (newest is { } number && !VersionOrder.IsNewer(version.Number, number))
+        {
+            await FailAsync(version, sender.CopyOf(version)?.Failure, isOvertaken: true, token);
         }
     }
 
-    private async ValueTask<bool> ExistsAsync(
-        ReplicatedBucket source, ObjectKey key, ObjectVersion version, CancellationToken token) =>
-        (await services.Metadata.FindVersionAsync(source.Bucket, key, VersionRef.Of(version), token)).Error
-            is not (MetadataError.NoSuchVersion or MetadataError.NoSuchKey);
+    private Task FailAsync(ObjectVersion version, string? cause, bool isOvertaken, CancellationToken token)
+    {
+        HasFailures = true;
+        return sender.FailAsync(version, cause, isOvertaken, token);
+    }
+
+    /// <summary>Returns the cause of a failure that the mode passes over, and throws the others.</summary>
+    private async Task<string?> TryAsync(
+        ObjectVersion version, SendMode mode, Func<Task<bool>> send, CancellationToken token)
+    {
+        try
+        {
+            if (await send())
+            {
+                Services.Metrics.Attempted(route.Known.Name, "sent");
+                Sent++;
+            }
+
+            return null;
+        }
+        catch (Exception thrown) when (!token.IsCancellationRequested && !TargetAwayException.IsShownBy(thrown))
+        {
+            Exception fault = VersionSender.Classify(thrown);
+            _failure = (VersionRef.Of(version), fault);
+            return mode == SendMode.InOrder ? throw fault : TargetRetries.Describe(fault);
+        }
+    }
 
     /// <summary>
-    /// Walks from the newest version to the first with an outcome, and returns the oldest of those between.
+    /// Walks from the newest version to the first that has arrived, and returns the oldest of those between.
     /// </summary>
-    private async Task<(Queue<(ObjectVersion, ReplicationRule)> Unsent, bool HasMore, ulong? Settled)> ListUnsentAsync(
-        ReplicatedBucket source,
-        ObjectKey key,
-        string destination,
-        bool retries,
-        ulong? sentUpTo,
-        CancellationToken token)
+    private async Task<(Queue<(ObjectVersion Version, ReplicationRule)> Unsent, bool HasMore, ulong? Settled)>
+        ListUnsentAsync(ReplicatedBucket source, ulong? doneUpTo, CancellationToken token)
     {
-        ulong hash = ReplicationRules.DestinationOf(running.Known, destination);
         var (unsent, hasMore, below) = (new Queue<(ObjectVersion, ReplicationRule)>(), false, (ulong?)null);
+        bool isBelowReplica = false;
         for (var (limit, goesOn) = (4, true); goesOn; limit = Math.Min(4 * limit, ListedMax))
         {
             (var page, goesOn) =
-                await services.Feed.Replication.ListVersionsAsync(source.Bucket, key, below, limit, token);
+                await Services.Feed.Replication.ListVersionsAsync(source.Bucket, Key, below, limit, token);
 
             // A version that stops being current during the read appears twice.
             foreach (var version in page.Where(one => below is not { } last || VersionOrder.IsNewer(last, one.Number)))
             {
-                below = version.Number;
-
-                // A replica may be current at the destination, where a late retry would hide it.
-                var state = ReplicationState.Of(version);
-                if (version.Number == sentUpTo || (retries && state.IsReplica)
-                    || (state.Find(hash) is { } copy && (copy.HasArrived || !retries)))
+                // A replica may be current at the destination, where a late retry would hide it. An overtaken version
+                // is due again only once a client has made it current here.
+                RemoteCopy? copy = sender.CopyOf(version);
+                isBelowReplica |= ReplicationState.Of(version).IsReplica;
+                if ((doneUpTo is { } done && !VersionOrder.IsNewer(version.Number, done))
+                    || copy is { HasArrived: true } || (copy is { IsOvertaken: true } && below is not null)
+                    || (isBelowReplica && (item.Record is null || copy is not null)))
                 {
                     return (unsent, hasMore, version.Number);
                 }
 
-                if (Select(source, key, version).FirstOrDefault(rule => rule.Bucket == destination) is { } rule)
+                below = version.Number;
+                if (copy is not { IsSkipped: true } && FindRule(source, version) is { } rule)
                 {
                     unsent.Enqueue((version, rule));
                     hasMore |= unsent.Count > UnsentMax && unsent.TryDequeue(out _);

@@ -2,6 +2,7 @@ using Ambry.Feed.Delivery;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Objects;
 
 namespace Ambry.Feed.Replication;
@@ -19,6 +20,13 @@ internal sealed record ReplicatedBucket(BucketRecord Bucket, ReplicationRules Ru
 
     public bool Uses(KnownTarget target) =>
         target.Admits(Bucket.Owner) && Rules.All.Any(rule => rule.IsEnabled && rule.Target == target.Name);
+
+    /// <summary>The state of a version at each of its destinations at one target.</summary>
+    public IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> ListCopies(
+        KnownTarget target, ObjectKey key, ObjectVersion version, int shard) =>
+        from rule in Rules.Select(key, version, shard)
+        where rule.Target == target.Name
+        select (rule, ReplicationState.Of(version).Find(ReplicationRules.DestinationOf(target, rule.Bucket)));
 
     /// <summary>The buckets at a target that some version of a key may go to.</summary>
     public IEnumerable<string> DestinationsOf(string target, ObjectKey key)

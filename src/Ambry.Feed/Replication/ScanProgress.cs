@@ -1,34 +1,43 @@
 using System.Text.Json;
+using Ambry.Feed.Delivery;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 
 namespace Ambry.Feed.Replication;
 
 /// <summary>The scans of one shard for one target. Layout: docs/formats.md, "Targets". Immutable.</summary>
-internal sealed class ScanProgress(Guid target, IReadOnlyList<BucketScan> done, BucketScan? running)
+internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done, BucketScan? Running)
 {
     /// <summary>As many as a reader's note holds. Further buckets are scanned again after each restart.</summary>
-    private const int StoredMax = 2000;
+    public const int StoredMax = 1200;
 
-    private readonly Dictionary<uint, BucketScan> _done = done.ToDictionary(scan => scan.Bucket);
-
-    public BucketScan? Running => running;
-
-    public byte[] Encoded =>
-        field ??= JsonSerializer.SerializeToUtf8Bytes(new Stored(target, [.. _done.Values.Take(StoredMax)], running));
+    /// <summary>The buckets that need another scan soon, each with the number of its keys that have failed.</summary>
+    public IReadOnlyDictionary<uint, long> Failed { get; init; } = new Dictionary<uint, long>();
 
     /// <summary>The progress at another server counts for nothing.</summary>
-    public static ScanProgress Parse(ReadOnlyMemory<byte> note, Guid target) =>
-        !note.IsEmpty && JsonSerializer.Deserialize<Stored>(note.Span) is { } stored && stored.Target == target
-            ? new(target, stored.Done, stored.Running)
-            : new(target, [], null);
+    /// <param name="target">Null for any.</param>
+    public static ScanProgress Parse(ReadOnlyMemory<byte> note, Guid? target) =>
+        !note.IsEmpty && JsonSerializer.Deserialize<ScanProgress>(note.Span) is { Done: not null } stored
+        && stored.Target == (target ?? stored.Target)
+            ? stored
+            : new(target ?? default, [], null);
 
-    public BucketScan? Find(uint bucket) => _done.GetValueOrDefault(bucket);
+    /// <summary>Returns a reader's note by which a bucket is scanned at once.</summary>
+    /// <param name="bucket">Null for all.</param>
+    public static byte[] Restart(FeedReader reader, BucketId? bucket)
+    {
+        ScanProgress stored = Parse(reader.Note, target: null);
+        var next = stored with
+        {
+            Done = [.. stored.Done.Where(Stays)],
+            Running = stored.Running is { } running && Stays(running) ? running : null,
+        };
+        return QueueNote.Of(reader).AddTo(next.Encode()).ToArray();
 
-    public ScanProgress With(BucketScan? running) => new(target, [.. _done.Values], running);
+        bool Stays(BucketScan scan) => bucket is { } id && scan.Bucket != id.Value;
+    }
 
-    public ScanProgress WithDone(BucketScan scan) =>
-        new(target, [.. _done.Values.Where(one => one.Bucket != scan.Bucket), scan with { From = null }], null);
-
-    private sealed record Stored(Guid Target, IReadOnlyList<BucketScan> Done, BucketScan? Running);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 }
 
 /// <param name="Stamp">Of the rules that the scan applies.</param>

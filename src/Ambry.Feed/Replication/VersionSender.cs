@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
-using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -12,21 +11,15 @@ using Ambry.S3.Client;
 namespace Ambry.Feed.Replication;
 
 /// <summary>
-/// Sends one version of a key to one destination, and stores the outcome with the version. It waits for as long as the
-/// target is away. Thread safe.
+/// Makes single attempts to send the versions of a key to one destination, and stores the outcomes with them. A further
+/// attempt at a version goes on with its next part. One caller at a time.
 /// </summary>
-internal sealed class VersionSender(
-    FeedServices services,
-    RunningTarget running,
-    S3Target target,
-    BucketRecord bucket,
-    ObjectKey key,
-    string destination)
+internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, ObjectKey key, string destination)
 {
-    /// <summary>For faults that may concern only this version, and must then not stop the others for ever.</summary>
-    private const int DoubtfulAttemptsMax = 8;
+    /// <summary>Larger versions need one of the target's slots, which bound the read buffers.</summary>
+    private const int SmallBytesMax = 256 * 1024;
 
-    /// <summary>Refusals that concern every request, or that a repetition cures.</summary>
+    /// <summary>Refusals that mostly concern every request, or that a repetition cures.</summary>
     private static readonly HashSet<string> Passing =
     [
         "AuthorizationHeaderMalformed", "ExpiredToken", "IncompleteBody", "InvalidAccessKeyId", "NotS3",
@@ -34,92 +27,122 @@ internal sealed class VersionSender(
         "SlowDown",
     ];
 
+    private readonly ulong _hash = ReplicationRules.DestinationOf(route.Known, destination);
+    private (Guid Version, ulong Attributes, VersionUpload Upload)? _tried;
+    private bool _hasFailed;
+
+    public string Bucket => destination;
+
+    private FeedServices Services => route.Services;
+
+    private S3Target Target => route.Target;
+
     private string Path => $"{destination}/{key}";
 
-    public ulong Destination { get; } = ReplicationRules.DestinationOf(running.Known, destination);
+    /// <summary>Adds S3's code to a fault, and makes a refusal of the version a rejection.</summary>
+    public static Exception Classify(Exception fault)
+    {
+        string code = fault is S3ClientException { Code: { Length: <= 64 } named } ? $"{named}: " : "";
+        string cause = code + TargetRetries.Describe(fault);
+        return fault switch
+        {
+            S3ClientException refusal => IsFinal(refusal) ? new RejectedException(cause) : new IOException(cause),
+            SourceFaultException { InnerException: S3.Errors.S3Exception { Error.Status: < 500 } } =>
+                new RejectedException(cause),
+            _ => fault,
+        };
+    }
+
+    public RemoteCopy? CopyOf(ObjectVersion version) => ReplicationState.Of(version).Find(_hash);
+
+    /// <summary>Returns the version as it is now; null if it is gone.</summary>
+    public async Task<ObjectVersion?> FindAsync(VersionRef version, CancellationToken token) =>
+        (await Services.Metadata.FindVersionAsync(bucket, key, version, token)).OrAbsent();
 
     /// <summary>Returns false if the version is gone.</summary>
     /// <param name="mayHaveArrived">Whether an earlier worker may have sent it without storing that.</param>
     public async Task<bool> SendAsync(
         ObjectVersion version, ReplicationRule rule, bool mayHaveArrived, CancellationToken token)
     {
-        var headers = ReplicaHeaders.Of(version, rule, services.Time.GetUtcNow());
-        var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
-        var upload = new VersionUpload(services, target, bucket.Name, key, version, put);
-        var (id, isOfEarlier) = ((string?)null, false);
-        string? failure = Envelope.Of(version.Fields)?.Kind == EncryptionKind.Customer
-            ? "only the client has the key of this object"
-            : null;
-        try
+        ulong attributes = ReplicationRules.AttributesOf(version);
+        bool isResumed = (_tried?.Version, _tried?.Attributes) == (version.ReferenceId, attributes);
+        bool looks = !version.IsDeleteMarker && (mayHaveArrived || _hasFailed);
+        _hasFailed = true;
+        var current = looks ? (await FindCurrentAsync(token)).Answer : null;
+        string? id = current?.Source == ReplicaHeaders.MarkOf(version) ? current.VersionId : null;
+        if (id is not null && !isResumed)
         {
-            failure ??= await TryAsync(AttemptAsync, token);
-        }
-        finally
-        {
-            await upload.AbortAsync();
+            // An earlier attempt has sent the attributes of its time.
+            await StoreAsync(version, new RemoteCopy(_hash, id, ~attributes, null), token);
+            return await UpdateAsync(version, id, token);
         }
 
-        if (id is null && failure is null)
+        if (!isResumed)
         {
-            return false;
+            await AbortAsync();
+            var headers = ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow());
+            var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
+            var upload = new VersionUpload(Services, Target, bucket.Name, key, version, put);
+            _tried = (version.ReferenceId, attributes, upload);
         }
 
-        // The earlier worker sent the attributes of its time.
-        await (isOfEarlier ? UpdateAsync(version, id!, token) : StoreAsync(version, id, failure, token));
-        return true;
-
-        async Task AttemptAsync(int failures)
+        id ??= version.IsDeleteMarker ? await DeleteAsync(token) : await UploadAsync(version, token);
+        if (id is not null)
         {
-            if (version.IsDeleteMarker)
-            {
-                // A second marker would only feed a loop between two stores.
-                id = await FindCurrentAsync(token) is { Exists: false }
-                    ? ""
-                    : (await target.SendAsync(new ClientRequest(HttpMethod.Delete, Path), token)).VersionId;
-                return;
-            }
-
-            var current = mayHaveArrived || failures > 0 ? (await FindCurrentAsync(token)).Answer : null;
-            id = current?.Source == ReplicaHeaders.MarkOf(version) ? current.VersionId : null;
-            isOfEarlier = id is not null && mayHaveArrived;
-            id ??= await upload.SendAsync(token);
-            services.Metrics.Replicated(running.Known.Name, isOfEarlier ? 0 : version.SizeBytes);
+            await StoreAsync(version, new RemoteCopy(_hash, id, attributes, null), token);
         }
+
+        _hasFailed = false;
+        return id is not null;
     }
 
-    /// <summary>Sends the tags and the lock of a version that has arrived.</summary>
+    /// <inheritdoc cref="VersionUpload.AbortAsync"/>
+    public async Task AbortAsync()
+    {
+        await (_tried?.Upload.AbortAsync() ?? Task.CompletedTask);
+        _tried = null;
+    }
+
+    /// <summary>Sends the tags and the lock of a version that has arrived. Returns true, like a sent version.</summary>
     /// <param name="id">See <see cref="RemoteCopy.VersionId"/>.</param>
-    public async Task UpdateAsync(ObjectVersion version, string id, CancellationToken token)
+    public async Task<bool> UpdateAsync(ObjectVersion version, string id, CancellationToken token)
     {
-        await StoreAsync(version, id, await TryAsync(AttemptAsync, token), token);
-
-        async Task AttemptAsync(int _)
+        // Without versions there, the key may hold a newer object by now.
+        bool isThere = id is not ("" or "null") || await IsCurrentThereAsync(version, token);
+        var documents = isThere ? ReplicaHeaders.DocumentsOf(version, Services.Time.GetUtcNow()) : [];
+        foreach (var (selector, document) in documents)
         {
-            // Without versions there, the key may hold a newer object by now.
-            if (id is "" or "null" && (await FindCurrentAsync(token)).Answer?.Source != ReplicaHeaders.MarkOf(version))
+            byte[] body = Encoding.UTF8.GetBytes(document.ToString(System.Xml.Linq.SaveOptions.DisableFormatting));
+            var put = new ClientRequest(HttpMethod.Put, Path)
             {
-                return;
-            }
-
-            foreach (var (selector, document) in ReplicaHeaders.DocumentsOf(version, services.Time.GetUtcNow()))
-            {
-                byte[] body = Encoding.UTF8.GetBytes(document.ToString(System.Xml.Linq.SaveOptions.DisableFormatting));
-                var put = new ClientRequest(HttpMethod.Put, Path)
-                {
-                    Query = [(selector, ""), ("versionId", id is "" ? null : id)],
-                    Headers = [("content-md5", Convert.ToBase64String(MD5.HashData(body)))],
-                    Body = body,
-                };
-                await target.SendAsync(put, token);
-            }
+                Query = [(selector, ""), ("versionId", id is "" ? null : id)],
+                Headers = [("content-md5", Convert.ToBase64String(MD5.HashData(body)))],
+                Body = body,
+            };
+            await Target.SendAsync(put, token);
         }
+
+        await StoreAsync(version, new RemoteCopy(_hash, id, ReplicationRules.AttributesOf(version), null), token);
+        return true;
     }
 
-    /// <param name="id">Null if the version has not arrived.</param>
-    public async Task StoreAsync(ObjectVersion version, string? id, string? failure, CancellationToken token)
+    /// <summary>Stores a failure, unless an operator has skipped the version meanwhile.</summary>
+    public async Task FailAsync(ObjectVersion version, string? cause, bool isOvertaken, CancellationToken token)
     {
-        var copy = new RemoteCopy(Destination, id, ReplicationRules.AttributesOf(version), failure);
-        await services.Feed.Replication.SetAsync(bucket, key, version, copy, token);
+        if ((CopyOf(version) is { } listed && listed == Failed(listed))
+            || await FindAsync(VersionRef.Of(version), token) is not { } present)
+        {
+            return;
+        }
+
+        if ((CopyOf(present) ?? new RemoteCopy(_hash, null, 0, null)) is { IsSkipped: false } copy)
+        {
+            await StoreAsync(version, Failed(copy), token);
+        }
+
+        RemoteCopy Failed(RemoteCopy former) => (isOvertaken || former.IsOvertaken) && !former.HasArrived
+            ? (former with { Failure = cause }).AsOvertaken()
+            : former with { Failure = cause };
     }
 
     /// <summary>A slow upload check reports its refusal of a Complete under the status 200.</summary>
@@ -127,15 +150,21 @@ internal sealed class VersionSender(
         && ((int)refusal.Status is (>= 400 and < 500 and not (408 or 429)) or 501
             || refusal.Code is "ContentRejected" or "EntityTooLarge");
 
-    private static bool IsDoubtful(Exception fault) =>
-        fault is SourceFaultException or S3ClientException { Code: "InternalError" };
+    private ValueTask StoreAsync(ObjectVersion version, RemoteCopy copy, CancellationToken token) =>
+        Services.Feed.Replication.SetAsync(bucket, key, version, copy, token);
+
+    /// <summary>An object without the mark, or a hidden one, is the version's if no other was written here.</summary>
+    private async Task<bool> IsCurrentThereAsync(ObjectVersion version, CancellationToken token) =>
+        (await FindCurrentAsync(token)).Answer?.Source is { } mark
+            ? mark == ReplicaHeaders.MarkOf(version)
+            : (await Services.Metadata.FindObjectAsync(bucket, key, token)).OrAbsent()?.Number == version.Number;
 
     /// <summary>A target that hides its objects from these keys counts as having an unknown one.</summary>
     private async Task<(bool Exists, S3Target.Answer? Answer)> FindCurrentAsync(CancellationToken token)
     {
         try
         {
-            return (true, await target.SendAsync(new ClientRequest(HttpMethod.Head, Path), token));
+            return (true, await Target.SendAsync(new ClientRequest(HttpMethod.Head, Path), token));
         }
         catch (S3ClientException refusal) when (IsFinal(refusal))
         {
@@ -143,43 +172,56 @@ internal sealed class VersionSender(
         }
     }
 
-    /// <summary>Returns why the attempts were given up; null after a success, or if the version is gone.</summary>
-    private async Task<string?> TryAsync(Func<int, Task> attempt, CancellationToken token)
+    /// <summary>A second marker would only feed a loop between two stores, so an absent key gets none.</summary>
+    private async Task<string> DeleteAsync(CancellationToken token)
     {
-        int doubtful = 0;
-        await target.Slots.WaitAsync(token);
-        try
+        if ((await FindCurrentAsync(token)).Exists)
         {
-            await running.Retries.RunAsync(ClassifyAsync, token);
-            return null;
-        }
-        catch (RejectedException rejection)
-        {
-            return rejection.Message;
-        }
-        finally
-        {
-            target.Slots.Release();
+            return (await Target.SendAsync(new ClientRequest(HttpMethod.Delete, Path), token)).VersionId;
         }
 
-        async Task ClassifyAsync(int failures)
+        try
         {
-            try
-            {
-                await attempt(failures);
-            }
-            catch (SourceFaultException fault) when (fault.IsGone)
-            {
-                return;
-            }
-            catch (Exception fault) when (IsDoubtful(fault)
-                ? ++doubtful >= DoubtfulAttemptsMax
-                    || fault.InnerException is S3.Errors.S3Exception { Error.Status: < 500 }
-                : fault is S3ClientException refusal && IsFinal(refusal))
-            {
-                string code = fault is S3ClientException { Code: { Length: <= 64 } named } ? $"{named}: " : "";
-                throw new RejectedException(code + TargetRetries.Describe(fault), fault);
-            }
+            // A missing bucket and a proxy without a route answer 404 as well, but then also to this.
+            var listing = new ClientRequest(HttpMethod.Get, destination) { Query = [("max-keys", "0")] };
+            await Target.SendAsync(listing, token);
+            return "";
         }
+        catch (S3ClientException refusal) when (refusal.Code == "AccessDenied")
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Returns the version's id at the destination; null if the version is gone.</summary>
+    private async Task<string?> UploadAsync(ObjectVersion version, CancellationToken token)
+    {
+        string? id = null;
+        try
+        {
+            if (version.SizeBytes > SmallBytesMax)
+            {
+                await AttemptLimits.HoldAsync(Target.Slots, PutAsync, token);
+            }
+            else
+            {
+                await PutAsync();
+            }
+
+            Services.Metrics.Replicated(route.Known.Name, version.SizeBytes);
+            return id;
+        }
+        catch (SourceFaultException fault) when (fault.IsGone)
+        {
+            return null;
+        }
+        catch (Exception fault) when (Classify(fault) is RejectedException)
+        {
+            // A later attempt needs new headers, because a retention may have ended.
+            await AbortAsync();
+            throw;
+        }
+
+        async Task PutAsync() => id = await _tried!.Value.Upload.SendAsync(token);
     }
 }

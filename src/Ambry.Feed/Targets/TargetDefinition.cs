@@ -27,7 +27,7 @@ internal sealed partial record TargetDefinition(
             .ToDictionary(
                 setting => setting.Name, setting => setting.IsSecret ? Hidden : Show(settings[setting.Name]!));
         return IsName(name)
-            ? new TargetDefinition(name, type.Name, Guid.Empty, shown)
+            ? DeliverySettings.Check(new TargetDefinition(name, type.Name, Guid.Empty, shown))
             : throw new FormatException("a target's name has 1 to 80 letters, digits, '-' and '_'");
     }
 

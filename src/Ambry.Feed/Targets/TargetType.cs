@@ -18,16 +18,21 @@ public sealed record TargetType(
     /// <summary>Whether the target names its buckets, instead of their rules naming it.</summary>
     public bool IsPurge => Name == KnownTarget.PurgeType;
 
-    /// <summary>With the settings that all targets of rules have.</summary>
-    public IEnumerable<TargetSetting> AllSettings => IsPurge ? Settings : Settings.Concat(OpenAsync is null
+    /// <summary>With the settings that several types share.</summary>
+    public IEnumerable<TargetSetting> AllSettings =>
+        [.. Settings, .. RuleSettings, .. EventSettings, DeliverySettings.Attempts];
+
+    private TargetSetting[] RuleSettings => IsPurge ? [] : OpenAsync is null
         ? [new(TargetSettings.Accounts, "The accounts whose buckets may use the target, or `*`. By default `root`.")]
-        :
-        [
-            new(TargetSettings.Accounts, "The accounts whose buckets may use the target. By default `*`, for all."),
-            new(
-                TargetSettings.DeadLetterBucket,
-                $"Gets rejected events. By default `{TargetSettings.DeadLettersDefault}`."),
-        ]);
+        : [new(TargetSettings.Accounts, "The accounts whose buckets may use the target. By default `*`, for all.")];
+
+    private TargetSetting[] EventSettings => OpenAsync is null ? [] :
+    [
+        new(
+            TargetSettings.DeadLetterBucket,
+            $"Gets rejected events. By default `{TargetSettings.DeadLettersDefault}`."),
+        DeliverySettings.Timeout,
+    ];
 }
 
 /// <param name="Name">In lower snake case, as at MinIO.</param>

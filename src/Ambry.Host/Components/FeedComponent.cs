@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Ambry.Admin;
 using Ambry.Feed;
 using Ambry.Feed.Targets;
 using Ambry.Gateway;
@@ -51,6 +52,7 @@ internal static class FeedComponent
             node.Logs.CreateLogger(Category))
         {
             IsShared = node.Options.SharesMetadata,
+            Audit = node.Logs.CreateLogger(AuditLog.Category),
         });
     }
 

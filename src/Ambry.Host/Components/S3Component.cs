@@ -76,6 +76,7 @@ internal static class S3Component
         options = options with { WriteParquet = InventoryComponent.FindParquet() };
         var gateway = parts.Own(new S3Gateway(store, setup.Accounts, time, node.Ids, logs, options));
         imports.Gateway = gateway;
+        targets.Services.IsImportingAsync = imports.IsCopyingAsync;
         FeedComponent.Drive(parts, node, targets, gateway);
         var garbageCollector = new GarbageCollector(
             metadataStore,

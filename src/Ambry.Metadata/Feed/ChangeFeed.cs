@@ -100,6 +100,25 @@ public sealed class ChangeFeed
         return FeedRows.ToPage(shard, after, await ShardSet.RequireAsync(_shards.All[shard], query, token));
     }
 
+    /// <summary>Returns those of the records that the feed still has, in its order.</summary>
+    public async ValueTask<List<(FeedPosition Before, FeedRecord Record)>> FindAsync(
+        int shard, IReadOnlySet<ulong> sequences, CancellationToken token)
+    {
+        var (found, reached) = (new List<(FeedPosition, FeedRecord)>(), 0UL);
+        foreach (ulong sequence in sequences.Order())
+        {
+            if (sequence > reached && await FindRowAsync(shard, sequence, token) is { } row)
+            {
+                FeedPosition before = FeedCodec.HeadOf(row.Value!.Value).Before;
+                FeedPage page = await ReadAsync(shard, before, waits: false, token);
+                found.AddRange(page.Locate(before).Where(one => sequences.Contains(one.Record.Position.Sequence)));
+                reached = page.Records is [.., var last] ? last.Position.Sequence : reached;
+            }
+        }
+
+        return found;
+    }
+
     /// <summary>Returns the size of a shard's feed, and the records that follow a sequence or else the tail.</summary>
     public async ValueTask<FeedBacklog> MeasureAsync(int shard, ulong? after, CancellationToken token)
     {

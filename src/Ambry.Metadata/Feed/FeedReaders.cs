@@ -55,13 +55,18 @@ public sealed class FeedReaders
     public ValueTask RewindAsync(string name, FeedCursor to, CancellationToken token) => ChangeAllAsync(
         name,
         (shard, stored) => Reset(stored?.Position.Sequence < to.Positions[shard].Sequence
-            ? stored
-            : (stored ?? new FeedReader(name, default)) with { Position = to.Positions[shard] }),
+            ? stored with { Note = default }
+            : (stored ?? new FeedReader(name, default)) with { Position = to.Positions[shard], Note = default }),
         token);
 
-    /// <summary>Makes a reader's consumers start their own work again.</summary>
-    public ValueTask ClearNotesAsync(string name, CancellationToken token) =>
-        ChangeAllAsync(name, (_, stored) => stored is null ? null : Reset(stored with { Note = default }), token);
+    /// <summary>Replaces a reader's note in some shards, where its worker then starts anew.</summary>
+    /// <param name="change">Returns null to leave a shard alone.</param>
+    public ValueTask ChangeNotesAsync(string name, Func<int, FeedReader, byte[]?> change, CancellationToken token) =>
+        ChangeAllAsync(
+            name,
+            (shard, stored) =>
+                stored is not null && change(shard, stored) is { } note ? Reset(stored with { Note = note }) : null,
+            token);
 
     /// <summary>Removes a reader from all shards that have it.</summary>
     public ValueTask RemoveAsync(string name, CancellationToken token) =>

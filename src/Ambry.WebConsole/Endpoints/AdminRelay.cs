@@ -23,6 +23,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         "POST /buckets/{bucket}/inventory/run",
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
         "POST /imports", "POST /imports/{name}/finish", "POST /feed/enable", "POST /targets/{name}",
+        "POST /targets/{name}/retry", "POST /targets/{name}/skip",
         "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
         "POST /targets/{name}/resync", "POST /sites/verify", "POST /sites/repair", "POST /sites/promote",
         "DELETE /sites/peers/{name}",

@@ -104,6 +104,50 @@ public sealed class BucketNotificationTests(FeedStores stores) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failing_event_is_named_while_the_others_arrive_and_can_be_skipped()
+    {
+        await ControlAsync(0, "target", "add", _bucket, "webhook", $"endpoint={_hook.Url}", "attempts=10000");
+        await ConfigureAsync(Rule(Arn, "", Created, Removed));
+        _hook.Status = body => body.Contains("notes") && body.Contains("ObjectCreated") ? 500 : 200;
+        await PutAsync("notes ü");
+        await S3.DeleteObjectAsync(_bucket, "notes ü");
+        await _hook.WaitAsync(hook => hook.Refusals > 0);
+
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(number => PutAsync($"picture-{number}")));
+
+        await _hook.WaitAsync(hook => hook.Events.Distinct().Count() == 64);
+        await Poll.UntilAsync(
+            async () => (await ControlAsync(0, "target", "list")).Contains("1 retrying"),
+            TimeSpan.FromMinutes(2),
+            "the event is not counted");
+        (await ControlAsync(1, "target", "items", _bucket))
+            .ShouldBe($"retrying: {_bucket}/notes ü: the webhook answered 500\n1 item\n");
+        (await ControlAsync(1, "status")).ShouldContain($"ambryctl target items {_bucket}");
+        _hook.Events.ShouldAllBe(one => one.Contains("picture"));
+        await ControlAsync(2, "target", "skip", _bucket);
+        await ControlAsync(1, "target", "skip", _bucket, "--bucket", _bucket, "--key", "notes");
+        await ControlAsync(0, "target", "skip", _bucket, "--bucket", _bucket, "--key", "notes ü");
+        await _hook.WaitAsync(hook => hook.Events.Contains("ObjectRemoved:Delete notes+%C3%BC"));
+        await ControlAsync(0, "target", "items", _bucket);
+    }
+
+    [Fact]
+    public async Task A_redirect_is_followed_only_within_the_origin()
+    {
+        await using EventReceiver other = await EventReceiver.StartAsync();
+
+        _hook.Redirect = path => path == "/in" ? "/in/" : null;
+        await ControlAsync(0, "target", "test", _bucket);
+        _hook.Redirect = _ => other.Url;
+        (await ControlAsync(1, "target", "test", _bucket)).ShouldContain("another origin");
+        _hook.Redirect = path => path;
+        (await ControlAsync(1, "target", "test", _bucket)).ShouldContain("answered 307");
+
+        _hook.Messages.ShouldHaveSingleItem().Headers.ShouldContainKey("webhook-signature");
+        other.Messages.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task A_wrong_configuration_is_refused_and_the_stored_one_reads_as_it_was_sent()
     {
         await ConfigureAsync(Rule(Arn, "a", Created));
@@ -140,6 +184,9 @@ public sealed class BucketNotificationTests(FeedStores stores) : IAsyncLifetime
         stores.Here, _bucket, "notification", $"<NotificationConfiguration>{rules}</NotificationConfiguration>");
 
     private async Task ConfigureAsync(string rules) => $"{await TryConfigureAsync(rules)}".ShouldBe("200 ");
+
+    private Task<string> ControlAsync(int exit, params string[] words) =>
+        FeedStores.ControlAsync(stores.Here, exit, words);
 
     private Task<PutObjectResponse> PutAsync(string key) =>
         S3.PutObjectAsync(new() { BucketName = _bucket, Key = key, ContentBody = key });

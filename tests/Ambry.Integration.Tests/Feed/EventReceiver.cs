@@ -27,6 +27,9 @@ internal sealed class EventReceiver : IAsyncDisposable
     /// <summary>Chooses the status for a body.</summary>
     public Func<string, int> Status { get; set; } = _ => 200;
 
+    /// <summary>Chooses where a path leads; null for no redirect.</summary>
+    public Func<string, string?> Redirect { get; set; } = _ => null;
+
     public int Refusals => Volatile.Read(ref _refusals);
 
     public ConcurrentQueue<(string Body, Dictionary<string, string> Headers)> Messages { get; } = new();
@@ -52,7 +55,9 @@ internal sealed class EventReceiver : IAsyncDisposable
     private async Task AnswerAsync(HttpContext context)
     {
         string body = await new StreamReader(context.Request.Body).ReadToEndAsync();
-        context.Response.StatusCode = Status(body);
+        string? location = Redirect(context.Request.Path);
+        context.Response.Headers.Location = location;
+        context.Response.StatusCode = location is null ? Status(body) : 307;
         if (context.Response.StatusCode == 200)
         {
             Messages.Enqueue((body, context.Request.Headers.ToDictionary(one => one.Key, one => $"{one.Value}")));

@@ -84,6 +84,8 @@ public sealed class FeedCommandTests(InProcessFixture store) : IClassFixture<InP
     [InlineData(2, "must be like KEY=VALUE", "target add hook webhook endpoint")]
     [InlineData(2, "there is no such file", "target add hook webhook secret=@a-long-name-of-no-file")]
     [InlineData(1, "endpoint is required", "target add hook webhook")]
+    [InlineData(1, "timeout must be", "target add hook webhook endpoint=http://127.0.0.1 timeout=0")]
+    [InlineData(2, "--key needs --bucket", "target retry hook --key a")]
     [InlineData(1, "no such target", "replication resync absent")]
     [InlineData(1, "no such bucket", "replication status absent")]
     public async Task A_mistake_is_named(int exit, string message, string words) =>

@@ -48,7 +48,11 @@ internal static class ReplicationCommand
                     sum.Failed + page.Failed,
                     sum.Replicas + page.Replicas,
                     [.. sum.Failures.Concat(page.Failures).Take(FailuresMax)],
-                    page.Next);
+                    page.Next)
+                {
+                    Uncovered = (sum.Uncovered + page.Uncovered) ?? sum.Uncovered ?? page.Uncovered,
+                    Warnings = sum.Warnings is null ? page.Warnings : [.. sum.Warnings.Union(page.Warnings ?? [])],
+                };
                 io.Show($"so far {Summarize(sum)}");
             }
             while (sum.Next is not null);
@@ -67,5 +71,7 @@ internal static class ReplicationCommand
     private static string Describe(ReplicationPage sum) => Summarize(sum)
         + string.Concat(sum.Failures.Select(
             one => $"\nfailed: {(PlainText)one.Key} version {(PlainText)one.VersionId}: {(PlainText)one.Reason}"))
-        + (sum.Failed > sum.Failures.Count ? $"\nand {sum.Failed - sum.Failures.Count} more" : "");
+        + (sum.Failed > sum.Failures.Count ? $"\nand {sum.Failed - sum.Failures.Count} more" : "")
+        + (sum.Uncovered is { } count ? $"\nwarning: no rule sends {Formats.Count(count, "version")}" : "")
+        + string.Concat((sum.Warnings ?? []).Select(warning => $"\nwarning: {(PlainText)warning}"));
 }

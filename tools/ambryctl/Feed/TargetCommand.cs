@@ -44,6 +44,9 @@ internal static class TargetCommand
             new("replay", "Send the events from a time or a cursor again.") { Name, FeedVerbs.Since, FeedVerbs.Cursor },
             TargetApi.Replay,
             parsed => ToReplay(parsed, io.Time)),
+        TargetItemVerbs.List(io),
+        TargetItemVerbs.Retry(io),
+        TargetItemVerbs.Skip(io),
         FeedVerbs.Printing(
             io,
             new("remove", "Remove a target, and drop the events that it has not received.") { Name },
@@ -111,6 +114,9 @@ internal static class TargetCommand
             (string Label, string? Text)[] details =
             [
                 ("fault", target.Fault),
+                ("items", target.Retrying + target.SetAside > 0
+                    ? $"{target.Retrying} retrying, {target.SetAside} set aside; see 'ambryctl target items'"
+                    : null),
                 ("overruns", target.Overruns > 0 ? $"{target.Overruns}; the feed dropped unsent records" : null),
                 ("settings", string.Join(' ', target.Settings.Select(pair => $"{pair.Key}={pair.Value}"))),
                 ("buckets", string.Join(", ", target.Buckets)),

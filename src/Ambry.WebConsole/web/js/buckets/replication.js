@@ -97,11 +97,13 @@ const FAILURE_COLUMNS = [
 
 /** The count reads every version, so it runs only on request, and stops when the user leaves the page. */
 async function countInto(result, name) {
-    const sum = { completed: 0, pending: 0, pendingBytes: 0, failed: 0, replicas: 0 };
+    const sum = { completed: 0, pending: 0, pendingBytes: 0, failed: 0, replicas: 0, uncovered: 0 };
+    const warnings = new Set();
     let [failures, from] = [[], undefined];
     do {
         const page = await admin(COUNT, { name, from });
-        for (const key of Object.keys(sum)) sum[key] += page[key];
+        for (const key of Object.keys(sum)) sum[key] += page[key] ?? 0;
+        for (const warning of page.warnings ?? []) warnings.add(warning);
         [failures, from] = [[...failures, ...page.failures].slice(0, FAILURES_SHOWN), page.next];
         fill(
             result,
@@ -111,6 +113,8 @@ async function countInto(result, name) {
                 ["Pending", `${count(sum.pending, "version")}, ${bytes(sum.pendingBytes)}`],
                 ["Failed", number(sum.failed)],
                 ["Replicas", number(sum.replicas)],
+                ["Sent by no rule", sum.uncovered > 0 && number(sum.uncovered)],
+                ["Warnings", warnings.size > 0 && [...warnings].map((text) => h("div", userText(text)))],
             ]),
             table("Failed versions", FAILURE_COLUMNS, failures, false),
         );

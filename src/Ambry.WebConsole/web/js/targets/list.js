@@ -8,6 +8,7 @@ import { notify } from "../kit/feedback.js";
 import { count, duration, localInput } from "../kit/format.js";
 import { actions, badge, card, empty, facts } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
+import { ITEMS } from "./items.js";
 
 export const LIST = "GET /targets";
 export const S3 = "s3";
@@ -43,6 +44,7 @@ function controls({ name, type, origin }) {
         !!type && offer(TEST, type === S3 ? "Test keys" : "Send test event", () => run(TEST, name, {})),
         !!type && type !== S3 && offer(REPLAY, "Replay", () => replay(name)),
         type === S3 && offer(RESYNC, "Resync", () => run(RESYNC, name)),
+        !!type && offer(ITEMS, "Failed items", href(["targets", name, "items"])),
         origin !== "variables" && offer(REMOVE, "Remove", () => remove(name), "warn"),
     );
 }
@@ -66,6 +68,8 @@ const item = (target) =>
         ),
         facts([
             ["Fault", target.fault && userText(target.fault)],
+            ["Retrying", target.retrying > 0 && count(target.retrying, "item")],
+            ["Set aside", target.setAside > 0 && count(target.setAside, "item")],
             ["Backlog", count(target.backlog, "record")],
             ["Lag", duration(target.lagSeconds)],
             [

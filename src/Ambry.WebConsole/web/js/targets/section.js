@@ -3,11 +3,18 @@ import { button } from "../kit/controls.js";
 import { heading, region } from "../kit/layout.js";
 import { addTarget, PUT } from "./add.js";
 import { feedCards, STATUS } from "./feed.js";
+import { ITEMS, itemsCard } from "./items.js";
 import { LIST, targetsCard } from "./list.js";
 
 const REFRESH = 5_000;
 
 function page({ path, signal }) {
+    if (path.length === 2 && path[1] === "items" && mayAdmin(ITEMS)) {
+        return [
+            heading(path[0], { about: "The events, purges or versions that this target has not taken." }),
+            region(() => itemsCard(path[0], signal), { signal }),
+        ];
+    }
     if (path.length > 0) return null;
     return [
         heading("Targets", {

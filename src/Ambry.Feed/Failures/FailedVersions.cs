@@ -1,0 +1,144 @@
+using System.Text;
+using Ambry.Feed.Replication;
+using Ambry.Feed.Targets;
+using Ambry.Gateway.Events;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+using Ambry.Objects;
+
+namespace Ambry.Feed.Failures;
+
+/// <summary>The failed versions at an S3 target. A retry starts a scan, which sends them in their order.</summary>
+internal sealed class FailedVersions(FeedServices services, TargetDefinition target, FailureQuery query)
+    : FailedItems(services, target, query)
+{
+    private const int ListedMax = 1000;
+
+    private readonly KnownTarget _known = target.ToKnown(services.GatewayOptions.OwnerId);
+
+    /// <summary>An item covers a whole key, and fails at the oldest version that a destination lacks.</summary>
+    protected override async Task VisitQueuedAsync(int shard, QueuedFailure[] queued, CancellationToken token)
+    {
+        foreach (var (name, key, entry, _) in queued)
+        {
+            if (await FindAsync(await Services.Metadata.FindBucketAsync(name, token), token) is not { } source)
+            {
+                continue;
+            }
+
+            Dictionary<ulong, (ObjectVersion, RemoteCopy)> oldest = [];
+            for (var (below, goesOn) = ((ulong?)null, true); goesOn;)
+            {
+                (var page, goesOn) =
+                    await Services.Feed.Replication.ListVersionsAsync(source.Bucket, key, below, ListedMax, token);
+                below = page is [.., var last] ? last.Number : below;
+                foreach (var owed in page.SelectMany(one => ListOwed(source, key, one)))
+                {
+                    if (owed.Copy is { IsOvertaken: false, IsSkipped: false })
+                    {
+                        oldest[owed.Copy.Destination] = owed;
+                    }
+                }
+            }
+
+            foreach (var (version, copy) in oldest.Values.Where(one => one.Item2.Failure is null))
+            {
+                await VisitAsync(source, key, version, copy with { Failure = entry.Cause }, ItemState.Retrying, token);
+            }
+        }
+    }
+
+    protected override async Task<FailureCursor?> VisitSetAsideAsync(FailureCursor cursor, CancellationToken token)
+    {
+        BucketRecord? bucket = (await Services.Metadata.ListBucketsAsync(token))
+            .Where(one => one.HasSetting(BucketSettingNames.Replication) && (Query.Bucket ?? one.Name) == one.Name)
+            .Where(one => string.CompareOrdinal(one.Name, cursor.Bucket) >= 0)
+            .MinBy(one => one.Name, StringComparer.Ordinal);
+        if (await FindAsync(bucket, token) is { } source)
+        {
+            cursor = bucket!.Name == cursor.Bucket ? cursor : new FailureCursor(cursor.Shard, Bucket: bucket.Name);
+            if (await VisitPageAsync(source, cursor, token) is { } next)
+            {
+                return next;
+            }
+
+            // After a skip, the scan corrects the count of failures.
+            if (Query.Action != FailureAction.List)
+            {
+                await Services.Feed.Readers.ChangeNotesAsync(
+                    Target.Name, (_, reader) => ScanProgress.Restart(reader, bucket.Id), token);
+            }
+        }
+
+        // A blank sorts before every character of a name.
+        return bucket is null ? null : new FailureCursor(cursor.Shard, Bucket: $"{bucket.Name} ");
+    }
+
+    private async Task<ReplicatedBucket?> FindAsync(BucketRecord? bucket, CancellationToken token) =>
+        await ReplicatedBucket.FindAsync(Services.Metadata, bucket, token) is { } source && source.Uses(_known)
+            ? source
+            : null;
+
+    /// <summary>Includes the skipped copies.</summary>
+    private IEnumerable<(ObjectVersion Version, RemoteCopy Copy)> ListOwed(
+        ReplicatedBucket source, ObjectKey key, ObjectVersion version) =>
+        from one in source.ListCopies(_known, key, version, Services.Feed.Replication.ShardOf(source.Bucket, key))
+        where one.Copy is { IsSkipped: true } || ReplicationStatus.IsOwed(one.Copy, version)
+        select (version, one.Copy ?? new(ReplicationRules.DestinationOf(_known, one.Rule.Bucket), null, 0, null));
+
+    private async Task<FailureCursor?> VisitPageAsync(
+        ReplicatedBucket source, FailureCursor cursor, CancellationToken token)
+    {
+        var (prefix, after) = (Encoding.UTF8.GetBytes(Query.Key ?? ""), Encoding.UTF8.GetBytes(cursor.Key));
+        var query = new VersionListQuery(prefix, default, after, after is [] ? null : new(cursor.Number), ListedMax);
+        var page = await Services.Metadata.ListVersionsAsync(source.Bucket, query, token);
+        if (page.Error is not (MetadataError.None or MetadataError.NoSuchBucket))
+        {
+            throw new IOException($"the bucket {source.Bucket.Name} cannot be listed now: {page.Error}");
+        }
+
+        foreach (var (key, version) in page.Items.Select(item => (new ObjectKey(item.Key), item.Version!)))
+        {
+            if (!Query.Matches(source.Bucket.Name, $"{key}"))
+            {
+                return null;
+            }
+
+            // Only a retry that names the key takes a skip back.
+            foreach (var (_, copy) in ListOwed(source, key, version).Where(one => one.Copy.Failure is not null
+                && (!one.Copy.IsSkipped || Query is { Action: FailureAction.Retry, Key: not null })))
+            {
+                bool isRetried = Query.Action == FailureAction.Retry && !copy.IsOvertaken;
+                ItemState state = isRetried ? ItemState.Retrying : ItemState.SetAside;
+                await VisitAsync(source, key, version, copy, state, token);
+            }
+
+            cursor = cursor with { Key = $"{key}", Number = version.Number };
+            if (IsPageFull)
+            {
+                return cursor;
+            }
+        }
+
+        return page.IsTruncated ? cursor : null;
+    }
+
+    private async Task VisitAsync(
+        ReplicatedBucket source,
+        ObjectKey key,
+        ObjectVersion version,
+        RemoteCopy copy,
+        ItemState state,
+        CancellationToken token)
+    {
+        bool skips = Query.Action == FailureAction.Skip;
+        if (skips != copy.IsSkipped)
+        {
+            await Services.Feed.Replication.SetAsync(source.Bucket, key, version, copy.AsSkipped(skips), token);
+        }
+
+        string cause = copy.AsSkipped(false).Failure!;
+        Add(new(source.Bucket.Name, $"{key}", VersionIds.Format(version), skips ? ItemState.Skipped : state, cause));
+    }
+}
