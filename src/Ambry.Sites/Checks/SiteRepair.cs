@@ -23,7 +23,7 @@ public sealed class SiteRepair
         (_services, _membership) = (services, membership);
 
     /// <param name="bucketName">Null for all buckets.</param>
-    /// <param name="onProgress">Receives the result so far, after each page.</param>
+    /// <param name="onProgress">Receives the result so far.</param>
     /// <exception cref="IOException">The metadata store does not answer, or there is no such bucket.</exception>
     public async Task<RepairResult> RunAsync(
         string? bucketName, ReadOnlyMemory<byte> prefix, Action<RepairResult> onProgress, CancellationToken token)
@@ -36,21 +36,11 @@ public sealed class SiteRepair
             : throw new SiteRefusedException($"there is no bucket {bucketName}");
         foreach (var bucket in buckets)
         {
-            for (VersionListQuery? query = new(prefix, default, default, null, 100); query is not null; onProgress(
-                result))
+            var items = _services.Metadata.WalkVersionsAsync(bucket, VersionWalk.All with { Prefix = prefix }, token);
+            await foreach (var some in items.Where(item => !item.Version!.IsDeleteMarker).Chunk(Reads))
             {
-                var page = await _services.Metadata.ListVersionsAsync(bucket, query, token);
-                SiteServices.Require(
-                    page.Error == MetadataError.NoSuchBucket ? MetadataError.None : page.Error, "a repair");
-                foreach (var some in page.Items.Where(item => !item.Version!.IsDeleteMarker).Chunk(Reads))
-                {
-                    result = (await Task.WhenAll(some.Select(item => CheckAsync(view, bucket, item, token)))).Aggregate(
-                        result, Add);
-                }
-
-                query = page is { IsTruncated: true, Items: [.., var last] }
-                    ? query with { KeyMarker = last.Key, VersionMarker = new VersionRef(last.Version!.Number) }
-                    : null;
+                var results = await Task.WhenAll(some.Select(item => CheckAsync(view, bucket, item, token)));
+                onProgress(result = results.Aggregate(result, Add));
             }
         }
 

@@ -46,16 +46,12 @@ internal static class LeftOvers
     private static async Task RemoveAsync(
         SiteServices services, BucketRecord bucket, Func<ObjectVersion, bool> isOld, CancellationToken token)
     {
-        for (VersionListQuery? query = new(default, default, default, null, 1000); query is not null;)
+        var old = services.Metadata.WalkVersionsAsync(bucket, VersionWalk.All, token).Where(one => isOld(one.Version!));
+        await foreach (var some in old.Chunk(Removals))
         {
-            var page = await services.Metadata.ListVersionsAsync(bucket, query, token);
-            var old = page.Items.Where(item => isOld(item.Version!)).ToList();
-            await Lanes.ForEachAsync(old, Removals, async item => SiteServices.Require(
+            await Lanes.ForEachAsync(some, Removals, async item => SiteServices.Require(
                 await services.Content.MergeAsync(bucket, new ObjectKey(item.Key), TombstoneOf(item.Version!), token),
                 "a tombstone"));
-            query = page is { IsTruncated: true, Items: [.., var last] }
-                ? query with { KeyMarker = last.Key, VersionMarker = new VersionRef(last.Version!.Number) }
-                : null;
         }
     }
 

@@ -67,23 +67,21 @@ internal sealed class SettingCopies(SiteServices services)
     /// <param name="change">Between portable values; null stands for an absent setting.</param>
     private async ValueTask ChangeAsync(string name, Func<byte[]?, byte[]?> change, CancellationToken token)
     {
-        MetadataError error;
-        do
+        var error = await LocalSettings.Of(services.Metadata.Settings).UpdateAsync(name, ToStoredAsync, token);
+        SiteServices.Require(error, "a setting of the primary");
+
+        async ValueTask<byte[]?> ToStoredAsync(Setting? stored)
         {
-            var stored = await services.Metadata.Settings.FindAsync(name, token);
             byte[]? own = stored is null ? null : await services.Secrets.ExportAsync(name, stored.Value, token);
-            byte[]? next = change(own);
-            if (own is null ? next is null : next is not null && own.AsSpan().SequenceEqual(next))
+            if (change(own) is not { } next)
             {
-                return;
+                return null;
             }
 
-            var value = next is null
-                ? default(ReadOnlyMemory<byte>?)
+            // Sealing the same secret again would give other bytes.
+            return own is not null && own.AsSpan().SequenceEqual(next)
+                ? stored!.Value.ToArray()
                 : await services.Secrets.ImportAsync(name, next, token);
-            error = (await services.Local.ChangeSettingAsync(name, value, stored?.Version ?? 0, token)).Error;
         }
-        while (error == MetadataError.PreconditionFailed);
-        SiteServices.Require(error, "a setting of the primary");
     }
 }

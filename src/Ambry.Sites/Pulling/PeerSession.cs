@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Sites;
+using Ambry.Protocol;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
 
@@ -17,7 +18,6 @@ internal sealed class PeerSession
     private const int WaitingMax = 8192;
 
     private const int Lookups = 64;
-    private const int RetrySecondsMax = 60;
     private const int Unknown = -1;
 
     /// <summary>The additions go on meanwhile. Then the session ends, so that an operator sees the cause.</summary>
@@ -27,6 +27,8 @@ internal sealed class PeerSession
     private static readonly TimeSpan FullPause = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan StorePause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMinutes(1);
 
     private readonly SiteServices _services;
     private readonly Membership _membership;
@@ -254,10 +256,10 @@ internal sealed class PeerSession
 
     private async Task RetryAsync(CancellationToken token)
     {
-        for (double seconds = 1; ;)
+        for (var pause = RetryPause; ;)
         {
-            seconds = await RetryOnceAsync(token) ? 1 : Math.Min(2 * seconds, RetrySecondsMax);
-            await _services.DelayAsync(TimeSpan.FromSeconds(seconds), token);
+            pause = await RetryOnceAsync(token) ? RetryPause : Backoff.Doubled(pause, RetryPauseMax);
+            await _services.DelayAsync(pause, token);
         }
     }
 
