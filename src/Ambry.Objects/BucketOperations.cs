@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Sites;
 
 namespace Ambry.Objects;
 
@@ -55,8 +56,11 @@ public sealed class BucketOperations(IMetadataStore metadata, TimeProvider time,
         }
 
         // Unfinished uploads, such as a killed client's, do not block deletion: the user saw an empty bucket.
+        // A group of sites aborts them itself, once it has found the bucket empty everywhere.
         var error = await metadata.DeleteBucketAsync(record, token);
-        if (error == MetadataError.BucketNotEmpty && await AbortUploadsOfEmptyAsync(record, token))
+        if (error == MetadataError.BucketNotEmpty
+            && await metadata.Settings.FindAsync(SharedNames.Group, token) is null
+            && await AbortUploadsOfEmptyAsync(record, token))
         {
             error = await metadata.DeleteBucketAsync(record, token);
         }

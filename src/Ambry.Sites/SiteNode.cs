@@ -24,6 +24,7 @@ public sealed class SiteNode : IAsyncDisposable
     private readonly Membership _membership;
     private readonly SiteReports _reports;
     private readonly WorkLease _lease;
+    private readonly BucketDeletions _deletions;
     private readonly PeerGreetings _greetings;
     private readonly CancellationTokenSource _stop = new();
     private Task<bool> _working = Task.FromResult(false);
@@ -35,6 +36,7 @@ public sealed class SiteNode : IAsyncDisposable
     {
         (_services, _membership, _reports) = (services, new Membership(services), new SiteReports(services));
         var control = new GroupControl(services, _membership);
+        _deletions = control.Decisions.Deletions;
         Joins = new SiteJoins(services, _membership);
         Administration = new SiteAdministration(services, _membership);
         Holds = new PeerHolds(services, _membership);
@@ -138,7 +140,7 @@ public sealed class SiteNode : IAsyncDisposable
     private async ValueTask WorkAsync(CancellationToken leased)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(leased, _stop.Token);
-        _worker = new SiteWorker(_services, _membership, Administration);
+        _worker = new SiteWorker(_services, _membership, Administration, _deletions);
         await _worker.RunAsync(either.Token);
         _worker = null;
     }

@@ -2,6 +2,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
+using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Operations;
@@ -63,6 +64,13 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public async ValueTask<ObjectResult> ChangeObjectAsync(
         BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
     {
+        if (Feed.IsOn && command is not MergeTombstoneCommand
+            && buckets.Find(bucket.Id)?.HasSetting(SharedNames.DeletionHold) == true)
+        {
+            // Busy would end the session with a peer, while a missing bucket fails only this version.
+            return new(command is MergeVersionCommand ? MetadataError.NoSuchBucket : MetadataError.Busy, null);
+        }
+
         command = Feed.Wrap(command, bucket.Name, isVersioned: Feed.IsOn && ModeOf(bucket) != VersioningMode.Off);
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)

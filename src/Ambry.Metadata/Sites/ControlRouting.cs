@@ -46,6 +46,10 @@ public sealed class ControlRouting : ISystemSettings
     /// <summary>The position of the newest change of a bucket or a setting that this process knows of.</summary>
     public ulong KnownPosition => _shards.Buckets.Changes.Position;
 
+    /// <summary>The buckets with a <see cref="SharedNames.DeletionHold"/>, from this process's cache.</summary>
+    public IEnumerable<BucketRecord> HeldBuckets =>
+        _shards.Buckets.List().Where(bucket => bucket.HasSetting(SharedNames.DeletionHold));
+
     /// <summary>Returns the names that have changed after a position, up to the start of the call.</summary>
     /// <exception cref="IOException">The system shard is unavailable.</exception>
     public async ValueTask<ControlJournal> ReadJournalAsync(ulong since, CancellationToken token)

@@ -9,6 +9,9 @@ public static class SharedNames
     /// <summary>Followed by the name and the creation time of a bucket that the group has deleted.</summary>
     public const string DeletedBucketPrefix = "site/deleted/";
 
+    /// <summary>A bucket with this setting accepts no version, because the group is deciding its deletion.</summary>
+    public const string DeletionHold = "deletion-hold";
+
     public const string MasterKeyPrefix = "kms/";
 
     /// <summary>Every site adds the versions of its own key ring to it, also during a cut.</summary>
@@ -39,7 +42,7 @@ public static class SharedNames
         return rank;
     }
 
-    /// <summary>Rules that name targets, and the marks of imports, belong to one site.</summary>
+    /// <summary>Rules that name targets, the marks of imports, and holds belong to one site.</summary>
     public static bool IsOfBucket(string setting) =>
-        setting is not (BucketSettings.Notification or "replication" or "import" or "fallback");
+        setting is not (BucketSettings.Notification or "replication" or "import" or "fallback" or DeletionHold);
 }

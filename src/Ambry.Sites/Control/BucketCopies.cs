@@ -102,7 +102,7 @@ internal sealed class BucketCopies(SiteServices services, Membership membership)
         }
 
         var closed = await _steps.FindClosedAsync(key, token);
-        if (closed?.At > services.Time.GetUtcNow())
+        if (closed is not null && !_steps.IsOver(closed))
         {
             return "";
         }

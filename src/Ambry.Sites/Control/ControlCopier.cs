@@ -60,6 +60,7 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
         await _buckets.CopyAsync(page, token);
         var mark = new ControlMark(page.Group.Epoch, page.Group.Primary, page.Position);
         await services.ChangeAsync(MarkSetting, SiteJson.Default.ControlMark, _ => mark, token);
+        await new BucketSteps(services).ReviewHoldsAsync(peer, token);
     }
 
     private async Task AdoptAsync(ControlPage page, bool isAdopting, CancellationToken token)

@@ -13,12 +13,36 @@ namespace Ambry.Sites.Control;
 internal sealed class Decisions(SiteServices services, Membership membership)
 {
     /// <summary>How long a client waits for deletions or versions that are on their way.</summary>
-    private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Half of the time for which the peers leave the bucket deleted.</summary>
-    private static readonly TimeSpan DeletionLimit = TimeSpan.FromMinutes(1);
+    public BucketDeletions Deletions { get; } = new(services, membership);
 
-    private readonly BucketSteps _steps = new(services);
+    /// <summary>Returns whether all peers answer yes; null if one does not answer.</summary>
+    public static async ValueTask<bool?> AskAllAsync<T>(
+        IEnumerable<SiteClient> peers, SiteCall<T, Answer> call, T request, CancellationToken token)
+    {
+        try
+        {
+            var answers = await Task.WhenAll(peers.Select(peer => peer.CallAsync(call, request, token).AsTask()));
+            return answers.All(answer => answer.IsYes);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Waits briefly for the peers that answer, so that a client finds its change at any site.</summary>
+    public static async Task SpreadAsync(SiteServices services, GroupView view, CancellationToken token)
+    {
+        await Lanes.EndOfAsync(WaitAsync());
+
+        async Task WaitAsync()
+        {
+            var mark = await MarkAsync(services, view, token);
+            await AskAllAsync(view.Peers.Where(peer => peer.IsWorthTrying()), SiteCalls.Copied, mark, token);
+        }
+    }
 
     public async ValueTask<ChangeReply> AnswerAsync(ControlChange change, CancellationToken token)
     {
@@ -32,9 +56,9 @@ internal sealed class Decisions(SiteServices services, Membership membership)
             (ChangeKind.CreateBucket, _) => (await CreateAsync(view, change.Created!.ToSeed(change.Name), token)).Error,
             (_, null) => MetadataError.NoSuchBucket,
             (ChangeKind.BucketSetting, _) => (await SetAsync(view, bucket, change.Name, value, token)).Error,
-            _ => await DeleteAsync(view, bucket, token),
+            _ => await Deletions.DeleteAsync(view, bucket, token),
         };
-        return new ChangeReply(error, await MarkAsync(view, token));
+        return new ChangeReply(error, await MarkAsync(services, view, token));
     }
 
     /// <summary>Records the deletion of a master key, so that no restored site brings the key back.</summary>
@@ -66,86 +90,71 @@ internal sealed class Decisions(SiteServices services, Membership membership)
     public async ValueTask<BucketResult> SetAsync(
         GroupView view, BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
     {
+        bool needsAll = Protects(bucket, name, value);
+        if (needsAll && !await AreAllFollowingAsync(view, token))
+        {
+            return new BucketResult(MetadataError.NoLeader, null);
+        }
+
         // A null version that is still on its way could not replace one that is locked by then.
-        if (name == BucketSettings.ObjectLock && value is not null && !bucket.HasSetting(name)
-            && bucket.Versioning == VersioningMode.Enabled
-            && !(await AskAllAsync(view, new(BucketKey.Of(bucket), BucketStep.IsVersioned), token) == true
+        var versioned = new BucketRequest(BucketKey.Of(bucket), BucketStep.IsVersioned);
+        if (needsAll && name == BucketSettings.ObjectLock && !bucket.HasSetting(name)
+            && !(await AskAllAsync(view.Peers, SiteCalls.Bucket, versioned, token) == true
                 && await new SiteSurvey(services, membership).WaitForAllAsync(SettleLimit, token)))
         {
             return new BucketResult(MetadataError.NoLeader, null);
         }
 
-        return await SpreadAsync(view, await services.Local.SetBucketSettingAsync(bucket, name, value, token), token);
+        var result = await services.Local.SetBucketSettingAsync(bucket, name, value, token);
+        if (needsAll && result.Error == MetadataError.None)
+        {
+            return await IsCopiedByAllAsync(view, token) ? result : new BucketResult(MetadataError.Unavailable, null);
+        }
+
+        return await SpreadAsync(view, result, token);
     }
 
-    /// <summary>
-    /// Deletes the bucket at every peer first, each only if it is empty there, and then here. If a step fails, the
-    /// peers copy the bucket again.
-    /// </summary>
-    public async ValueTask<MetadataError> DeleteAsync(GroupView view, BucketRecord bucket, CancellationToken token)
+    /// <summary>Whether a site without this change could destroy versions that the client counts on.</summary>
+    private static bool Protects(BucketRecord bucket, string name, ReadOnlyMemory<byte>? value) =>
+        value is { } bytes && !bucket.Settings.GetValueOrDefault(name).Span.SequenceEqual(bytes.Span) && name switch
+        {
+            BucketSettings.ObjectLock => bucket.Versioning == VersioningMode.Enabled,
+            BucketSettings.Versioning =>
+                bytes.Span.SequenceEqual(BucketSettings.ToBytes(VersioningMode.Enabled)!.Value.Span),
+            _ => false,
+        };
+
+    private static async ValueTask<ControlMark> MarkAsync(
+        SiteServices services, GroupView view, CancellationToken token)
     {
-        var (key, isEmpty) = (BucketKey.Of(bucket), (bool?)false);
-        await services.WaitAsync(IsDecidedAsync, SettleLimit, token);
-        if (isEmpty != true)
-        {
-            return isEmpty is null ? MetadataError.NoLeader : MetadataError.BucketNotEmpty;
-        }
-
-        // A client that disconnects must not leave the bucket deleted at some sites.
-        long started = services.Time.GetTimestamp();
-        await _steps.CloseAsync(key, CancellationToken.None);
-        bool? isDeleted = await AskAllAsync(view, new(key, BucketStep.Delete), CancellationToken.None);
-        if (isDeleted == true)
-        {
-            isDeleted =
-                services.Time.GetElapsedTime(started) < DeletionLimit ? await DeleteHereAsync(view, bucket) : null;
-        }
-
-        if (isDeleted != true)
-        {
-            await AskAllAsync(view, new(key, BucketStep.Keep), CancellationToken.None);
-        }
-
-        return isDeleted is null ? MetadataError.Unavailable
-            : isDeleted.Value ? MetadataError.None
-            : MetadataError.BucketNotEmpty;
-
-        async ValueTask<bool> IsDecidedAsync() => (isEmpty = await _steps.IsEmptyAsync(bucket, token)
-            ? await AskAllAsync(view, new(key, BucketStep.IsEmpty), token)
-            : false) != false;
+        var journal = await services.Metadata.Control.ReadJournalAsync(ulong.MaxValue, token);
+        return new ControlMark(view.Group.Epoch, view.Group.Primary, journal.Position);
     }
 
-    /// <summary>Returns whether all peers say yes; null if one does not answer.</summary>
-    private static async ValueTask<bool?> AskAllAsync(GroupView view, BucketRequest request, CancellationToken token)
+    /// <summary>Moves the journal on first, because a peer that cannot call this site may have all of it.</summary>
+    private async ValueTask<bool> AreAllFollowingAsync(GroupView view, CancellationToken token) =>
+        (await services.Local.ChangeSettingAsync("site/probe", "{}"u8.ToArray(), null, token)).Error
+            == MetadataError.None
+        && await IsCopiedByAllAsync(view, token);
+
+    private async ValueTask<bool> IsCopiedByAllAsync(GroupView view, CancellationToken token)
     {
-        try
-        {
-            var answers = await Task.WhenAll(
-                view.Peers.Select(peer => peer.CallAsync(SiteCalls.Bucket, request, token).AsTask()));
-            return answers.All(answer => answer.IsYes);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
+        var (mark, isCopied) = (await MarkAsync(services, view, token), (bool?)false);
+        await services.WaitAsync(
+            async () => (isCopied = await AskAllAsync(view.Peers, SiteCalls.Copied, mark, token)) != false,
+            SettleLimit,
+            token);
+        return isCopied == true;
     }
 
-    /// <summary>
-    /// The record of the deletion follows it: a record of a bucket that still has objects would hide them from the
-    /// peers.
-    /// </summary>
-    private async ValueTask<bool> DeleteHereAsync(GroupView view, BucketRecord bucket)
+    private async ValueTask<BucketResult> SpreadAsync(GroupView view, BucketResult result, CancellationToken token)
     {
-        if (!await _steps.TryDeleteAsync(bucket, CancellationToken.None))
+        if (result.Error == MetadataError.None)
         {
-            return false;
+            await SpreadAsync(services, view, token);
         }
 
-        var mark = new BucketDeletion(
-            services.Time.GetUtcNow(), [view.State.Site, .. view.Peers.Select(peer => peer.Member.Number)]);
-        await services.ChangeAsync(
-            BucketKey.Of(bucket).DeletionSetting, SiteJson.Default.BucketDeletion, _ => mark, CancellationToken.None);
-        return true;
+        return result;
     }
 
     private async ValueTask<MetadataError> ChangeSettingAsync(ControlChange change, CancellationToken token)
@@ -169,26 +178,4 @@ internal sealed class Decisions(SiteServices services, Membership membership)
             : await services.Secrets.ImportAsync(name, change.Value, token);
         return (await ChangeAsync(name, value, expected is null ? null : stored?.Version ?? 0, token)).Error;
     }
-
-    /// <summary>Waits briefly for the peers that answer, so that a client can use a new bucket at any site.</summary>
-    private async ValueTask<BucketResult> SpreadAsync(GroupView view, BucketResult result, CancellationToken token)
-    {
-        if (result.Error == MetadataError.None)
-        {
-            await Lanes.EndOfAsync(WaitAsync());
-        }
-
-        return result;
-
-        async Task WaitAsync()
-        {
-            var mark = await MarkAsync(view, token);
-            await Task.WhenAll(view.Peers.Where(peer => peer.IsWorthTrying())
-                .Select(peer => peer.CallAsync(SiteCalls.Copied, mark, token).AsTask()));
-        }
-    }
-
-    private async ValueTask<ControlMark> MarkAsync(GroupView view, CancellationToken token) => new(
-        view.Group.Epoch, view.Group.Primary, (await services.Metadata.Control.ReadJournalAsync(
-            ulong.MaxValue, token)).Position);
 }

@@ -50,7 +50,7 @@ internal sealed class GroupControl(SiteServices services, Membership membership)
         }
 
         var error = view.IsDeciding
-            ? await Decisions.DeleteAsync(view, bucket, token)
+            ? await Decisions.Deletions.DeleteAsync(view, bucket, token)
             : await ForwardAsync(view, new(ChangeKind.DeleteBucket, "", Bucket: BucketKey.Of(bucket)), token);
 
         // The primary does not have this bucket, so only this site can delete it.
@@ -116,8 +116,9 @@ internal sealed class GroupControl(SiteServices services, Membership membership)
 
         try
         {
-            // Only these two wait for all sites; a client should not wait that long for a cut link.
-            bool isLong = change.Kind == ChangeKind.DeleteBucket || change.Name == BucketSettings.ObjectLock;
+            // Only these wait for all sites; a client should not wait that long for a cut link.
+            bool isLong = change.Kind == ChangeKind.DeleteBucket
+                || change.Name is BucketSettings.ObjectLock or BucketSettings.Versioning;
             var limit = isLong ? TimeSpan.FromSeconds(SiteCalls.Change.LimitSeconds) : CopyLimit;
             var (error, after) = await primary.CallAsync(SiteCalls.Change, change, limit, token);
             bool needsCopy =

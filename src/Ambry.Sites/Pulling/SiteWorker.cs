@@ -1,3 +1,4 @@
+using Ambry.Sites.Control;
 using Ambry.Sites.Group;
 using Ambry.Sites.Serving;
 using Ambry.Sites.Wire;
@@ -8,7 +9,8 @@ namespace Ambry.Sites.Pulling;
 /// The work that one gateway does for its site: it follows every peer, ends a restore, and purges tombstones. A second
 /// worker that outlives its lease only repeats work. Used once.
 /// </summary>
-internal sealed class SiteWorker(SiteServices services, Membership membership, SiteAdministration administration)
+internal sealed class SiteWorker(
+    SiteServices services, Membership membership, SiteAdministration administration, BucketDeletions deletions)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
@@ -71,11 +73,16 @@ internal sealed class SiteWorker(SiteServices services, Membership membership, S
                 PeerTrouble.SettingOf(peer.Member), SiteJson.Default.PeerTrouble, _ => worker.Trouble, token);
         }
 
+        if (view.IsDeciding)
+        {
+            await deletions.ReviewAsync(token);
+        }
+
         await (view.State.RestoredFrom is null ? Task.CompletedTask : ResumeAsync(view, token));
         if (_maintainedAt is not { } last || services.Time.GetElapsedTime(last) >= MaintenanceInterval)
         {
             await ForgetRemovedAsync(view, token);
-            await new Control.BucketSteps(services).ReviewAsync(view.IsDeciding, token);
+            await new BucketSteps(services).ReviewAsync(view.IsDeciding, token);
             await _purge.RunOnceAsync(view, token);
             _maintainedAt = services.Time.GetTimestamp();
         }

@@ -74,7 +74,8 @@ internal sealed record ControlMark(long Epoch, int Primary, ulong Position)
         (Epoch, Primary) == (other.Epoch, other.Primary) && Position >= other.Position;
 }
 
-internal sealed record BucketRequest(BucketKey Bucket, BucketStep Step);
+/// <param name="Attempt">Identifies the deletion that holds or keeps the bucket.</param>
+internal sealed record BucketRequest(BucketKey Bucket, BucketStep Step, Guid Attempt = default);
 
 /// <summary>What the primary asks of the other sites before it deletes or locks a bucket.</summary>
 internal enum BucketStep
@@ -83,10 +84,14 @@ internal enum BucketStep
     IsVersioned,
     Delete,
 
-    /// <summary>
-    /// Ends the pause after <see cref="Delete"/>, in which the site does not create the bucket again.
-    /// </summary>
+    /// <summary>Ends a hold, and the pause in which a site without the bucket does not create it.</summary>
     Keep,
+
+    /// <summary>Stops the writes to the bucket, and returns whether it is empty.</summary>
+    Hold,
+
+    /// <summary>A site with a hold asks the primary whether the deletion has failed.</summary>
+    IsKept,
 }
 
 internal sealed record JoinRequest(string Name, string Secret, string Address);

@@ -20,6 +20,9 @@ internal sealed class SiteNetwork(SiteWorld world)
     /// <summary>Receives each operation with its answer, and returns the length after which that breaks off.</summary>
     public Func<string, byte[], int?>? BreaksAt { get; set; }
 
+    /// <summary>Receives each operation that a site has carried out. The reply waits for the result.</summary>
+    public Func<string, Task>? BeforeReply { get; set; }
+
     public bool IsCut => _cuts.Count > 0;
 
     public void CutOneWay(SimulatedSite caller, SimulatedSite called)
@@ -73,6 +76,7 @@ internal sealed class SiteNetwork(SiteWorld world)
             throw new IOException("the process has ended");
         }
 
+        await (BeforeReply?.Invoke(operation) ?? Task.CompletedTask);
         await TravelAsync(caller, address, token);
         byte[] answer = output.ToArray();
         int? breaksAt = refusal is not null ? answer.Length

@@ -174,7 +174,9 @@ internal sealed class SiteWorkload(SiteWorld world, bool reusesBuckets)
     {
         string bucket = world.Pick(Temporary);
         var outcome = await (Random.Next(2) == 0 ? site.PutAsync(bucket, key) : site.DeleteAsync(bucket, key));
-        return outcome.Error == ObjectError.NoSuchBucket ? ObjectError.NoSuchKey : outcome;
+
+        // The bucket may be deleted, or held for its deletion.
+        return outcome.Error is ObjectError.NoSuchBucket or ObjectError.Busy ? ObjectError.NoSuchKey : outcome;
     }
 
     private async Task<Outcome<StoredObject>> ReadAsync(SimulatedSite site, string bucket, string key)
