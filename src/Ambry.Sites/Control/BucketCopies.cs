@@ -12,7 +12,7 @@ namespace Ambry.Sites.Control;
 /// </summary>
 internal sealed class BucketCopies(SiteServices services, Membership membership)
 {
-    private const int NotesMax = 20;
+    public const int NotesMax = 20;
 
     private readonly BucketSteps _steps = new(services);
     private volatile ImmutableSortedDictionary<string, (BucketEntry Entry, string Note)> _open =
@@ -42,10 +42,10 @@ internal sealed class BucketCopies(SiteServices services, Membership membership)
     }
 
     /// <summary>Creates the buckets that a former primary gave the peer, and not this site.</summary>
-    public async Task AdoptAsync(IReadOnlyList<BucketEntry> entries, CancellationToken token)
+    public async Task AdoptAsync(IReadOnlyList<BucketEntry> entries, bool isWhole, CancellationToken token)
     {
-        _open = _open.Clear();
-        foreach (var (name, state) in entries)
+        var (open, earlier) = (_open.Clear(), isWhole ? [] : _open.Values.Select(one => one.Entry));
+        foreach (var (name, state) in entries.Concat(earlier).DistinctBy(one => one.Name))
         {
             // A deletion leaves these three states in this order, so the reads cannot miss it.
             if (state is not null && await services.Metadata.Control.ReadBucketAsync(name, token) is null
@@ -53,18 +53,22 @@ internal sealed class BucketCopies(SiteServices services, Membership membership)
                 && !await services.IsDeletedAsync(new BucketKey(name, state.Created), token))
             {
                 var error = (await services.Local.CreateBucketAsync(state.ToSeed(name), token)).Error;
-                SiteServices.Require(
-                    error == MetadataError.BucketExists ? MetadataError.None : error, $"the bucket {name}");
+                if (error != MetadataError.BucketExists && NoteOf(error) is { } note)
+                {
+                    open = open.Add(name, (new BucketEntry(name, state), note));
+                }
             }
         }
+
+        _open = open;
     }
 
     private static string? NoteOf(MetadataError error) => error switch
     {
         MetadataError.None => null,
         MetadataError.TooManyBuckets or MetadataError.TooLarge or MetadataError.InvalidBucketState =>
-            $"this site cannot store it as the primary has it: {error}",
-        _ => throw new IOException($"a bucket of the primary cannot be stored now: {error}"),
+            $"this site cannot store it as the peer has it: {error}",
+        _ => throw new IOException($"a bucket of the peer cannot be stored now: {error}"),
     };
 
     /// <summary>Returns null once the bucket is as at the primary, and else a note, which may be empty.</summary>

@@ -25,7 +25,7 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
     private (Roles Roles, ulong Position, long WholeAt)? _last;
     private long _appliedEpoch;
 
-    public IReadOnlyList<string> Notes => _buckets.Notes;
+    public IReadOnlyList<string> Notes => [.. _buckets.Notes, .. _settings.Notes.Take(BucketCopies.NotesMax)];
 
     /// <summary>The group's epoch at the last page that was applied; 0 before the first.</summary>
     public long AppliedEpoch => Volatile.Read(ref _appliedEpoch);
@@ -65,14 +65,11 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
 
     private async Task AdoptAsync(ControlPage page, bool isAdopting, CancellationToken token)
     {
-        foreach (var key in page.Settings.Where(one => one.Value is not null && (isAdopting
+        var keys = page.Settings.Where(one => isAdopting
             ? one.Name.StartsWith(SharedNames.MasterKeyPrefix, StringComparison.Ordinal)
-            : one.Name == SharedNames.DefaultMasterKey)))
-        {
-            await _settings.AddVersionsAsync(key, token);
-        }
-
-        await _buckets.AdoptAsync(isAdopting ? page.Buckets : [], token);
+            : one.Name == SharedNames.DefaultMasterKey);
+        await _settings.AddVersionsAsync(keys, page.IsWhole, token);
+        await _buckets.AdoptAsync(isAdopting ? page.Buckets : [], page.IsWhole, token);
     }
 
     /// <summary>After any change of these, the next page must be whole.</summary>

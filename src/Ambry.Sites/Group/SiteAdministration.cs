@@ -50,21 +50,45 @@ public sealed class SiteAdministration
         await _membership.ChangeAsync(group => group.With(member with { IsRemoved = true }), token);
     }
 
-    /// <summary>Stops retrying a peer's failed versions, so that its deletions apply again. Returns how many.</summary>
+    /// <summary>Stops retrying a peer's failed versions, so that all its deletions apply. Returns how many.</summary>
     /// <param name="key">Null for all of the bucket.</param>
-    public async ValueTask<int> GiveUpAsync(string peer, string bucket, string? key, CancellationToken token)
+    public async ValueTask<long> GiveUpAsync(string peer, string bucket, string? key, CancellationToken token)
     {
-        var member = (await _membership.RequireAsync(token)).Require(peer).Member;
-        int count = 0;
-        await _services.ChangeAsync(PeerProgress.SettingOf(member), SiteJson.Default.PeerProgress, Drop, token);
+        long count = 0;
+        await ChangeProgressAsync(peer, Skip, token);
         return count;
 
-        PeerProgress? Drop(PeerProgress? progress)
+        PeerProgress Skip(PeerProgress progress)
         {
-            FailedVersion[] kept = [.. (progress?.Failed ?? []).Where(one => one.Name.Bucket.Name != bucket
-                || (key is not null && !one.Name.Key.AsSpan().SequenceEqual(Encoding.UTF8.GetBytes(key))))];
-            count = (progress?.Failed.Count ?? 0) - kept.Length;
-            return progress is null ? null : progress with { Failed = kept };
+            var isChosen = progress.Failed.ToLookup(one => one.Name.Bucket.Name == bucket
+                && (key is null || one.Name.Key.AsSpan().SequenceEqual(Encoding.UTF8.GetBytes(key))));
+            var skipped = (progress.Skipped ?? []).Concat(isChosen[true]).OrderBy(one => !one.IsDeletion);
+            var next = progress with
+            {
+                Failed = [.. isChosen[false]],
+                Unlisted = key is null ? progress.Unlisted?.Remove(bucket) : progress.Unlisted,
+                Skipped = [.. skipped.Take(FailureList.CountMax)],
+            };
+            count = progress.FailedCount - next.FailedCount;
+            return count == 0 ? progress : next with { SkippedCount = progress.SkippedCount + count };
+        }
+    }
+
+    /// <summary>Tries a peer's failed and skipped versions again at once. Returns how many.</summary>
+    public async ValueTask<long> RetryAsync(string peer, CancellationToken token)
+    {
+        long count = 0;
+        await ChangeProgressAsync(peer, Retry, token);
+        return count;
+
+        PeerProgress? Retry(PeerProgress progress)
+        {
+            // Only a comparison finds the versions and deletions that the lists do not name.
+            FailedVersion[] named = [.. progress.Failed, .. (progress.Skipped ?? []).Where(one => !one.IsDeletion)];
+            count = progress.FailedCount + progress.SkippedCount;
+            return count > Math.Min(named.Length, FailureList.CountMax)
+                ? null
+                : progress with { Failed = named, Skipped = null, SkippedCount = 0, Retries = progress.Retries + 1 };
         }
     }
 
@@ -103,6 +127,12 @@ public sealed class SiteAdministration
         };
     }
 
+    private async ValueTask ChangeProgressAsync(
+        string peer, Func<PeerProgress, PeerProgress?> change, CancellationToken token)
+    {
+        string name = PeerProgress.SettingOf((await _membership.RequireAsync(token)).Require(peer).Member);
+        await _services.ChangeAsync(name, SiteJson.Default.PeerProgress, old => old is null ? old : change(old), token);
+    }
 
     private async ValueTask<bool> HasCopyAsync(CancellationToken token) =>
         await _services.Metadata.Settings.FindAsync(Control.ControlCopier.MarkSetting, token) is Setting;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Pulling;
@@ -6,15 +7,28 @@ namespace Ambry.Sites.Pulling;
 /// The versions of one peer that could not be merged. Only a retry, which reads the present state, removes one. Thread
 /// safe, guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class FailureList(IEnumerable<FailedVersion> stored)
+internal sealed class FailureList(PeerProgress stored)
 {
     /// <summary>With keys of the greatest length, the list takes 1.5 MB of its setting.</summary>
     public const int CountMax = 1000;
 
-    private readonly Lock _gate = new();
-    private readonly List<FailedVersion> _failed = [.. stored];
+    /// <summary>Further room for the first failures of each bucket, so that one bucket cannot take it all.</summary>
+    private const int Reserve = 200;
 
-    public bool IsEmpty => Read().Count == 0;
+    private const int ReserveOfBucket = 20;
+
+    private readonly Lock _gate = new();
+    private readonly List<FailedVersion> _failed = [.. stored.Failed];
+    private volatile ImmutableSortedDictionary<string, long>? _unlisted = stored.Unlisted;
+
+    public bool IsEmpty => Read().Count == 0 && _unlisted is not { Count: > 0 };
+
+    /// <inheritdoc cref="PeerProgress.Unlisted"/>
+    public ImmutableSortedDictionary<string, long>? Unlisted => _unlisted;
+
+    /// <summary>Whether so many listed versions have arrived that the unlisted ones are worth a comparison.</summary>
+    public bool HasRoomAgain => Read() is { Count: < CountMax + Reserve } listed && _unlisted?.Keys.Any(
+        bucket => listed.Count < CountMax / 2 || listed.All(one => one.Name.Bucket.Name != bucket)) == true;
 
     public IReadOnlyList<FailedVersion> Read()
     {
@@ -24,21 +38,31 @@ internal sealed class FailureList(IEnumerable<FailedVersion> stored)
         }
     }
 
-    /// <exception cref="IOException">The list is full, so the session must not pass the version.</exception>
+    /// <param name="cause">Null for a version that was merged.</param>
     public void Report(VersionKey name, string? cause, bool ofRemovals)
     {
-        if (cause is null)
+        if (cause is not null)
         {
-            return;
+            Add(new FailedVersion(name, cause, ofRemovals));
         }
+    }
 
+    public void Add(FailedVersion failed)
+    {
+        var (bucket, key, number) = failed.Name;
         lock (_gate)
         {
-            _failed.RemoveAll(one => one.Name.Number == name.Number && one.Name.Bucket == name.Bucket
-                && one.Name.Key.AsSpan().SequenceEqual(name.Key));
-            _failed.Add(_failed.Count < CountMax
-                ? new FailedVersion(name, cause, ofRemovals)
-                : throw new IOException($"{CountMax} versions have failed; the latest because {cause}"));
+            bool wasListed = _failed.RemoveAll(one => one.Name.Bucket == bucket && one.IsDeletion == failed.IsDeletion
+                && (one.IsDeletion || (one.Name.Number == number && one.Name.Key.AsSpan().SequenceEqual(key)))) > 0;
+            if (wasListed || _failed.Count < CountMax || (_failed.Count < CountMax + Reserve
+                && _failed.Count(one => one.Name.Bucket == bucket) < ReserveOfBucket))
+            {
+                _failed.Add(failed);
+                return;
+            }
+
+            var counts = _unlisted ?? ImmutableSortedDictionary<string, long>.Empty;
+            _unlisted = counts.SetItem(bucket.Name, counts.GetValueOrDefault(bucket.Name) + 1);
         }
     }
 

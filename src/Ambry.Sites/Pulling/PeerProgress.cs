@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Ambry.Metadata;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
@@ -16,6 +18,20 @@ internal sealed record PeerProgress(
 {
     /// <summary>The number of the peer's last restore, as its first page gave it; null before that page.</summary>
     public int? PeerRestores { get; init; }
+
+    /// <summary>By bucket, the failed versions that found no room in the list. A comparison retries them.</summary>
+    public ImmutableSortedDictionary<string, long>? Unlisted { get; init; }
+
+    /// <summary>The first of the failed versions that an operator has given up.</summary>
+    public IReadOnlyList<FailedVersion>? Skipped { get; init; }
+
+    public long SkippedCount { get; init; }
+
+    /// <summary>How often an operator has asked for a retry. Any change restarts the session.</summary>
+    public int Retries { get; init; }
+
+    [JsonIgnore]
+    public long FailedCount => Failed.Count + (Unlisted?.Values.Sum() ?? 0);
 
     public static string SettingOf(SiteMember peer) => FormattableString.Invariant($"site/peer/{peer.Number}");
 
@@ -38,7 +54,8 @@ internal sealed record PeerProgress(
 }
 
 /// <param name="OfRemovals">Whether it is a null delete marker that has had its turn among the removals.</param>
-internal sealed record FailedVersion(VersionKey Name, string Cause, bool OfRemovals = false);
+/// <param name="IsDeletion">It stands for all tombstones in a bucket that this site lacks.</param>
+internal sealed record FailedVersion(VersionKey Name, string Cause, bool OfRemovals = false, bool IsDeletion = false);
 
 /// <summary>What keeps this site from following a peer; null for nothing.</summary>
 /// <param name="Notes">Differences in buckets that an operator must resolve.</param>

@@ -20,8 +20,11 @@ internal sealed class PeerSession
     private const int Lookups = 64;
     private const int Unknown = -1;
 
-    /// <summary>The additions go on meanwhile. Then the session ends, so that an operator sees the cause.</summary>
-    private static readonly TimeSpan BucketLimit = TimeSpan.FromSeconds(30);
+    /// <summary>A bucket usually arrives within a round trip of its first tombstone.</summary>
+    private static readonly TimeSpan BucketLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>Most failures end within a few retries, and removals keep their order for that long.</summary>
+    private static readonly TimeSpan OrderLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>Deleted blobs give their room back only after a compaction.</summary>
     private static readonly TimeSpan FullPause = TimeSpan.FromSeconds(10);
@@ -48,7 +51,7 @@ internal sealed class PeerSession
     {
         (_services, _membership, _copier) = (services, membership, copier);
         (_stored, _storedVersion) = (SiteJson.Read(stored.Value.Span, SiteJson.Default.PeerProgress), stored.Version);
-        (_failed, _merged) = (new FailureList(_stored.Failed), _stored.Merged);
+        (_failed, _merged) = (new FailureList(_stored), _stored.Merged);
         (_added, _compared) = (new(ToCursor(_stored.Added)), new(_stored.Comparison));
         _job = new CopyJob(peer, (name, cause) => _failed.Report(name, cause, ofRemovals: false));
         _markerJob = new CopyJob(peer, (name, cause) => _failed.Report(name, cause, ofRemovals: true));
@@ -98,12 +101,14 @@ internal sealed class PeerSession
 
     private async Task RunAsync(Action onWorking, CancellationToken token)
     {
-        // A full list would end the session at its next failure, before the retries have made room.
-        await (_stored.Failed.Count < FailureList.CountMax ? Task.CompletedTask : RetryOnceAsync(token));
         Task race = Lanes.RaceAsync(
-            [stop => AddAsync(onWorking, stop), RemoveAsync, RetryAsync, KeepAsync], token);
+            [stop => AddAsync(onWorking, stop), RemoveAsync, PassFailuresAsync, RetryAsync, KeepAsync], token);
         await Lanes.EndOfAsync(race);
-        await Lanes.EndOfAsync(TryStoreAsync(token).AsTask());
+        if (!Peer.IsDown)
+        {
+            await Lanes.EndOfAsync(TryStoreAsync(token).AsTask());
+        }
+
         await (race.Exception?.InnerException is SiteFullException ? MakeRoomAsync(token) : Task.CompletedTask);
         await race;
     }
@@ -155,6 +160,46 @@ internal sealed class PeerSession
         {
             await MergeTombstonesAsync(page, page.Heads ?? page.Cursor, token);
             _merged = page.Cursor!;
+        }
+    }
+
+    /// <summary>
+    /// Merges the removals that need not wait for the failed versions. It confirms none, so the peer keeps their
+    /// tombstones, and all are read again in their turn.
+    /// </summary>
+    private async Task PassFailuresAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            await WaitAsync(() => new(!_failed.IsEmpty && _compared.Read().Done is not { OfRemovals: false }), token);
+            await _services.WaitAsync(() => new(_failed.IsEmpty), OrderLimit, token);
+            for (var scan = _compared.Read().Done; scan is not null && !_failed.IsEmpty;)
+            {
+                var page = await CheckAsync(await Peer.CallAsync(SiteCalls.Scan, scan, token), token);
+                await PassAsync(page);
+                scan = page.Next;
+            }
+
+            for (var request = new PullRequest(_merged, OfRemovals: true, Round: 0, IsAhead: true); !_failed.IsEmpty;)
+            {
+                if (await PullAsync(request, token) is not { } page)
+                {
+                    return;
+                }
+
+                await PassAsync(page);
+                request = request with { Cursor = page.Cursor!, Round = request.Round + 1 };
+            }
+        }
+
+        async Task PassAsync(SitePage page)
+        {
+            if (page.Heads is { } heads)
+            {
+                await WaitAsync(async () => (await ReadAsync(_added)).Done.Covers(ToCursor(heads)), token);
+                var passing = await new RemovalFilter(_services, Peer, _failed).ApplyAsync(page, token);
+                await MergeRemovalsAsync(passing, token);
+            }
         }
     }
 
@@ -210,9 +255,26 @@ internal sealed class PeerSession
         // The failures are read second: a page reports them before it counts as done.
         var needed = after is null ? null : ToCursor(after);
         await WaitAsync(
-            async () => (needed is null || (await ReadAsync(_added)).Done.Covers(needed)) && _failed.IsEmpty, token);
+            async () => (needed is null || (await ReadAsync(_added)).Done.Covers(needed)) && _failed.IsEmpty,
+            token);
+
+        // Without the bucket there is no version to remove, but a third site could still deliver one.
+        foreach (var entry in page.Entries.DistinctBy(one => one.Bucket))
+        {
+            if (!await _services.WaitAsync(() => IsDecidedAsync(entry.Bucket, token), BucketLimit, token))
+            {
+                _failed.Add(new(new(entry.Bucket, entry.Key, null), "this site lacks the bucket", IsDeletion: true));
+                await WaitAsync(() => IsDecidedAsync(entry.Bucket, token), token);
+            }
+        }
+
         await MergeRemovalsAsync(page, token);
     }
+
+    private async ValueTask<bool> IsDecidedAsync(BucketKey bucket, CancellationToken token) =>
+        await _services.FindBucketAsync(bucket, token) is not null
+        || await _services.IsDeletedAsync(bucket, token)
+        || _stored.Skipped?.Any(one => one.IsDeletion && one.Name.Bucket == bucket) == true;
 
     /// <summary>A marker's entry has an object instead if that has replaced it. The additions bring that.</summary>
     private async Task MergeRemovalsAsync(SitePage page, CancellationToken token)
@@ -233,25 +295,14 @@ internal sealed class PeerSession
     private async ValueTask MergeTombstoneAsync(SiteEntry entry, CancellationToken token)
     {
         var (key, tombstone) = (new ObjectKey(entry.Key), SiteCodec.DecodeTombstone(entry.State));
-        BucketRecord? bucket = null;
-
-        // Without the bucket there is no version to remove, but a third site could still deliver one.
-        if (!await _services.WaitAsync(IsDecidedAsync, BucketLimit, token))
-        {
-            throw new IOException($"this site lacks the bucket {entry.Bucket.Name}");
-        }
-
-        if (bucket is not null && !await _services.Sites.IsKnownAsync(bucket, key, tombstone, token))
+        if (await _services.FindBucketAsync(entry.Bucket, token) is { } bucket
+            && !await _services.Sites.IsKnownAsync(bucket, key, tombstone, token))
         {
             // A tombstone of another version with the same number removes nothing here.
             var error = await _services.Content.MergeAsync(bucket, key, tombstone, token);
             SiteServices.Require(error == MetadataError.PreconditionFailed ? MetadataError.None : error, "a tombstone");
             _services.Metrics.Merged(Peer.Name, "tombstone");
         }
-
-        async ValueTask<bool> IsDecidedAsync() =>
-            (bucket = await _services.FindBucketAsync(entry.Bucket, token)) is not null
-            || await _services.IsDeletedAsync(entry.Bucket, token);
     }
 
     private async Task RetryAsync(CancellationToken token)
@@ -259,6 +310,12 @@ internal sealed class PeerSession
         for (var pause = RetryPause; ;)
         {
             pause = await RetryOnceAsync(token) ? RetryPause : Backoff.Doubled(pause, RetryPauseMax);
+            if (_failed.HasRoomAgain)
+            {
+                await PeerProgress.ResetAsync(_services, Peer.Member, token);
+                return;
+            }
+
             await _services.DelayAsync(pause, token);
         }
     }
@@ -266,7 +323,12 @@ internal sealed class PeerSession
     /// <summary>Returns false if versions have failed again.</summary>
     private async Task<bool> RetryOnceAsync(CancellationToken token)
     {
-        var listed = _failed.Read();
+        foreach (var deletion in _failed.Read().Where(one => one.IsDeletion))
+        {
+            _failed.Remove(await IsDecidedAsync(deletion.Name.Bucket, token) ? [deletion] : []);
+        }
+
+        var listed = _failed.Read().Where(one => !one.IsDeletion).ToList();
         for (int done = 0; done < listed.Count;)
         {
             // A failed addition may be a null delete marker by now, which must wait for its turn.
@@ -294,9 +356,16 @@ internal sealed class PeerSession
     /// <summary>Returns false if an operator or another process has changed the progress.</summary>
     private async ValueTask<bool> TryStoreAsync(CancellationToken token)
     {
-        var next =
-            new PeerProgress(_stored.History, $"{_added.Read().Done}", _merged, _compared.Read().Done, _failed.Read());
-        next = next with { PeerRestores = _peerRestores == Unknown ? null : _peerRestores };
+        // The failures are read last: a page reports them before it counts as done.
+        var next = _stored with
+        {
+            Added = $"{_added.Read().Done}",
+            Merged = _merged,
+            Comparison = _compared.Read().Done,
+            Failed = _failed.Read(),
+            Unlisted = _failed.Unlisted,
+            PeerRestores = _peerRestores == Unknown ? null : _peerRestores,
+        };
         string name = PeerProgress.SettingOf(Peer.Member);
         if (next with { Failed = _stored.Failed } == _stored && next.Failed.SequenceEqual(_stored.Failed))
         {
