@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Text.Json;
 
 namespace Ambry.Configuration;
 
@@ -8,7 +9,11 @@ internal sealed record SiteSettings
 {
     public static readonly SettingsKey<ListenAddress> ListenKey = SettingsKeys.Address(
         "site.listen",
-        "The listener for the other sites of a group, with mutual TLS. A gateway without one still calls them.");
+        "The listener for the other sites of a group, with mutual TLS. A gateway without one still calls them.") with
+    {
+        Range = "an IP address, `localhost`, `*` or a host name, and a port. A name listens on every address",
+        Parse = ReadListener,
+    };
 
     public static readonly SettingsKey<string> AddressKey = SettingsKeys.Text(
         "site.address",
@@ -49,7 +54,10 @@ internal sealed record SiteSettings
 
         return new SiteSettings
         {
-            Listen = listen is null ? null : listen with { IsSecure = true },
+            Listen = listen is null ? null : new(IsName(listen.Host) ? "*" : listen.Host, listen.Port)
+            {
+                IsSecure = true,
+            },
             Address = listen is null ? null : address ?? ToAddress(listen),
             ReadTimeout = settings.Get(ReadTimeoutKey),
         };
@@ -64,12 +72,29 @@ internal sealed record SiteSettings
             ? url
             : null;
 
+    /// <summary>
+    /// A name is not resolved: on its own machine it often gives a loopback address, or that of a NAT gateway.
+    /// </summary>
+    private static bool ReadListener(JsonElement element, out ListenAddress? value, out string fault)
+    {
+        string text = element.ValueKind == JsonValueKind.String ? element.GetString()! : element.GetRawText();
+        if (!ListenAddress.TryParse(text, out value, out fault) && ToUrl(text) is { } url && IsName(url.Host))
+        {
+            (value, fault) = (new ListenAddress(url.Host, url.Port), "");
+        }
+
+        return value is not null;
+    }
+
+    private static bool IsName(string host) =>
+        host != "localhost" && Uri.CheckHostName(host) == UriHostNameType.Dns && host.Any(char.IsLetter);
+
     private static bool IsWildcard(string host) => host == "*"
         || (IPAddress.TryParse(host.Trim('[', ']'), out IPAddress? ip)
             && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any)));
 
     private static string ToAddress(ListenAddress listen) =>
         IsWildcard(listen.Host) ? $"{Dns.GetHostName()}:{listen.Port}"
-        : listen.Host == "localhost" ? $"localhost:{listen.Port}"
+        : listen.Host == "localhost" || IsName(listen.Host) ? $"{listen.Host}:{listen.Port}"
         : listen.ToEndPoint().ToString();
 }

@@ -37,4 +37,22 @@ internal static partial class Log
         Message = "This site was rolled back to a copy of about {CopiedAt:u}: the site {Peer} has seen a later state. "
             + "It refuses writes until it has caught up. Run 'ambryctl site status'.")]
     public static partial void RolledBack(ILogger logger, string peer, DateTimeOffset copiedAt);
+
+    [LoggerMessage(
+        EventId = 9211,
+        Level = LogLevel.Error,
+        Message = "This site was removed from its group. It refuses writes, and its data is no longer updated.")]
+    public static partial void Removed(ILogger logger);
+
+    [LoggerMessage(
+        EventId = 9212,
+        Level = LogLevel.Error,
+        Message = "The clock of the site {Peer} differs from this process's by {Seconds} s. Correct the wrong one.")]
+    public static partial void ClocksDiffer(ILogger logger, string peer, long seconds);
+
+    [LoggerMessage(
+        EventId = 9213,
+        Level = LogLevel.Information,
+        Message = "The clock of the site {Peer} agrees with this process's again.")]
+    public static partial void ClocksAgree(ILogger logger, string peer);
 }

@@ -22,6 +22,21 @@ public sealed class SiteMetrics
         _bytes = meter.CreateCounter<long>("ambry.site.received", "By", "Content that this site has read from a peer");
         _reads = meter.CreateCounter<long>(
             "ambry.site.reads", "{read}", "Reads that missed here and asked the peers: found, missed or unanswered");
+        Observe(meter, time);
+    }
+
+    internal void Publish(SiteReport report) => _report = report;
+
+    internal void Merged(string peer, string kind) => _merges.Add(1, Peer(peer), new("kind", kind));
+
+    internal void Received(string peer, long bytes) => _bytes.Add(bytes, Peer(peer));
+
+    internal void Asked(string outcome) => _reads.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
+
+    private static KeyValuePair<string, object?> Peer(string name) => new("peer", name);
+
+    private void Observe(Meter meter, TimeProvider time)
+    {
         Gauge(
             "ambry.site.at_risk.age",
             "s",
@@ -38,7 +53,15 @@ public sealed class SiteMetrics
             "1 while a restored site refuses writes",
             report => report.RestoredFrom is null ? 0 : 1);
         OfPeers("ambry.site.lag", "s", "The age of the oldest change that a peer lacks", one => AgeOf(one.LacksSince));
-        OfPeers("ambry.site.failed", "{version}", "A peer's versions that cannot be merged", one => one.Failed.Count);
+        OfPeers("ambry.site.failed", "{version}", "A peer's versions that cannot be merged", one => one.FailedCount);
+        OfPeers("ambry.site.skipped", "{version}", "A peer's versions that were given up", one => one.SkippedCount);
+        OfPeers("ambry.site.notes", "{note}", "Buckets and settings that differ from a peer's", one => one.Notes.Count);
+        OfPeers(
+            "ambry.site.comparing",
+            null,
+            "1 during a first copy or another comparison with a peer, in either direction",
+            one => one.IsComparing || one.ComparesAt is not null ? 1 : 0);
+        OfPeers("ambry.site.clock_skew", "s", "How far a peer's clock is ahead", one => one.Skew?.TotalSeconds ?? 0);
         OfPeers("ambry.site.faulty", null, "1 while this site cannot follow a peer", one => one.Fault is null ? 0 : 1);
 
         double AgeOf(DateTimeOffset? oldest) => Math.Max(0, (time.GetUtcNow() - oldest)?.TotalSeconds ?? 0);
@@ -59,14 +82,4 @@ public sealed class SiteMetrics
                 unit,
                 description);
     }
-
-    internal void Publish(SiteReport report) => _report = report;
-
-    internal void Merged(string peer, string kind) => _merges.Add(1, Peer(peer), new("kind", kind));
-
-    internal void Received(string peer, long bytes) => _bytes.Add(bytes, Peer(peer));
-
-    internal void Asked(string outcome) => _reads.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
-
-    private static KeyValuePair<string, object?> Peer(string name) => new("peer", name);
 }

@@ -26,6 +26,7 @@ public sealed class SiteNode : IAsyncDisposable
     private readonly WorkLease _lease;
     private readonly BucketDeletions _deletions;
     private readonly PeerGreetings _greetings;
+    private readonly HashSet<SiteClient> _skewed = [];
     private readonly CancellationTokenSource _stop = new();
     private Task<bool> _working = Task.FromResult(false);
     private volatile SiteWorker? _worker;
@@ -64,6 +65,14 @@ public sealed class SiteNode : IAsyncDisposable
 
     public SiteRepair Repair { get; }
 
+    /// <summary>Why clients should use another site; null if they can use this one.</summary>
+    public string? Fault => _membership.Known switch
+    {
+        { Self.IsRemoved: true } => "this site was removed from its group",
+        { IsFirstCopy: true } => "this new site still copies the data of its group",
+        _ => null,
+    };
+
     /// <summary>Reads the group now. Call it once before the process serves clients.</summary>
     public async ValueTask<bool> IsInGroupAsync(CancellationToken token) =>
         await _membership.FindAsync(token) is not null;
@@ -74,21 +83,34 @@ public sealed class SiteNode : IAsyncDisposable
 
     /// <summary>
     /// Whether this store may remove versions or master keys by its own view: outside a group, and at a primary that
-    /// has all that its peers had a moment ago.
+    /// has all that its peers had a moment ago, and whose clock is not far ahead of theirs.
     /// </summary>
     public async ValueTask<bool> MayExpireAsync(CancellationToken token)
     {
-        if (_caughtUp is not { } finding || _services.Time.GetElapsedTime(finding.At) >= CaughtUpLife)
+        // A jump of the wall clock also ends a finding.
+        if (_caughtUp is not { } finding || _services.Time.GetElapsedTime(finding.At) >= CaughtUpLife
+            || (_services.Time.GetUtcNow() - finding.WallAt).Duration() >= CaughtUpLife)
         {
+            // The survey may reveal a rollback, so the group is read again.
             bool mayExpire = await _membership.FindAsync(token) is not { } view
                 || (view is { IsDeciding: true, State.RestoredFrom: null }
                     && await new SiteSurvey(_services, _membership).WaitForOwnAsync(CaughtUpLife, token)
-                    && (await _membership.RequireAsync(token)).IsDeciding);
-            _caughtUp = finding = new Finding(mayExpire, _services.Time.GetTimestamp());
+                    && (await _membership.RequireAsync(token)).IsDeciding
+                    && !IsClockAhead(view));
+            _caughtUp = finding = new Finding(mayExpire, _services.Time.GetTimestamp(), _services.Time.GetUtcNow());
         }
 
         return finding.IsTrue;
     }
+
+    /// <summary>
+    /// Whether lifecycle rules may abort this site's uploads. Until a peer has answered, the rules may be those of an
+    /// older copy of the site's files.
+    /// </summary>
+    public async ValueTask<bool> MayAbortAsync(CancellationToken token) =>
+        await _membership.FindAsync(token) is not { } view
+        || (view.State.RestoredFrom is null && !IsClockAhead(view)
+            && (view.Peers.Count == 0 || view.Peers.Any(peer => peer.Contact is not null)));
 
     /// <summary>Tries for the lease of the site's work, and reports the faults of that work.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -99,6 +121,7 @@ public sealed class SiteNode : IAsyncDisposable
             return 0;
         }
 
+        await Administration.PublishAddressAsync(view, token);
         string? greetingFault = _greetings.Renew(view.Peers);
         if (_working.IsCompleted)
         {
@@ -107,7 +130,7 @@ public sealed class SiteNode : IAsyncDisposable
             Fail(lost);
         }
 
-        await Administration.PublishAddressAsync(view, token);
+        LogSkews(view);
         if (_reported is not { } last || _services.Time.GetElapsedTime(last.At) >= ReportPause)
         {
             _reported = last = (_services.Time.GetTimestamp(), await _reports.ReadAsync(view, token));
@@ -137,6 +160,25 @@ public sealed class SiteNode : IAsyncDisposable
         }
     }
 
+    private static bool IsClockAhead(GroupView view) =>
+        view.Peers.Any(peer => -peer.Contact?.Skew > SiteOptions.ExpirySkewMax);
+
+    private void LogSkews(GroupView view)
+    {
+        foreach (var peer in view.Peers)
+        {
+            var skew = peer.Contact?.Skew ?? TimeSpan.Zero;
+            if (skew.Duration() > SiteOptions.SkewMax && _skewed.Add(peer))
+            {
+                Log.ClocksDiffer(_services.Logger, peer.Name, (long)skew.TotalSeconds);
+            }
+            else if (skew.Duration() <= SiteOptions.SkewMax && _skewed.Remove(peer))
+            {
+                Log.ClocksAgree(_services.Logger, peer.Name);
+            }
+        }
+    }
+
     private async ValueTask WorkAsync(CancellationToken leased)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(leased, _stop.Token);
@@ -145,5 +187,5 @@ public sealed class SiteNode : IAsyncDisposable
         _worker = null;
     }
 
-    private sealed record Finding(bool IsTrue, long At);
+    private sealed record Finding(bool IsTrue, long At, DateTimeOffset WallAt);
 }

@@ -6,6 +6,9 @@ public sealed record SiteOptions
     /// <summary>A greater difference between two sites' clocks is reported. NTP keeps them far closer.</summary>
     public static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>Lifecycle rules wait while the primary's clock is further ahead of a peer's.</summary>
+    public static readonly TimeSpan ExpirySkewMax = TimeSpan.FromMinutes(5);
+
     /// <summary>How long a tombstone stays at least, after every peer has merged it.</summary>
     public TimeSpan TombstoneRetention { get; init; } = TimeSpan.FromDays(7);
 

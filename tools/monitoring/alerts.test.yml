@@ -424,6 +424,12 @@ tests:
         values: 1+0x30
       - series: ambry_site_failed{job="ambry",instance="a",peer="west"}
         values: 2+0x30
+      - series: ambry_site_comparing{job="ambry",instance="a",peer="west"}
+        values: 1+0x30
+      - series: ambry_site_skipped{job="ambry",instance="a",peer="west"}
+        values: 3+0x30
+      - series: ambry_site_clock_skew_seconds{job="ambry",instance="a",peer="west"}
+        values: -60+0x30
       - series: ambry_site_restoring{job="ambry",instance="a"}
         values: 1+0x30
     alert_rule_test:
@@ -449,6 +455,24 @@ tests:
           - exp_labels: { severity: warning, job: ambry, peer: west }
             exp_annotations:
               summary: "ambry cannot merge versions of the site 'west'."
+      - alertname: AmbrySiteCopyIncomplete
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, peer: west }
+            exp_annotations:
+              summary: "ambry has not finished its comparison with the site 'west'."
+      - alertname: AmbrySitesDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, peer: west }
+            exp_annotations:
+              summary: "ambry lacks versions, buckets or settings of the site 'west'."
+      - alertname: AmbrySiteClockSkew
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, peer: west }
+            exp_annotations:
+              summary: "The clocks of ambry and the site 'west' differ."
       - alertname: AmbrySiteRestoring
         eval_time: 20m
         exp_alerts:

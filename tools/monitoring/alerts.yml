@@ -249,6 +249,30 @@ groups:
         annotations:
           summary: "{{ $labels.job }} cannot merge versions of the site '{{ $labels.peer }}'."
 
+      - alert: AmbrySiteCopyIncomplete
+        expr: max by (job, peer) (ambry_site_comparing) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has not finished its comparison with the site '{{ $labels.peer }}'."
+
+      - alert: AmbrySitesDiffer
+        expr: max by (job, peer) (ambry_site_skipped > 0 or ambry_site_notes > 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} lacks versions, buckets or settings of the site '{{ $labels.peer }}'."
+
+      - alert: AmbrySiteClockSkew
+        expr: max by (job, peer) (abs(ambry_site_clock_skew_seconds)) > 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clocks of {{ $labels.job }} and the site '{{ $labels.peer }}' differ."
+
       - alert: AmbrySiteRestoring
         expr: max by (job) (ambry_site_restoring) > 0
         for: 10m

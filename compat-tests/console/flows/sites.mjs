@@ -28,4 +28,27 @@ export default {
         await inspect(watcher, "sites-secondary");
         assert.equal(await watcher.getByRole("main").getByRole("button").count(), 0);
     },
+
+    async "an operator skips a failed version and retries it"() {
+        const operator = await signIn(await createUser("site-operator", allow("ambry:*")));
+        const atRisk = { changes: 0, sizeBytes: 0, ageSeconds: 0, isLowerBound: false };
+        const failed = [{ bucket: "photos", key: "a&b", cause: "the peer cannot read it" }];
+        const peer = { name: "east", addresses: ["east:9100"], failed, failedCount: 1, skippedCount: 0, notes: [] };
+        const json = {
+            site: { name: "west", primary: "east", epoch: 1, needsPromotion: false, atRisk },
+            peers: [{ ...peer, isComparing: false, backlog: 0, lagSeconds: 0 }],
+            blockedKeys: [],
+            problems: [],
+        };
+        await operator.route(/\/sites$/, (route) => route.fulfill({ json }));
+        await operator.route(/\/sites\/peers\//, (route) => route.fulfill({ body: "done" }));
+        const press = (place, name) => place.getByRole("button", { name }).click();
+        await follow(operator, "Sites");
+        await press(card(operator, "Failed versions"), "Skip");
+        await Promise.all([
+            operator.waitForRequest(/east\/give-up\?bucket=photos&key=a%26b$/),
+            press(operator.getByRole("dialog"), "Skip"),
+        ]);
+        await Promise.all([operator.waitForRequest(/east\/retry/), press(card(operator, "Peers"), "Retry")]);
+    },
 };

@@ -33,11 +33,29 @@ public static class SiteApi
         Timeout = TimeSpan.FromSeconds(90),
     };
 
-    public static readonly AdminOperation<NoRequest, TextLine> Promote = new(
+    public static readonly AdminOperation<PromoteSiteRequest, TextLine> Promote = new(
         "POST /sites/promote", "ambry:PromoteSite", OperatorRight.Operate, "Makes this site the primary.");
 
     public static readonly AdminOperation<RemoveSiteRequest, TextLine> Remove = new(
-        "DELETE /sites/peers/{name}", "ambry:RemoveSite", OperatorRight.Operate, "Removes a site for good.");
+        "DELETE /sites/peers/{name}", "ambry:RemoveSite", OperatorRight.Operate, "Removes a site for good.")
+    {
+        Timeout = TimeSpan.FromSeconds(60),
+    };
+
+    public static readonly AdminOperation<SetSiteAddressRequest, TextLine> SetAddress = new(
+        "POST /sites/peers/{name}/address",
+        "ambry:SetSiteAddress",
+        OperatorRight.Operate,
+        "Gives a peer a new address, if it answers there.")
+    {
+        Timeout = TimeSpan.FromSeconds(60),
+    };
+
+    public static readonly AdminOperation<RetryVersionsRequest, TextLine> Retry = new(
+        "POST /sites/peers/{name}/retry",
+        "ambry:RetrySiteVersions",
+        OperatorRight.Operate,
+        "Tries a peer's failed and skipped versions again.");
 
     public static readonly AdminOperation<VerifySitesRequest, JobReport> Verify = new(
         "POST /sites/verify",
@@ -94,7 +112,16 @@ public sealed record SiteInvitation(string Invitation, IReadOnlyList<string> Unv
 
 public sealed record JoinSiteRequest(string Invitation);
 
-public sealed record RemoveSiteRequest(string Name);
+/// <param name="Force">Also promotes a site whose first copy is not complete.</param>
+public sealed record PromoteSiteRequest(bool? Force = null);
+
+/// <param name="Force">Also removes a site whose data this one has not copied yet.</param>
+public sealed record RemoveSiteRequest(string Name, bool? Force = null);
+
+/// <param name="Address">HOST:PORT of the peer's site listener.</param>
+public sealed record SetSiteAddressRequest(string Name, string Address);
+
+public sealed record RetryVersionsRequest(string Name);
 
 /// <param name="Wait">How long two sites may take to catch up with each other; 60s by default.</param>
 public sealed record VerifySitesRequest(string? Peer = null, string? Wait = null);
@@ -119,6 +146,9 @@ public sealed record SiteBucket(string Name, string? WritingSite, bool PeerReads
 [JsonSerializable(typeof(SiteInvitation))]
 [JsonSerializable(typeof(JoinSiteRequest))]
 [JsonSerializable(typeof(RemoveSiteRequest))]
+[JsonSerializable(typeof(PromoteSiteRequest))]
+[JsonSerializable(typeof(SetSiteAddressRequest))]
+[JsonSerializable(typeof(RetryVersionsRequest))]
 [JsonSerializable(typeof(VerifySitesRequest))]
 [JsonSerializable(typeof(RepairSiteRequest))]
 [JsonSerializable(typeof(GiveUpVersionsRequest))]

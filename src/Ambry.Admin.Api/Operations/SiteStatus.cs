@@ -12,7 +12,16 @@ public sealed record SiteStatus(
 /// <param name="NeedsPromotion">The primary was restored or removed, so no site decides buckets and users.</param>
 /// <param name="RestoredFrom">The time of the backup, while the restored site refuses writes.</param>
 public sealed record OwnSite(
-    string Name, string Primary, long Epoch, bool NeedsPromotion, DateTimeOffset? RestoredFrom, ChangesAtRisk AtRisk);
+    string Name, string Primary, long Epoch, bool NeedsPromotion, DateTimeOffset? RestoredFrom, ChangesAtRisk AtRisk)
+{
+    /// <summary>Whether this new site still lacks versions that the group had when it joined.</summary>
+    public bool? IsFirstCopy { get; init; }
+
+    public bool? IsRemoved { get; init; }
+
+    /// <summary>When a peer last revealed that this site had started from an older copy of its files.</summary>
+    public DateTimeOffset? RolledBackAt { get; init; }
+}
 
 /// <summary>The changes of this site's clients that no peer has confirmed.</summary>
 /// <param name="IsLowerBound">No peer has finished a comparison, or the feed has dropped some of the changes.</param>
@@ -33,6 +42,18 @@ public sealed record PeerSite(
     long Backlog,
     long LagSeconds,
     IReadOnlyList<FailedSiteVersion> Failed,
-    IReadOnlyList<string> Notes);
+    IReadOnlyList<string> Notes)
+{
+    /// <summary>How far the peer's clock is ahead of this gateway's; null if it is unknown.</summary>
+    public long? ClockSkewSeconds { get; init; }
+
+    /// <summary>Also counts the failed versions that the list has no room for.</summary>
+    public long? FailedCount { get; init; }
+
+    /// <summary>The first of the versions that an operator has given up.</summary>
+    public IReadOnlyList<FailedSiteVersion>? Skipped { get; init; }
+
+    public long? SkippedCount { get; init; }
+}
 
 public sealed record FailedSiteVersion(string Bucket, string Key, string Cause);

@@ -20,9 +20,10 @@ internal static class SiteHandlers
 
     public static readonly AdminHandler GetStatus = Of(SiteApi.GetStatus, async (call, sites, _) =>
     {
+        var now = call.Process.Time.GetUtcNow();
         string[] blocked = [.. await BlockedKeys.ListAsync(call.Process.Store.Settings, call.Token)];
         return await sites.ReadReportAsync(call.Token) is { } report
-            ? ToStatus(report, blocked, call.Process.Time.GetUtcNow())
+            ? ToStatus(report, blocked, await ScannerRules.CheckAsync(call.Process, call.Token), now)
             : new SiteStatus(null, [], blocked, []);
     });
 
@@ -55,16 +56,34 @@ internal static class SiteHandlers
         return new TextLine($"this store has joined {call.Note}; 'ambryctl site status' shows its progress");
     });
 
-    public static readonly AdminHandler Promote = Of(SiteApi.Promote, async (call, sites, _) =>
+    public static readonly AdminHandler Promote = Of(SiteApi.Promote, async (call, sites, request) =>
     {
-        await sites.Administration.PromoteAsync(call.Token);
-        return new TextLine("this site is the primary");
+        string? lack = await sites.Administration.PromoteAsync(request.Force == true, call.Token);
+        return WithWarning(call, "this site is the primary", lack);
     });
 
     public static readonly AdminHandler Remove = Of(SiteApi.Remove, async (call, sites, request) =>
     {
-        await sites.Administration.RemoveAsync(request.Name, call.Token);
-        return new TextLine($"the site {request.Name} is removed");
+        string? lack = await sites.Administration.RemoveAsync(request.Name, request.Force == true, call.Token);
+        return WithWarning(call, $"the site {request.Name} is removed", lack);
+    });
+
+    public static readonly AdminHandler SetAddress = Of(SiteApi.SetAddress, async (call, sites, request) =>
+    {
+        if (SiteSettings.ToUrl(request.Address) is null)
+        {
+            throw new AdminException(AdminError.Invalid("the address has to be HOST:PORT"));
+        }
+
+        await sites.Administration.SetAddressAsync(request.Name, request.Address, call.Token);
+        return new TextLine($"the site {request.Name} answers at {request.Address}");
+    });
+
+    public static readonly AdminHandler Retry = Of(SiteApi.Retry, async (call, sites, request) =>
+    {
+        long count = await sites.Administration.RetryAsync(request.Name, call.Token);
+        call.Note = $"{count} {(count == 1 ? "version is" : "versions are")} tried again";
+        return new TextLine($"{call.Note}; 'ambryctl site status' shows the result");
     });
 
     public static readonly AdminHandler Compare = Of(SiteApi.Compare, async (call, sites, _) =>
@@ -75,7 +94,7 @@ internal static class SiteHandlers
 
     public static readonly AdminHandler GiveUp = Of(SiteApi.GiveUp, async (call, sites, request) =>
     {
-        int count = await sites.Administration.GiveUpAsync(request.Name, request.Bucket, request.Key, call.Token);
+        long count = await sites.Administration.GiveUpAsync(request.Name, request.Bucket, request.Key, call.Token);
         call.Note = $"{count} failed {(count == 1 ? "version" : "versions")} given up";
         return count > 0 ? new TextLine(call.Note) : throw NotFound("no failed version matches");
     });
@@ -169,6 +188,16 @@ internal static class SiteHandlers
     private static SiteNode SitesOf(AdminContext call) =>
         call.Process.OfGateway(node => node.Sites, "sites are run by processes that serve S3: ask a ready gateway");
 
+    private static TextLine WithWarning(AdminContext call, string result, string? lack)
+    {
+        if (lack is not null)
+        {
+            call.Note = lack;
+        }
+
+        return new TextLine(lack is null ? result : $"{result}; warning: {lack}");
+    }
+
     private static bool IsAny(string name) => name.Equals(SiteApi.AnySite, StringComparison.OrdinalIgnoreCase);
 
     private static AdminException NotFound(string message) => new(AdminError.NotFound(message));
@@ -211,12 +240,17 @@ internal static class SiteHandlers
         return new SiteBucket(bucket.Name, writer, !bucket.HasSetting(BucketSettingNames.LocalReads));
     }
 
-    private static SiteStatus ToStatus(SiteReport report, string[] blocked, DateTimeOffset now)
+    private static SiteStatus ToStatus(SiteReport report, string[] blocked, StatusFinding[] others, DateTimeOffset now)
     {
         var (changes, sizeBytes, oldest, isLowerBound) = report.AtRisk;
         var atRisk = new ChangesAtRisk(changes, sizeBytes, AgeOf(oldest), isLowerBound);
         return new SiteStatus(
-            new OwnSite(report.Name, report.Primary, report.Epoch, report.NeedsPromotion, report.RestoredFrom, atRisk),
+            new OwnSite(report.Name, report.Primary, report.Epoch, report.NeedsPromotion, report.RestoredFrom, atRisk)
+            {
+                IsFirstCopy = report.IsFirstCopy,
+                IsRemoved = report.IsRemoved,
+                RolledBackAt = report.RolledBackAt,
+            },
             [
                 .. report.Peers.Select(peer => new PeerSite(
                     peer.Name,
@@ -227,10 +261,16 @@ internal static class SiteHandlers
                     peer.Lacks,
                     AgeOf(peer.LacksSince),
                     [.. peer.Failed.Select(one => new FailedSiteVersion(one.Bucket, one.Key, one.Cause))],
-                    peer.Notes)),
+                    peer.Notes)
+                {
+                    ClockSkewSeconds = (long?)peer.Skew?.TotalSeconds,
+                    FailedCount = peer.FailedCount,
+                    Skipped = [.. peer.Skipped.Select(one => new FailedSiteVersion(one.Bucket, one.Key, one.Cause))],
+                    SkippedCount = peer.SkippedCount,
+                }),
             ],
             blocked,
-            [.. SiteRules.Check(report, now)]);
+            [.. SiteRules.Check(report, now), .. others]);
 
         long AgeOf(DateTimeOffset? time) => (long)Math.Max(0, (now - time)?.TotalSeconds ?? 0);
     }

@@ -31,11 +31,18 @@ internal sealed class SiteJobs(SiteNode sites)
         foreach (PeerComparison result in results)
         {
             Count(result);
+            foreach (string line in result.Others)
+            {
+                job.Find(line);
+            }
+
             List(job, result.Listed);
         }
 
         string[] behind = [.. results.Where(one => !one.IsCaughtUp).Select(one => one.Peer)];
         return different.Values.Sum() == 0 ? new JobResult(IsClean: true, "the sites have the same versions")
+            : results.Any(one => one.Others.Count > 0)
+                ? new JobResult(IsClean: false, "the sites differ; see 'site status' at each")
             : behind.Length == 0 ? new JobResult(IsClean: false, "the sites differ; run 'site compare' at each")
             : new JobResult(
                 IsClean: false,

@@ -8,7 +8,7 @@ internal static class ReadinessMetrics
     public const string MeterName = "Ambry.Process";
 
     private static readonly string[] Causes =
-        ["starting", "draining", "metadata", "clusterMap", "storage", "gateway", "writes"];
+        ["starting", "draining", "metadata", "clusterMap", "storage", "gateway", "site", "writes"];
 
     /// <param name="cause">Returns null while the process is ready.</param>
     public static void Watch(Meter meter, Func<string?> cause)

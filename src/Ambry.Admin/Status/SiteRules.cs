@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Sites;
 using Ambry.Sites.Checks;
 
 namespace Ambry.Admin.Status;
@@ -10,17 +11,24 @@ internal static class SiteRules
     private const string TooOld = "tombstones are purged";
 
     private static readonly TimeSpan AtRiskAgeMax = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan LagMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns none outside a group, and without the metadata store, which has its own findings.</summary>
+    /// <summary>Adds those of scanners. Returns none without the metadata store, which has its own findings.</summary>
     public static async Task<StatusFinding[]> AskAsync(ProcessView view, TimeSpan limit, CancellationToken token)
     {
         using var timer = new CancellationTokenSource(limit, view.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, token);
         try
         {
-            return view.Node.Sites is { } sites && await sites.ReadReportAsync(either.Token) is { } report
-                ? [.. Check(report, view.Time.GetUtcNow())]
-                : [];
+            if (view.Node.Sites is not { } sites)
+            {
+                return [];
+            }
+
+            StatusFinding[] ofScanners = await ScannerRules.CheckAsync(view, either.Token);
+            return await sites.ReadReportAsync(either.Token) is { } report
+                ? [.. Check(report, view.Time.GetUtcNow()), .. ofScanners]
+                : ofScanners;
         }
         catch (Exception fault) when (fault is IOException or OperationCanceledException)
         {
@@ -30,11 +38,31 @@ internal static class SiteRules
 
     public static IEnumerable<StatusFinding> Check(SiteReport report, DateTimeOffset now)
     {
+        if (report.IsRemoved)
+        {
+            yield return Attention(
+                "siteRemoved",
+                "This site was removed from its group. It refuses writes, and its data is no longer updated",
+                "Send its clients to another site. Copy the changes at risk there, and then stop this one.",
+                "a-removed-site") with
+            { Severity = StatusSummary.Failing };
+            yield break;
+        }
+
+        if (report.IsFirstCopy)
+        {
+            yield return Attention(
+                "siteFirstCopy",
+                "This new site has not yet copied all data of its group",
+                "Wait. Until then, do not promote it or remove another site.",
+                "the-first-copy");
+        }
+
         if (report.RestoredFrom is { } backup)
         {
             yield return Attention(
                 "siteRestoring",
-                $"This site was restored from a backup of {backup:u}, and refuses writes",
+                $"This site was restored or rolled back to its state of {backup:u}, and refuses writes",
                 "It accepts writes once it has compared itself with every peer. Remove a peer that is lost.",
                 "a-restored-site") with
             { Severity = StatusSummary.Failing };
@@ -44,8 +72,9 @@ internal static class SiteRules
         {
             yield return Attention(
                 "sitePromotion",
-                $"The primary site {report.Primary} was restored or removed, so buckets and users cannot be changed",
-                "Run `ambryctl site promote --yes` at the site that has the newest buckets and users.",
+                $"The primary site {report.Primary} was restored, rolled back or removed, so buckets and users "
+                + "cannot be changed",
+                "Run `ambryctl site promote --yes` at another site, which has the newest buckets and users.",
                 "a-restored-primary");
         }
 
@@ -58,7 +87,7 @@ internal static class SiteRules
                 "a-peer-is-not-followed");
         }
 
-        foreach (StatusFinding finding in report.Peers.SelectMany(Check))
+        foreach (StatusFinding finding in report.Peers.SelectMany(peer => Check(peer).Concat(CheckCopy(peer, now))))
         {
             yield return finding;
         }
@@ -74,15 +103,76 @@ internal static class SiteRules
                 $"The site {peer.Name} cannot be followed: {fault}",
                 isTooOld
                     ? "The backup is too old. Run `ambryctl site remove` for its site, and join an empty store."
-                    : "Check that site and the link; this site catches up by itself. Remove a site that is lost.",
+                    : "Check that site and the link. If it has moved, run "
+                        + $"`ambryctl site address {peer.Name} HOST:PORT`. Remove a site that is lost.",
                 isTooOld ? "a-restored-site" : "a-peer-is-not-followed");
         }
+        else if (peer.IsUnreached)
+        {
+            yield return Attention(
+                "sitePeer",
+                $"The site {peer.Name} has not answered this gateway since its start",
+                "Check that site and the link.",
+                "a-peer-is-not-followed");
+        }
 
-        if (peer.Failed.Count > 0)
+        if (peer.IsRestoring)
+        {
+            yield return Attention(
+                "sitePeerRestoring",
+                $"The site {peer.Name} was restored or rolled back, and has not caught up",
+                "Run `ambryctl site status` there.",
+                "a-restored-site");
+        }
+
+        if (peer.Skew is { } skew && skew.Duration() > SiteOptions.SkewMax)
+        {
+            yield return Attention(
+                "siteClock",
+                $"The clock of the site {peer.Name} is {(long)skew.Duration().TotalSeconds} s "
+                + $"{(skew > TimeSpan.Zero ? "ahead of" : "behind")} this gateway's",
+                "Correct the wrong clock. Until then, the earlier of two concurrent writes may win.",
+                "a-wrong-clock");
+        }
+    }
+
+    private static IEnumerable<StatusFinding> CheckCopy(PeerReport peer, DateTimeOffset now)
+    {
+        if (peer.IsComparing || peer.ComparesAt is not null)
+        {
+            yield return Attention(
+                "siteComparing",
+                $"The comparison with {peer.Name} is not complete, so "
+                + $"{(peer.IsComparing ? "that" : "this")} site may lack any version",
+                "Wait, and do not rely on that copy yet.",
+                "the-first-copy");
+        }
+
+        if (peer.Uncopied > 0 || (!peer.IsComparing && now - peer.LacksSince > LagMax))
+        {
+            yield return Attention(
+                "sitePeerBehind",
+                peer.Uncopied > 0
+                    ? $"The site {peer.Name} has not copied {peer.Uncopied} of this site's versions and settings"
+                    : $"The site {peer.Name} has not confirmed this site's changes since {peer.LacksSince:u}",
+                "Run `ambryctl site status` there.",
+                "a-peer-is-not-followed");
+        }
+
+        if (peer.SkippedCount > 0)
+        {
+            yield return Attention(
+                "siteSkipped",
+                $"This site lacks {peer.SkippedCount} of the versions of {peer.Name}, which were given up",
+                $"Remove the cause or delete them there, and then run `ambryctl site retry {peer.Name}`.",
+                "failed-versions");
+        }
+
+        if (peer.FailedCount > 0)
         {
             yield return Attention(
                 "siteFailed",
-                $"This site cannot merge {peer.Failed.Count} of the versions of {peer.Name}, whose deletions wait",
+                $"This site cannot merge {peer.FailedCount} of the versions of {peer.Name}",
                 $"Remove the cause in `ambryctl site status`, or run `ambryctl site give-up {peer.Name} BUCKET`.",
                 "failed-versions");
         }
@@ -91,7 +181,7 @@ internal static class SiteRules
         {
             yield return Attention(
                 "siteBuckets",
-                $"Buckets differ between this site and {peer.Name}",
+                $"Buckets or settings differ between this site and {peer.Name}",
                 "Follow the notes of `ambryctl site status`.",
                 "buckets-that-differ");
         }

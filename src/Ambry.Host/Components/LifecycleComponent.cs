@@ -37,6 +37,7 @@ internal static class LifecycleComponent
             OnRemoved = onRemoved,
             MayExpireAsync = sites.MayExpireAsync,
             Holds = [sites.Holds.Local, sites.Holds],
+            MayAbortAsync = sites.MayAbortAsync,
         };
         if (services.Day.TotalDays < 1)
         {

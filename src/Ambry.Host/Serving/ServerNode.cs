@@ -130,7 +130,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public IIdSource Ids => _node.Ids;
 
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
-    public string? Fault => MetadataStore.Fault ?? BlobFault ?? FaultOfGateway();
+    public string? Fault => OwnFault ?? Sites?.Fault;
+
+    private string? OwnFault => MetadataStore.Fault ?? BlobFault ?? FaultOfGateway();
 
     /// <summary>The part of <see cref="Fault"/> that concerns the handle API, which needs no metadata store.</summary>
     public string? BlobFault => Maps.Fault ?? FaultOfStorage();
@@ -226,7 +228,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     {
         long started = _node.Time.GetTimestamp();
         while (_node.Time.GetElapsedTime(started) < KeysLimit
-            && !(growth.Mapped.IsCompleted && Fault is null && IsLevel()))
+            && !(growth.Mapped.IsCompleted && OwnFault is null && IsLevel()))
         {
             if ((Secrets.RingCheck!.Fault ?? Local.MemberFault) is { } fault)
             {

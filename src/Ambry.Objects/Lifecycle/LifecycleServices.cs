@@ -28,6 +28,9 @@ public sealed record LifecycleServices(
     /// <summary>False while another site may know better which versions are current. Uploads are local.</summary>
     public Func<CancellationToken, ValueTask<bool>> MayExpireAsync { get; init; } = _ => new(true);
 
+    /// <summary>Whether a site that may not expire versions may abort its own uploads.</summary>
+    public Func<CancellationToken, ValueTask<bool>> MayAbortAsync { get; init; } = _ => new(true);
+
     public IReadOnlyList<IReplicationHolds> Holds { get; init; } = [];
 
     /// <summary>During an import, rules would judge a key by a part of its versions.</summary>

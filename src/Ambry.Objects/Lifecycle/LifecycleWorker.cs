@@ -111,7 +111,11 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
         if (!await services.MayExpireAsync(token))
         {
-            await AbortUploadsAsync(bucket, document, token);
+            if (await services.MayAbortAsync(token))
+            {
+                await AbortUploadsAsync(bucket, document, token);
+            }
+
             return false;
         }
 

@@ -12,7 +12,15 @@ public sealed record SiteReport(
     bool NeedsPromotion,
     DateTimeOffset? RestoredFrom,
     Exposure AtRisk,
-    IReadOnlyList<PeerReport> Peers);
+    IReadOnlyList<PeerReport> Peers)
+{
+    public bool IsFirstCopy { get; init; }
+
+    public bool IsRemoved { get; init; }
+
+    /// <summary>When a peer last revealed that this site had started from an older copy of its files.</summary>
+    public DateTimeOffset? RolledBackAt { get; init; }
+}
 
 /// <summary>The changes of this site's clients that no peer has confirmed.</summary>
 /// <param name="Oldest">Null if there are none.</param>
@@ -30,8 +38,8 @@ public readonly record struct Exposure(long Changes, long SizeBytes, DateTimeOff
 /// <param name="ComparesAt">The bucket that this site's comparison has reached, or empty; null if none runs.</param>
 /// <param name="IsComparing">Whether the peer still compares itself with this site.</param>
 /// <param name="Lacks">The records of this site's feed that the peer has not confirmed.</param>
-/// <param name="Failed">The peer's versions that this site cannot merge. They hold back its deletions.</param>
-/// <param name="Notes">Differences in buckets that an operator must resolve.</param>
+/// <param name="Failed">The peer's versions that this site cannot merge.</param>
+/// <param name="Notes">Differences in buckets and settings that an operator must resolve.</param>
 public sealed record PeerReport(
     string Name,
     int Number,
@@ -42,6 +50,26 @@ public sealed record PeerReport(
     long Lacks,
     DateTimeOffset? LacksSince,
     IReadOnlyList<FailureReport> Failed,
-    IReadOnlyList<string> Notes);
+    IReadOnlyList<string> Notes)
+{
+    /// <summary>Whether the peer has not answered this process since its start.</summary>
+    public bool IsUnreached { get; init; }
+
+    public bool IsRestoring { get; init; }
+
+    /// <summary>How far the peer's clock is ahead of this process's; null if it is unknown.</summary>
+    public TimeSpan? Skew { get; init; }
+
+    /// <summary>Also counts those that <see cref="Failed"/> has no room for.</summary>
+    public long FailedCount { get; init; }
+
+    /// <summary>The first of the versions that an operator has given up.</summary>
+    public IReadOnlyList<FailureReport> Skipped { get; init; } = [];
+
+    public long SkippedCount { get; init; }
+
+    /// <summary>This site's versions, buckets and settings that the peer has failed to copy, or has skipped.</summary>
+    public long Uncopied { get; init; }
+}
 
 public sealed record FailureReport(string Bucket, string Key, string Cause);

@@ -19,29 +19,57 @@ internal sealed class SiteReports(SiteServices services)
     {
         List<PeerReport> peers = [];
         List<FeedCursor> confirmed = [];
-        foreach (var member in view.Peers.Select(peer => peer.Member))
+        List<FirstCopy?> copies = [];
+        var primary = view.Group.Find(view.Group.Primary)!;
+        bool needsPromotion = primary.IsRemoved || (view.IsPrimary && !view.IsDeciding);
+        foreach (var peer in view.Peers)
         {
+            var member = peer.Member;
             var cursor = await _readers.FindMergedAsync(member, token);
+            var trouble = await services.FindAsync(PeerTrouble.SettingOf(member), SiteJson.Default.PeerTrouble, token);
             confirmed.AddRange(cursor is null ? [] : [cursor]);
-            peers.Add(await ReadAsync(member, cursor is null, token));
+            copies.Add(cursor is null ? await FirstCopy.FindAsync(services, member.Number, token) : null);
+            peers.Add(await ReadAsync(peer, trouble, cursor is null, token));
+            needsPromotion |= peer == view.Primary && trouble?.Condition?.NeedsPromotion == true;
         }
 
-        var primary = view.Group.Find(view.Group.Primary)!;
+        var atRisk = peers.Count == 0 ? default : await CountAsync(confirmed, token);
+        if (!copies.Contains(null) && copies.MinBy(one => one!.Began) is { } first)
+        {
+            // The feed lacks the versions from before the group, and those that came from a former peer.
+            atRisk = new Exposure(
+                Math.Max(atRisk.Changes, first.Amount.Objects),
+                Math.Max(atRisk.SizeBytes, first.Amount.Bytes),
+                atRisk.Oldest < first.Began ? atRisk.Oldest : first.Began,
+                IsLowerBound: true);
+        }
+
+        bool isRemoved = view.Self.IsRemoved;
         return new SiteReport(
             view.Self.Name,
             view.State.Site,
             primary.Name,
             view.Group.Epoch,
-            primary.IsRemoved || (view.IsPrimary && !view.IsDeciding),
-            view.State.RestoredFrom,
-            peers.Count == 0 ? default : await CountAsync(confirmed, token),
-            peers);
+            needsPromotion,
+            isRemoved ? null : view.State.RestoredFrom,
+            atRisk,
+            isRemoved ? peers.ConvertAll(peer => peer with { Fault = SiteCalls.RemovedRefusal }) : peers)
+        {
+            IsFirstCopy = view.IsFirstCopy,
+            IsRemoved = isRemoved,
+            RolledBackAt = view.Marks.LastRollback?.DetectedAt,
+        };
     }
 
-    private async ValueTask<PeerReport> ReadAsync(SiteMember member, bool isComparing, CancellationToken token)
+    private static FailureReport[] Describe(IEnumerable<FailedVersion>? versions) =>
+        [.. (versions ?? []).Select(
+            one => new FailureReport(one.Name.Bucket.Name, Encoding.UTF8.GetString(one.Name.Key), one.Cause))];
+
+    private async ValueTask<PeerReport> ReadAsync(
+        SiteClient peer, PeerTrouble? trouble, bool isComparing, CancellationToken token)
     {
+        var (member, contact) = (peer.Member, peer.Contact);
         var progress = await PeerProgress.FindAsync(services, member, token);
-        var trouble = await services.FindAsync(PeerTrouble.SettingOf(member), SiteJson.Default.PeerTrouble, token);
         FeedBacklog backlog = default;
         for (int shard = 0; shard < services.Feed.ShardCount; shard++)
         {
@@ -54,13 +82,21 @@ internal sealed class SiteReports(SiteServices services)
             member.Number,
             member.Addresses,
             trouble?.OfVersions ?? trouble?.OfControl,
-            progress is null ? "" : progress.Comparison?.Bucket,
+            progress is null || progress.PeerRestores < contact?.Header?.Restores ? "" : progress.Comparison?.Bucket,
             isComparing,
             backlog.Records,
             backlog.Oldest,
-            [.. (progress?.Failed ?? []).Select(
-                one => new FailureReport(one.Name.Bucket.Name, Encoding.UTF8.GetString(one.Name.Key), one.Cause))],
-            trouble?.Notes ?? []);
+            Describe(progress?.Failed),
+            trouble?.Notes ?? [])
+        {
+            IsUnreached = contact is null,
+            IsRestoring = trouble?.Condition?.IsRestoring == true,
+            Skew = contact?.Skew,
+            FailedCount = progress?.FailedCount ?? 0,
+            Skipped = Describe(progress?.Skipped),
+            SkippedCount = progress?.SkippedCount ?? 0,
+            Uncopied = trouble?.Condition?.Uncopied ?? 0,
+        };
     }
 
     /// <summary>A change is safe once any peer has it.</summary>

@@ -34,6 +34,10 @@ internal sealed class SiteSurvey(SiteServices services, Membership membership)
     public ValueTask<bool> WaitForOwnAsync(TimeSpan limit, CancellationToken token) =>
         WaitAsync(_ => true, peer => peer is null, limit, token);
 
+    /// <summary>Waits until this site has all that one peer had at the call.</summary>
+    public ValueTask<bool> WaitForOwnAsync(SiteClient other, TimeSpan limit, CancellationToken token) =>
+        WaitAsync(peer => peer == other, peer => peer is null, limit, token);
+
     /// <summary>Waits until this site and one peer have all that either had at the call.</summary>
     public ValueTask<bool> WaitForPairAsync(SiteClient other, TimeSpan limit, CancellationToken token) =>
         WaitAsync(peer => peer == other, _ => true, limit, token);

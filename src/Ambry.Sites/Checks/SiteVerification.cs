@@ -46,7 +46,9 @@ public sealed class SiteVerification
                 result = await CompareAsync(new Pass(peer, isOwn, survey, patience), result, onProgress, token);
             }
 
-            results.Add(result);
+            var others = await new ControlComparison(_services, _membership).RunAsync(peer, Rechecks, token);
+            results.Add(
+                result with { Different = result.Different + others.Count, Others = [.. others.Take(ListedMax)] });
         }
 
         return results;
@@ -141,6 +143,10 @@ public sealed class SiteVerification
 /// <param name="Here">The versions and delete markers of this site.</param>
 /// <param name="Listed">The first differences.</param>
 public sealed record PeerComparison(
-    string Peer, bool IsCaughtUp, long Here, long There, long Different, IReadOnlyList<Difference> Listed);
+    string Peer, bool IsCaughtUp, long Here, long There, long Different, IReadOnlyList<Difference> Listed)
+{
+    /// <summary>The first differences in buckets and shared settings, and the sites that are being restored.</summary>
+    public IReadOnlyList<string> Others { get; init; } = [];
+}
 
 public sealed record Difference(string Bucket, string Key, string VersionId, string Kind);

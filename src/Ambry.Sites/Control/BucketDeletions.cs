@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Ambry.Metadata;
-using Ambry.Metadata.Quotas;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
 

@@ -1,5 +1,6 @@
 using Ambry.Metadata.Sites;
 using Ambry.Sites.Group;
+using Ambry.Sites.Pulling;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Control;
@@ -24,11 +25,15 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
     private readonly BucketCopies _buckets = new(services, membership);
     private (Roles Roles, ulong Position, long WholeAt)? _last;
     private long _appliedEpoch;
+    private volatile PeerCondition? _condition;
 
     public IReadOnlyList<string> Notes => [.. _buckets.Notes, .. _settings.Notes.Take(BucketCopies.NotesMax)];
 
     /// <summary>The group's epoch at the last page that was applied; 0 before the first.</summary>
     public long AppliedEpoch => Volatile.Read(ref _appliedEpoch);
+
+    /// <summary>Null before the first page.</summary>
+    public PeerCondition? Condition => _condition;
 
     public async Task RunAsync(Action onWorking, CancellationToken token)
     {
@@ -38,7 +43,7 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
             bool isMissing = isOfPrimary && await new BucketSteps(services).ReviewAsync(isDeciding: false, token);
             var pause = isMissing ? MissingPause : WholePause;
             var last = _last is { } known && services.Time.GetElapsedTime(known.WholeAt) < pause ? _last : null;
-            var page = await peer.CallAsync(SiteCalls.Control, new(last?.Position, isOfPrimary), token);
+            var page = await PollAsync(view, new(last?.Position, isOfPrimary, view.Group), token);
             view = await membership.ChangeAsync(group => group.Merge(page.Group), token);
             bool isCopied = page.IsDeciding && view.Group.Primary == peer.Member.Number;
             var roles = new Roles(view.Group.Epoch, view.Group.Primary, isCopied, view.IsDeciding && !page.IsRestoring);
@@ -51,6 +56,22 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
             await (isCopied ? CopyAsync(page, token) : AdoptAsync(page, roles.IsAdopting, token));
             _last = (roles, page.Position, page.IsWhole ? services.Time.GetTimestamp() : last!.Value.WholeAt);
             Volatile.Write(ref _appliedEpoch, roles.Epoch);
+        }
+    }
+
+    private async Task<ControlPage> PollAsync(GroupView view, ControlRequest request, CancellationToken token)
+    {
+        try
+        {
+            var page = await peer.CallAsync(SiteCalls.Control, request, token);
+            bool needsPromotion = page.Group.Primary == peer.Member.Number && !page.IsDeciding;
+            _condition = new PeerCondition(page.IsRestoring, needsPromotion, page.Uncopied, page.FirstCopy);
+            return page;
+        }
+        catch (SiteRefusedException refusal) when (refusal.Message == SiteCalls.RemovedRefusal)
+        {
+            await membership.ChangeAsync(group => group.With(view.Self with { IsRemoved = true }), token);
+            throw;
         }
     }
 

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Sites.Group;
+using Ambry.Sites.Pulling;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Control;
@@ -17,6 +18,23 @@ internal sealed class ControlSource(SiteServices services, Membership membership
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(50);
 
     private ControlRouting Control => services.Metadata.Control;
+
+    public async ValueTask<ControlPage> AnswerAsync(SiteMember caller, ControlRequest request, CancellationToken token)
+    {
+        if (request.Group is { } theirs)
+        {
+            await membership.ChangeAsync(group => group.Merge(theirs), token);
+        }
+
+        var page = await ReadAsync(request, token);
+        var progress = await PeerProgress.FindAsync(services, caller, token);
+        var trouble = await services.FindAsync(PeerTrouble.SettingOf(caller), SiteJson.Default.PeerTrouble, token);
+        return page with
+        {
+            Uncopied = (progress?.FailedCount + progress?.SkippedCount ?? 0) + (trouble?.Notes.Count ?? 0),
+            FirstCopy = (await FirstCopy.FindAsync(services, caller.Number, token))?.Amount,
+        };
+    }
 
     public async ValueTask<ControlPage> ReadAsync(ControlRequest request, CancellationToken token)
     {

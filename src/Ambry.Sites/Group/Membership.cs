@@ -28,7 +28,9 @@ internal sealed class Membership(SiteServices services)
 
         var peers = group.Present().Where(one => one.Number != state.Site).Select(ClientOf);
         var marks = await services.FindAsync(HistoryMarks.SettingName, SiteJson.Default.HistoryMarks, token);
-        return _known = new GroupView(group, state, [.. peers], marks ?? HistoryMarks.None);
+        var view = new GroupView(group, state, [.. peers], marks ?? HistoryMarks.None);
+        bool isFirstCopy = _known?.IsFirstCopy != false && await FirstCopy.IsRunningAsync(services, view, token);
+        return _known = view with { IsFirstCopy = isFirstCopy };
     }
 
     public async ValueTask<GroupView> RequireAsync(CancellationToken token) =>
@@ -38,6 +40,20 @@ internal sealed class Membership(SiteServices services)
     {
         await services.ChangeAsync(
             SharedNames.Group, SiteJson.Default.SiteGroup, group => group is null ? null : change(group), token);
+        return await FenceAsync(await RequireAsync(token), token);
+    }
+
+    /// <summary>Makes a removed site refuse writes, which no other site would receive.</summary>
+    public async ValueTask<GroupView> FenceAsync(GroupView view, CancellationToken token)
+    {
+        if (view is not { Self.IsRemoved: true, State.RestoredFrom: null })
+        {
+            return view;
+        }
+
+        var now = services.Time.GetUtcNow();
+        await services.Metadata.Control.RefuseWritesAsync(view.State, now, now, token);
+        Log.Removed(services.Logger);
         return await RequireAsync(token);
     }
 
@@ -83,10 +99,13 @@ internal sealed record GroupView(SiteGroup Group, SiteState State, IReadOnlyList
 {
     public SiteMember Self => Group.Find(State.Site)!;
 
+    /// <summary>Whether this new site still lacks versions that the group had when it joined.</summary>
+    public bool IsFirstCopy { get; init; }
+
     public bool IsPrimary => Group.Primary == State.Site;
 
     /// <summary>A restored primary has lost decisions, so it makes no more until an operator promotes it.</summary>
-    public bool IsDeciding => IsPrimary && Group.PrimaryRestores == State.Restores;
+    public bool IsDeciding => IsPrimary && Group.PrimaryRestores == State.Restores && !Self.IsRemoved;
 
     /// <summary>Null at the primary, and if the primary was removed.</summary>
     public SiteClient? Primary => Peers.FirstOrDefault(peer => peer.Member.Number == Group.Primary);

@@ -8,11 +8,12 @@ namespace Ambry.Sites.Group;
 /// Detects that this site runs on an older copy of its files, and then treats it as restored. A peer stores a new mark
 /// of this site before it relies on this site's state, and returns the mark in every message. A peer's count rises only
 /// in a call that has passed the check, so no writes during a cut can hide a rollback. Thread safe;
-/// <c>_marking</c> lets one call at a time mark a rollback.
+/// <c>_marking</c> lets one call at a time mark a rollback, and is taken before <c>_changing</c>.
 /// </summary>
 internal sealed class RollbackGuard(SiteServices services, Membership membership)
 {
     private readonly SemaphoreSlim _marking = new(1);
+    private readonly SemaphoreSlim _changing = new(1);
 
     /// <summary>Call it only after the group has been read.</summary>
     public SiteHeader HeaderFor(SiteMember peer)
@@ -88,11 +89,7 @@ internal sealed class RollbackGuard(SiteServices services, Membership membership
     private async ValueTask MarkAsync(GroupView view, SiteMember peer, SiteHeader header, CancellationToken token)
     {
         // A note of the purge would date the copy, but may have been made since the start.
-        var purge = await services.ChangeAsync(
-            PurgeState.SettingName,
-            SiteJson.Default.PurgeState,
-            state => state is null ? null : state with { NotedAt = DateTimeOffset.MaxValue },
-            token);
+        var purge = await PurgeState.VoidNoteAsync(services, token);
 
         // A copy without marks has at least the deletions of the purges that it has recorded.
         var (now, seen) = (services.Time.GetUtcNow(), header.Seen!);
@@ -112,7 +109,18 @@ internal sealed class RollbackGuard(SiteServices services, Membership membership
         Log.RolledBack(services.Logger, peer.Name, copiedAt);
     }
 
-    private async ValueTask<HistoryMarks> ChangeAsync(
-        Func<HistoryMarks, HistoryMarks> change, CancellationToken token) => (await services.ChangeAsync(
-            HistoryMarks.SettingName, SiteJson.Default.HistoryMarks, old => change(old ?? HistoryMarks.None), token))!;
+    /// <summary>The calls of seven peers would use up each other's attempts, so they take turns.</summary>
+    private async ValueTask<HistoryMarks> ChangeAsync(Func<HistoryMarks, HistoryMarks> change, CancellationToken token)
+    {
+        await _changing.EnterAsync();
+        try
+        {
+            var (name, type) = (HistoryMarks.SettingName, SiteJson.Default.HistoryMarks);
+            return (await services.ChangeAsync(name, type, stored => change(stored ?? HistoryMarks.None), token))!;
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Sites.Checks;
 using Ambry.Sites.Pulling;
 using Ambry.Sites.Wire;
 
@@ -10,6 +11,8 @@ public sealed class SiteAdministration
 {
     private const int AddressesMax = 16;
 
+    private static readonly TimeSpan NoticeLimit = TimeSpan.FromSeconds(3);
+
     private readonly SiteServices _services;
     private readonly Membership _membership;
 
@@ -17,7 +20,11 @@ public sealed class SiteAdministration
         (_services, _membership) = (services, membership);
 
     /// <summary>Makes this site the primary. Its buckets and IAM then hold for all sites that it reaches.</summary>
-    public async ValueTask PromoteAsync(CancellationToken token)
+    public async ValueTask PromoteAsync(CancellationToken token) => await PromoteAsync(isForced: false, token);
+
+    /// <inheritdoc cref="PromoteAsync(CancellationToken)"/>
+    /// <returns>The data that this site lacks; null for none.</returns>
+    public async ValueTask<string?> PromoteAsync(bool isForced, CancellationToken token)
     {
         var view = await _membership.RequireAsync(token);
         if (view.Self.IsRemoved || (!view.IsPrimary && !await HasCopyAsync(token)))
@@ -27,16 +34,20 @@ public sealed class SiteAdministration
                 : "this site has not yet copied the primary's buckets and users, so all sites would lose the users");
         }
 
+        string? lack = await new Shortfall(_services, _membership).OfFirstCopyAsync(view, token);
+        RefuseUnless(isForced, lack);
         var (site, _, restores, _) = view.State;
         await _membership.ChangeAsync(
             group => (view with { Group = group }).IsDeciding
                 ? group
                 : group with { Epoch = group.Epoch + 1, Primary = site, PrimaryRestores = restores },
             token);
+        return lack;
     }
 
     /// <summary>Ends a peer's membership for good. Its changes that no other site has merged are lost.</summary>
-    public async ValueTask RemoveAsync(string name, CancellationToken token)
+    /// <returns>The data that this site lacks; null for none.</returns>
+    public async ValueTask<string?> RemoveAsync(string name, bool isForced, CancellationToken token)
     {
         var view = await _membership.RequireAsync(token);
         if (!view.IsDeciding || view.Self.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
@@ -46,8 +57,46 @@ public sealed class SiteAdministration
                 : "only the primary site removes sites; if that one is lost or restored, run 'site promote' first");
         }
 
-        var member = view.Require(name).Member;
-        await _membership.ChangeAsync(group => group.With(member with { IsRemoved = true }), token);
+        var (peer, shortfall) = (view.Require(name), new Shortfall(_services, _membership));
+        var (lack, isAvailable) = await shortfall.OfFirstCopyAsync(view, token) is { } first
+            ? (first, true)
+            : await shortfall.OfPeerAsync(peer, token);
+        RefuseUnless(isForced || !isAvailable, lack);
+        view = await _membership.ChangeAsync(group => group.With(peer.Member with { IsRemoved = true }), token);
+        if (isAvailable)
+        {
+            // The site stops its writes now, and otherwise when its next call is refused.
+            var notice = new ControlRequest(Since: null, OfAll: false, view.Group);
+            await Lanes.EndOfAsync(peer.CallAsync(SiteCalls.Control, notice, NoticeLimit, token).AsTask());
+        }
+
+        return lack;
+    }
+
+    /// <summary>Gives a peer an address, at which it must prove its certificate first.</summary>
+    public async ValueTask SetAddressAsync(string name, string address, CancellationToken token)
+    {
+        var member = (await _membership.RequireAsync(token)).Require(name).Member;
+        var moved = new SiteClient(_services, member with { Addresses = [address] }, _membership.Guard);
+        SiteGroup theirs;
+        try
+        {
+            theirs = (await moved.CallAsync(SiteCalls.Control, new(Since: null, OfAll: false), token)).Group;
+        }
+        catch (IOException fault)
+        {
+            throw new SiteRefusedException($"the site {member.Name} cannot be reached at {address}: {fault.Message}");
+        }
+
+        // The published addresses stay, or the site would replace the list again.
+        var published = theirs.Find(member.Number)!;
+        await _membership.ChangeAsync(group => Move(group.Merge(theirs)), token);
+
+        SiteGroup Move(SiteGroup group) => group.With(group.Find(member.Number)! with
+        {
+            Addresses = [.. published.Addresses.Prepend(address).Distinct().Take(AddressesMax)],
+            Revision = group.Find(member.Number)!.Revision + 1,
+        });
     }
 
     /// <summary>Stops retrying a peer's failed versions, so that all its deletions apply. Returns how many.</summary>
@@ -125,6 +174,14 @@ public sealed class SiteAdministration
                 [.. self.Addresses.Prepend(address).Distinct().Take(_services.Options.IsShared ? AddressesMax : 1)],
             Revision = self.Revision + 1,
         };
+    }
+
+    private static void RefuseUnless(bool isAccepted, string? lack)
+    {
+        if (!isAccepted && lack is not null)
+        {
+            throw new SiteRefusedException($"{lack}. Wait until 'site status' is clean, or accept that with --force");
+        }
     }
 
     private async ValueTask ChangeProgressAsync(

@@ -40,6 +40,6 @@ internal sealed record SiteGroup(
 
 /// <param name="Fingerprint">Of the certificate that all its gateways present.</param>
 /// <param name="Addresses">At least one; the newest is first.</param>
-/// <param name="Revision">Only the site itself raises it, when it adds an address.</param>
+/// <param name="Revision">Rises with each change of the addresses.</param>
 internal sealed record SiteMember(
     int Number, string Name, string Fingerprint, IReadOnlyList<string> Addresses, int Revision, bool IsRemoved);

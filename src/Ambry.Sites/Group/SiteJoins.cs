@@ -66,6 +66,8 @@ public sealed class SiteJoins
             throw new IOException($"the site at {invitation.Addresses[0]} cannot be reached: {fault.Message}", fault);
         }
 
+        var copy = new FirstCopy(reply.Group.Primary, _services.Time.GetUtcNow());
+        await FirstCopy.ChangeAsync(_services, reply.Number, _ => copy, token);
         await EnterAsync(reply.Group, reply.Number, token);
         return invitation.Name;
     }
@@ -92,6 +94,8 @@ public sealed class SiteJoins
             throw new SiteRefusedException($"this store has been the site {member.Name}; join a new one");
         }
 
+        var copy = new FirstCopy(view.State.Site, _services.Time.GetUtcNow());
+        await FirstCopy.ChangeAsync(_services, member.Number, stored => stored ?? copy, token);
         Log.PeerJoined(_services.Logger, member.Name);
         return new JoinReply(view.Group, member.Number);
 

@@ -57,9 +57,13 @@ internal sealed record PeerProgress(
 /// <param name="IsDeletion">It stands for all tombstones in a bucket that this site lacks.</param>
 internal sealed record FailedVersion(VersionKey Name, string Cause, bool OfRemovals = false, bool IsDeletion = false);
 
+/// <summary>A peer's own state, from its last <see cref="ControlPage"/>.</summary>
+internal sealed record PeerCondition(bool IsRestoring, bool NeedsPromotion, long Uncopied, Usage? FirstCopy);
+
 /// <summary>What keeps this site from following a peer; null for nothing.</summary>
-/// <param name="Notes">Differences in buckets that an operator must resolve.</param>
-internal sealed record PeerTrouble(string? OfVersions, string? OfControl, IReadOnlyList<string> Notes)
+/// <param name="Notes">Differences in buckets and settings that an operator must resolve.</param>
+internal sealed record PeerTrouble(
+    string? OfVersions, string? OfControl, IReadOnlyList<string> Notes, PeerCondition? Condition = null)
 {
     public static string SettingOf(SiteMember peer) => FormattableString.Invariant($"site/trouble/{peer.Number}");
 }

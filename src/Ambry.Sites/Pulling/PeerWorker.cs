@@ -12,7 +12,7 @@ internal sealed class PeerWorker : IAsyncDisposable
     private readonly SiteServices _services;
     private readonly CancellationTokenSource _stop = new();
     private readonly ControlCopier _control;
-    private readonly string?[] _faults = new string?[2];
+    private readonly string?[] _faults = new string?[3];
     private readonly Task _running;
 
     public PeerWorker(SiteServices services, Membership membership, VersionCopier copier, SiteClient peer)
@@ -21,7 +21,8 @@ internal sealed class PeerWorker : IAsyncDisposable
         _running = Task.WhenAll(
             RepeatAsync(
                 0, "versions", works => PeerSession.RunAsync(services, membership, copier, peer, works, _stop.Token)),
-            RepeatAsync(1, "buckets and users", works => _control.RunAsync(works, _stop.Token)));
+            RepeatAsync(1, "buckets and users", works => _control.RunAsync(works, _stop.Token)),
+            RepeatAsync(2, "first copy", _ => FirstCopy.WatchAsync(services, peer.Member, _stop.Token)));
     }
 
     public SiteClient Peer { get; }
@@ -29,7 +30,8 @@ internal sealed class PeerWorker : IAsyncDisposable
     /// <inheritdoc cref="ControlCopier.AppliedEpoch"/>
     public long AppliedEpoch => _control.AppliedEpoch;
 
-    public PeerTrouble Trouble => new(Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]), _control.Notes);
+    public PeerTrouble Trouble =>
+        new(Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]), _control.Notes, _control.Condition);
 
     public async ValueTask DisposeAsync()
     {

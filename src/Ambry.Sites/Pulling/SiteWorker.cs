@@ -32,7 +32,8 @@ internal sealed class SiteWorker(
         {
             try
             {
-                await RunOnceAsync(await membership.RequireAsync(token), copier, token);
+                var view = await membership.FenceAsync(await membership.RequireAsync(token), token);
+                await RunOnceAsync(view, copier, token);
                 _fault = null;
             }
             catch (Exception fault)
@@ -54,12 +55,17 @@ internal sealed class SiteWorker(
     {
         // Another process may have found the store rolled back, which voids the progress of all sessions.
         (bool isRolledBack, _restores) = (_restores != view.State.Restores, view.State.Restores);
-        var ended = _peers.Where(one => isRolledBack || !view.Peers.Contains(one.Value.Peer));
+        var ended = _peers.Where(one => isRolledBack || view.Self.IsRemoved || !view.Peers.Contains(one.Value.Peer));
         foreach (var (number, worker) in ended.ToList())
         {
             _peers.Remove(number);
             await worker.DisposeAsync();
             _maintainedAt = null;
+        }
+
+        if (view.Self.IsRemoved)
+        {
+            return;
         }
 
         foreach (var peer in view.Peers)
@@ -69,8 +75,13 @@ internal sealed class SiteWorker(
                 _peers[peer.Member.Number] = worker = new PeerWorker(services, membership, copier, peer);
             }
 
+            // After a restart, the stored findings hold until the peer has sent a page.
+            var (trouble, isKnown) = (worker.Trouble, worker.AppliedEpoch > 0);
             await services.ChangeAsync(
-                PeerTrouble.SettingOf(peer.Member), SiteJson.Default.PeerTrouble, _ => worker.Trouble, token);
+                PeerTrouble.SettingOf(peer.Member),
+                SiteJson.Default.PeerTrouble,
+                old => isKnown || old is null ? trouble : trouble with { Notes = old.Notes, Condition = old.Condition },
+                token);
         }
 
         if (view.IsDeciding)
@@ -115,6 +126,7 @@ internal sealed class SiteWorker(
     {
         foreach (var removed in view.Group.Members.Where(one => one.IsRemoved))
         {
+            await FirstCopy.ChangeAsync(services, removed.Number, _ => null, token);
             await services.Feed.Readers.RemoveAsync(PeerReaders.NameOf(removed), token);
             await services.ChangeAsync(
                 PeerProgress.SettingOf(removed), SiteJson.Default.PeerProgress, _ => null, token);

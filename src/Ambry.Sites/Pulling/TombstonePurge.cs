@@ -14,6 +14,8 @@ internal sealed class TombstonePurge(SiteServices services)
     /// <summary>Older than any backup that may still rejoin.</summary>
     private static readonly TimeSpan DeletedBucketLife = TimeSpan.FromDays(30);
 
+    private static readonly TimeSpan SkewMax = SiteStanding.Margin / 2;
+
     private readonly PeerReaders _readers = new(services);
 
     // When this process first saw the note, by the wall clock and by its steady clock.
@@ -21,6 +23,13 @@ internal sealed class TombstonePurge(SiteServices services)
 
     public async ValueTask RunOnceAsync(GroupView view, CancellationToken token)
     {
+        // A process cannot notice that its clock was wrong from its start, but its peers' clocks show that.
+        if (view.Peers.Any(peer => peer.Contact?.Skew?.Duration() > SkewMax))
+        {
+            await PurgeState.VoidNoteAsync(services, token);
+            return;
+        }
+
         if (view.State.RestoredFrom is not null || await FindMergedAsync(view, token) is not { } merged)
         {
             return;
@@ -32,7 +41,8 @@ internal sealed class TombstonePurge(SiteServices services)
         {
             // A restart with a wrong clock must not end the wait, so a part of it passes on the steady clock.
             var retention = services.Options.TombstoneRetention;
-            if (now - state.NotedAt < retention || services.Time.GetElapsedTime(_seen!.Value.Steady) < retention / 28)
+            if (now - state.NotedAt < retention || services.Time.GetElapsedTime(_seen!.Value.Steady) < retention / 28
+                || view.Peers.Any(peer => peer.Contact is null))
             {
                 return;
             }
@@ -102,6 +112,14 @@ internal sealed class TombstonePurge(SiteServices services)
 internal sealed record PurgeState(DateTimeOffset NotedAt, IReadOnlyList<ulong> Merged, DateTimeOffset? PurgedBefore)
 {
     public const string SettingName = "site/purge";
+
+    /// <summary>Begins the wait again, with a note from the future that the next run replaces.</summary>
+    public static ValueTask<PurgeState?> VoidNoteAsync(SiteServices services, CancellationToken token) =>
+        services.ChangeAsync(
+            SettingName,
+            SiteJson.Default.PurgeState,
+            old => new(DateTimeOffset.MaxValue, [], old?.PurgedBefore),
+            token);
 
     /// <summary>Without a note so far, the state gets one from the future, which the next run replaces.</summary>
     public static async ValueTask RaiseAsync(SiteServices services, DateTimeOffset purged, CancellationToken token) =>

@@ -36,7 +36,7 @@ public sealed class SiteService
         Add(SiteCalls.Find, (_, request, token) => scans.FindAsync(request, token));
         Add(
             SiteCalls.Control,
-            (_, request, token) => source.ReadAsync(request, token),
+            source.AnswerAsync,
             needsMark: page => page is not { IsWhole: false, Buckets: [], Settings: [] });
         Add(SiteCalls.Change, (_, request, token) => control.Decisions.AnswerAsync(request, token));
         Add(
@@ -62,7 +62,10 @@ public sealed class SiteService
         }
 
         var caller = await FindCallerAsync(fingerprint, token)
-            ?? throw new SiteRefusedException("it has removed this site, or has not heard of it yet");
+            ?? throw new SiteRefusedException(
+                _membership.Known?.Group.Members.Any(one => one.IsRemoved && one.Fingerprint == fingerprint) == true
+                    ? SiteCalls.RemovedRefusal
+                    : "it has no record of this site yet, or was rolled back to a time before this site joined");
         await (operation == SiteCalls.Content
             ? _content.SendAsync(SiteJson.Read(request, SiteJson.Default.ContentRequest), output, token)
             : _calls.TryGetValue(operation, out var answer)

@@ -13,11 +13,19 @@ internal sealed record ControlPage(
     bool IsDeciding,
     bool IsRestoring,
     IReadOnlyList<BucketEntry> Buckets,
-    IReadOnlyList<SettingEntry> Settings);
+    IReadOnlyList<SettingEntry> Settings)
+{
+    /// <summary>The caller's versions, buckets and settings that the site has failed to copy, or has skipped.</summary>
+    public long Uncopied { get; init; }
+
+    /// <summary>The amount of the caller's first copy, while the site is its source.</summary>
+    public Usage? FirstCopy { get; init; }
+}
 
 /// <param name="Since">Null asks for all.</param>
 /// <param name="OfAll">False asks only for buckets and master keys.</param>
-internal sealed record ControlRequest(ulong? Since, bool OfAll);
+/// <param name="Group">The caller's. It brings a new address to a site that can no longer reach the caller.</param>
+internal sealed record ControlRequest(ulong? Since, bool OfAll, SiteGroup? Group = null);
 
 /// <param name="State">Null for a bucket that is gone.</param>
 internal sealed record BucketEntry(string Name, BucketState? State);

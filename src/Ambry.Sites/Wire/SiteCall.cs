@@ -11,6 +11,9 @@ internal static class SiteCalls
 {
     public const string Content = "content";
 
+    /// <summary>The text of the refusal for a removed site. It is part of the protocol.</summary>
+    public const string RemovedRefusal = "it has removed this site from the group";
+
     public static readonly SiteCall<JoinRequest, JoinReply> Join =
         new("join", SiteJson.Default.JoinRequest, SiteJson.Default.JoinReply, 30);
 

@@ -24,7 +24,13 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
     public SiteMember Member
     {
         get => _member;
-        set => _member = value;
+        set
+        {
+            if (value.Addresses[0] != Interlocked.Exchange(ref _member, value).Addresses[0])
+            {
+                Volatile.Write(ref _address, 0);
+            }
+        }
     }
 
     public string Name => _member.Name;
@@ -81,7 +87,7 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
         }
 
         var header = SiteHeader.Find(bytes.WrittenSpan);
-        _contact = PeerContact.After(_contact, header, services.Time.GetUtcNow(), services.Time.GetElapsedTime(sentAt));
+        var (now, duration) = (services.Time.GetUtcNow(), services.Time.GetElapsedTime(sentAt));
         if (header is null && own?.Seen is not null)
         {
             // The snapshot of a machine also brings its earlier release back. Another gateway may be upgraded.
@@ -89,7 +95,9 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
             throw new IOException("it runs an earlier release than before, which cannot detect a rollback; upgrade it");
         }
 
-        return header is null || guard is null || await guard.AcceptAsync(_member, header, token)
+        bool isCurrent = header is null || guard is null || await guard.AcceptAsync(_member, header, token);
+        _contact = PeerContact.After(_contact, header, now, duration);
+        return isCurrent
             ? SiteJson.Read(bytes.WrittenSpan, call.Reply)
             : throw new IOException("this site was rolled back");
     }

@@ -34,6 +34,7 @@ namespace Ambry.Sites.Wire;
 [JsonSerializable(typeof(PeerTrouble))]
 [JsonSerializable(typeof(PurgeState))]
 [JsonSerializable(typeof(Moment))]
+[JsonSerializable(typeof(FirstCopy))]
 [JsonSerializable(typeof(SiteHeader))]
 [JsonSerializable(typeof(HistoryMarks))]
 [JsonSerializable(typeof(BucketDeletion))]

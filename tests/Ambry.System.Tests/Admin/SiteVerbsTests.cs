@@ -70,6 +70,62 @@ public sealed class SiteVerbsTests : IAsyncLifetime
         await ExpectAsync(_west, "site bucket plain --peer-reads on", 0, "peer reads on");
     }
 
+    [Fact]
+    public async Task A_primary_that_returns_from_a_copy_at_another_address_is_reported_and_recovers()
+    {
+        var (east, west) = (new SignedClient(_east), new SignedClient(_west));
+        await ExpectAsync(_west, $"site join {await ExpectAsync(_east, "site add west", 0, "secret")}", 0, "joined");
+        (await west.SendAsync("PUT", "/deleted")).Status.ShouldBe(200);
+        await _east.KillAsync();
+        string copy = Path.Combine(_west.DataFolder, "copy-of-east");
+        CopyFolder(_east.DataFolder, copy);
+        string scanner = $"av=clamd://127.0.0.1:{FreePorts.Next()}";
+        await _east.StartAsync("--site-listen", $"127.0.0.1:{FreePorts.Next()}", "--scanner", scanner);
+        (await east.SendAsync("PUT", "/later")).Status.ShouldBe(200);
+        (await east.SendAsync("PUT", "/later/key", body: [1])).Status.ShouldBe(200);
+        (await east.SendAsync("DELETE", "/deleted")).Status.ShouldBe(204);
+        await ExpectAsync(_east, "scan enable --bucket later --scanner av", 0, "checks new uploads");
+        await UntilAsync(_west, "status", 1, "lacks the scanner av");
+        await ExpectAsync(_east, "scan disable --bucket later", 0, "not checked");
+        await ExpectAsync(_east, "site verify", 0, "versions at west 1");
+
+        await _east.KillAsync();
+        Directory.Delete(_east.DataFolder, recursive: true);
+        Directory.Move(copy, _east.DataFolder);
+        string address = $"127.0.0.1:{FreePorts.Next()}";
+        await _east.StartAsync("--site-listen", address);
+
+        await ExpectAsync(_west, $"site address main {address}", 0, "answers at");
+        await ExpectAsync(_east, "site status", 1, "rolled back");
+        await UntilAsync(_west, "site status", 1, "site promote --yes");
+        await ExpectAsync(_west, "site promote --yes", 0, "is the primary");
+        await UntilAsync(_east, "site status", 0, "last rollback");
+        await ExpectAsync(_east, "site verify", 0, "versions here 1");
+        (await west.SendAsync("HEAD", "/deleted")).Status.ShouldBe(404);
+        await ExpectAsync(_west, "site retry main", 0, "0 versions");
+        await ExpectAsync(_west, "site remove main --yes --force", 0, "is removed");
+        await UntilAsync(_east, "health", 1, "removed from its group");
+    }
+
+    private static void CopyFolder(string from, string to)
+    {
+        Directory.CreateDirectory(to);
+        foreach (string folder in Directory.GetDirectories(from))
+        {
+            CopyFolder(folder, Path.Combine(to, Path.GetFileName(folder)));
+        }
+
+        foreach (string file in Directory.GetFiles(from))
+        {
+            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        }
+    }
+
+    private static Task UntilAsync(AmbryProcess ambry, string line, int exitCode, string text) => Poll.UntilAsync(
+        async () => await Record.ExceptionAsync(() => ExpectAsync(ambry, line, exitCode, text)) is null,
+        TimeSpan.FromSeconds(60),
+        $"'{line}' never prints '{text}' with exit code {exitCode}");
+
     private static Task StartAsync(AmbryProcess ambry) =>
         ambry.StartAsync("--site-listen", $"127.0.0.1:{FreePorts.Next()}");
 

@@ -171,7 +171,7 @@ public sealed class SiteRecoveryTests
         (await b.Objects.CreateBucketAsync("later", Owner, "sim", default)).Error.ShouldBe(ObjectError.Unavailable);
 
         await b.Node.Administration.PromoteAsync(default);
-        await b.Node.Administration.RemoveAsync("a", default);
+        await b.Node.Administration.RemoveAsync("a", isForced: false, default);
         (await b.Objects.CreateBucketAsync("later", Owner, "sim", default)).Error.ShouldBe(ObjectError.None);
         var c = await world.JoinAsync(b, "c");
         await c.PutAsync(Plain, "late");

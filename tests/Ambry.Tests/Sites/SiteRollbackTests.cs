@@ -38,12 +38,15 @@ public sealed class SiteRollbackTests
                 await a.ExpireFeedAsync();
             }
 
+            (await a.Node.MayAbortAsync(default)).ShouldBeFalse();
             world.Network.Heal();
             (await a.Node.MayExpireAsync(default)).ShouldBeFalse();
             await world.PassAsync(seconds: 30);
 
             (await b.DescribeControlAsync()).ShouldBe(newer);
-            (await a.ReportAsync()).NeedsPromotion.ShouldBeTrue();
+            ((await a.ReportAsync()).NeedsPromotion, (await b.ReportAsync()).NeedsPromotion).ShouldBe((true, true));
+            (await b.Node.Verification.RunAsync(null, TimeSpan.Zero, _ => { }, default))[0].Others
+                .ShouldContain($"the setting {Revoked}: missing here");
             await b.Node.Administration.PromoteAsync(default);
             await new SiteChecks(world).EverythingAsync();
             (await a.HasAsync(Versioned, "lost"), await b.HasAsync(Versioned, "new 0")).ShouldBe((true, isCut));

@@ -49,6 +49,10 @@ internal static class SiteCommand
 
     private static readonly Option<bool> Yes = new("--yes") { Description = "Needed, as it cannot be undone." };
 
+    private static readonly Option<bool> Force = new("--force") { Description = "Even if this site lacks data." };
+
+    private static readonly Argument<string> Address = new("ADDRESS") { Description = "HOST:PORT of its listener." };
+
     [TopLevelVerb("site")]
     public static Command Create(ControlStreams io) => new("site", "Run one store at several sites, which all write.")
     {
@@ -62,7 +66,7 @@ internal static class SiteCommand
         JobVerbs.Verb(
             io,
             "verify",
-            "Compare the versions of this site with those of its peers. Exit 1 if they differ.",
+            "Compare the versions, buckets and users of this site with its peers. Exit 1 if they differ.",
             SiteApi.Verify,
             (parsed, _) => new(parsed.GetValue(OnlyPeer), parsed.GetValue(Wait)),
             OnlyPeer,
@@ -79,15 +83,20 @@ internal static class SiteCommand
             io, new("compare", "Merge all versions and deletions of every peer again."), SiteApi.Compare, _ => new()),
         FeedVerbs.Printing(
             io,
-            new("promote", "Make this site the primary, which decides buckets and users.") { Yes },
+            new("promote", "Make this site the primary, which decides buckets and users.") { Yes, Force },
             SiteApi.Promote,
-            parsed => Confirmed(parsed, new NoRequest(), "this site's users and settings replace those of all sites")),
+            parsed => Confirmed(
+                parsed,
+                new PromoteSiteRequest(parsed.GetValue(Force) ? true : null),
+                "this site's users and settings replace those of all sites")),
         FeedVerbs.Printing(
             io,
-            new("remove", "Remove a site from the group for good. Run it at the primary.") { Name, Yes },
+            new("remove", "Remove a site from the group for good. Run it at the primary.") { Name, Yes, Force },
             SiteApi.Remove,
             parsed => Confirmed(
-                parsed, new RemoveSiteRequest(parsed.GetValue(Name)!), "changes that only that site has are lost")),
+                parsed,
+                new RemoveSiteRequest(parsed.GetValue(Name)!, parsed.GetValue(Force) ? true : null),
+                "changes that only that site has are lost")),
         FeedVerbs.Printing(
             io,
             new("give-up", "Stop retrying a peer's failed versions, so its deletions apply.") { Peer, Bucket, Key },
@@ -96,6 +105,8 @@ internal static class SiteCommand
         Blocking(io, new("block", "Refuse an access key at this site, also during a cut."), SiteApi.Block),
         Blocking(io, new("unblock", "End the block of an access key."), SiteApi.Unblock),
         CreateBucket(io),
+        CreateAddress(io),
+        CreateRetry(io),
     };
 
     private static Option<string> Valued(string name, string helpName, string description) =>
@@ -110,6 +121,18 @@ internal static class SiteCommand
         command.Arguments.Add(AccessKey);
         return FeedVerbs.Printing(io, command, operation, parsed => new(parsed.GetValue(AccessKey)!));
     }
+
+    private static Command CreateAddress(ControlStreams io) => FeedVerbs.Printing(
+        io,
+        new("address", "Give a peer a new address. Needed only if both sites have moved.") { Name, Address },
+        SiteApi.SetAddress,
+        parsed => new(parsed.GetValue(Name)!, parsed.GetValue(Address)!));
+
+    private static Command CreateRetry(ControlStreams io) => FeedVerbs.Printing(
+        io,
+        new("retry", "Try a peer's failed and skipped versions again.") { Peer },
+        SiteApi.Retry,
+        parsed => new(parsed.GetValue(Peer)!));
 
     private static Command CreateAdd(ControlStreams io) => FeedVerbs.Calling(
         io,

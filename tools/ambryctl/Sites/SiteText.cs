@@ -30,9 +30,15 @@ internal static class SiteText
     {
         if (status.Site is { } site)
         {
-            string role = site.Name == site.Primary ? "primary" : $"secondary, the primary is {site.Primary}";
+            string role = site.IsRemoved == true ? "removed"
+                : site.Name == site.Primary ? "primary"
+                : $"secondary, the primary is {site.Primary}";
             yield return $"site {site.Name}: {role}, epoch {site.Epoch}";
             yield return "at risk: " + (status.Peers.Count == 0 ? "all data; there is no peer" : Describe(site.AtRisk));
+            if (site.RolledBackAt is { } detected)
+            {
+                yield return $"last rollback: detected {detected:u}";
+            }
         }
         else
         {
@@ -65,6 +71,19 @@ internal static class SiteText
             + $"{Formats.Bytes(risk.SizeBytes)}, the oldest {risk.AgeSeconds} s old",
     };
 
+    private static IEnumerable<string> LinesOf(string state, IReadOnlyList<FailedSiteVersion> listed, long count)
+    {
+        foreach (FailedSiteVersion one in listed.Take(FailedMax))
+        {
+            yield return $"  {state}: {one.Bucket}/{one.Key}: {one.Cause}";
+        }
+
+        if (count - Math.Min(listed.Count, FailedMax) is > 0 and var more)
+        {
+            yield return $"  and {more} more, which --json lists{(count > listed.Count ? " in part" : "")}";
+        }
+    }
+
     private static IEnumerable<string> LinesOf(PeerSite peer)
     {
         string state = peer.Fault is not null ? "not followed"
@@ -72,15 +91,12 @@ internal static class SiteText
             : "followed";
         yield return $"peer {peer.Name} ({string.Join(", ", peer.Addresses)}): {state}; " + (peer.IsComparing
             ? "it still compares itself with this site"
-            : $"it lacks {Formats.Count(peer.Backlog, "record")}, lag {peer.LagSeconds} s");
-        foreach (FailedSiteVersion one in peer.Failed.Take(FailedMax))
+            : $"it lacks {Formats.Count(peer.Backlog, "record")}, lag {peer.LagSeconds} s")
+            + (peer.ClockSkewSeconds is { } skew and not 0 ? $"; clock {skew:+0;-0} s" : "");
+        foreach (string line in LinesOf("failed", peer.Failed, peer.FailedCount ?? peer.Failed.Count)
+            .Concat(LinesOf("skipped", peer.Skipped ?? [], peer.SkippedCount ?? 0)))
         {
-            yield return $"  failed: {one.Bucket}/{one.Key}: {one.Cause}";
-        }
-
-        if (peer.Failed.Count > FailedMax)
-        {
-            yield return $"  and {peer.Failed.Count - FailedMax} more, which --json lists";
+            yield return line;
         }
 
         foreach (string note in peer.Notes)

@@ -36,7 +36,7 @@ internal sealed class SimulatedSite
 
         // One command in an entry lets the history attribute each change to its command.
         _options = new MetadataOptions { ShardCount = shardCount, BatchMaxCommands = 1 };
-        Clock = new SiteWallClock(world.Time);
+        (Address, Clock) = (name, new SiteWallClock(world.Time));
         Router = new InMemoryBlobRouter(_ids, Clock) { AfterPut = () => world.PauseAsync(20) };
         world.Network.Listeners[name] = this;
         Open(InMemoryMetadataStore.Create(_options, _ids, Clock));
@@ -44,6 +44,9 @@ internal sealed class SimulatedSite
     }
 
     public string Name { get; }
+
+    /// <summary>Change it only while the site is stopped.</summary>
+    public string Address { get; set; }
 
     public SiteWallClock Clock { get; }
 
@@ -270,10 +273,14 @@ internal sealed class PlainSecrets : ISiteSecrets
     /// <summary>Selects the versions whose master key the site lacks.</summary>
     public Func<ObjectVersion, bool> LacksKeyOf { get; set; } = _ => false;
 
+    /// <summary>The name of a setting that the site cannot store.</summary>
+    public string? Unsealable { get; set; }
+
     public ValueTask<byte[]> ExportAsync(string name, ReadOnlyMemory<byte> stored, CancellationToken token) =>
         new(stored.ToArray());
 
-    public ValueTask<byte[]> ImportAsync(string name, byte[] portable, CancellationToken token) => new(portable);
+    public ValueTask<byte[]> ImportAsync(string name, byte[] portable, CancellationToken token) =>
+        name == Unsealable ? throw new IOException("it cannot be sealed") : new(portable);
 
     public byte[] JoinKeys(byte[] deciding, byte[] other) => deciding;
 

@@ -10,8 +10,7 @@ internal sealed class SiteChecks(SiteWorld world)
     /// <summary>Waits until the sites are at rest, and compares them with each other and with the history.</summary>
     public async Task EverythingAsync()
     {
-        await world.UntilAsync("all sites have equal buckets and settings", HaveEqualControlAsync);
-        await world.SettleAsync();
+        await RestAsync();
         var first = await DescribeVersionsAsync(world.Sites[0]);
         foreach (var site in world.Sites)
         {
@@ -32,6 +31,12 @@ internal sealed class SiteChecks(SiteWorld world)
                 result is { IsCaughtUp: true, Different: 0 } && (result.Here, result.There) == (count, count),
                 $"the verification of {count} versions at {verifying.Name} reports {result}");
         }
+    }
+
+    public async Task RestAsync()
+    {
+        await world.UntilAsync("all sites have equal buckets and settings", HaveEqualControlAsync);
+        await world.SettleAsync();
     }
 
     /// <summary>Holds at all times.</summary>

@@ -4,7 +4,7 @@ namespace Ambry.Testing.Simulation.Sites;
 
 /// <summary>
 /// The calls between simulated sites: delayed, cut in one direction or both, with lost replies and answers that break
-/// off. A site's name is also its address and its fingerprint. For one thread only.
+/// off. A site's name is also its fingerprint and its first address. For one thread only.
 /// </summary>
 internal sealed class SiteNetwork(SiteWorld world)
 {
@@ -103,15 +103,15 @@ internal sealed class SiteNetwork(SiteWorld world)
 
     private sealed class Link(SiteNetwork network, string name, CancellationToken stopped) : ISiteLink
     {
-        public string Address => name;
+        public string Address => network.Listeners[name].Address;
 
         public ValueTask<string> GetFingerprintAsync(CancellationToken token) => new(name);
 
         public ValueTask<Stream> CallAsync(
             string address, string fingerprint, string operation, byte[] request, CancellationToken token) =>
-            new(stopped.IsCancellationRequested || address != fingerprint
+            new(stopped.IsCancellationRequested || address != network.Listeners[fingerprint].Address
                 ? Task.FromException<Stream>(new IOException("there is no connection"))
-                : network.CallAsync(name, address, operation, request, token));
+                : network.CallAsync(name, fingerprint, operation, request, token));
     }
 
     private sealed class BrokenAnswer(byte[] answer, int length) : MemoryStream(answer, 0, length)

@@ -1,3 +1,5 @@
+using Ambry.Sites.Group;
+
 namespace Ambry.Testing.Simulation.Sites;
 
 /// <summary>One run of <see cref="SiteSimulation"/>; everything follows from the seed.</summary>
@@ -21,11 +23,12 @@ public sealed record SiteSimulationResult(
     int Comparisons,
     int Purges,
     int Revivals,
-    int Restores);
+    int Restores,
+    int Rollbacks);
 
 /// <summary>
-/// Three sites with clients at each, through cuts, wrong clocks, expired feeds, restarts, restores and purges. After
-/// healing they must be equal, and must have kept every promise. For one thread only.
+/// Three sites with clients at each, through cuts, wrong clocks, expired feeds, restarts, restores, rollbacks and
+/// purges. After healing they must be equal, and must have kept every promise. For one thread only.
 /// </summary>
 public sealed class SiteSimulation
 {
@@ -39,10 +42,11 @@ public sealed class SiteSimulation
     private readonly bool _hasWrongClocks;
     private readonly Dictionary<SimulatedSite, SiteBackup> _backups = [];
     private readonly List<Task> _requests = [];
+    private int _rollbacks;
 
     private SiteSimulation(SiteWorld world)
     {
-        (_world, _restores, _hasWrongClocks) = (world, world.Random.Next(3) == 0, world.Random.Next(3) > 0);
+        (_world, _restores, _hasWrongClocks) = (world, world.Random.Next(2) == 0, world.Random.Next(3) > 0);
 
         // A restored primary may have another bucket of a name than its peers, which an operator must resolve.
         _workload = new SiteWorkload(world, reusesBuckets: !_restores);
@@ -107,7 +111,8 @@ public sealed class SiteSimulation
             _world.Comparisons - PairsOfSites,
             history.Purges,
             history.Revivals,
-            _world.Sites.Sum(site => site.Restores));
+            _world.Sites.Sum(site => site.Restores) - _rollbacks,
+            _rollbacks);
     }
 
     private async Task JoinThirdAsync()
@@ -180,7 +185,7 @@ public sealed class SiteSimulation
             if (_restores && !_backups.ContainsKey(site))
             {
                 _world.Trace($"backup of {site.Name}");
-                _backups[site] = site.BackUp();
+                _backups[site] = Random.Next(2) == 0 ? site.BackUp() : site.Snapshot();
             }
         }
     }
@@ -215,12 +220,47 @@ public sealed class SiteSimulation
         var (site, backup) = _world.Pick(_backups.ToList());
         bool losesWrites = Random.Next(2) == 0;
         await (!losesWrites || _world.Sites.Exists(one => one.Restores > 0) ? ResumeAsync() : Task.CompletedTask);
-        await (losesWrites ? Task.CompletedTask : _world.SettleAsync());
+        if (!losesWrites)
+        {
+            await new SiteChecks(_world).RestAsync();
+        }
+
         _backups.Remove(site);
         await site.StopAsync();
         await _world.PauseAsync(1000);
         await site.RestoreAsync(backup, losesWrites);
+        if (backup.IsSnapshot)
+        {
+            await StartRolledBackAsync(site, areEqual: !losesWrites);
+            return;
+        }
+
         site.Start();
+    }
+
+    /// <summary>Nothing marks a snapshot as old, so the site accepts writes until it reaches a peer.</summary>
+    /// <param name="areEqual">Whether all sites had the same buckets and settings before.</param>
+    private async Task StartRolledBackAsync(SimulatedSite site, bool areEqual)
+    {
+        _rollbacks++;
+        _world.Network.Isolate(site);
+        site.Start();
+        await _workload.RunAsync(site, _world.Pick([0, 2 * OperationsOfRound]), pauseMillisecondsMax: 50);
+        if (Random.Next(3) == 0)
+        {
+            await site.ExpireFeedAsync();
+        }
+
+        if (areEqual)
+        {
+            var peer = _world.Sites.Find(one => one != site)!;
+            string before = await peer.DescribeControlAsync();
+            _world.Network.Heal();
+            await _world.Time.WaitAsync(TimeSpan.FromSeconds(4));
+            SiteWorld.Demand(
+                before == await peer.DescribeControlAsync(),
+                $"the rollback of {site.Name} changes the buckets or settings of {peer.Name}");
+        }
     }
 
     /// <summary>Heals the network, gives the group a primary, and waits until restored sites accept writes.</summary>
@@ -231,6 +271,11 @@ public sealed class SiteSimulation
         await _world.UntilAsync("the group has one primary, and all sites accept writes", async () =>
         {
             var views = await Task.WhenAll(_world.Sites.Select(site => site.ReadViewAsync()));
+            if (views.Any(view => views.Any(other => IsUndetected(view, other))))
+            {
+                return false;
+            }
+
             bool agree = views.DistinctBy(view => (view.Group.Epoch, view.Group.Primary)).Count() == 1;
             if (agree && !views.Any(view => view.IsDeciding))
             {
@@ -241,6 +286,10 @@ public sealed class SiteSimulation
             return agree && views.All(view => view.State.RestoredFrom is null);
         });
     }
+
+    private static bool IsUndetected(GroupView site, GroupView peer) =>
+        peer.Marks.Seen.GetValueOrDefault(site.State.Site)?.IsAfter(
+            site.State.Restores, site.Marks.Issued.GetValueOrDefault(peer.State.Site)?.Count ?? 0) == true;
 
     private async Task TryPromoteAsync(SimulatedSite site)
     {

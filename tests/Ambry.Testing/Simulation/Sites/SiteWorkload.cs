@@ -35,6 +35,7 @@ internal sealed class SiteWorkload(SiteWorld world, bool reusesBuckets)
             await world.PauseAsync(pauseMillisecondsMax);
             bool isRestoring = await site.IsRestoringAsync();
             var (error, stored) = await RunOneAsync(site);
+            isRestoring |= await site.IsRestoringAsync();
             Operations++;
             OperationsInCuts += world.Network.IsCut ? 1 : 0;
             Demand(

@@ -1,7 +1,7 @@
 // This site, its peers, and the changes that no peer has. An invitation gives all keys, so it needs an admin token.
 import { detail, findingsCard, REFRESH } from "../health/parts.js";
 import { admin, mayAdmin } from "../kit/api.js";
-import { button } from "../kit/controls.js";
+import { button, check, field } from "../kit/controls.js";
 import { change, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { notify } from "../kit/feedback.js";
@@ -13,6 +13,9 @@ const VERIFY = "POST /sites/verify";
 const REPAIR = "POST /sites/repair";
 const PROMOTE = "POST /sites/promote";
 const REMOVE = "DELETE /sites/peers/{name}";
+const ADDRESS = "POST /sites/peers/{name}/address";
+const RETRY = "POST /sites/peers/{name}/retry";
+const GIVE_UP = "POST /sites/peers/{name}/give-up";
 const FAILED_SHOWN = 100;
 
 const offer = (route, label, action, kind) => mayAdmin(route) && button(label, action, { small: true, kind });
@@ -22,16 +25,39 @@ const start = (route) => async () => {
     notify("The job has started. Health shows its progress under Jobs.");
 };
 
+function changeGroup(title, label, name, warning, call) {
+    const content = [h("p", warning), check("Even if this site lacks data", "force"), typedConfirmation(name)];
+    change(title, content, { label, danger: true, submit: ({ force }) => call(force ? { force: true } : {}) });
+}
+
 function promote(name) {
-    const warning = h("p", "This site's users and bucket settings replace those of all other sites.");
-    const submit = () => admin(PROMOTE);
-    change("Promote this site", [warning, typedConfirmation(name)], { label: "Promote", danger: true, submit });
+    const warning = "This site's users and bucket settings replace those of all other sites.";
+    changeGroup("Promote this site", "Promote", name, warning, (flags) => admin(PROMOTE, flags));
 }
 
 function remove(name) {
-    const warning = h("p", "The site cannot return. Changes that only that site has are lost.");
-    const submit = () => admin(REMOVE, { name });
-    change("Remove site", [warning, typedConfirmation(name)], { label: "Remove", danger: true, submit });
+    const warning = "The site cannot return. Changes that only that site has are lost.";
+    changeGroup("Remove site", "Remove", name, warning, (flags) => admin(REMOVE, { name, ...flags }));
+}
+
+function setAddress(name) {
+    const help = "HOST:PORT of its site listener. Needed only if both sites have moved.";
+    const submit = ({ address }) => admin(ADDRESS, { name, address: address.trim() });
+    change("Set the address", field("Address", "address", { required: true, help }), { submit });
+}
+
+async function retry(name) {
+    await admin(RETRY, { name });
+    notify("The failed and skipped versions are tried again.");
+}
+
+function skip({ peer, bucket, key }) {
+    const content = [
+        h("p", "This site then lacks ", userText(`${bucket}/${key}`), " until a retry brings it."),
+        check("All failed versions of this bucket", "all"),
+    ];
+    const submit = ({ all }) => admin(GIVE_UP, { name: peer, bucket, ...(all ? {} : { key }) });
+    change("Skip failed versions", content, { label: "Skip", danger: true, submit });
 }
 
 function describeRisk({ changes, sizeBytes, ageSeconds, isLowerBound }) {
@@ -54,7 +80,7 @@ const ownCard = ({ site, peers, blockedKeys }) =>
         {
             controls: actions(
                 peers.length > 0 && [offer(VERIFY, "Verify", start(VERIFY)), offer(REPAIR, "Repair", start(REPAIR))],
-                !isDeciding(site) && offer(PROMOTE, "Promote", () => promote(site.name), "warn"),
+                !isDeciding(site) && !site.isRemoved && offer(PROMOTE, "Promote", () => promote(site.name), "warn"),
             ),
         },
     );
@@ -71,19 +97,28 @@ function peersCard({ site, peers }) {
         ["Backlog", (peer) => (peer.isComparing ? "comparing" : number(peer.backlog)), "number wide-only"],
         ["Lag", (peer) => duration(peer.lagSeconds), "number"],
     ];
-    if (isDeciding(site) && mayAdmin(REMOVE)) {
-        columns.push(["Actions", (peer) => offer(REMOVE, "Remove", () => remove(peer.name), "warn")]);
-    }
+    const controls = ({ name, failedCount, skippedCount }) =>
+        actions(
+            failedCount + skippedCount > 0 && offer(RETRY, "Retry", () => retry(name)),
+            offer(ADDRESS, "Set address", () => setAddress(name)),
+            isDeciding(site) && offer(REMOVE, "Remove", () => remove(name), "warn"),
+        );
+    if ([RETRY, ADDRESS, REMOVE].some((route) => mayAdmin(route))) columns.push(["Actions", controls]);
     return card("Peers", table("Peers", columns, peers, empty("globe", "No site has joined yet.")), { flush: true });
 }
 
 function failedCard({ peers }) {
-    const failed = peers.flatMap((peer) => peer.failed.map((one) => ({ ...one, peer: peer.name })));
+    const rowsOf = (state) =>
+        peers.flatMap((peer) => (peer[state] ?? []).map((one) => ({ ...one, peer: peer.name, state })));
+    const failed = [...rowsOf("failed"), ...rowsOf("skipped")];
     const columns = [
         ["Object", (one) => userText(`${one.bucket}/${one.key}`)],
         ["From", (one) => userText(one.peer)],
-        ["Cause", (one) => userText(one.cause)],
+        ["Cause", (one) => [userText(one.cause), one.state === "skipped" && detail("Skipped")]],
     ];
+    if (mayAdmin(GIVE_UP)) {
+        columns.push(["Actions", (one) => one.state === "failed" && offer(GIVE_UP, "Skip", () => skip(one), "warn")]);
+    }
     const rows = failed.slice(0, FAILED_SHOWN);
     return rows.length > 0 && card("Failed versions", table("Failed versions", columns, rows), { flush: true });
 }

@@ -1,0 +1,39 @@
+using Ambry.Admin.Api;
+using Ambry.Gateway.Scanning;
+using Ambry.Objects;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>Finds the buckets whose scanner this gateway lacks. It connects to no scanner. Stateless.</summary>
+internal static class ScannerRules
+{
+    /// <exception cref="IOException">The metadata store does not answer.</exception>
+    public static async Task<StatusFinding[]> CheckAsync(ProcessView view, CancellationToken token)
+    {
+        if (view.Node is not { Scanners: { } scanners, MetadataStore.Store: { } store })
+        {
+            return [];
+        }
+
+        var buckets = new BucketOperations(store, view.Time);
+        List<(string Bucket, string Scanner)> missing = [];
+        foreach (var bucket in await store.ListBucketsAsync(token))
+        {
+            if (await ScanRule.FindAsync(buckets, bucket, token) is { } rule
+                && !scanners.Options.Scanners.Any(one => one.Name == rule.Scanner))
+            {
+                missing.Add((bucket.Name, rule.Scanner));
+            }
+        }
+
+        return
+        [
+            .. missing.GroupBy(one => one.Scanner, one => one.Bucket).Select(names => Findings.Attention(
+                "scannerMissing",
+                $"This gateway lacks the scanner {names.Key}, so uploads to the {Findings.Name("bucket", names)} "
+                + "are refused or pass unchecked",
+                $"Start every gateway with `--scanner {names.Key}=URL`, or run `ambryctl scan disable`.",
+                "site-recovery.md#a-missing-scanner")),
+        ];
+    }
+}
