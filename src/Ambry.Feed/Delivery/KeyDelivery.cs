@@ -17,7 +17,7 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan OutagePauseMax = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan TimeoutPauseMax = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan SlowPauseMax = TimeSpan.FromMinutes(10);
 
     // The next item inherits the history of one that was set aside, if it fails for the same cause.
     private FailureHistory? _history;
@@ -29,6 +29,10 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
     private TargetRetries Retries => target.Retries;
 
     private int Attempts => _isRefused || queue.IsFull ? FewAttempts : target.Attempts;
+
+    /// <summary>Whether the item has had its attempts, and no other item shows the state of the target.</summary>
+    private bool IsAlone =>
+        _history is { HasCounted: false, Doubts: 0 } && _history.Failures >= Attempts && !Retries.SuggestsOutage;
 
     /// <summary>Returns once the item has arrived or is set aside. Only a cancellation throws.</summary>
     public async Task DeliverAsync(TargetItem item, CancellationToken token)
@@ -58,7 +62,7 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
 
             if (ahead is null || !await TryAheadAsync(item, ahead, token))
             {
-                await Retries.PauseAsync(pause, token);
+                await Retries.PauseAsync(pause, endsAtSuccess: IsAlone, token);
             }
         }
     }
@@ -100,9 +104,10 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
         }
 
         return _history.HasCounted ? Pause(PauseMin, PauseMax, _history.Counted)
-            : attempt.IsTimeout && _history.Failures >= Attempts && !Retries.SuggestsOutage
-                ? Pause(_duration + PauseMin, TimeoutPauseMax, (_history.Failures - Attempts) / 2)
-            : Pause(PauseMin, OutagePauseMax, _history.Failures);
+            : !IsAlone ? Pause(PauseMin, OutagePauseMax, _history.Failures)
+            : attempt.IsTimeout || _duration > OutagePauseMax
+                ? Pause(_duration + PauseMin, SlowPauseMax, (_history.Failures - Attempts) / 2)
+            : Pause(PauseMin, _isRefused ? PauseMax : OutagePauseMax, _history.Failures);
     }
 
     private TimeSpan Pause(TimeSpan min, TimeSpan max, int level) => new Backoff(min, max, services.Ids).After(level);

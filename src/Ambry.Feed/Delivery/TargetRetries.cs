@@ -59,9 +59,9 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
     }
 
     /// <summary>Waits between two attempts of a key. The end of an outage ends the wait.</summary>
-    public async Task PauseAsync(TimeSpan pause, CancellationToken token)
+    public async Task PauseAsync(TimeSpan pause, bool endsAtSuccess, CancellationToken token)
     {
-        Task waiting = Locked(() => _isLogged)
+        Task waiting = endsAtSuccess || Locked(() => _isLogged)
             ? NextSuccess.WaitAsync(pause, services.Time, token)
             : Task.Delay(pause, services.Time, token);
         await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -124,7 +124,7 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
             history = _isAway
                 ? history
                 : _evidence.Failed(history, attempt.Began, attempt.IsTimeout ? TimeoutWeight : 1);
-            _fault = _isAway || !history!.HasCounted ? Describe(attempt.Fault!) : _fault;
+            _fault = _isAway || !history!.HasCounted ? Describe(attempt.Fault!) : null;
             if (!_isLogged && _fault is { } fault && (_isAway || _probes > 1))
             {
                 _isLogged = true;
