@@ -13,7 +13,7 @@ from replicas import count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned
 
-PARTS = os.environ.get("COMPAT_PARTS", "share" if IS_SHORT else "share events run versions waits").split()
+PARTS = os.environ.get("COMPAT_PARTS", "share" if IS_SHORT else "share events run versions existing waits").split()
 ITEMS = int(os.environ.get("COMPAT_OBJECTS", 300 if IS_SHORT else 10_000))
 FAULTS = [500, 403, RESET, 400, 401, 404, 429, 502, 503]
 SHORT_DAY = ["--lifecycle-day", "1s"]
@@ -193,7 +193,8 @@ def a_rejected_purge_is_named_and_retried():
     until(lambda: cache.refused, "the purge fails")
     put("pages", *numbered("k", 20))
     wait_for_target("cache", backlog=0, setAside=1)
-    assert len(cache.names()) == 20 and [(item["key"], item["cause"]) for item in items("cache")] == [("bad page", "the cache answered 500")]
+    assert len(cache.names()) == 20
+    assert [(item["key"], item["cause"]) for item in items("cache")] == [("bad page", "the cache answered 500")]
     cache.fault = lambda *_: None
     store.ctl("target", "retry", "cache").exits(0)
     assert "bad page" in cache.names()
@@ -266,7 +267,7 @@ def a_rejected_version_lets_the_next_pass_never_hides_it_and_expires_only_after_
     wait_for_target("single", setAside=0)
 
 
-@part("versions")
+@part("existing")
 def existing_objects_arrive_behind_a_run_of_rejected_ones():
     create_versioned(store.s3, "existing")
     put("existing", *numbered("a//", 4500), *numbered("k", 20))

@@ -210,6 +210,14 @@ groups:
         annotations:
           summary: "The target '{{ $labels.target }}' of {{ $labels.job }} has rejected events or versions."
 
+      - alert: AmbryTargetItemsSetAside
+        expr: max by (job, target) (ambry_feed_set_aside) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The target '{{ $labels.target }}' of {{ $labels.job }} lacks items that were set aside."
+
       - alert: AmbryScannerUnavailable
         expr: sum by (job, scanner) (increase(ambry_gateway_scans_total{outcome="Unavailable"}[5m])) > 0
         labels:

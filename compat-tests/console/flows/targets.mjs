@@ -14,6 +14,7 @@ const withServer = (flow) => async (page) => {
     const server = createServer(async (request, response) => {
         const body = await text(request);
         if (request.method === "POST") posts.emit("post", body, request.headers.authorization);
+        if (body.includes("unwanted")) response.statusCode = 422;
         const listing = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
         response.end(request.method === "GET" ? listing : "");
     }).listen(0, "127.0.0.1");
@@ -66,6 +67,17 @@ export default {
             await inspect(page, "targets");
             await click(rowOf(page, Name), "Replay");
             await Promise.all([nextPost(), submit(page, "Replay")]);
+
+            await put(Bucket, { "<img unwanted>": "text" });
+            await see(rowOf(page, Name), "Set aside");
+            await follow(rowOf(page, Name), "Failed items");
+            await see(card(page, "Failed items"), `${Bucket}/<img unwanted>`);
+            await inspect(page, "target-items");
+            await click(page, "Retry all");
+            await see(page, "1 set aside");
+            await click(page, "Skip");
+            await submit(page, "Skip");
+            await see(card(page, "Failed items"), "No item has failed.");
 
             await visit(page, `buckets/${Bucket}/settings`);
             await click(page, `Remove the event rule for ${Name}`);
