@@ -13,12 +13,11 @@ internal sealed class CanonicalRequest : IDisposable
     // Fits most requests; grows for long queries.
     private readonly PooledText _text = new(1_024);
 
-    private readonly bool _keepsTabs;
+    private readonly FoldedSpaces _folded;
 
-    /// <param name="keepsTabs">Some signers treat a tab as a space, others preserve it.</param>
-    public CanonicalRequest(S3Request request, SignedRequest signed, bool keepsTabs = false)
+    public CanonicalRequest(S3Request request, SignedRequest signed, FoldedSpaces folded = default)
     {
-        _keepsTabs = keepsTabs;
+        _folded = folded;
         var target = request.PathAndQuery.AsSpan();
         var question = target.IndexOf('?');
         Write(request.Method);
@@ -93,8 +92,13 @@ internal sealed class CanonicalRequest : IDisposable
     // Trims the value and collapses each run of white space to one space.
     private void WriteCollapsed(ReadOnlySpan<char> value)
     {
+        if (_folded == FoldedSpaces.All)
+        {
+            value = string.Join(' ', value.ToString().Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
+        }
+
         value = value.Trim(" \t");
-        var hasTabs = !_keepsTabs && value.Contains('\t');
+        var hasTabs = _folded == FoldedSpaces.BlanksAndTabs && value.Contains('\t');
         while (true)
         {
             var run = hasTabs ? value.IndexOfAny(' ', '\t') : value.IndexOf("  ");

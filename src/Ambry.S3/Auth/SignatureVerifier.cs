@@ -237,24 +237,31 @@ public sealed partial class SignatureVerifier
     {
         try
         {
-            CheckSignature(request, signed, key, keepsTabs: false);
+            CheckSignature(request, signed, key, FoldedSpaces.BlanksAndTabs);
         }
-        catch (S3Exception) when (HasTabs(request.Headers))
+        catch (S3Exception) when (HasOtherSpaces(request.Headers))
         {
-            CheckSignature(request, signed, key, keepsTabs: true);
+            try
+            {
+                CheckSignature(request, signed, key, FoldedSpaces.All);
+            }
+            catch (S3Exception)
+            {
+                CheckSignature(request, signed, key, FoldedSpaces.Blanks);
+            }
         }
         catch (S3Exception) when (request.Target.Contains("&events=", StringComparison.Ordinal))
         {
             // MinIO's clients leave the names of the events that they listen for unsorted.
-            CheckSignature(request, signed with { KeepsQueryOrder = true }, key, keepsTabs: false);
+            CheckSignature(request, signed with { KeepsQueryOrder = true }, key, FoldedSpaces.BlanksAndTabs);
         }
     }
 
-    private static bool HasTabs(S3Headers headers)
+    private static bool HasOtherSpaces(S3Headers headers)
     {
         foreach (var field in headers.AsSpan())
         {
-            if (field.Value.Contains('\t', StringComparison.Ordinal))
+            if (field.Value.Any(c => c != ' ' && char.IsWhiteSpace(c)))
             {
                 return true;
             }
@@ -263,9 +270,9 @@ public sealed partial class SignatureVerifier
         return false;
     }
 
-    private static void CheckSignature(S3Request request, SignedRequest signed, byte[] key, bool keepsTabs)
+    private static void CheckSignature(S3Request request, SignedRequest signed, byte[] key, FoldedSpaces folded)
     {
-        using var canonical = new CanonicalRequest(request, signed, keepsTabs);
+        using var canonical = new CanonicalRequest(request, signed, folded);
         using var stringToSign = new PooledText(256);
         stringToSign.Write(AuthorizationHeader.Algorithm);
         stringToSign.Write("\n"u8);
