@@ -136,7 +136,7 @@ internal sealed class VersionUpload(
 
     private Task<OpenedObject> OpenAsync(long offset, long length, CancellationToken token) =>
         services.Gateway.InProcess.ReadAsync(
-            services.Root,
+            services.Root with { IgnoresBucketPolicy = true },
             new ReadRequest(bucket, $"{key}")
             {
                 VersionId = VersionIds.Format(version),

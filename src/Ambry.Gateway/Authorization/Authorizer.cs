@@ -45,6 +45,7 @@ internal sealed class Authorizer(
         var bucket = RequireBucket(call, call.BucketName, await store.FindBucketAsync(call.BucketName, call.Aborted));
         call.FoundBucket = bucket;
         call.Access = await buckets.FindAsync(bucket, call.Aborted);
+        call.Access = call.IgnoresBucketPolicy ? call.Access with { Policy = null } : call.Access;
         await PrefetchDocumentAsync(call);
         var target = new AccessTarget(bucket, call.Access, resource) { VersionId = call.VersionId };
         var hasRules = call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access);

@@ -17,6 +17,11 @@ public sealed record Requester(Principal Principal, ClientOrigin Origin)
     internal Func<string, string?>? FindTransportKey { get; init; }
 
     /// <summary>
+    /// For copies that were authorized when they were set up. A condition on the clients' addresses would deny them.
+    /// </summary>
+    public bool IgnoresBucketPolicy { get; init; }
+
+    /// <summary>
     /// Background work has no address, so it passes no test for one. Its data crosses no client's network, so its
     /// transport counts as secure.
     /// </summary>

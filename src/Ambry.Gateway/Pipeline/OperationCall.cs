@@ -37,6 +37,9 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
     /// <summary>The access settings of the requested bucket.</summary>
     public BucketAccess Access { get; set; } = BucketAccess.Default;
 
+    /// <summary>Only for a worker in this process.</summary>
+    public bool IgnoresBucketPolicy { get; init; }
+
     public Prefetched? Prefetched { get; set; }
 
     /// <summary>Null until a policy takes part in a decision.</summary>
