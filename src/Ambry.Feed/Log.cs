@@ -13,6 +13,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 9001, Level = LogLevel.Information, Message = "The target {Target} works again.")]
     public static partial void TargetWorks(ILogger logger, string target);
 
+    [LoggerMessage(EventId = 9050, Level = LogLevel.Warning, Message = "The target {Target} drops events: {Cause}")]
+    public static partial void EventUnreceived(ILogger logger, string target, string cause);
+
     [LoggerMessage(
         EventId = 9002,
         Level = LogLevel.Error,

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Ambry.Feed.Delivery;
-using Ambry.Feed.Notifications;
-using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Protocol;
 
@@ -15,9 +15,6 @@ namespace Ambry.Feed;
 /// </summary>
 internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsyncDisposable
 {
-    /// <summary>A client waits for the answer.</summary>
-    private static readonly TimeSpan TestLimit = TimeSpan.FromSeconds(10);
-
     private volatile ImmutableDictionary<string, RunningTarget> _running = [];
 
     public FeedServices Services => services;
@@ -40,31 +37,13 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
 
     public async Task<bool> TestAsync(KnownTarget target, string bucket, CancellationToken token) =>
         await services.Catalog.FindAsync(target.Name, token) is { } definition
-        && await FindTestFaultAsync(definition, bucket, token) is null;
+        && await new TargetTest(services, definition).TakesEventAsync(bucket, token);
 
-    /// <summary>Tests a target over a connection of its own. Returns why that failed; null if it did not.</summary>
-    /// <param name="bucket">Null lets an S3 target only check its keys.</param>
-    public async Task<string?> FindTestFaultAsync(TargetDefinition target, string? bucket, CancellationToken token)
-    {
-        using var limit = new CancellationTokenSource(TestLimit, services.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
-        using var objects = new S3Target(services, target);
-        await using var events = new EventConnection(services, target);
-        try
-        {
-            var (id, now) = (services.Ids.NextId(), services.Time.GetUtcNow());
-            var test = new EventMessage(
-                $"{id:n}", EventMessage.TestName, $"{bucket}/", now, BucketEvent.TestMessage(bucket ?? "", now, id));
-            await (target.Type == KnownTarget.S3Type
-                ? objects.TestAsync(bucket, either.Token)
-                : events.SendAsync(test, either.Token));
-            return null;
-        }
-        catch (Exception fault) when (!token.IsCancellationRequested)
-        {
-            return fault is OperationCanceledException ? "it did not answer in time" : TargetRetries.Describe(fault);
-        }
-    }
+    /// <inheritdoc/>
+    public async Task<string?> FindFaultAsync(BucketRecord source, ReplicationRule rule, CancellationToken token) =>
+        await services.Catalog.FindAsync(rule.Target, token) is { } definition
+            ? await new TargetTest(services, definition).FindFaultAsync(source, rule, token)
+            : "The target was removed.";
 
     /// <summary>Starts and stops targets as they are defined, and reports those that fail.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)

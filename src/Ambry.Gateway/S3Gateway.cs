@@ -7,6 +7,7 @@ using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Inventory;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Replication;
 using Ambry.Gateway.Websites;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -237,6 +238,7 @@ public sealed class S3Gateway : IDisposable
 
             await _authorizer.CheckAsync(call);
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+            await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);
 
             // Read before the handler runs, so that a completed write cannot fail for the sake of a header.
             call.Lifecycle = call.Target.IsObject ? await _lifecycle.FindAsync(call.Approved, call.Aborted) : null;

@@ -28,7 +28,7 @@ public static class TargetApi
         "POST /targets/{name}/test",
         "ambry:TestTarget",
         OperatorRight.Operate,
-        "Sends a test event, or tries the keys of an S3 target; 409 with the cause if that fails.");
+        "Sends a test event, or a test object to an S3 target; 409 with the cause if that fails.");
 
     public static readonly AdminOperation<ReplayRequest, TextLine> Replay = new(
         "POST /targets/{name}/replay",
@@ -83,7 +83,7 @@ public sealed record TargetRequest(string Name);
 
 public sealed record PutTargetRequest(string Name, string Type, IReadOnlyDictionary<string, string> Settings);
 
-/// <param name="Bucket">The one that the test event names, or one to list at an S3 target.</param>
+/// <param name="Bucket">The one that the test event names, or one to write to at an S3 target.</param>
 public sealed record TestTargetRequest(string Name, string? Bucket = null);
 
 /// <param name="Cursor">From the feed, or "oldest".</param>

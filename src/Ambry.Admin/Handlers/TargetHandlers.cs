@@ -75,12 +75,14 @@ internal static class TargetHandlers
         async (call, request) =>
         {
             TargetDefinition target = await RequireAsync(call, request.Name);
-            return request.Bucket is { } bucket && !BucketName.IsValid(bucket)
-                ? AdminError.Invalid("the bucket's name is invalid")
-                : await FeedHandlers.HostOf(call).FindTestFaultAsync(target, request.Bucket, call.Token) is { } fault
-                    ? AdminError.Conflict($"the target fails: {fault}")
-                : new TextLine(
-                    target.Type == KnownTarget.S3Type ? "the target accepts the keys" : "the target took the event");
+            if (request.Bucket is { } bucket && !BucketName.IsValid(bucket))
+            {
+                return AdminError.Invalid("the bucket's name is invalid");
+            }
+
+            var (passed, text) =
+                await new TargetTest(FeedHandlers.HostOf(call).Services, target).RunAsync(request.Bucket, call.Token);
+            return passed ? new TextLine(text!) : AdminError.Conflict($"the target fails: {text}");
         });
 
     public static readonly AdminHandler Replay = AdminHandler.Of<ReplayRequest, TextLine>(

@@ -54,7 +54,7 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
         TargetType type = services.TypeOf(definition.Type);
         TargetSettings settings = await services.Catalog.OpenAsync(definition, limit.Token);
         await TargetAddresses.CheckAsync(settings.Check(type), limit.Token);
-        return await type.OpenAsync!(settings, limit.Token);
+        return new UnreceivedEvents(await type.OpenAsync!(settings, limit.Token), services, definition.Name);
     }
 
     /// <summary>Closes the connection unless another call has. One that hangs is left to close by itself.</summary>

@@ -29,7 +29,7 @@ internal sealed class PurgeTarget : IEventTarget
     private const string Buckets = "buckets";
     private const string Placeholder = "{bucket}";
     private const int HostsMax = 16;
-    private const int ConnectionsMax = 32;
+    private const int ConnectionsMax = 256;
 
     /// <summary>Dot segments and escapes are part of the URL under which the cache keeps an object.</summary>
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
@@ -46,7 +46,10 @@ internal sealed class PurgeTarget : IEventTarget
         (_origin, _hosts) = (endpoint.GetLeftPart(UriPartial.Authority), HostsOf(settings));
         _isByKey = settings.Choice("by", "url", "key") == "key";
         _authorization = settings["auth_token"] is { } token ? token.Contains(' ') ? token : $"Bearer {token}" : null;
-        _http = new HttpClient(TargetAddresses.CreateHandler(endpoint, settings, ConnectionsMax));
+        _http = new HttpClient(TargetAddresses.CreateHandler(endpoint, settings, ConnectionsMax))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
     }
 
     public bool Reconnects => true;
@@ -62,6 +65,7 @@ internal sealed class PurgeTarget : IEventTarget
         int slash = message.Key.IndexOf('/', StringComparison.Ordinal);
         string bucket = slash > 0 ? message.Key[..slash] : "ambry-test";
         string key = message.IsTest ? $"ambry-test-{message.Id}" : message.Key[(slash + 1)..];
+        bool isProven = true;
         foreach (string host in _hosts)
         {
             foreach (string path in _isByKey ? ["/"] : PathsOf(key, message.IndexSuffix))
@@ -81,7 +85,14 @@ internal sealed class PurgeTarget : IEventTarget
                 {
                     throw new IOException($"the cache answered {status}");
                 }
+
+                isProven &= !message.IsTest || status < 300 || await ProveAsync(site, bucket, token);
             }
+        }
+
+        if (!isProven)
+        {
+            throw new UnreceivedException("the cache keeps no copy of the home page, so no purge was seen to work");
         }
     }
 
@@ -135,14 +146,40 @@ internal sealed class PurgeTarget : IEventTarget
     /// <summary>Some caches answer 404 or 412 for a URL that they lack.</summary>
     private static bool IsConfirmed(int status) => status is (>= 200 and < 300) or 404 or 412;
 
+    /// <summary>
+    /// A server that knows no PURGE answers 404 too. So this fetches the home page through the cache, and purges it.
+    /// Returns false if that shows only that the cache is in front of a store and answers PURGE by itself.
+    /// </summary>
+    private async Task<bool> ProveAsync(string host, string bucket, CancellationToken token)
+    {
+        const string OfStore = "x-amz-request-id";
+        using var get = new HttpRequestMessage(HttpMethod.Get, _origin) { Headers = { Host = host } };
+        using var page = await _http.SendAsync(get, HttpCompletionOption.ResponseHeadersRead, token);
+        await page.Content.CopyToAsync(Stream.Null, token);
+        string key = page.Headers.TryGetValues(WebsiteUrls.SurrogateKeyHeader, out var keys)
+            ? keys.First().Split(' ')[0]
+            : WebsiteUrls.SurrogateKeyOf(bucket, "index.html");
+        using var purge = await SendAsync(host, "/", key, token);
+        return purge.IsSuccessStatusCode || (page.Headers.Contains(OfStore) && !purge.Headers.Contains(OfStore))
+            ? purge.IsSuccessStatusCode
+            : throw new IOException(
+                $"it answered {(int)purge.StatusCode} also for a page that was just fetched, so it purges nothing");
+    }
+
     private async Task<int> PurgeAsync(string host, string path, string surrogateKey, CancellationToken token)
+    {
+        using var response = await SendAsync(host, path, surrogateKey, token);
+        return (int)response.StatusCode;
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(
+        string host, string path, string surrogateKey, CancellationToken token)
     {
         using var request = new HttpRequestMessage(new HttpMethod("PURGE"), new Uri(_origin + path, Verbatim));
         request.Headers.Host = host;
         request.Headers.Add("User-Agent", "Ambry.S3");
         _ = _isByKey && request.Headers.TryAddWithoutValidation(WebsiteUrls.SurrogateKeyHeader, surrogateKey);
         _ = _authorization is not null && request.Headers.TryAddWithoutValidation("Authorization", _authorization);
-        using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
-        return (int)response.StatusCode;
+        return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
     }
 }

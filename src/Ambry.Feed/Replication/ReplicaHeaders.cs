@@ -26,7 +26,7 @@ internal static class ReplicaHeaders
     public static List<(string, string)> Of(ObjectVersion version, ReplicationRule rule, DateTimeOffset now)
     {
         var user = version.UserMetadata.Where(pair => pair.Key != SourceName)
-            .Select(pair => (UserPrefix + pair.Key, Ascii.IsValid(pair.Value)
+            .Select(pair => (UserPrefix + pair.Key, IsPlain(pair.Value)
                 ? pair.Value
                 : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(pair.Value))}?="))
             .Append((Source, MarkOf(version))).ToList();
@@ -38,7 +38,7 @@ internal static class ReplicaHeaders
             (StorageClasses.HeaderName, rule.StorageClass),
             ("x-amz-server-side-encryption", kind is null ? null : kind == EncryptionKind.Kms ? "aws:kms" : "AES256"),
             ("x-amz-server-side-encryption-aws-kms-key-id", kind == EncryptionKind.Kms ? rule.KmsKeyId : null),
-            ("x-amz-tagging", version.Tags.Count == 0 ? null : string.Join(
+            (S3Target.TagsHeader, version.Tags.Count == 0 ? null : string.Join(
                 '&', version.Tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"))),
             (LockValues.ModeHeader, retention is { } mode ? LockValues.FormatMode(mode.IsCompliance) : null),
             (LockValues.UntilHeader, retention is { } until ? LockValues.FormatDate(until.Until) : null),
@@ -76,6 +76,10 @@ internal static class ReplicaHeaders
                 new XElement(s3 + "RetainUntilDate", LockValues.FormatDate(retention.Until))));
         }
     }
+
+    /// <summary>Whether a header carries the value unchanged. A form can store any text.</summary>
+    private static bool IsPlain(string value) =>
+        value.All(c => c is (>= ' ' and <= '~') or '\t') && value.AsSpan().Trim().Length == value.Length;
 
     /// <summary>S3 refuses a date that has passed by the time it arrives.</summary>
     private static Retention? RetentionOf(ObjectVersion version, DateTimeOffset now) =>

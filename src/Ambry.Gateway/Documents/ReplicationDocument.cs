@@ -51,10 +51,10 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
             bucket.Versioning == VersioningMode.Enabled,
             "Versioning must be 'Enabled' on the bucket to apply a replication configuration");
         var former = (await FindAsync(bucket, call.Aborted))?.All ?? [];
-        foreach (var rule in asked.All.DistinctBy(rule => (rule.Target, rule.Bucket)))
+        foreach (var rule in asked.All.DistinctBy(DestinationOf))
         {
-            bool isNew = !former.Any(old => (old.Target, old.Bucket) == (rule.Target, rule.Bucket));
-            await PrepareAsync(call, rule, tests: isNew && !NotificationDocument.SkipsTests(call));
+            bool isNew = !former.Any(old => DestinationOf(old) == DestinationOf(rule));
+            await PrepareAsync(call, rule, isNew && !(NotificationDocument.SkipsTests(call) && rule.HasUsualClass));
         }
 
         ulong[] now = await Targets.Feed.MarkAsync(call.Aborted);
@@ -68,6 +68,9 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
     protected override ReadOnlyMemory<byte> Show(
         OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>
         stored is { } value ? ToBytes(ReplicationRules.FromStored(value).ToXml(rule => rule.Xml)) : default;
+
+    private static (string, string, string?) DestinationOf(ReplicationRule rule) =>
+        (rule.Target, rule.Bucket, rule.StorageClass);
 
     private static ReplicationRules Read(ReadOnlyMemory<byte> body, string uniqueText)
     {
@@ -104,9 +107,11 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
             };
         }
 
-        ReplicationRule.Check(
-            !tests || await Targets.TestAsync(target, rule.Bucket, call.Aborted),
-            "Destination bucket must exist, and the target's keys must be allowed to list it.");
+        if (tests && await Targets.FindFaultAsync(call.Approved, rule, call.Aborted) is { } fault)
+        {
+            throw new S3Exception(rule.HasUsualClass ? S3Errors.InvalidRequest : S3Errors.MalformedXML, fault);
+        }
+
         await Targets.PrepareAsync(target, call.Aborted);
     }
 }

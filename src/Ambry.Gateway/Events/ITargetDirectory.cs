@@ -1,3 +1,5 @@
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 
 namespace Ambry.Gateway.Events;
@@ -19,9 +21,11 @@ public interface ITargetDirectory
     /// <summary>Turns the feed on, and makes it keep the target's records from now on.</summary>
     ValueTask PrepareAsync(KnownTarget target, CancellationToken token);
 
-    /// <summary>Sends a test event, or looks for a bucket at an S3 target. Returns whether that succeeded.</summary>
-    /// <param name="bucket">The one that the event names, or the one at the target.</param>
+    /// <summary>Sends a test event that names the bucket. Returns whether the target took it.</summary>
     Task<bool> TestAsync(KnownTarget target, string bucket, CancellationToken token);
+
+    /// <summary>Asks a rule's destination. Returns a sentence for the client if no version could arrive.</summary>
+    Task<string?> FindFaultAsync(BucketRecord source, ReplicationRule rule, CancellationToken token);
 }
 
 /// <summary>A target without its settings. Immutable.</summary>

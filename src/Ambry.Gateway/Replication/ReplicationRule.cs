@@ -34,6 +34,10 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     /// <summary>Null keeps the class of the source.</summary>
     public string? StorageClass { get; private init; }
 
+    /// <summary>False for a class that AWS's schema lacks, which only some other store may have.</summary>
+    public bool HasUsualClass => StorageClass is null or "GLACIER" or "DEEP_ARCHIVE" or "OUTPOSTS" or "SNOW"
+        or "EXPRESS_ONEZONE" || StorageClasses.Immediate.Contains(StorageClass);
+
     /// <summary>The key of replicas of SSE-KMS objects; null for the target's default.</summary>
     public string? KmsKeyId { get; private init; }
 

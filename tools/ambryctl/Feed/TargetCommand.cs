@@ -21,7 +21,7 @@ internal static class TargetCommand
 
     private static readonly Option<string> Bucket = new("--bucket")
     {
-        Description = "The bucket that the test event names, or one to list at an S3 target.",
+        Description = "The bucket that the test event names, or one to write to at an S3 target.",
     };
 
     [TopLevelVerb("target")]
@@ -36,7 +36,7 @@ internal static class TargetCommand
         Listing(io, new("types", "List the types of targets with their settings."), PrintTypesAsync),
         FeedVerbs.Printing(
             io,
-            new("test", "Send a test event, or try the keys of an S3 target. Exit 1 if that fails.") { Name, Bucket },
+            new("test", "Send a test event, or an object to an S3 target. Exit 1 if that fails.") { Name, Bucket },
             TargetApi.Test,
             parsed => new(parsed.GetValue(Name)!, parsed.GetValue(Bucket))),
         FeedVerbs.Printing(
