@@ -54,7 +54,7 @@ internal sealed class BrokerConnection(IEventTarget client, string?[] secrets) :
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
     private static bool Quotes(Exception? fault, string?[] secrets) =>
-        fault is not (null or OperationCanceledException)
+        fault is not (null or OperationCanceledException or UnreceivedException)
         && (Hide(fault.Message, secrets) != fault.Message || Quotes(fault.InnerException, secrets));
 
     private static Exception Redact(Exception fault, string?[] secrets)

@@ -9,6 +9,9 @@ namespace Ambry.Feed.Brokers;
 /// <summary>The values that MinIO stores in Redis and PostgreSQL. A test event is its own record. Pure.</summary>
 internal static class EventRecords
 {
+    /// <summary>The entry that a test writes and removes. No object has it, because it has no slash.</summary>
+    public const string TestKey = "ambry-test";
+
     public static byte[] ToValue(EventMessage message) => [.. "{\"Records\":"u8, .. RecordsOf(message), .. "}"u8];
 
     public static byte[] ToListEntry(EventMessage message)

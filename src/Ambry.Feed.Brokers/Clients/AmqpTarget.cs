@@ -11,6 +11,8 @@ namespace Ambry.Feed.Brokers.Clients;
 /// <summary>Publishes each event on one channel with publisher confirms. Thread safe.</summary>
 internal sealed partial class AmqpTarget(AmqpSettings settings, IConnection connection) : IEventTarget
 {
+    private const string Unbound = "no queue is bound for the event";
+
     private IChannel? _channel;
 
     public static async Task<IEventTarget> OpenAsync(AmqpSettings settings, CancellationToken token)
@@ -46,15 +48,19 @@ internal sealed partial class AmqpTarget(AmqpSettings settings, IConnection conn
         try
         {
             await _channel!.BasicPublishAsync(
-                settings.Exchange, settings.RoutingKey, settings.IsMandatory, properties, message.Body, token);
+                settings.Exchange, settings.RoutingKey, mandatory: true, properties, message.Body, token);
         }
         catch (OperationInterruptedException fault) when (message.Body.Length > SizeLimitOf(fault))
         {
             throw new RejectedException("the event is too large for the AMQP server");
         }
+        catch (PublishException fault) when (fault.IsReturn && (message.IsTest || !settings.IsMandatory))
+        {
+            throw new UnreceivedException(Unbound) { LacksQueue = true };
+        }
         catch (PublishException fault)
         {
-            throw new IOException(fault.IsReturn ? "no queue is bound for the event" : "a queue refused the event");
+            throw new IOException(fault.IsReturn ? Unbound : "a queue refused the event");
         }
     }
 
@@ -77,14 +83,29 @@ internal sealed partial class AmqpTarget(AmqpSettings settings, IConnection conn
         SslClientAuthenticationOptions tls = settings.Tls.Load(settings.Server.Host);
         return new SslOption(settings.Server.Host, enabled: true)
         {
-            Certs = tls.ClientCertificates,
+            ClientCertificateContext = tls.ClientCertificateContext,
             CertificateValidationCallback = (_, certificate, chain, errors) =>
-                settings.Tls.SkipsVerify || PrivateAuthority.Accepts(tls, certificate, chain, errors),
+                PrivateAuthority.Accepts(tls, certificate, chain, errors),
         };
     }
 
     [GeneratedRegex("is larger than (?:configured )?max size ([0-9]{1,18})")]
     private static partial Regex SizeLimitPattern();
+
+    /// <summary>Asks on a channel of its own, because a refusal closes it.</summary>
+    private async Task<bool> HasExchangeAsync(CancellationToken token)
+    {
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: token);
+        try
+        {
+            await channel.ExchangeDeclarePassiveAsync(settings.Exchange, token);
+            return true;
+        }
+        catch (OperationInterruptedException fault) when (fault.ShutdownReason?.ReplyCode == Constants.NotFound)
+        {
+            return false;
+        }
+    }
 
     private async Task DeclareAsync(CancellationToken token)
     {
@@ -93,7 +114,8 @@ internal sealed partial class AmqpTarget(AmqpSettings settings, IConnection conn
             token);
 
         // The server's own exchanges exist, and it refuses to declare them.
-        if (settings.Exchange is not "" && !settings.Exchange.StartsWith("amq.", StringComparison.Ordinal))
+        if (settings.Exchange is not "" && !settings.Exchange.StartsWith("amq.", StringComparison.Ordinal)
+            && !(settings.AdoptsExchange && await HasExchangeAsync(token)))
         {
             await _channel.ExchangeDeclareAsync(
                 settings.Exchange,

@@ -24,7 +24,7 @@ internal sealed class KafkaTarget(KafkaSettings settings) : IEventTarget
     public async Task SendAsync(EventMessage message, CancellationToken token)
     {
         Error error = await ProduceAsync(message, isAlone: false, token);
-        if (IsTooLarge(error))
+        if (IsTooLarge(error) || error.Code is ErrorCode.InvalidRecord or ErrorCode.InvalidMsg)
         {
             // A broker refuses a whole batch, so only a batch of one shows that this record is the cause.
             error = await ProduceAsync(message, isAlone: true, token);
@@ -115,6 +115,7 @@ internal sealed class KafkaTarget(KafkaSettings settings) : IEventTarget
             ["sasl.username"] = login?.User,
             ["sasl.password"] = login?.Password,
             ["ssl.ca.location"] = tls.AuthorityFile,
+            ["ssl.ca.pem"] = tls.ExportAuthorities(),
             ["ssl.certificate.location"] = tls.CertificateFile,
             ["ssl.key.location"] = tls.KeyFile,
             ["enable.ssl.certificate.verification"] = tls.SkipsVerify ? "false" : "true",

@@ -55,6 +55,15 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
             }
 
             await (settings.Qos == 0 ? client.PingAsync(token) : Task.CompletedTask);
+            if (result.ReasonCode == MqttClientPublishReasonCode.NoMatchingSubscribers)
+            {
+                throw new UnreceivedException("the topic has no subscriber");
+            }
+
+            if (message.IsTest && (settings.Qos == 0 || client.Options.ProtocolVersion != MqttProtocolVersion.V500))
+            {
+                throw new UnreceivedException("at QoS 0 or before MQTT 5, a broker also confirms what it drops");
+            }
         }
         finally
         {
@@ -104,7 +113,9 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
     private static MqttClientOptionsBuilder OptionsOf(MqttSettings settings)
     {
         var options = new MqttClientOptionsBuilder().WithCleanSession();
-        _ = settings.Broker.Scheme is "ws" or "wss"
+        var tls = settings.Tls.IsOn ? settings.Tls.Load(settings.Server.Host) : null;
+        bool hasChain = tls?.ClientCertificateContext is { IntermediateCertificates.Count: > 0 };
+        _ = settings.Broker.Scheme is "ws" or "wss" && !hasChain
             ? options.WithWebSocketServer(socket => socket.WithUri(settings.Broker.AbsoluteUri))
             : options.WithTcpServer(settings.Server.Host, settings.Server.Port);
         if (settings.User is not null)
@@ -112,9 +123,12 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
             options.WithCredentials(settings.User, settings.Password);
         }
 
-        if (settings.Tls.IsOn)
+        if (hasChain)
         {
-            var tls = settings.Tls.Load(settings.Server.Host);
+            options.WithStreamProvider(new MqttTransport(settings, tls!));
+        }
+        else if (tls is not null)
+        {
             options.WithTlsOptions(new MqttClientTlsOptions
             {
                 UseTls = true,
@@ -124,8 +138,8 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
                 ClientCertificatesProvider = tls.ClientCertificates is { } own
                     ? new DefaultMqttCertificatesProvider(own.Cast<X509Certificate>())
                     : null,
-                CertificateValidationHandler = seen => settings.Tls.SkipsVerify
-                    || PrivateAuthority.Accepts(tls, seen.Certificate, seen.Chain, seen.SslPolicyErrors),
+                CertificateValidationHandler = seen =>
+                    PrivateAuthority.Accepts(tls, seen.Certificate, seen.Chain, seen.SslPolicyErrors),
             });
         }
 

@@ -51,6 +51,10 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
         }
 
         await sent;
+        if (message.IsTest && !settings.UsesJetStream)
+        {
+            throw new UnreceivedException("without jetstream=on, NATS does not confirm that any subscriber got it");
+        }
     }
 
     public ValueTask DisposeAsync()
@@ -72,14 +76,19 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
             Password = settings.Password,
             Token = settings.Token,
             CredsFile = settings.CredentialsFile,
+            NKeyFile = settings.SeedFile,
         },
         TlsOpts = new NatsTlsOpts
         {
-            Mode = settings.Tls.IsOn ? TlsMode.Require : TlsMode.Auto,
-            InsecureSkipVerify = settings.Tls.SkipsVerify,
-            CaFile = settings.Tls.AuthorityFile,
-            CertFile = settings.Tls.CertificateFile,
-            KeyFile = settings.Tls.KeyFile,
+            Mode = settings.BeginsWithTls ? TlsMode.Implicit : settings.Tls.IsOn ? TlsMode.Require : TlsMode.Prefer,
+            ConfigureClientAuthentication = options =>
+            {
+                var tls = settings.Tls.Load(settings.Server.Host);
+                options.CertificateChainPolicy = tls.CertificateChainPolicy;
+                options.ClientCertificateContext = tls.ClientCertificateContext;
+                options.RemoteCertificateValidationCallback = tls.RemoteCertificateValidationCallback;
+                return ValueTask.CompletedTask;
+            },
         },
     };
 
@@ -99,6 +108,11 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
             throw error.ErrCode == MessageExceedsMaximum
                 ? new RejectedException(TooLarge)
                 : new IOException($"JetStream refused the event: {error.Description}");
+        }
+
+        if (string.IsNullOrEmpty(answer.Stream))
+        {
+            throw new IOException("a subscriber has answered in the place of a stream");
         }
     }
 }

@@ -8,6 +8,11 @@ namespace Ambry.Feed.Brokers.Clients;
 /// <summary>Keeps a row for each object, or adds a row for each event, in MinIO's columns. Thread safe.</summary>
 internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource pool) : IEventTarget
 {
+    private string Upsert => $"INSERT INTO {settings.Table} (key, value) VALUES ($1, $2::jsonb) "
+        + "ON CONFLICT (key) DO UPDATE SET value = excluded.value";
+
+    private string Delete => $"DELETE FROM {settings.Table} WHERE key = $1";
+
     public static Task<IEventTarget> OpenAsync(PostgresSettings settings, CancellationToken token)
     {
         PostgresConnectionString given = settings.Connection;
@@ -19,7 +24,9 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
             Password = given["password"],
             Database = given["dbname"],
             SslMode = Enum.Parse<SslMode>(given.SslMode.Replace("-", ""), ignoreCase: true),
-            RootCertificate = given["sslrootcert"],
+            RootCertificate = given.AuthorityFile,
+            ChannelBinding = Enum.Parse<ChannelBinding>(given.ChannelBinding, ignoreCase: true),
+            SslNegotiation = Enum.Parse<SslNegotiation>(given.Negotiation, ignoreCase: true),
             SslCertificate = given["sslcert"],
             SslKey = given["sslkey"],
             SslPassword = given["sslpassword"],
@@ -28,7 +35,9 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
             Options = given["options"],
             SearchPath = given["search_path"],
             MaxPoolSize = settings.ConnectionsMax,
-            MaxAutoPrepare = 4,
+
+            // Behind PgBouncer, the next statement may run in another session.
+            MaxAutoPrepare = 0,
             NoResetOnClose = true,
             Enlist = false,
 
@@ -38,6 +47,12 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
 
         // The name labels the library's metrics, which would otherwise carry the connection string.
         var builder = new NpgsqlDataSourceBuilder(options.ConnectionString) { Name = "Ambry.S3" };
+        if (options is { SslMode: SslMode.VerifyCA or SslMode.VerifyFull, RootCertificate: null }
+            && settings.ListAuthorities() is { } trusted)
+        {
+            builder.UseRootCertificates(trusted);
+        }
+
         var target = new PostgresTarget(settings, builder.Build());
         return BrokerConnection.PrepareAsync(target, () => target.CreateTableAsync(token));
     }
@@ -67,15 +82,21 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
             $"INSERT INTO {settings.Table} (event_time, event_data) VALUES ($1, $2::jsonb)",
             [message.Time.UtcDateTime, ValueOf(message)],
             token),
-        { IsTest: true } => RunAsync($"DELETE FROM {settings.Table} WHERE key = $1 AND false", [""], token),
+        { IsTest: true } => TestAsync(message, token),
         { ChangesKey: false } => Task.CompletedTask,
-        { RemovesKey: true } => RunAsync($"DELETE FROM {settings.Table} WHERE key = $1", [message.Key], token),
-        _ => RunAsync(
-            $"INSERT INTO {settings.Table} (key, value) VALUES ($1, $2::jsonb) "
-            + "ON CONFLICT (key) DO UPDATE SET value = excluded.value",
-            [message.Key, ValueOf(message)],
-            token),
+        { RemovesKey: true } => RunAsync(Delete, [message.Key], token),
+        _ => RunAsync(Upsert, [message.Key, ValueOf(message)], token),
     };
+
+    /// <summary>Runs both statements, which need their rights and a unique key, and rolls them back.</summary>
+    private async Task TestAsync(EventMessage message, CancellationToken token)
+    {
+        await using NpgsqlConnection connection = await pool.OpenConnectionAsync(token);
+        await using NpgsqlTransaction transaction = await connection.BeginTransactionAsync(token);
+        await RunAsync(Upsert, [EventRecords.TestKey, ValueOf(message)], token, connection);
+        await RunAsync(Delete, [EventRecords.TestKey], token, connection);
+        await transaction.RollbackAsync(token);
+    }
 
     /// <summary>Looks first, because even CREATE TABLE IF NOT EXISTS needs the right to create tables.</summary>
     private async Task CreateTableAsync(CancellationToken token)
@@ -89,9 +110,11 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
         }
     }
 
-    private async Task<object?> RunAsync(string statement, object[] values, CancellationToken token)
+    private async Task<object?> RunAsync(
+        string statement, object[] values, CancellationToken token, NpgsqlConnection? connection = null)
     {
-        await using NpgsqlCommand command = pool.CreateCommand(statement);
+        await using NpgsqlCommand command =
+            connection is null ? pool.CreateCommand(statement) : new NpgsqlCommand(statement, connection);
         foreach (object value in values)
         {
             command.Parameters.Add(new NpgsqlParameter { Value = value });

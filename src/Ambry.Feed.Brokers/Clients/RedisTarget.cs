@@ -29,7 +29,9 @@ internal sealed class RedisTarget(RedisSettings settings, ConnectionMultiplexer 
             IncludeDetailInExceptions = false,
             TieBreaker = "",
             ConfigurationChannel = "",
-            CommandMap = CommandMap.Create(["SUBSCRIBE"], available: false),
+
+            // Without ECHO the library checks a connection with PING, as MinIO does.
+            CommandMap = CommandMap.Create(["SUBSCRIBE", "ECHO"], available: false),
             Ssl = settings.Tls.IsOn,
         };
         if (settings.Tls.IsOn)
@@ -38,7 +40,7 @@ internal sealed class RedisTarget(RedisSettings settings, ConnectionMultiplexer 
             options.SslClientAuthenticationOptions = _ => tls;
         }
 
-        var target = new RedisTarget(settings, await ConnectionMultiplexer.ConnectAsync(options));
+        var target = new RedisTarget(settings, await ConnectAsync(options));
         return await BrokerConnection.PrepareAsync(target, () => target.CheckKeyAsync().WaitAsync(token));
     }
 
@@ -50,10 +52,28 @@ internal sealed class RedisTarget(RedisSettings settings, ConnectionMultiplexer 
         await connection.DisposeAsync();
     }
 
+    private static async Task<ConnectionMultiplexer> ConnectAsync(ConfigurationOptions options)
+    {
+        try
+        {
+            return await ConnectionMultiplexer.ConnectAsync(options);
+        }
+        catch (RedisConnectionException fault) when (options.User is not null)
+        {
+            // The library reports a forbidden command like a server that is away.
+            throw new IOException("A Redis user needs +ping and +type, and +hset and +hdel or +rpush.", fault);
+        }
+    }
+
+    /// <summary>A replica, a full server and a user without the right all pass a read.</summary>
+    private Task TestAsync(EventMessage message) => Task.WhenAll(
+        _database.HashSetAsync(settings.Key, EventRecords.TestKey, EventRecords.ToValue(message)),
+        _database.HashDeleteAsync(settings.Key, EventRecords.TestKey));
+
     private Task WriteAsync(EventMessage message) => message switch
     {
         _ when !settings.IsNamespace => _database.ListRightPushAsync(settings.Key, EventRecords.ToListEntry(message)),
-        { IsTest: true } => CheckKeyAsync(),
+        { IsTest: true } => TestAsync(message),
         { ChangesKey: false } => Task.CompletedTask,
         { RemovesKey: true } => _database.HashDeleteAsync(settings.Key, message.Key),
         _ => _database.HashSetAsync(settings.Key, message.Key, EventRecords.ToValue(message)),

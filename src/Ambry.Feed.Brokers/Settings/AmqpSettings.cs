@@ -15,9 +15,9 @@ internal sealed class AmqpSettings(TargetSettings values)
             new("exchange", "The exchange, which is declared. Without it, `routing_key` names a queue."),
             new("exchange_type", "`direct` (the default), `fanout`, `topic`, `headers` or the type of a plugin."),
             new("routing_key", "The routing key of every message."),
-            new("durable", "Whether the exchange survives a restart of the server. By default off."),
+            new("durable", "Whether the exchange survives a restart of the server. By default on."),
             new("auto_deleted", "Whether the exchange is deleted with its last binding. By default off."),
-            new("mandatory", "Whether a message that reaches no queue is a failure. By default off."),
+            new("mandatory", "Whether a message that reaches no queue is sent again. By default on."),
             new("delivery_mode", "2 (the default) for persistent messages, 0 or 1 for transient ones."),
             .. TlsSettings.Describe(),
         ],
@@ -49,11 +49,15 @@ internal sealed class AmqpSettings(TargetSettings values)
 
     public string RoutingKey { get; } = ShortText(values, "routing_key") ?? "";
 
-    public bool IsDurable { get; } = values.IsOn("durable");
+    /// <summary>A restart of the server drops a transient exchange with its bindings. MinIO's default is off.</summary>
+    public bool IsDurable { get; } = values.IsOn("durable", !values.IsOfMinio);
+
+    /// <summary>Whether an exchange that exists is used as it is.</summary>
+    public bool AdoptsExchange { get; } = values["durable"] is null;
 
     public bool IsAutoDeleted { get; } = values.IsOn("auto_deleted");
 
-    public bool IsMandatory { get; } = values.IsOn("mandatory");
+    public bool IsMandatory { get; } = values.IsOn("mandatory", !values.IsOfMinio);
 
     public bool IsPersistent { get; } = values.Number("delivery_mode", 2, 0, 2) == 2;
 

@@ -16,6 +16,8 @@ internal sealed class NatsSettings(TargetSettings values)
             new("password", "The password.") { IsSecret = true },
             new("token", "A token instead of a user.") { IsSecret = true },
             new("user_credentials", "A credentials file instead of a user."),
+            new("nkey_seed", "A file with the seed of an NKey instead of a user."),
+            new("tls_handshake_first", "Whether TLS begins before the server's greeting. By default off."),
             new("jetstream", "Whether a stream must store each message. By default off."),
             TlsSettings.Switch,
             .. TlsSettings.Describe(),
@@ -46,5 +48,16 @@ internal sealed class NatsSettings(TargetSettings values)
 
     public bool UsesJetStream { get; } = values.IsOn("jetstream");
 
-    public TlsSettings Tls { get; } = new(values, values.IsOn("tls"));
+    public string? SeedFile { get; } = values["nkey_seed"] is ['S', 'U', ..] and { Length: 58 } seed
+        && seed.All(char.IsAsciiLetterOrDigit)
+            ? throw new FormatException("nkey_seed must name a file")
+            : values["nkey_seed"];
+
+    public bool BeginsWithTls { get; } = values.IsOn("tls_handshake_first");
+
+    /// <summary>As in NATS's own clients, each setting of TLS turns it on.</summary>
+    public TlsSettings Tls { get; } = new(
+        values,
+        values.IsOn("tls") || values.IsOn("tls_handshake_first")
+            || (values[TlsSettings.Authority] ?? values["client_cert"]) is not null);
 }

@@ -15,7 +15,11 @@ internal sealed partial class PostgresConnectionString
     private static readonly string[] Keywords =
     [
         "host", "port", "user", "password", "dbname", "sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword",
-        "connect_timeout", "application_name", "options", "search_path",
+        "connect_timeout", "application_name", "options", "search_path", "channel_binding", "sslnegotiation",
+
+        // These change nothing for one server that is written to in UTF-8.
+        "target_session_attrs", "gssencmode", "client_encoding", "fallback_application_name", "binary_parameters",
+        "sslsni", "keepalives", "keepalives_idle", "keepalives_interval", "keepalives_count",
     ];
 
     private readonly TargetSettings _values;
@@ -36,12 +40,28 @@ internal sealed partial class PostgresConnectionString
             ? new DnsEndPoint(host, _values.Number("port", 5432, 1, ushort.MaxValue))
             : throw new FormatException($"{Setting} must have one host, by name or IP address");
         SslMode = _values.Choice("sslmode", "prefer", "disable", "allow", "require", "verify-ca", "verify-full");
+        SslMode = (SslMode, this["sslrootcert"]) switch
+        {
+            (not "disable", "system") => "verify-full",
+            ("require", not null) => "verify-ca",
+            _ => SslMode,
+        };
+        ChannelBinding = _values.Choice("channel_binding", "prefer", "disable", "require");
+        Negotiation = _values.Choice("sslnegotiation", "postgres", "direct");
+        _values.Choice("gssencmode", "prefer", "disable");
         TimeoutSeconds = _values.Number("connect_timeout", 10, 0, 1024);
     }
 
     public DnsEndPoint Server { get; }
 
+    /// <summary>As libpq applies it: an authority is never named in vain.</summary>
     public string SslMode { get; }
+
+    public string? AuthorityFile => this["sslrootcert"] is not "system" and var file ? file : null;
+
+    public string ChannelBinding { get; }
+
+    public string Negotiation { get; }
 
     public int TimeoutSeconds { get; }
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Ambry.Feed.Brokers.Clients;
@@ -40,6 +41,9 @@ internal sealed partial class PostgresSettings(TargetSettings values)
 
     /// <summary>0 means no limit at MinIO, and the default here.</summary>
     public int ConnectionsMax { get; } = values.Number("max_open_connections", 0, 0, 1000) is > 0 and var n ? n : 8;
+
+    /// <summary>Lists the authorities for a connection string that names none.</summary>
+    public Func<X509Certificate2Collection?> ListAuthorities { get; } = values.ListAllAuthorities;
 
     /// <summary>A name without quotes is folded to lower case, so it is the table that MinIO has used.</summary>
     private static string Quote(string table)

@@ -47,12 +47,17 @@ internal sealed class TlsSettings
         new(key, "A PEM file with its key."),
     ];
 
+    /// <summary>The system's and the process's authorities as PEM; null if a library's own choice is right.</summary>
+    public string? ExportAuthorities() =>
+        IsOn && AuthorityFile is null ? _values.ListAllAuthorities()?.ExportCertificatePems() : null;
+
     /// <summary>Reads the files.</summary>
     public SslClientAuthenticationOptions Load(string host)
     {
         SslClientAuthenticationOptions options = _values.LoadTls(Authority, _names.Certificate, _names.Key);
         options.TargetHost = host;
-        options.RemoteCertificateValidationCallback = SkipsVerify ? (_, _, _, _) => true : null;
+        options.RemoteCertificateValidationCallback =
+            SkipsVerify ? (_, _, _, _) => true : options.RemoteCertificateValidationCallback;
         return options;
     }
 }

@@ -36,6 +36,11 @@ public sealed class TargetSettings(IReadOnlyDictionary<string, string> values)
             ? new DnsEndPoint(url.IdnHost, url.Port > 0 ? url.Port : defaultPort)
             : throw new FormatException($"{name} must be like HOST:PORT");
 
+    /// <summary>Opens TLS for a library that cannot. The addresses were checked before the target was opened.</summary>
+    public static ValueTask<Stream> ConnectAsync(
+        DnsEndPoint server, SslClientAuthenticationOptions tls, CancellationToken token) =>
+        ConfiguredServers.ConnectAsync(server.Host, server.Port, tls, token);
+
     public string Require(string name) => this[name] ?? throw new FormatException($"{name} is required");
 
     public bool IsOn(string name, bool absent = false) => this[name]?.ToLowerInvariant() switch

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 
 namespace Ambry.Network;
@@ -15,6 +16,22 @@ public static class ConfiguredServers
         () => new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
         new UnixDomainSocketEndPoint(socketPath),
         token);
+
+    public static async ValueTask<Stream> ConnectAsync(
+        string host, int port, SslClientAuthenticationOptions tls, CancellationToken token)
+    {
+        var secure = new SslStream(await ConnectAsync(host, port, token));
+        try
+        {
+            await secure.AuthenticateAsClientAsync(tls, token);
+            return secure;
+        }
+        catch
+        {
+            await secure.DisposeAsync();
+            throw;
+        }
+    }
 
     private static async ValueTask<Stream> ConnectAsync(Func<Socket> create, EndPoint server, CancellationToken token)
     {

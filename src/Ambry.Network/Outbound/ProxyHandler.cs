@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Security;
 using System.Text;
 
 namespace Ambry.Network;
@@ -169,26 +168,11 @@ internal sealed class ProxyHandler(
     }
 
     /// <summary>TLS to the proxy is set up here, because the pool's certificates are meant for the server.</summary>
-    private async ValueTask<Stream> ConnectAsync(Uri proxy, int port, CancellationToken token)
-    {
-        Stream stream = await ConfiguredServers.ConnectAsync(proxy.IdnHost, port, token);
-        if (proxy.Scheme != Uri.UriSchemeHttps)
-        {
-            return stream;
-        }
-
-        var secure = new SslStream(stream);
-        try
-        {
-            await secure.AuthenticateAsClientAsync(network.AddTrust(new() { TargetHost = proxy.IdnHost }), token);
-            return secure;
-        }
-        catch
-        {
-            await secure.DisposeAsync();
-            throw;
-        }
-    }
+    private ValueTask<Stream> ConnectAsync(Uri proxy, int port, CancellationToken token) =>
+        proxy.Scheme == Uri.UriSchemeHttps
+            ? ConfiguredServers.ConnectAsync(
+                proxy.IdnHost, port, network.AddTrust(new() { TargetHost = proxy.IdnHost }), token)
+            : ConfiguredServers.ConnectAsync(proxy.IdnHost, port, token);
 
     private sealed record Route(IPAddress[] Addresses)
     {
