@@ -31,6 +31,9 @@ public sealed record GatewayOptions
     /// <summary>The root owner's 12-digit account id, as used in x-amz-expected-bucket-owner.</summary>
     public string AccountId { get; init; } = DefaultAccountId;
 
+    /// <summary>The address that events name. It never comes from a request, because consumers call it.</summary>
+    public string PublicUrl { get; init; } = "";
+
     /// <summary>Shown in Owner elements.</summary>
     public string OwnerDisplayName { get; init; } = "root";
 

@@ -13,12 +13,21 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
 {
     private const string Service = "s3.amazonaws.com";
 
+    /// <summary>
+    /// MinIO's sequencer is the time in nanoseconds, which reaches this value in 2116. A consumer that has seen those
+    /// would drop lower ones.
+    /// </summary>
+    private const ulong AboveMinio = 1UL << 62;
+
     /// <summary>Messages are not embedded in pages, and consumers compare their bytes with those of AWS.</summary>
     internal static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public string RuleId { get; init; } = "Config";
 
     public string Owner { get; init; } = "";
+
+    /// <inheritdoc cref="GatewayOptions.PublicUrl"/>
+    public string Endpoint { get; init; } = "";
 
     /// <summary>Gives MinIO's form the content type and the user's metadata; null if the version is gone.</summary>
     public ObjectVersion? Version { get; init; }
@@ -55,7 +64,9 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
         WriteEntity(json);
         if (IsMinio)
         {
-            WritePairs(json, "source", ("host", Record.Origin.Address), ("port", ""), ("userAgent", ""));
+            string agent =
+                Record.Origin.Cause == ChangeCause.Lifecycle ? "Internal: [ILM-Expiry]" : Record.Origin.UserAgent;
+            WritePairs(json, "source", ("host", Record.Origin.Address), ("port", ""), ("userAgent", agent));
         }
 
         json.WriteEndObject();
@@ -110,7 +121,8 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
         (string, string) source = ("sourceIPAddress", IsOfService ? Service : origin.Address);
         WritePairs(
             json, "requestParameters", IsMinio ? [("principalId", principal), ("region", Region), source] : [source]);
-        WritePairs(json, "responseElements", ("x-amz-request-id", origin.RequestId), ("x-amz-id-2", origin.HostId));
+        (string, string)[] ids = [("x-amz-request-id", origin.RequestId), ("x-amz-id-2", origin.HostId)];
+        WritePairs(json, "responseElements", IsMinio ? [.. ids, ("x-minio-origin-endpoint", Endpoint)] : ids);
     }
 
     private void WriteEntity(Utf8JsonWriter json)
@@ -150,7 +162,8 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
             string type = version.Headers.FirstOrDefault(header => header.Key == "Content-Type").Value ?? "";
             json.WriteString("contentType", type);
             var user = version.UserMetadata.Select(pair => (Capitalize($"x-amz-meta-{pair.Key}"), pair.Value));
-            WritePairs(json, "userMetadata", user.Append(("content-type", type)));
+            var system = version.Headers.Select(header => (header.Key.ToLowerInvariant(), header.Value));
+            WritePairs(json, "userMetadata", user.Concat(system));
         }
 
         if (ChangeRecords.VersionIdOf(Record) is { } id)
@@ -160,7 +173,9 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
 
         if (IsMinio || Record.Kind != RecordKind.Updated)
         {
-            json.WriteString("sequencer", ChangeRecords.SequencerOf(Record));
+            json.WriteString(
+                "sequencer",
+                IsMinio ? $"{AboveMinio + Record.Position.Sequence:X16}" : ChangeRecords.SequencerOf(Record));
         }
     }
 }

@@ -112,6 +112,7 @@ internal sealed class ListenHandler(
                     {
                         Owner = bucket?.Owner ?? "",
                         EncodesKey = false,
+                        Endpoint = options.PublicUrl,
                     }.ToMessage());
             }
         }

@@ -1,5 +1,6 @@
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Replication;
+using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
@@ -11,6 +12,8 @@ public static class ChangeOrigins
 {
     /// <summary>Marks a request of another store's bucket replication. Other servers ignore it.</summary>
     public const string ReplicaHeader = "x-ambry-replica";
+
+    private const int UserAgentLengthMax = 256;
 
     /// <summary>Returns null if nothing would use the origin.</summary>
     /// <exception cref="S3Exception">AccessDenied for a replica from a caller that may not write one.</exception>
@@ -24,7 +27,13 @@ public static class ChangeOrigins
             call.Authentication.Credential?.AccessKey ?? "",
             call.FindOrigin(options).Address?.ToString() ?? "",
             call.Ids.RequestId,
-            call.Ids.HostId);
+            call.Ids.HostId)
+        {
+            // It would lengthen every record, and only events show it.
+            UserAgent = call.FoundBucket?.HasSetting(BucketSettings.Notification) == true
+                ? string.Concat((call.Header("User-Agent") ?? "").Where(char.IsAscii).Take(UserAgentLengthMax))
+                : "",
+        };
     }
 
     /// <summary>Other leaves the cause to the command.</summary>

@@ -56,6 +56,12 @@ internal static class FeedComponent
         });
     }
 
+    public static string PublicUrlOf(Configuration.ServerOptions options) =>
+        options.Minio?.PublicUrl?.GetLeftPart(UriPartial.Authority)
+        ?? (options.S3!.Listen is { Host: "*" or "0.0.0.0" or "[::]" } all
+            ? (all with { Host = System.Net.Dns.GetHostName() }).Url
+            : options.S3.Listen.Url);
+
     public static void Drive(ComponentLifetime parts, NodeContext node, TargetHost targets, S3Gateway gateway)
     {
         targets.Services.Gateway = gateway;

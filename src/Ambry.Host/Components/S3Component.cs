@@ -69,6 +69,7 @@ internal static class S3Component
             quotas: metadataStore.Quotas);
         ImportServices imports = ImportComponent.Open(parts, setup, metadataStore, objects);
         FallbackStore store = parts.Own(new FallbackStore(imports));
+        setup = setup with { Options = setup.Options with { PublicUrl = FeedComponent.PublicUrlOf(node.Options) } };
         TargetHost targets = FeedComponent.Create(parts, setup, metadataStore);
         SiteNode sites = SiteComponent.Open(parts, setup, metadataStore, objects);
         setup.Kms!.DeleteOnlyIf(sites.MayExpireAsync);

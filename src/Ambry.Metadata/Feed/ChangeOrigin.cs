@@ -13,6 +13,8 @@ public sealed record ChangeOrigin(
 {
     private static readonly AsyncLocal<ChangeOrigin?> Ambient = new();
 
+    public string UserAgent { get; init; } = "";
+
     /// <summary>The origin of all changes that the setting async method makes from here on, until it returns.</summary>
     public static ChangeOrigin? Current
     {

@@ -67,9 +67,17 @@ internal static class FeedRecordCodec
         writer.Text(origin.AccessKey);
         writer.Text(origin.Address);
         writer.Text(origin.RequestId);
-        writer.Text(origin.HostId);
+
+        // One text holds both, so that replicas of every release store the same bytes.
+        writer.Text(origin.UserAgent is "" ? origin.HostId : $"{origin.HostId} {origin.UserAgent}");
     }
 
-    public static ChangeOrigin ReadOrigin(ref RecordReader reader) =>
-        new((ChangeCause)reader.Byte(), reader.Text(), reader.Text(), reader.Text(), reader.Text(), reader.Text());
+    public static ChangeOrigin ReadOrigin(ref RecordReader reader)
+    {
+        var origin = new ChangeOrigin(
+            (ChangeCause)reader.Byte(), reader.Text(), reader.Text(), reader.Text(), reader.Text(), reader.Text());
+        return origin.HostId.IndexOf(' ', StringComparison.Ordinal) is >= 0 and var at && at < origin.HostId.Length - 1
+            ? origin with { HostId = origin.HostId[..at], UserAgent = origin.HostId[(at + 1)..] }
+            : origin;
+    }
 }
