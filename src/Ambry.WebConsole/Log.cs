@@ -13,4 +13,7 @@ internal static partial class Log
 
     [LoggerMessage(8802, LogLevel.Warning, "A sign-in to the console from {Address} failed: {Cause}")]
     public static partial void SignInFailed(ILogger logger, string address, string cause);
+
+    [LoggerMessage(EventId = 8820, Level = LogLevel.Warning, Message = "A sign-in goes on without UserInfo: {Cause}")]
+    public static partial void UserInfoUnused(ILogger logger, string cause);
 }

@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 
@@ -20,6 +21,9 @@ internal sealed class QueryCall(
 
     /// <summary>Null only for an action that is not signed.</summary>
     public S3Credential? Credential { get; private set; } = credential;
+
+    /// <summary>Null unless the console makes the call.</summary>
+    public UserClaims? UserClaims { get; init; }
 
     public required string RequestId { get; init; }
 

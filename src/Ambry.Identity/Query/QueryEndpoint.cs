@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Http;
@@ -83,6 +84,7 @@ internal sealed class QueryEndpoint(
         var call = new QueryCall(action, request.ReadKeys(), _state, credential, credentials)
         {
             Parameters = parameters,
+            UserClaims = http.Features.Get<UserClaims>(),
             RequestId = request.Id,
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,

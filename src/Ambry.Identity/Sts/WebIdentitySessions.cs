@@ -30,6 +30,7 @@ internal sealed class WebIdentitySessions(
             issuers, account.Owner.Id, provider.ClientIds, call.Now, call.Aborted);
         var request = new SessionRequest(call.Parameters, WebClaims.TagParameters(token.Claims));
         Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, clientId);
+        call.UserClaims?.AddTo(claims, token.Subject, clientId);
         var who = new Principal(PrincipalKind.WebIdentity, "", token.Subject)
         {
             Arn = account.ArnOf(provider),

@@ -3,6 +3,7 @@ using System.Text;
 using Ambry.Access;
 using Ambry.Admin;
 using Ambry.Configuration;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.S3.Auth;
 using Ambry.WebConsole.Sessions;
@@ -112,15 +113,32 @@ internal sealed class SignInEndpoints(
         {
             string code = query["code"].FirstOrDefault()
                 ?? throw new IOException($"the provider answered '{string.Concat($"{query["error"]}".Take(50))}'");
-            string token = await client.RedeemAsync(code, verifier, CallbackOf(call), call.Aborted);
-            S3Credential role = await RoleSignIn.AssumeAsync(call, token, client.Settings.Roles, settings.SessionLife);
-            await AcceptAsync(call, role, verifier);
+            var (id, access) = await client.RedeemAsync(code, verifier, CallbackOf(call), call.Aborted);
+            await AcceptAsync(call, await AssumeAsync(call, id, access), verifier);
             return null;
         }
         catch (Exception fault) when (fault is IOException or QueryException or ConsoleException)
         {
             NoteFailure(call, fault.Message);
             return fault is ConsoleException ? "role" : "provider";
+        }
+    }
+
+    /// <summary>
+    /// Some providers put the claims of scopes only into UserInfo. The ID token alone is the fall-back, and gives no
+    /// more than it would at STS.
+    /// </summary>
+    private async Task<S3Credential> AssumeAsync(ConsoleCall call, string idToken, string accessToken)
+    {
+        try
+        {
+            UserClaims? user = await Oidc.FindClaimsAsync(accessToken, call.Aborted);
+            return await RoleSignIn.AssumeAsync(call, idToken, user, Oidc.Settings.Roles, settings.SessionLife);
+        }
+        catch (Exception fault) when (fault is IOException or QueryException)
+        {
+            Log.UserInfoUnused(_audit, fault.Message);
+            return await RoleSignIn.AssumeAsync(call, idToken, user: null, Oidc.Settings.Roles, settings.SessionLife);
         }
     }
 

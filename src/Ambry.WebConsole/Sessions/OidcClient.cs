@@ -53,7 +53,8 @@ internal sealed class OidcClient : IDisposable
         });
 
     /// <summary>Returns an ID token that claims this provider, this client and this sign-in.</summary>
-    public async Task<string> RedeemAsync(string code, string verifier, string callback, CancellationToken token)
+    public async Task<(string Id, string Access)> RedeemAsync(
+        string code, string verifier, string callback, CancellationToken token)
     {
         Discovery discovery = await DiscoverAsync(token);
         using var request = new HttpRequestMessage(HttpMethod.Post, discovery.Token);
@@ -66,12 +67,27 @@ internal sealed class OidcClient : IDisposable
         };
         Authenticate(request, form, discovery.TakesBasic);
         request.Content = new FormUrlEncodedContent(form);
-        string text = $"{(await SendAsync(request, token))["id_token"]}";
+        JsonObject tokens = await SendAsync(request, token);
+        string text = $"{tokens["id_token"]}";
         JsonObject claims = JsonObject.Create(WebToken.Parse(text).Claims)!;
         return $"{claims["iss"]}" == Settings.Issuer && Lists(claims["aud"], Settings.ClientId)
             && Secrets.AreEqual(NonceOf(verifier), $"{claims["nonce"]}")
-                ? text
+                ? (text, $"{tokens["access_token"]}")
                 : throw new IOException("the ID token has another issuer, audience or nonce");
+    }
+
+    /// <summary>Returns null if the provider has no UserInfo endpoint.</summary>
+    public async Task<UserClaims?> FindClaimsAsync(string accessToken, CancellationToken token)
+    {
+        if ((await DiscoverAsync(token)).UserInfo is not { Length: > 0 } address || accessToken is ""
+            || accessToken.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        {
+            return null;
+        }
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, Check(address));
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", accessToken);
+        return new UserClaims(await SendAsync(request, token));
     }
 
     public void Dispose() => _http.Dispose();
@@ -114,6 +130,7 @@ internal sealed class OidcClient : IDisposable
             : new Discovery(
                 Check($"{document["authorization_endpoint"]}"),
                 Check($"{document["token_endpoint"]}"),
+                $"{document["userinfo_endpoint"]}",
                 document["token_endpoint_auth_methods_supported"] is not { } ways || Lists(ways, "client_secret_basic"),
                 _time.GetTimestamp());
     }
@@ -128,6 +145,12 @@ internal sealed class OidcClient : IDisposable
         {
             using HttpResponseMessage response = await _http.SendAsync(request, token);
             string body = await response.Content.ReadAsStringAsync(token);
+            if (response.Content.Headers.ContentType?.MediaType == "application/jwt")
+            {
+                // A signed UserInfo response comes over the same connection as a plain one, and is trusted as much.
+                body = WebToken.Parse(body).Claims.GetRawText();
+            }
+
             return response.IsSuccessStatusCode && JsonNode.Parse(body) is JsonObject answer
                 ? answer
                 : throw new IOException(
@@ -140,5 +163,5 @@ internal sealed class OidcClient : IDisposable
         }
     }
 
-    private sealed record Discovery(Uri SignInPage, Uri Token, bool TakesBasic, long ReadAt);
+    private sealed record Discovery(Uri SignInPage, Uri Token, string UserInfo, bool TakesBasic, long ReadAt);
 }

@@ -17,7 +17,7 @@ internal static class RoleSignIn
     /// <summary>Returns a session of the first role that admits the token.</summary>
     /// <exception cref="ConsoleException">No role does; the message has the causes for the operator.</exception>
     public static async Task<S3Credential> AssumeAsync(
-        ConsoleCall call, string idToken, IReadOnlyList<string> roles, TimeSpan lifeMax)
+        ConsoleCall call, string idToken, UserClaims? user, IReadOnlyList<string> roles, TimeSpan lifeMax)
     {
         var causes = new List<string>();
         foreach (string name in roles)
@@ -28,7 +28,7 @@ internal static class RoleSignIn
                 continue;
             }
 
-            XElement answer = await CallStsAsync(call, new Dictionary<string, string?>
+            XElement answer = await CallStsAsync(call, user, new Dictionary<string, string?>
             {
                 ["Action"] = "AssumeRoleWithWebIdentity",
                 ["RoleArn"] = account.ArnOf(role),
@@ -66,11 +66,13 @@ internal static class RoleSignIn
     }
 
     /// <summary>The request has the browser's address and transport, which trust policies may test.</summary>
-    private static async Task<XElement> CallStsAsync(ConsoleCall call, Dictionary<string, string?> parameters)
+    private static async Task<XElement> CallStsAsync(
+        ConsoleCall call, UserClaims? user, Dictionary<string, string?> parameters)
     {
         using var answer = new MemoryStream();
         var http = new DefaultHttpContext { RequestAborted = call.Aborted };
         http.Connection.RemoteIpAddress = call.Http.Connection.RemoteIpAddress;
+        http.Features.Set(user);
         http.Features.Set(call.Http.Features.Get<ITlsHandshakeFeature>());
         http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/";
         foreach (string header in (string[])["Host", "User-Agent", "X-Forwarded-For", "X-Forwarded-Proto"])
