@@ -93,6 +93,9 @@ public sealed record GatewayOptions
     /// <summary>Null refuses notifications, replication and listening.</summary>
     public ITargetDirectory? Targets { get; init; }
 
+    /// <summary>Null refuses the versions of MinIO's replication.</summary>
+    public ReplicaWrites? Replicas { get; init; }
+
     /// <summary>Null for a store that cannot join a group of sites.</summary>
     public IPeerSites? Sites { get; init; }
 

@@ -237,7 +237,7 @@ public sealed class S3Gateway : IDisposable
             }
 
             await _authorizer.CheckAsync(call);
-            UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+            UnsupportedHeaders.Check(call.Operation, call.Request, call.Target, MinioReplicas.Claims(call));
             await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);
 
             // Read before the handler runs, so that a completed write cannot fail for the sake of a header.

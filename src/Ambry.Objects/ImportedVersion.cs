@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 
 namespace Ambry.Objects;
 
@@ -15,6 +16,9 @@ public sealed record ImportedVersion(ulong Number, string? SourceId, DateTimeOff
     /// <summary>The imported null version that this null version replaces.</summary>
     public ObjectVersion? Replaces { get; init; }
 
+    /// <summary>A replica is not sent on, and gets the bucket's default retention like any other write.</summary>
+    public bool IsReplica { get; init; }
+
     /// <summary>The version without its reference and its content. It needs the digest.</summary>
     public ObjectVersion Describe(string owner)
     {
@@ -22,7 +26,8 @@ public sealed record ImportedVersion(ulong Number, string? SourceId, DateTimeOff
         {
             Number = Number,
             IsNull = SourceId is null,
-            Fields = (Put?.Fields ?? []).With(VersionFields.SourceId, Encoding.UTF8.GetBytes(SourceId ?? "")),
+            Fields = (Put?.Fields ?? []).With(VersionFields.SourceId, Encoding.UTF8.GetBytes(SourceId ?? ""))
+                .With(VersionFields.Replication, ReplicationState.FirstField(IsReplica ? ChangeCause.Replication : 0)),
         };
         return Put?.Content.Digest() is not { } digest ? version : version with
         {

@@ -55,6 +55,13 @@ public sealed class ObjectImports
             return error;
         }
 
+        if (imported.IsReplica && request.Revise is { } revise)
+        {
+            bucket = await _pending.FindBucketAgainAsync(bucket, put.Id);
+            var fields = await _pending.DiscardOnFaultAsync(put.Id, revise(bucket, request.Fields));
+            imported = imported with { Put = request with { Fields = _locks.ApplyDefault(bucket, fields) } };
+        }
+
         if (_pending.IsTooLate(begun, put.Id))
         {
             await _pending.DiscardAsync(put.Id, DeleteScope.Unused);

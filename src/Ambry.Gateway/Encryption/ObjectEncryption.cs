@@ -43,6 +43,11 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
         return await WrapAsync(call, envelope, RandomNumberGenerator.GetBytes(KeyWrap.KeyBytes), headers.Customer);
     }
 
+    /// <summary>Generates another key under the master key of an upload, to store its content anew.</summary>
+    public async ValueTask<DataKey> RenewAsync(OperationCall call, DataKey key) => key.Envelope is { } envelope
+        ? await WrapAsync(call, envelope, RandomNumberGenerator.GetBytes(KeyWrap.KeyBytes), customer: null)
+        : default;
+
     /// <summary>Tries a bucket's new default, so that a wrong key id fails now instead of at every upload.</summary>
     public async ValueTask CheckAsync(OperationCall call, EncryptionConfiguration configuration)
     {

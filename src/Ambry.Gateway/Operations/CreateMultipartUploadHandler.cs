@@ -1,6 +1,7 @@
 using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Replication;
 using Ambry.Objects;
 using Ambry.S3.Checksums;
 using Ambry.S3.Conditions;
@@ -33,7 +34,9 @@ internal sealed class CreateMultipartUploadHandler(
         var request = new CreateUploadRequest(initiator, metadata.Headers, metadata.UserMetadata, name, isComposite)
         {
             Tags = tags,
-            Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
+            Fields = MinioReplicas.Claims(call)
+                ? MinioReplicas.FieldsOf(call)
+                : ObjectAcls.FieldsOf(call).WithLock(call, time),
         };
         request = request with { Fields = (await encryption.CreateKeyAsync(call)).AddTo(request.Fields) };
         var upload = (await store.CreateUploadAsync(call.Path, request, call.Aborted)).Require(call);

@@ -12,8 +12,9 @@ namespace Ambry.Gateway.Operations;
 internal static class ObjectLocks
 {
     /// <summary>Adds the lock that a write asks for. The store adds the bucket's default retention.</summary>
+    /// <param name="time">Null for a replica, whose retention may have ended.</param>
     public static IReadOnlyList<VersionField> WithLock(
-        this IReadOnlyList<VersionField> fields, OperationCall call, TimeProvider time)
+        this IReadOnlyList<VersionField> fields, OperationCall call, TimeProvider? time)
     {
         CheckQuery(call);
         var (mode, until) = (call.Header(LockValues.ModeHeader), call.Header(LockValues.UntilHeader));
@@ -68,7 +69,7 @@ internal static class ObjectLocks
     public static DateTimeOffset RequireFuture(DateTimeOffset until, string argument, TimeProvider time) =>
         until > time.GetUtcNow() ? until : throw Invalid(argument, "The retain until date must be in the future!");
 
-    private static Retention ReadRetention(string? mode, string? until, TimeProvider time)
+    private static Retention ReadRetention(string? mode, string? until, TimeProvider? time)
     {
         if (mode is null || until is null)
         {
@@ -81,7 +82,7 @@ internal static class ObjectLocks
             ?? throw Invalid(LockValues.UntilHeader, "The retain until date must be ISO 8601 with a time zone.");
         return new Retention(
             LockValues.ParseMode(mode) ?? throw Invalid(LockValues.ModeHeader, "The mode is GOVERNANCE or COMPLIANCE."),
-            RequireFuture(date, LockValues.UntilHeader, time));
+            time is null ? date : RequireFuture(date, LockValues.UntilHeader, time));
     }
 
     /// <summary>Parameters count as headers only in a presigned URL, and a lock must not be dropped silently.</summary>

@@ -3,6 +3,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Inventory;
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Replication;
 using Ambry.Objects;
 using Ambry.S3.Operations;
 
@@ -13,6 +14,7 @@ internal sealed class OperationHandlers
 {
     private readonly FrozenDictionary<S3OperationKind, IOperationHandler> _handlers;
     private readonly UnbuiltOperation _unbuilt;
+    private readonly MinioReplicas _replicas;
 
     public OperationHandlers(
         IObjectStore store,
@@ -61,15 +63,16 @@ internal sealed class OperationHandlers
             new RenameObjectHandler(store, rules.Checks),
         ];
         _handlers = handlers.ToFrozenDictionary(handler => handler.Kind);
-        _unbuilt = new UnbuiltOperation(store);
+        (_unbuilt, _replicas) = (new UnbuiltOperation(store), new MinioReplicas(store, rules, options, time));
     }
 
     /// <summary>The operations that have a handler, for comparison with the operation table.</summary>
     public IEnumerable<S3OperationKind> Kinds => _handlers.Keys;
 
-    public Task HandleAsync(S3Call call) => _handlers.TryGetValue(call.Operation.Kind, out var handler)
-        ? handler.HandleAsync(call)
-        : _unbuilt.HandleAsync(call);
+    public Task HandleAsync(S3Call call) =>
+        !_handlers.TryGetValue(call.Operation.Kind, out var handler) ? _unbuilt.HandleAsync(call)
+        : MinioReplicas.Claims(call) ? _replicas.HandleAsync(call, handler)
+        : handler.HandleAsync(call);
 
     private static IOperationHandler[] OfWrites(
         IObjectStore store, GatewayOptions options, TimeProvider time, ObjectRules rules) =>

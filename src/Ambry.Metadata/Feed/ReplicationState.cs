@@ -43,7 +43,7 @@ public sealed record ReplicationState(ChangeCause? Exemption, IReadOnlyList<Remo
     public RemoteCopy? Find(ulong destination) => Copies.FirstOrDefault(copy => copy.Destination == destination);
 
     /// <summary>The field of a version that is installed now; null for none.</summary>
-    internal static ReadOnlyMemory<byte>? FirstField(ChangeCause? cause) =>
+    public static ReadOnlyMemory<byte>? FirstField(ChangeCause? cause) =>
         cause is ChangeCause.Replication or ChangeCause.Lifecycle
             ? new ReplicationState(cause, []).Encode()
             : (ReadOnlyMemory<byte>?)null;

@@ -70,9 +70,14 @@ public static class UnsupportedHeaders
 
     /// <summary>Checks that the request needs no unimplemented feature.</summary>
     /// <exception cref="S3Exception">The error of the first violated rule.</exception>
-    public static void Check(S3Operation operation, S3Request request, S3Target target)
+    /// <param name="isReplica">Whether the write brings its version id from another store.</param>
+    public static void Check(S3Operation operation, S3Request request, S3Target target, bool isReplica = false)
     {
-        CheckVersionId(operation, target.Query);
+        if (!isReplica)
+        {
+            CheckVersionId(operation, target.Query);
+        }
+
         foreach (var rule in ByOperation[(int)operation.Kind])
         {
             foreach (var field in request.Headers.AsSpan())
