@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.WebSockets;
 using Ambry.Feed.Brokers.Settings;
 using Ambry.Feed.Targets;
-using MQTTnet;
+using MQTTnet.Channel;
 
 namespace Ambry.Feed.Brokers.Clients;
 

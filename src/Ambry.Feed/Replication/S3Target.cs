@@ -171,7 +171,8 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         Uri endpoint = settings.Url("endpoint", "https", "http");
         HttpMessageHandler handler = TargetAddresses.CreateHandler(endpoint, settings, int.MaxValue);
         var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        var keys = new S3Keys(settings.Require("access_key"), settings.Require("secret_key"), settings["session_token"]);
+        var keys =
+            new S3Keys(settings.Require("access_key"), settings.Require("secret_key"), settings["session_token"]);
         var client = new S3Client(http, endpoint, keys, services.Time) { Addressing = AddressingOf(settings) };
         return (http, client, settings["region"]);
     }
