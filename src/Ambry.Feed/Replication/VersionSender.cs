@@ -69,7 +69,10 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         bool looks = !version.IsDeleteMarker && (mayHaveArrived || _hasFailed);
         _hasFailed = true;
         var current = looks ? (await FindCurrentAsync(token)).Answer : null;
-        string? id = current?.Source == ReplicaHeaders.MarkOf(version) ? current.VersionId : null;
+        var headers = ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow());
+        var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
+        var upload = new VersionUpload(Services, Target, bucket.Name, key, version, put);
+        string? id = current is not null && await upload.IsCopyAsync(current, token) ? current.VersionId : null;
         if (id is not null && !isResumed)
         {
             // An earlier attempt has sent the attributes of its time.
@@ -80,9 +83,6 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         if (!isResumed)
         {
             await AbortAsync();
-            var headers = ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow());
-            var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
-            var upload = new VersionUpload(Services, Target, bucket.Name, key, version, put);
             _tried = (version.ReferenceId, attributes, upload);
         }
 
