@@ -11,6 +11,8 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
     /// <summary>JetStream's code for a message above the limit of its stream.</summary>
     private const int MessageExceedsMaximum = 10054;
 
+    private const int SeedFileLengthMax = 16 * 1024;
+
     private const string TooLarge = "the event is too large for the NATS server";
 
     private readonly NatsJSContext _streams = new(connection);
@@ -76,7 +78,7 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
             Password = settings.Password,
             Token = settings.Token,
             CredsFile = settings.CredentialsFile,
-            NKeyFile = settings.SeedFile,
+            AuthCredCallback = settings.SeedFile is { } file ? (_, token) => ReadSeedAsync(file, token) : null,
         },
         TlsOpts = new NatsTlsOpts
         {
@@ -91,6 +93,18 @@ internal sealed class NatsTarget(NatsSettings settings, NatsConnection connectio
             },
         },
     };
+
+    /// <summary>The library's own reader also demands the public key, which NATS's tools do not write.</summary>
+    private static async ValueTask<NatsAuthCred> ReadSeedAsync(string file, CancellationToken token)
+    {
+#pragma warning disable RS0030 // A file that an operator wrote, like the certificates that the libraries read.
+        using StreamReader reader = File.OpenText(file);
+#pragma warning restore RS0030
+        char[] text = new char[SeedFileLengthMax];
+        string[] words = new string(text, 0, await reader.ReadBlockAsync(text, token)).Split();
+        return NatsAuthCred.FromNkey(
+            Array.Find(words, word => word is ['S', 'U', ..]) ?? throw new IOException("nkey_seed has no user's seed"));
+    }
 
     private async Task PublishAsync(byte[] body, CancellationToken token)
     {

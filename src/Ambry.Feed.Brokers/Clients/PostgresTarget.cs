@@ -48,7 +48,7 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
         // The name labels the library's metrics, which would otherwise carry the connection string.
         var builder = new NpgsqlDataSourceBuilder(options.ConnectionString) { Name = "Ambry.S3" };
         if (options is { SslMode: SslMode.VerifyCA or SslMode.VerifyFull, RootCertificate: null }
-            && settings.ListAuthorities() is { } trusted)
+            && !HasUsersAuthority() && settings.ListAuthorities() is { } trusted)
         {
             builder.UseRootCertificates(trusted);
         }
@@ -73,6 +73,10 @@ internal sealed class PostgresTarget(PostgresSettings settings, NpgsqlDataSource
     }
 
     public ValueTask DisposeAsync() => pool.DisposeAsync();
+
+    /// <summary>Whether one of libpq's default places names the authority.</summary>
+    private static bool HasUsersAuthority() => Environment.GetEnvironmentVariable("PGSSLROOTCERT") is not null
+        || Path.Exists($"{Environment.GetEnvironmentVariable("HOME")}/.postgresql/root.crt");
 
     private static string ValueOf(EventMessage message) => Encoding.UTF8.GetString(EventRecords.ToValue(message));
 
