@@ -222,6 +222,11 @@ public sealed class S3Gateway : IDisposable
         Cors.Apply(call);
         call.Request = EffectiveHeaders.Apply(received, call.Target.Query);
         call.Operation = Resolve(call);
+        if (MinioReplicas.IsProbe(call))
+        {
+            return;
+        }
+
         if (call.Operation.ControlPath is not null)
         {
             call.Target = call.Target.WithoutBucket();

@@ -44,6 +44,14 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
         _ => false,
     };
 
+    /// <summary>
+    /// MinIO sends nothing to a server that fails its health probe. Other callers keep getting S3's answer, by which an
+    /// import tells the kinds of store apart.
+    /// </summary>
+    public static bool IsProbe(S3Call call) => call.Request is { Target: "/minio/health/live", Method: "GET" }
+        && !call.Target.IsVirtualHost && call.Header("Authorization") is null
+        && call.Header("User-Agent")?.Split('/', ' ')[0] is "Go-http-client" or "MinIO";
+
     /// <summary>An upload keeps the id, which its Complete does not repeat.</summary>
     public static IReadOnlyList<VersionField> FieldsOf(OperationCall call) => ObjectAcls.FieldsOf(call)
         .WithLock(call, time: null).With(VersionFields.SourceId, Encoding.UTF8.GetBytes(call.VersionId!));
@@ -65,8 +73,7 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
                 {
                     S3OperationKind.PutObject => PutAsync(call),
                     S3OperationKind.CopyObject => ReviseAsync(call),
-                    _ when call.Request.Method == "DELETE" && call.Header("x-minio-source-deletemarker") == "true" =>
-                        AddMarkerAsync(call),
+                    S3OperationKind.DeleteObject => DeleteAsync(call, usual),
                     _ => usual.HandleAsync(call),
                 });
                 return;
@@ -163,10 +170,19 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
                 : stored.Require(call);
     }
 
-    private async Task AddMarkerAsync(S3Call call)
+    private async Task DeleteAsync(S3Call call, IOperationHandler usual)
     {
-        VersionHeaders.Apply(call, await InsertAsync(call, call.VersionId!, put: null, []));
-        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
+        if (call.Header("x-minio-source-deletemarker") == "true")
+        {
+            VersionHeaders.Apply(call, await InsertAsync(call, call.VersionId!, put: null, []));
+            await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
+            return;
+        }
+
+        // A null version that was written here has the same id as the source's.
+        var found = await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted);
+        ReplicationRule.Check(found.Value?.Version.IsImported != false, "This version is no replica.");
+        await usual.HandleAsync(call);
     }
 
     private async Task PutAsync(S3Call call)
@@ -207,7 +223,8 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
     private async Task CompleteAsync(S3Call call, IOperationHandler usual)
     {
         string uploadId = UploadQuery.UploadId(call);
-        var listing = (await store.ListPartsAsync(call.Path, uploadId, 0, PartNumber.Max, call.Aborted)).Value;
+        var found = await store.ListPartsAsync(call.Path, uploadId, 0, PartNumber.Max, call.Aborted);
+        var listing = found.Error == ObjectError.NoSuchUpload ? null : found.Require(call);
         if (listing?.Upload is not { } upload || upload.Fields.Find(VersionFields.SourceId) is not { } field)
         {
             await usual.HandleAsync(call);
