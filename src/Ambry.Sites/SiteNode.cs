@@ -25,6 +25,7 @@ public sealed class SiteNode : IAsyncDisposable
     private readonly SiteReports _reports;
     private readonly WorkLease _lease;
     private readonly BucketDeletions _deletions;
+    private readonly ClockWatch _clock;
     private readonly PeerGreetings _greetings;
     private readonly HashSet<SiteClient> _skewed = [];
     private readonly CancellationTokenSource _stop = new();
@@ -48,6 +49,7 @@ public sealed class SiteNode : IAsyncDisposable
         _lease = new WorkLease(
             services.Metadata.Settings, "site/lease", services.Ids.NextId(), services.Time, services.Options.IsShared);
         _greetings = new PeerGreetings(services, _stop.Token);
+        _clock = new ClockWatch(services);
         services.Metadata.Control.Use(control);
     }
 
@@ -140,6 +142,7 @@ public sealed class SiteNode : IAsyncDisposable
         Fail(_worker?.Fault ?? last.Report.Peers.Where(peer => peer.Fault is not null)
             .Select(peer => $"the site {peer.Name} cannot be followed: {peer.Fault}").FirstOrDefault());
         Fail(greetingFault);
+        await _clock.RunOnceAsync(token);
         return 0;
     }
 

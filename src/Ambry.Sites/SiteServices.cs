@@ -21,6 +21,9 @@ public sealed record SiteServices(
     TimeProvider Time,
     ILogger Logger)
 {
+    /// <summary>Lowers to a stamp all marks by which other features tell new versions from old ones.</summary>
+    public Func<ulong, CancellationToken, Task> LowerMarksAsync { get; init; } = (_, _) => Task.CompletedTask;
+
     internal ChangeFeed Feed => Metadata.Feed;
 
     internal SiteOperations Sites => Metadata.Sites;

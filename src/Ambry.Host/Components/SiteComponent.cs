@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Ambry.Gateway.Replication;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
@@ -36,7 +37,10 @@ internal static class SiteComponent
             new SiteMetrics(meter, node.Time),
             node.Ids,
             node.Time,
-            node.Logs.CreateLogger(Category))));
+            node.Logs.CreateLogger(Category))
+        {
+            LowerMarksAsync = (limit, token) => RuleStarts.LowerAsync(metadata, limit, token),
+        }));
         var work = new SiteWork(site, metadata, seal, node.Time);
         parts.Drive("sites", work.RunOnceAsync, SiteWork.Interval, node.Time, node.WorkerLog);
         return site;

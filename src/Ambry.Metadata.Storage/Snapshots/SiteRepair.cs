@@ -25,7 +25,7 @@ internal static class SiteRepair
         {
             var context = await ReferenceRepair.BeginAsync(shard, token).ConfigureAwait(false);
             var clock = await SiteClock.OpenAsync(context.Writes, token).ConfigureAwait(false);
-            var restored = site with { Clock = clock?.State.Clock ?? 0 };
+            var restored = site with { Clock = clock?.State.Clock ?? 0, Ahead = clock?.State.Ahead };
             context.Writes.Set(StateKeys.SiteState, SiteCodec.Encode(restored));
             await repair.ApplyAsync(shard, context, token).ConfigureAwait(false);
         }

@@ -60,6 +60,7 @@ internal enum CommandKind : byte
     MergeVersion = 101,
     MergeTombstone = 102,
     PurgeTombstones = 103,
+    LimitClock = 104,
 
     ImportVersion = 110,
     ReviseImported = 111,

@@ -24,7 +24,10 @@ internal static class CommandLevel
     /// <summary>Stamps, tombstones and merges with other sites.</summary>
     public const int Sites = 6;
 
-    public const int Newest = Sites;
+    /// <summary>A site's clock that no longer follows stamps from the future.</summary>
+    public const int Clocks = 7;
+
+    public const int Newest = Clocks;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
@@ -56,6 +59,7 @@ internal static class CommandLevel
         VersionFields.Lock or VersionFields.Access or VersionFields.Encryption => Fields,
         VersionFields.SourceId => Imports,
         VersionFields.Replication => Feed,
+        VersionFields.Stamps => Sites,
         _ => Newest,
     };
 

@@ -135,6 +135,9 @@ internal static class CommandTable
         new Row<PurgeTombstonesCommand>(
             [CommandKind.PurgeTombstones], _ => CommandLevel.Sites,
             SiteCommandCodec.Read, SiteCommandCodec.Write, SiteCommands.ApplyAsync),
+        new Row<LimitClockCommand>(
+            [CommandKind.LimitClock], _ => CommandLevel.Clocks,
+            SiteCommandCodec.Read, SiteCommandCodec.Write, SiteCommands.ApplyAsync),
 
         new Row<ImportVersionCommand>(
             [CommandKind.ImportVersion], import => Math.Max(CommandLevel.Imports, Of(import.Version.Fields)),

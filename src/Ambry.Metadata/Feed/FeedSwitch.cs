@@ -7,6 +7,9 @@ internal sealed class FeedSwitch(TimeProvider time)
 {
     private volatile bool _isOn;
 
+    /// <summary>The clock that dates the commands.</summary>
+    public TimeProvider Time => time;
+
     /// <summary>True once this process has seen that all shards record.</summary>
     public bool IsOn
     {

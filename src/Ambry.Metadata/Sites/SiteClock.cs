@@ -8,6 +8,8 @@ namespace Ambry.Metadata.Sites;
 /// <param name="stored">Null if the shard joins a site in this batch.</param>
 internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState state)
 {
+    private const int ScanRows = 256;
+
     public SiteState State { get; set; } = state;
 
     /// <summary>Returns null if the shard belongs to no site.</summary>
@@ -16,17 +18,90 @@ internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState st
             ? new(writes, found, found)
             : null;
 
-    public ulong Next(DateTimeOffset time)
+    /// <param name="after">The newest stamp of the version or key that changes.</param>
+    public ulong Next(DateTimeOffset time, ulong after = 0)
     {
         State = State with { Clock = Stamps.Next(State.Clock, time, State.Site) };
-        return State.Clock;
+        if (State.Ahead is not { } ahead || after < State.Clock)
+        {
+            return State.Clock;
+        }
+
+        ulong stamp = Stamps.After(after, time, State.Site);
+        State = State with { Ahead = ahead with { Highest = Math.Max(ahead.Highest, stamp) } };
+        return stamp;
     }
 
-    /// <summary>Makes every later stamp follow those of a merged version or tombstone.</summary>
-    public void Observe(ulong number, VersionStamps stamps)
+    /// <summary>Returns the number of a new version, which follows all versions and tombstones of its key.</summary>
+    public async ValueTask<ulong> NextNumberAsync(
+        ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion? current, CancellationToken token)
     {
-        ulong newest = Math.Max(VersionOrder.IsImported(number) ? 0 : number, stamps.Newest);
+        if (State.Ahead is not { } ahead || ahead.Highest <= State.Clock)
+        {
+            return Next(context.Change!.Time);
+        }
+
+        var ofNull = await TombstoneTable.FindAsync(context, bucket, key, VersionRef.Null, token);
+        ulong newest = Math.Max(
+            Math.Max(Stamps.NewestOf(current?.Number ?? 0, default), Stamps.NewestOf(ofNull?.Number ?? 0, default)),
+            State.Clock);
+        byte[] end = StateKeys.Tombstone(bucket, key, new(VersionOrder.ImportedFrom));
+        while (await writes.ScanAsync(StateKeys.Tombstone(bucket, key, new(newest + 1)), end, ScanRows, token)
+            is [.., var last])
+        {
+            newest = SiteCodec.Tombstone(last.Value).Tombstone.Number;
+        }
+
+        return Next(context.Change!.Time, newest);
+    }
+
+    /// <summary>Makes every later stamp of its key follow those of a merged version or tombstone.</summary>
+    public void Observe(ulong number, VersionStamps stamps, DateTimeOffset time)
+    {
+        ulong newest = Stamps.NewestOf(number, stamps);
+        if (State.Ahead is { } ahead && newest > Stamps.At(time))
+        {
+            State = State with { Ahead = ahead with { Highest = Math.Max(ahead.Highest, newest) } };
+            newest = Stamps.At(time);
+        }
+
         State = newest > State.Clock ? State with { Clock = newest } : State;
+    }
+
+    /// <inheritdoc cref="LimitClockCommand"/>
+    public void Limit(ulong limit)
+    {
+        var (highest, purged) = State.Ahead.GetValueOrDefault();
+        State = State with
+        {
+            Clock = Math.Min(State.Clock, Math.Max(limit, purged)),
+            Ahead = new(Math.Max(highest, State.Clock), purged),
+        };
+    }
+
+    /// <summary>
+    /// Lets the clock stand in for a tombstone that is due for its purge. Returns false for one from the future, which
+    /// must stay: a peer that still has it would drop the key's next write.
+    /// </summary>
+    public async ValueTask<bool> TryForgetAsync(byte[] stateKey, CancellationToken token)
+    {
+        if (State.Ahead is not { } ahead || await writes.GetAsync(stateKey, token) is not { } value)
+        {
+            return true;
+        }
+
+        ulong number = Stamps.NewestOf(SiteCodec.Tombstone(value).Tombstone.Number, default);
+        if (Stamps.TimeOf(number) - Stamps.TimeOf(State.Clock) > TimeSpan.FromDays(1))
+        {
+            return false;
+        }
+
+        State = State with
+        {
+            Clock = Math.Max(State.Clock, number),
+            Ahead = ahead with { Purged = Math.Max(ahead.Purged, number) },
+        };
+        return true;
     }
 
     /// <summary>Returns why a command must not change this site's versions; None if it may.</summary>

@@ -63,6 +63,12 @@ public static class SiteCodec
             writer.Time(time);
         }
 
+        if (state.Ahead is { } ahead)
+        {
+            writer.Number(ahead.Highest);
+            writer.Number(ahead.Purged);
+        }
+
         return writer.Finish();
     }
 
@@ -72,6 +78,7 @@ public static class SiteCodec
         reader.Version(Version);
         var state = new SiteState(
             reader.Byte(), reader.Number(), reader.Count(int.MaxValue), reader.Bool() ? reader.Time() : null);
+        state = reader.AtEnd ? state : state with { Ahead = new(reader.Number(), reader.Number()) };
         return reader.AtEnd ? state : throw StoredValues.Corrupt("state of a site");
     }
 

@@ -30,3 +30,9 @@ internal sealed record MergeTombstoneCommand(BucketId Bucket, ObjectKey Key, Tom
 
 /// <summary>Removes some tombstones up to a sequence of the feed. The outcome's number is their count.</summary>
 internal sealed record PurgeTombstonesCommand(ulong Through) : Command(CommandKind.PurgeTombstones);
+
+/// <summary>
+/// Sets a site's clock back to a stamp if it is later. From then on, a stamp from the future concerns only its own key.
+/// Idempotent.
+/// </summary>
+internal sealed record LimitClockCommand(ulong Limit) : Command(CommandKind.LimitClock);

@@ -36,6 +36,8 @@ internal static class SiteCommandCodec
 
     public static void Write(RecordWriter writer, PurgeTombstonesCommand purge) => writer.Number(purge.Through);
 
+    public static void Write(RecordWriter writer, LimitClockCommand limit) => writer.Number(limit.Limit);
+
     public static Command Read(ref RecordReader reader, CommandKind kind) => kind switch
     {
         CommandKind.JoinSite =>
@@ -49,6 +51,7 @@ internal static class SiteCommandCodec
             reader.Time()),
         CommandKind.MergeTombstone => new MergeTombstoneCommand(
             BucketCodec.ReadId(ref reader), reader.Key(), SiteCodec.ReadTombstone(ref reader), reader.Time()),
+        CommandKind.LimitClock => new LimitClockCommand(reader.Number()),
         _ => new PurgeTombstonesCommand((ulong)reader.NumberUpTo(long.MaxValue)),
     };
 

@@ -39,7 +39,7 @@ internal static class SiteCommands
             return new CommandOutcome(error);
         }
 
-        context.Site!.Observe(incoming.Number, VersionStamps.Of(incoming));
+        context.Site!.Observe(incoming.Number, VersionStamps.Of(incoming), context.Change!.Time);
         var found = await VersionChain.FindAsync(context, bucket, key, VersionRef.Of(incoming), token);
         return found is var (local, isCurrent) && local.Number == incoming.Number
             ? await ReviseAsync(context, command, local, isCurrent, token)
@@ -55,7 +55,7 @@ internal static class SiteCommands
             return new CommandOutcome(error);
         }
 
-        context.Site!.Observe(tombstone.Number, tombstone.Stamps);
+        context.Site!.Observe(tombstone.Number, tombstone.Stamps, context.Change!.Time);
         var found = await VersionChain.FindAsync(context, bucket, key, tombstone.Version, token);
         if (found is var (local, isCurrent))
         {
@@ -92,12 +92,26 @@ internal static class SiteCommands
             StateKeys.TombstoneOrder(0), StateKeys.TombstoneOrder(command.Through + 1), PurgedMax, token);
         foreach (var row in rows)
         {
-            context.Writes.Remove(row.Value.ToArray());
+            if (await context.Site!.TryForgetAsync(row.Value.ToArray(), token))
+            {
+                context.Writes.Remove(row.Value.ToArray());
+            }
+
             context.Writes.Remove(row.Key);
         }
 
         return new CommandOutcome(MetadataError.None, Number: (ulong)rows.Count);
     }
+
+    public static ValueTask<CommandOutcome> ApplyAsync(
+        ApplyContext context, LimitClockCommand command, CancellationToken _)
+    {
+        context.Site?.Limit(command.Limit);
+        return new(context.Site is null ? Conflict : CommandOutcome.Done);
+    }
+
+    private static Func<ulong> StampAfter(ApplyContext context, ObjectVersion local, VersionStamps theirs) =>
+        () => context.Site!.Next(context.Change!.Time, Math.Max(VersionStamps.Of(local).Newest, theirs.Newest));
 
     private static async ValueTask<MetadataError> AdmitAsync(
         ApplyContext context, BucketId bucket, CancellationToken token) =>
@@ -168,7 +182,7 @@ internal static class SiteCommands
         var before = VersionStamps.Of(local);
         if (context.Rules.IsNews(incoming, local, now))
         {
-            local = context.Rules.Merge(local, incoming, now, () => context.Site!.Next(context.Change!.Time));
+            local = context.Rules.Merge(local, incoming, now, StampAfter(context, local, VersionStamps.Of(incoming)));
             VersionChain.Update(context, bucket, key, local, isCurrent, PartOf(before, VersionStamps.Of(local)));
         }
 
@@ -188,7 +202,7 @@ internal static class SiteCommands
         if (isSame)
         {
             local = context.Rules.MergeLock(
-                local, tombstone.Lock, tombstone.Stamps, now, () => context.Site!.Next(context.Change!.Time));
+                local, tombstone.Lock, tombstone.Stamps, now, StampAfter(context, local, tombstone.Stamps));
         }
 
         // A bypass holds only for the retention that the deleting site had.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Operations;
@@ -17,6 +18,8 @@ public sealed class SiteOperations
 
     private readonly ShardSet _shards;
     private readonly ChangeFeed _feed;
+    private readonly ConcurrentDictionary<int, bool> _limited = [];
+    private long _refusedAt;
 
     internal SiteOperations(ShardSet shards, ChangeFeed feed) => (_shards, _feed) = (shards, feed);
 
@@ -125,19 +128,43 @@ public sealed class SiteOperations
             && Rules.Covers(incoming, local));
 
     /// <inheritdoc cref="MergeVersionCommand"/>
-    public ValueTask<ObjectResult> MergeAsync(
+    public async ValueTask<ObjectResult> MergeAsync(
         BucketRecord bucket,
         ObjectKey key,
         ObjectVersion version,
         (BlobId Copy, BlobId? Damaged)? content,
         DateTimeOffset now,
-        CancellationToken token) => _shards.ChangeObjectAsync(
-        bucket, key, new MergeVersionCommand(bucket.Id, key, version, content?.Copy, content?.Damaged, now), token);
+        CancellationToken token)
+    {
+        await GuardClockAsync(bucket, key, Stamps.NewestOf(version.Number, VersionStamps.Of(version)), token);
+        return await _shards.ChangeObjectAsync(
+            bucket, key, new MergeVersionCommand(bucket.Id, key, version, content?.Copy, content?.Damaged, now), token);
+    }
 
     public async ValueTask<MetadataError> MergeAsync(
-        BucketRecord bucket, ObjectKey key, Tombstone tombstone, DateTimeOffset now, CancellationToken token) =>
-        (await _shards.ChangeObjectAsync(bucket, key, new MergeTombstoneCommand(bucket.Id, key, tombstone, now), token))
-        .Error;
+        BucketRecord bucket, ObjectKey key, Tombstone tombstone, DateTimeOffset now, CancellationToken token)
+    {
+        await GuardClockAsync(bucket, key, Stamps.NewestOf(tombstone.Number, tombstone.Stamps), token);
+        var merge = new MergeTombstoneCommand(bucket.Id, key, tombstone, now);
+        return (await _shards.ChangeObjectAsync(bucket, key, merge, token)).Error;
+    }
+
+    /// <summary>The latest of the shards' clocks.</summary>
+    public async ValueTask<ulong> ReadClockAsync(CancellationToken token)
+    {
+        ulong clock = 0;
+        foreach (IShard shard in _shards.All)
+        {
+            var page = await ShardSet.RequireAsync(shard, new GetQuery(null, StateKeys.SiteState), token);
+            clock = Math.Max(clock, page.FirstValue is { } stored ? SiteCodec.State(stored).Clock : 0);
+        }
+
+        return clock;
+    }
+
+    /// <inheritdoc cref="LimitClockCommand"/>
+    public ValueTask LimitClockAsync(ulong limit, CancellationToken token) =>
+        SubmitToAllAsync(new LimitClockCommand(limit), token);
 
     /// <param name="from">Empty at the start, and then the former page's <see cref="TombstonePage.Next"/>.</param>
     public async ValueTask<TombstonePage> ScanTombstonesAsync(
@@ -183,6 +210,29 @@ public sealed class SiteOperations
                 MetadataError.PreconditionFailed => "This store has the number of another site.",
                 _ => $"The metadata store cannot be changed now: {error}.",
             });
+        }
+    }
+
+    /// <summary>
+    /// Keeps a stamp from the future away from the shard's clock. If that fails, as during an upgrade, the merge goes
+    /// on, and the clock is set back later.
+    /// </summary>
+    private async ValueTask GuardClockAsync(BucketRecord bucket, ObjectKey key, ulong stamp, CancellationToken token)
+    {
+        var (shard, time) = (_shards.ShardOf(bucket, key), _shards.Feed.Time);
+        if (stamp <= Stamps.At(time.GetUtcNow() + Stamps.LeadMax) || _limited.ContainsKey(shard.Number)
+            || (Volatile.Read(ref _refusedAt) is not 0 and var at && time.GetElapsedTime(at).TotalMinutes < 1))
+        {
+            return;
+        }
+
+        if (await _shards.ChangeAsync(shard, new LimitClockCommand(long.MaxValue), token) == MetadataError.None)
+        {
+            _limited[shard.Number] = true;
+        }
+        else
+        {
+            Volatile.Write(ref _refusedAt, time.GetTimestamp());
         }
     }
 

@@ -2,7 +2,7 @@ namespace Ambry.Metadata.Sites;
 
 /// <summary>A shard's membership in a group of sites. Immutable.</summary>
 /// <param name="Site">From 1 to 255, and permanent.</param>
-/// <param name="Clock">The highest stamp that the shard has made or merged.</param>
+/// <param name="Clock">Every new stamp follows it. See also <see cref="Ahead"/>.</param>
 /// <param name="Restores">Identifies the last restore; 0 without one.</param>
 /// <param name="RestoredFrom">
 /// The time of the backup, from a restore until the site has caught up. The shard refuses clients' writes meanwhile,
@@ -11,6 +11,9 @@ namespace Ambry.Metadata.Sites;
 public sealed record SiteState(byte Site, ulong Clock, int Restores = 0, DateTimeOffset? RestoredFrom = null)
 {
     private static readonly DateTimeOffset RestoresBegin = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>Null until a clock was wrong. No stamp of the shard is above <see cref="Clock"/> then.</summary>
+    public StampsAhead? Ahead { get; init; }
 
     /// <summary>A count would repeat after a restore from an older backup, so the number follows the clock.</summary>
     internal int NextRestore(DateTimeOffset now) =>
@@ -23,3 +26,7 @@ public sealed record SiteState(byte Site, ulong Clock, int Restores = 0, DateTim
         RestoredFrom = RestoredFrom < backedUpAt ? RestoredFrom : backedUpAt,
     };
 }
+
+/// <param name="Highest">No stamp of the shard is above both this one and its clock.</param>
+/// <param name="Purged">The highest number of a purged tombstone. The clock never goes below it.</param>
+public readonly record struct StampsAhead(ulong Highest, ulong Purged);

@@ -193,7 +193,14 @@ internal sealed class ApplyContext(WriteSet writes)
 
     /// <summary>At a site, gives the attribute that a client has changed a new stamp.</summary>
     public ObjectVersion Stamp(ObjectVersion version, Func<VersionStamps, ulong, VersionStamps> set) =>
-        Site is null ? version : set(VersionStamps.Of(version), Site.Next(Change!.Time)).AddTo(version);
+        Site is not null && VersionStamps.Of(version) is var stamps
+            ? set(stamps, Site.Next(Change!.Time, stamps.Newest)).AddTo(version)
+            : version;
+
+    /// <summary>The number of a version that a client writes.</summary>
+    public ValueTask<ulong> NextNumberAsync(
+        BucketId bucket, ObjectKey key, ObjectVersion? current, CancellationToken token) =>
+        Site is null ? new(Number) : Site.NextNumberAsync(this, bucket, key, current, token);
 
     private async ValueTask ForgetOwningKeyAsync(BlobId blob, CancellationToken token)
     {

@@ -55,7 +55,8 @@ internal static class VersionChain
             isNull = !ObjectLock.IsOn((await FindAsync(context, bucket, key, VersionRef.Null, token))?.Version);
         }
 
-        var installed = AsWrittenHere(context, version, isNull);
+        ulong number = await context.NextNumberAsync(bucket, key, current, token);
+        var installed = AsWrittenHere(context, version, number, isNull);
         var displaced = current;
         if (current is not null && !(installed.IsNull && current.IsNull))
         {
@@ -175,7 +176,9 @@ internal static class VersionChain
         bool releases,
         CancellationToken token)
     {
-        var installed = version is null ? null : AsWrittenHere(context, version, isNull: true);
+        var installed = version is null
+            ? null
+            : AsWrittenHere(context, version, await context.NextNumberAsync(bucket, key, current, token), isNull: true);
         if (installed is null)
         {
             Remove(context, StateKeys.Object(bucket, key), current);
@@ -286,13 +289,14 @@ internal static class VersionChain
     }
 
     /// <summary>Renames and appends copy the fields of a version that may be imported, replicated or stamped.</summary>
-    private static ObjectVersion AsWrittenHere(ApplyContext context, ObjectVersion version, bool isNull) => version with
-    {
-        Number = context.Site?.Next(context.Change!.Time) ?? context.Number,
-        IsNull = isNull,
-        Fields = version.Fields.With(VersionFields.SourceId, null).With(VersionFields.Stamps, null)
-            .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
-    };
+    private static ObjectVersion AsWrittenHere(
+        ApplyContext context, ObjectVersion version, ulong number, bool isNull) => version with
+        {
+            Number = number,
+            IsNull = isNull,
+            Fields = version.Fields.With(VersionFields.SourceId, null).With(VersionFields.Stamps, null)
+                .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
+        };
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {

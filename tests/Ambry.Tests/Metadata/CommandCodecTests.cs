@@ -211,6 +211,7 @@ public sealed class CommandCodecTests
             new MergeVersionCommand(bucket, key, stamped, samples.Blob(), samples.Blob(), MetadataSamples.Time),
             new MergeTombstoneCommand(bucket, key, tombstone, MetadataSamples.Time),
             new PurgeTombstonesCommand(1UL << 60),
+            new LimitClockCommand(1UL << 60),
         ];
     }
 

@@ -21,6 +21,7 @@ public sealed class CommandTableTests
         [4] = [110, 111, 112, 113],
         [5] = [90, 91, 92, 93, 94, 95],
         [6] = [100, 101, 102, 103],
+        [7] = [104],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
