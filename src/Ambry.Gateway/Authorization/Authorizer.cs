@@ -33,6 +33,19 @@ internal sealed class Authorizer(
     /// <exception cref="S3Exception">AccessDenied or NoSuchBucket, also for a copy source.</exception>
     public async ValueTask CheckAsync(OperationCall call)
     {
+        await CheckAsync(call, _sites);
+        if (call.FoundBucket is { } bucket
+            && (_sites.Asks(bucket) || (HasSource(call) && _sites.Asks(call.Source.Target.Bucket!)))
+            && await _sites.PrepareAsync(store, call))
+        {
+            call.Prefetched = new(call.Prefetched?.Document, Target: null);
+            await CheckAsync(call, peers: default);
+        }
+    }
+
+    /// <param name="peers">Their versions stand in for those that this site lacks.</param>
+    private async ValueTask CheckAsync(OperationCall call, SiteRules peers)
+    {
         var kind = call.Operation.Kind;
         var isOfService = call.Operation.Level == S3Level.Service;
         var resource = isOfService ? Resource.Store : new Resource(call.BucketName, call.Target.Key);
@@ -57,7 +70,7 @@ internal sealed class Authorizer(
         if (call.Access.DependsOnObject(call.Caller) && ConcernsExistingObject(call))
         {
             target = target with { NeedsParts = ObjectPermissions.NeedsParts(call) };
-            call.Prefetched = new(call.Prefetched?.Document, await InspectAsync(call, target));
+            call.Prefetched = new(call.Prefetched?.Document, await InspectAsync(call, target, peers));
         }
 
         // DeleteObjects is authorized key by key, unless nothing could give the caller access to any key.
@@ -73,7 +86,7 @@ internal sealed class Authorizer(
 
         if (hasRules && ConditionReads.AreIn(call))
         {
-            await RequireReadAsync(call, target);
+            await RequireReadAsync(call, target, peers);
         }
 
         if (target.Stored is not null && call.Operation.Method is "PUT" or "POST")
@@ -86,7 +99,7 @@ internal sealed class Authorizer(
         call.Approved = bucket;
         if (HasSource(call))
         {
-            call.Source = await CheckSourceAsync(call);
+            call.Source = await CheckSourceAsync(call, peers);
         }
 
         _sites.RequireWritingSite(call, bucket);
@@ -125,21 +138,19 @@ internal sealed class Authorizer(
         : ConcernsExistingObject(call) ? call.Permissions.HideAbsence(call, call.TargetFor(call.Target.Key))
         : null;
 
-    private static bool HasSource(OperationCall call) => call.Operation.Header == CopySource.HeaderName;
+    public static bool HasSource(OperationCall call) => call.Operation.Header == CopySource.HeaderName;
 
     private async ValueTask<bool> IsAnewAsync(OperationCall call, BucketRef approved) =>
         (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;
 
-    private static bool ConcernsExistingObject(OperationCall call) =>
+    public static bool ConcernsExistingObject(OperationCall call) =>
         call.Target.IsObject && !OperationKeys.IsUpload(call)
         && call.Operation is not ({ Selector: "uploadId" } or { Kind: S3OperationKind.RenameObject });
 
     /// <summary>The ACL and the tags of a peer's version decide like those of a local one.</summary>
-    private async ValueTask<Outcome<StoredObject>> InspectAsync(OperationCall call, AccessTarget target)
-    {
-        var found = await target.InspectAsync(store, call.Aborted);
-        return found.Value is null ? await _sites.OrOfPeerAsync(call, target.PathOfOwner(), found) : found;
-    }
+    private async ValueTask<Outcome<StoredObject>> InspectAsync(
+        OperationCall call, AccessTarget target, SiteRules peers) =>
+        await peers.OrOfPeerAsync(call, target, await target.InspectAsync(store, call.Aborted));
 
     private async ValueTask CheckUnownedAsync(OperationCall call, Resource resource)
     {
@@ -156,7 +167,7 @@ internal sealed class Authorizer(
 
     private async ValueTask PrefetchDocumentAsync(OperationCall call)
     {
-        if (OperationKeys.NeedsDocument(call)
+        if (call.Prefetched?.Document is null && OperationKeys.NeedsDocument(call)
             && (call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access)))
         {
             var body = await RequestBody.ReadDocumentAsync(call, BodyRules.Document, options.SmallDocumentBytesMax);
@@ -186,13 +197,13 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Requires the right to read the object that a condition tests.</summary>
-    private async ValueTask RequireReadAsync(OperationCall call, AccessTarget target)
+    private async ValueTask RequireReadAsync(OperationCall call, AccessTarget target, SiteRules peers)
     {
         var isDelete = call.Operation.Kind == S3OperationKind.DeleteObject;
         target = target with { VersionId = isDelete ? target.VersionId : null, Stored = null };
         if (call.Access.DependsOnObject(call.Caller))
         {
-            var found = call.Prefetched?.Target ?? await target.InspectAsync(store, call.Aborted);
+            var found = call.Prefetched?.Target ?? await InspectAsync(call, target, peers);
             target = target with { Version = found.Value?.Version };
         }
 
@@ -203,7 +214,7 @@ internal sealed class Authorizer(
         }
     }
 
-    private async ValueTask<NamedSource> CheckSourceAsync(OperationCall call)
+    private async ValueTask<NamedSource> CheckSourceAsync(OperationCall call, SiteRules peers)
     {
         var source = CopySource.Parse(call.Header(CopySource.HeaderName) ?? string.Empty);
         var bucket = source.Bucket == call.BucketName
@@ -212,7 +223,7 @@ internal sealed class Authorizer(
         var access = await buckets.FindAsync(bucket, call.Aborted);
         var target = new AccessTarget(bucket, access, new(source.Bucket, source.Key)) { VersionId = source.VersionId };
         var found = access.DependsOnObject(call.Caller)
-            ? await target.InspectAsync(store, call.Aborted)
+            ? await InspectAsync(call, target, peers)
             : default(Outcome<StoredObject>?);
         var grant = await RequireAsync(call, target, found, ofSource: true);
         CheckExpected(call, bucket, ExpectedSourceOwner);
@@ -248,7 +259,7 @@ internal sealed class Authorizer(
         var isRead = ofSource || (call.Request.Method is "GET" or "HEAD" && ConcernsExistingObject(call));
         if (isRead && target.Bucket is not null && !decision.IsExplicitDeny
             && call.Permissions.HideAbsence(call, target) is null
-            && (found ?? await InspectAsync(call, target)).Error == ObjectError.NoSuchKey)
+            && (found ?? await InspectAsync(call, target, _sites)).Error == ObjectError.NoSuchKey)
         {
             throw new S3Exception(S3Errors.NoSuchKey)
             {

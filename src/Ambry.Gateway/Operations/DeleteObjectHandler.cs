@@ -23,7 +23,7 @@ internal sealed class DeleteObjectHandler(IObjectStore store, SiteRules sites) :
         var condition = new WriteCondition(
             conditions.IfMatch, IfNoneMatch: null, conditions.IfLastModified, conditions.IfSizeBytes);
         var deleted = await sites.DeleteAsync(
-            store, call, call.Path, Deletions.RequestOf(call, call.VersionId, condition), call.Aborted);
+            store, call, call.Path, Deletions.RequestOf(call, call.VersionId, condition), call.Unarrived);
         call.Audit?.NoteDeleted(call, deleted);
         if (deleted.WasAbsent(condition))
         {

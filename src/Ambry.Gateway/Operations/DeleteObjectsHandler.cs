@@ -23,6 +23,9 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
     // Enough to share group commits of the metadata log, few enough to leave room for other requests.
     private const int ConcurrencyMax = 16;
 
+    // Each key then waits for a round trip to the other sites.
+    private const int ConcurrencyOfSiteMax = 64;
+
     private static readonly BodyRules Rules = BodyRules.Document with { RequiresIntegrityHeader = true };
 
     public S3OperationKind Kind => S3OperationKind.DeleteObjects;
@@ -41,7 +44,8 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         }
 
         var deciding = new Lock();
-        var bounds = new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = call.Aborted };
+        int concurrency = sites.Asks(call.Approved) ? ConcurrencyOfSiteMax : ConcurrencyMax;
+        var bounds = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = call.Aborted };
         await Parallel.ForAsync(0, results.Length, bounds, async (index, token) =>
         {
             (results[index], var status) = await DeleteAsync(call, request.Items[index], deciding, token);
@@ -94,7 +98,8 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         var reads = ConditionReads.AreIn(condition);
         if ((call.Access.Acl is not null || (reads && call.Access.DependsOnObject(call.Caller))) && !item.Key.IsEmpty)
         {
-            target = target with { Version = (await target.InspectAsync(store, token)).Value?.Version };
+            var found = await sites.OrOfPeerAsync(call, target, await target.InspectAsync(store, token));
+            target = target with { Version = found.Value?.Version };
         }
 
         var decision = Decide(call, target, reads, deciding, out var action);
@@ -106,7 +111,8 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
 
         try
         {
-            return await RemoveAsync(call, item, ObjectPath.Of(decision.Grant, call.Approved), condition, token);
+            var unarrived = await sites.FetchForDeletionAsync(target, condition != default, token);
+            return await RemoveAsync(call, item, ObjectPath.Of(decision.Grant, call.Approved), condition, unarrived);
         }
         catch (Exception fault) when (fault is not S3Exception)
         {
@@ -119,10 +125,10 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
     }
 
     private async ValueTask<ItemResult> RemoveAsync(
-        S3Call call, DeleteObjectsItem item, ObjectPath path, WriteCondition condition, CancellationToken token)
+        S3Call call, DeleteObjectsItem item, ObjectPath path, WriteCondition condition, ObjectVersion? unarrived)
     {
         var deleted = await sites.DeleteAsync(
-            store, call, path, Deletions.RequestOf(call, item.VersionId, condition), token);
+            store, call, path, Deletions.RequestOf(call, item.VersionId, condition), unarrived);
         call.Audit?.NoteDeleted(call, deleted);
         if (deleted.Error == ObjectError.NoSuchBucket)
         {

@@ -10,7 +10,7 @@ namespace Ambry.Gateway.Operations;
 /// GET on an object. The first block is read before 200 is sent; a later failure can only abort the connection.
 /// </summary>
 internal sealed class GetObjectHandler(
-    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam, SiteRules sites)
+    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.GetObject;
@@ -18,7 +18,7 @@ internal sealed class GetObjectHandler(
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var found = await sites.FindTargetAsync(store, call);
+        var found = await store.FindTargetAsync(call);
         if (found.Error == ObjectError.NoSuchKey && await veeam.TryAnswerAsync(call))
         {
             return;

@@ -8,7 +8,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>HEAD on an object: the GET response without a body, also for ranges and parts.</summary>
 internal sealed class HeadObjectHandler(
-    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam, SiteRules sites)
+    IObjectStore store, TimeProvider time, ObjectEncryption encryption, VeeamObjects veeam)
     : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.HeadObject;
@@ -16,7 +16,7 @@ internal sealed class HeadObjectHandler(
     public async Task HandleAsync(S3Call call)
     {
         ObjectHeaders.CheckOverrides(call);
-        var found = await sites.FindTargetAsync(store, call);
+        var found = await store.FindTargetAsync(call);
         if (found.Error == ObjectError.NoSuchKey && await veeam.TryAnswerAsync(call))
         {
             return;

@@ -21,7 +21,7 @@ namespace Ambry.Gateway.Operations;
 internal sealed class ObjectAppender(
     IObjectStore store, TimeProvider time, ObjectEncryption encryption, UploadChecks checks)
 {
-    private const string OffsetHeader = "x-amz-write-offset-bytes";
+    public const string OffsetHeader = "x-amz-write-offset-bytes";
     private const string SizeHeader = "x-amz-object-size";
 
     public static bool IsAsked(OperationCall call) => call.Header(OffsetHeader) is not null;

@@ -42,6 +42,9 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
 
     public Prefetched? Prefetched { get; set; }
 
+    /// <summary>The version that a DeleteObject concerns, if only another site has it so far.</summary>
+    public ObjectVersion? Unarrived { get; set; }
+
     /// <summary>Null until a policy takes part in a decision.</summary>
     public RequestKeys? Keys { get; set; }
 

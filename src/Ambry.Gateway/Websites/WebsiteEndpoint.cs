@@ -162,7 +162,7 @@ internal sealed class WebsiteEndpoint(
         try
         {
             await AuthorizeAsync(call, key);
-            (await new SiteRules(options.Sites).FindTargetAsync(store, call)).Require(call);
+            (await store.FindTargetAsync(call)).Require(call);
             return true;
         }
         catch (S3Exception refusal) when (refusal.Error.Status < 500)

@@ -14,7 +14,7 @@ public sealed record Tombstone(
     public bool Covers(ObjectVersion version) =>
         !VersionOrder.IsNewer(version.Number, Number) && VersionStamps.Of(version).Life <= Stamps.Life;
 
-    internal static Tombstone Of(ObjectVersion version, bool bypassesGovernance) => new(
+    public static Tombstone Of(ObjectVersion version, bool bypassesGovernance) => new(
         version.IsNull,
         version.Number,
         version.ReferenceId,

@@ -126,7 +126,7 @@ public sealed class SiteRequestTests
         (await a.HasAsync(Plain, "remote")).ShouldBeTrue();
     });
 
-    private static async Task<RemoteVersion?> AskPeersAsync(SimulatedSite site, string key) =>
+    private static async Task<PeerVersion?> AskPeersAsync(SimulatedSite site, string key) =>
         await site.Node.Reads.FindAsync(
             site.Store.BucketCache.Find(Plain)!, new(SimulatedSite.PathOf(Plain, key).Key), null, default);
 }

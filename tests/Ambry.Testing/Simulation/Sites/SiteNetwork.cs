@@ -23,6 +23,9 @@ internal sealed class SiteNetwork(SiteWorld world)
     /// <summary>Receives each operation that a site has carried out. The reply waits for the result.</summary>
     public Func<string, Task>? BeforeReply { get; set; }
 
+    /// <summary>The site whose pulls and scans get no answer.</summary>
+    public SimulatedSite? Stalled { get; set; }
+
     public bool IsCut => _cuts.Count > 0;
 
     public void CutOneWay(SimulatedSite caller, SimulatedSite called)
@@ -78,6 +81,11 @@ internal sealed class SiteNetwork(SiteWorld world)
 
         await (BeforeReply?.Invoke(operation) ?? Task.CompletedTask);
         await TravelAsync(caller, address, token);
+        while (Stalled?.Name == caller && operation is "pull" or "scan")
+        {
+            await world.Time.WaitAsync(TimeSpan.FromMilliseconds(100), token);
+        }
+
         byte[] answer = output.ToArray();
         int? breaksAt = refusal is not null ? answer.Length
             : world.Random.NextDouble() < LossRate ? world.Random.Next(answer.Length + 1)

@@ -16,6 +16,12 @@ internal sealed class OnePeer : IPeerSites
 
     public bool IsContentLost { get; set; }
 
+    public int Fetches { get; private set; }
+
+    public bool TakesRemovals { get; set; }
+
+    public bool IsFirstCopy { get; set; }
+
     /// <summary>Runs once a question has its answer.</summary>
     public Action? AfterFind { get; set; }
 
@@ -34,14 +40,33 @@ internal sealed class OnePeer : IPeerSites
             stored.Write(block.Span);
         }
 
-        _versions[key] = new PeerVersion(
+        var moved = new PeerVersion(
             version with { Blob = new BlobReference(default) },
             (offset, length) => new Content(this, stored.ToArray().AsMemory((int)offset, (int)length)));
         string id = VersionIds.Format(version);
         (await world.SendAsync("DELETE", $"/bucket/{key}", [("versionId", id)], accessKey: caller))
             .Status.ShouldBe(204);
+        _versions[key] = moved;
         return id;
     }
+
+    public bool Asks(BucketRecord bucket) => true;
+
+    /// <summary>No version ever arrives.</summary>
+    public ValueTask<ObjectVersion?> FetchAsync(
+        BucketRecord bucket, ObjectKey key, VersionRef? selector, TimeSpan limit, CancellationToken token)
+    {
+        Fetches++;
+        var found = _versions.GetValueOrDefault(key.ToString())?.Version;
+        return new(found is not null && selector?.Matches(found) != false ? found : null);
+    }
+
+    public ValueTask<bool> TryRemoveAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token) =>
+        new(TakesRemovals && _versions.Remove(key.ToString()));
+
+    public ValueTask<bool> WaitForCopyAsync(BucketRecord bucket, TimeSpan limit, CancellationToken token) =>
+        new(!IsFirstCopy);
 
     public void Show(string key, string asKey) => _versions[asKey] = _versions[key];
 

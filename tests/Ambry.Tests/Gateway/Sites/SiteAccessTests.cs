@@ -9,6 +9,7 @@ namespace Ambry.Tests.Gateway.Sites;
 public sealed class SiteAccessTests : AccessTest
 {
     private const string Missing = "404 NoSuchKey";
+    private const string Waiting = "503 ServiceUnavailable";
     private const string IsSecret = "'StringEquals':{'s3:ExistingObjectTag/class':'secret'}";
 
     private readonly OnePeer _peer = new();
@@ -60,21 +61,49 @@ public sealed class SiteAccessTests : AccessTest
     }
 
     [Theory]
-    [InlineData("GET /bucket/far?tagging")]
-    [InlineData("GET /bucket/far?acl")]
-    [InlineData("GET /bucket/far?attributes|x-amz-object-attributes: ETag")]
-    [InlineData("DELETE /bucket/far?tagging")]
-    [InlineData("PUT /bucket/y|x-amz-copy-source: bucket/far")]
-    [InlineData("PUT /bucket/y?renameObject|x-amz-rename-source: far")]
-    [InlineData("PUT /bucket/far|If-Match: \"0\"")]
-    public async Task No_other_operation_asks_a_peer(string request)
+    [InlineData("GET /bucket/far?tagging", "200")]
+    [InlineData("GET /bucket/far?acl", "200")]
+    [InlineData("GET /bucket/far?attributes|x-amz-object-attributes: ETag", "200")]
+    [InlineData("DELETE /bucket/far", Waiting)]
+    [InlineData("DELETE /bucket/far?tagging", Waiting)]
+    [InlineData("PUT /bucket/y|x-amz-copy-source: bucket/far", Waiting)]
+    [InlineData("PUT /bucket/y?renameObject|x-amz-rename-source: far", Waiting)]
+    [InlineData("PUT /bucket/far|If-Match: \"0\"", Waiting)]
+    [InlineData("PUT /bucket/far|If-None-Match: *", Waiting)]
+    [InlineData("PUT /bucket/far|x-amz-write-offset-bytes: 0", Waiting)]
+    public async Task No_operation_takes_a_peers_object_for_missing(string request, string answer)
     {
         await WriteAtPeerAsync("far", "a: b");
         Attach(Ann, Allow("*", "*"), Deny("*", "bucket/*", when: IsSecret));
+        int fetches = _peer.Fetches;
 
-        await ExpectAsync(Missing, Ann, request);
-        await ExpectAsync(Missing, Owner, request);
-        _peer.Questions.ShouldBe(0);
+        await ExpectAsync(Denied, Eve, request);
+        _peer.Fetches.ShouldBe(fetches);
+        await ExpectAsync(answer, Ann, request);
+        await ExpectAsync(answer, Owner, request);
+    }
+
+    [Fact]
+    public async Task A_deletion_without_a_condition_needs_no_content()
+    {
+        await WriteAtPeerAsync("far", "a: b");
+        _peer.TakesRemovals = true;
+
+        await ExpectAsync(Waiting, Owner, "DELETE /bucket/far|x-amz-if-match-size: 1");
+        await ExpectAsync("200", Owner, "GET /bucket/far");
+        await ExpectAsync("204", Owner, "DELETE /bucket/far");
+        await ExpectAsync(Missing, Owner, "GET /bucket/far");
+    }
+
+    [Theory]
+    [InlineData("GET /bucket")]
+    [InlineData("GET /bucket?list-type=2")]
+    [InlineData("GET /bucket?versions")]
+    public async Task A_bucket_is_not_listed_during_its_first_copy(string request)
+    {
+        _peer.IsFirstCopy = true;
+
+        await ExpectAsync(Waiting, Owner, request);
     }
 
     [Theory]

@@ -1,0 +1,64 @@
+using Ambry.Metadata;
+using Ambry.Testing.Simulation.Sites;
+using Shouldly;
+using Xunit;
+using static Ambry.Testing.Simulation.Sites.SiteWorld;
+using static Ambry.Tests.Sites.SiteScript;
+
+namespace Ambry.Tests.Sites;
+
+/// <summary>The link works, but the pulls stall, so a version arrives only if a request fetches it.</summary>
+public sealed class FetchTests
+{
+    private static readonly ObjectKey Key = new("key"u8.ToArray());
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(1000)]
+    public void A_deletion_removes_an_overwrite_that_was_not_pulled(int sizeBytes) => RunWithTwo(async (world, a, b) =>
+    {
+        await a.PutAsync(Plain, "key");
+        await world.SettleAsync();
+        world.Network.Stalled = b;
+        await a.PutAsync(Plain, "key", sizeBytes);
+
+        (await FetchAsync(b)).ShouldBeNull();
+        await b.DeleteAsync(Plain, "key");
+
+        await world.PassAsync(seconds: 5);
+        (await a.HasAsync(Plain, "key")).ShouldBeFalse();
+    });
+
+    [Fact]
+    public void A_version_that_cannot_be_copied_can_be_deleted() => RunWithTwo(async (world, a, b) =>
+    {
+        b.Secrets.LacksKeyOf = _ => true;
+        await a.PutAsync(Plain, "key");
+        var bucket = b.Store.BucketCache.Find(Plain)!;
+
+        var missing = (await FetchAsync(b)).ShouldNotBeNull();
+        var held = missing with { Fields = new ObjectLock(LegalHold: true).AddTo([]) };
+        (await b.Node.Reads.TryRemoveAsync(bucket, Key, held, default)).ShouldBeFalse();
+        (await b.Node.Reads.TryRemoveAsync(bucket, Key, missing, default)).ShouldBeTrue();
+
+        await world.SettleAsync();
+        (await a.HasAsync(Plain, "key")).ShouldBeFalse();
+    });
+
+    [Fact]
+    public void A_write_follows_a_shown_version_of_a_faster_clock() => RunWithTwo(async (world, a, b) =>
+    {
+        world.Network.Stalled = b;
+        a.Clock.Error = TimeSpan.FromMinutes(1);
+        await a.PutAsync(Plain, "key");
+
+        (await b.Node.Reads.FindAsync(b.Store.BucketCache.Find(Plain)!, Key, null, default)).ShouldNotBeNull();
+        string later = (await b.PutAsync(Plain, "key")).Value!.Version.ETag;
+
+        await world.PassAsync(seconds: 5);
+        (await a.FindAsync(Plain, "key")).Value!.Version.ETag.ShouldBe(later);
+    });
+
+    private static ValueTask<ObjectVersion?> FetchAsync(SimulatedSite site) =>
+        site.Node.Reads.FetchAsync(site.Store.BucketCache.Find(Plain)!, Key, null, TimeSpan.FromSeconds(5), default);
+}
