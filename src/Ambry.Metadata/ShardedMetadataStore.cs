@@ -121,9 +121,16 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _objects.DeleteObjectAsync(bucket, key, condition, marker, token);
 
     /// <summary>Deletes a version for a lifecycle rule; PreconditionFailed if the expiry no longer applies.</summary>
-    public ValueTask<ObjectResult> ExpireAsync(
-        BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token) =>
-        Imports.ExpireAsync(bucket, key, expiry, marker, token);
+    public async ValueTask<ObjectResult> ExpireAsync(
+        BucketRecord bucket, ObjectKey key, Expiry expiry, MarkerSeed marker, CancellationToken token)
+    {
+        if (expiry.Kind == ExpiryKind.Current && bucket.Versioning != VersioningMode.Off)
+        {
+            await Sites.PrepareMarkerAsync(bucket, key, token);
+        }
+
+        return await Imports.ExpireAsync(bucket, key, expiry, marker, token);
+    }
 
     public ValueTask<ObjectResult> SetLockAsync(
         BucketRecord bucket,

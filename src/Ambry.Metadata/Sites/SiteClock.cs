@@ -10,6 +10,11 @@ internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState st
 {
     private const int ScanRows = 256;
 
+    /// <summary>
+    /// A rule's delete marker is dated back, so that it hides no write that is on its way from a peer.
+    /// </summary>
+    private static readonly TimeSpan MarkerAge = TimeSpan.FromHours(12);
+
     public SiteState State { get; set; } = state;
 
     /// <summary>Returns null if the shard belongs to no site.</summary>
@@ -36,15 +41,16 @@ internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState st
     public async ValueTask<ulong> NextNumberAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion? current, CancellationToken token)
     {
-        if (State.Ahead is not { } ahead || ahead.Highest <= State.Clock)
+        bool isOfRule = context.Change!.Origin.Cause == ChangeCause.Lifecycle;
+        if (State.Ahead is not { } ahead || (ahead.Highest <= State.Clock && !isOfRule))
         {
-            return Next(context.Change!.Time);
+            return Next(context.Change.Time);
         }
 
         var ofNull = await TombstoneTable.FindAsync(context, bucket, key, VersionRef.Null, token);
         ulong newest = Math.Max(
             Math.Max(Stamps.NewestOf(current?.Number ?? 0, default), Stamps.NewestOf(ofNull?.Number ?? 0, default)),
-            State.Clock);
+            isOfRule ? ahead.Purged : State.Clock);
         byte[] end = StateKeys.Tombstone(bucket, key, new(VersionOrder.ImportedFrom));
         while (await writes.ScanAsync(StateKeys.Tombstone(bucket, key, new(newest + 1)), end, ScanRows, token)
             is [.., var last])
@@ -52,7 +58,14 @@ internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState st
             newest = SiteCodec.Tombstone(last.Value).Tombstone.Number;
         }
 
-        return Next(context.Change!.Time, newest);
+        if (!isOfRule)
+        {
+            return Next(context.Change.Time, newest);
+        }
+
+        ulong backdated = Stamps.Next(newest, context.Change.Time - MarkerAge, State.Site);
+        Observe(backdated, default, context.Change.Time);
+        return backdated;
     }
 
     /// <summary>Makes every later stamp of its key follow those of a merged version or tombstone.</summary>

@@ -32,7 +32,7 @@ internal sealed record MergeTombstoneCommand(BucketId Bucket, ObjectKey Key, Tom
 internal sealed record PurgeTombstonesCommand(ulong Through) : Command(CommandKind.PurgeTombstones);
 
 /// <summary>
-/// Sets a site's clock back to a stamp if it is later. From then on, a stamp from the future concerns only its own key.
-/// Idempotent.
+/// Sets a site's clock back to a stamp if it is later. From then on, a stamp from the future concerns only its own key,
+/// and the delete markers of rules are dated back. Idempotent.
 /// </summary>
 internal sealed record LimitClockCommand(ulong Limit) : Command(CommandKind.LimitClock);

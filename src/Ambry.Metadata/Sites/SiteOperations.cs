@@ -166,6 +166,17 @@ public sealed class SiteOperations
     public ValueTask LimitClockAsync(ulong limit, CancellationToken token) =>
         SubmitToAllAsync(new LimitClockCommand(limit), token);
 
+    /// <summary>At a site, lets a key's shard date the delete markers of rules back.</summary>
+    internal async ValueTask PrepareMarkerAsync(BucketRecord bucket, ObjectKey key, CancellationToken token)
+    {
+        IShard shard = _shards.ShardOf(bucket, key);
+        if (_feed.IsOn && !_limited.ContainsKey(shard.Number)
+            && (await shard.ReadAsync(new GetQuery(null, StateKeys.SiteState), token)).FirstValue is not null)
+        {
+            await GuardClockAsync(bucket, key, long.MaxValue, token);
+        }
+    }
+
     /// <param name="from">Empty at the start, and then the former page's <see cref="TombstonePage.Next"/>.</param>
     public async ValueTask<TombstonePage> ScanTombstonesAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token)

@@ -12,7 +12,7 @@ public sealed record SiteState(byte Site, ulong Clock, int Restores = 0, DateTim
 {
     private static readonly DateTimeOffset RestoresBegin = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Null until a clock was wrong. No stamp of the shard is above <see cref="Clock"/> then.</summary>
+    /// <summary>Null until the clock is first limited. No stamp of the shard is above the clock then.</summary>
     public StampsAhead? Ahead { get; init; }
 
     /// <summary>A count would repeat after a restore from an older backup, so the number follows the clock.</summary>

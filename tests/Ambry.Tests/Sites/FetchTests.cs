@@ -59,6 +59,24 @@ public sealed class FetchTests
         (await a.FindAsync(Plain, "key")).Value!.Version.ETag.ShouldBe(later);
     });
 
+    [Fact]
+    public void The_delete_marker_of_a_rule_hides_no_write_that_was_not_pulled() => RunWithTwo(async (world, a, b) =>
+    {
+        var due = (await a.PutAsync(Versioned, "key")).Value!.Version;
+        await world.SettleAsync();
+        world.Network.Stalled = a;
+        await b.PutAsync(Versioned, "key");
+        await world.PassAsync(seconds: 1);
+
+        var expiry = new Expiry(ExpiryKind.Current, VersionRef.Of(due), due.ReferenceId, [], due.Number, 0);
+        var marker = new MarkerSeed(Now: a.Clock.GetUtcNow(), Owner: Owner, ReferenceId: Guid.AllBitsSet);
+        await a.Store.ExpireAsync(a.Store.BucketCache.Find(Versioned)!, Key, expiry, marker, default);
+        world.Network.Stalled = null;
+        await world.SettleAsync();
+
+        (await b.ListAsync(Versioned)).Select(one => one.Version.IsDeleteMarker).ShouldBe([false, true, false]);
+    });
+
     private static ValueTask<ObjectVersion?> FetchAsync(SimulatedSite site) =>
         site.Node.Reads.FetchAsync(site.Store.BucketCache.Find(Plain)!, Key, null, TimeSpan.FromSeconds(5), default);
 }
