@@ -112,7 +112,7 @@ public sealed record SiteInvitation(string Invitation, IReadOnlyList<string> Unv
 
 public sealed record JoinSiteRequest(string Invitation);
 
-/// <param name="Force">Also promotes a site whose first copy is not complete.</param>
+/// <param name="Force">Also promotes a site that was rolled back, or whose first copy is not complete.</param>
 public sealed record PromoteSiteRequest(bool? Force = null);
 
 /// <param name="Force">Also removes a site whose data this one has not copied yet.</param>

@@ -34,6 +34,13 @@ public sealed class SiteAdministration
                 : "this site has not yet copied the primary's buckets and users, so all sites would lose the users");
         }
 
+        if (!isForced && view.Peers.Count > 0 && view.State.RestoredFrom <= view.Marks.LastRollback?.CopiedAt)
+        {
+            throw new SiteRefusedException(
+                "this site was rolled back, so all sites would return to its old users and bucket settings. "
+                + "Promote another site, or accept that with --force");
+        }
+
         string? lack = await new Shortfall(_services, _membership).OfFirstCopyAsync(view, token);
         RefuseUnless(isForced, lack);
         var (site, _, restores, _) = view.State;

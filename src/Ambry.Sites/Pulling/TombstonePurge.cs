@@ -102,7 +102,12 @@ internal sealed class TombstonePurge(SiteServices services)
     {
         foreach (var mark in await services.Metadata.Settings.ListAsync(SharedNames.DeletedBucketPrefix, token))
         {
-            await services.ChangeAsync(mark.Name, SiteJson.Default.Moment, one => one?.At < before ? null : one, token);
+            if (SiteJson.Read(mark.Value.Span, SiteJson.Default.Moment).At < before)
+            {
+                // Without the record, the primary would adopt the bucket from an older copy of a site.
+                await PurgeState.RaiseAsync(services, before, token);
+                await services.ChangeAsync(mark.Name, SiteJson.Default.Moment, _ => null, token);
+            }
         }
     }
 }

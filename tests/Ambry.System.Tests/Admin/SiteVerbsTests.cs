@@ -97,6 +97,7 @@ public sealed class SiteVerbsTests : IAsyncLifetime
 
         await ExpectAsync(_west, $"site address main {address}", 0, "answers at");
         await ExpectAsync(_east, "site status", 1, "rolled back");
+        await ExpectAsync(_east, "site promote --yes", 1, "Promote another site");
         await UntilAsync(_west, "site status", 1, "site promote --yes");
         await ExpectAsync(_west, "site promote --yes", 0, "is the primary");
         await UntilAsync(_east, "site status", 0, "last rollback");

@@ -96,6 +96,26 @@ public sealed class SiteRollbackTests
     });
 
     [Fact]
+    public void A_snapshot_does_not_bring_back_a_bucket_whose_deletion_is_forgotten() =>
+        RunWithTwo(async (world, a, b) =>
+        {
+            var snapshot = b.Snapshot();
+            (await a.Objects.DeleteBucketAsync(Plain, default)).ShouldBe(ObjectError.None);
+            for (int week = 0; week < 8; week++)
+            {
+                await world.PassAsync(seconds: 4);
+                world.Leap(TimeSpan.FromDays(8));
+            }
+
+            await RollBackAsync(world, b, snapshot);
+            world.Network.Heal();
+            await world.PassAsync(seconds: 30);
+
+            (await a.Store.Settings.ListAsync("site/deleted/", default)).ShouldBeEmpty();
+            (await a.Store.FindBucketAsync(Plain, default)).ShouldBeNull();
+        });
+
+    [Fact]
     public void A_secondary_recovers_by_itself_and_keeps_its_new_object_in_a_deleted_bucket() =>
         RunWithTwo(async (world, a, b) =>
         {
