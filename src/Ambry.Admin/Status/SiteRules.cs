@@ -74,7 +74,7 @@ internal static class SiteRules
                 "sitePromotion",
                 $"The primary site {report.Primary} was restored, rolled back or removed, so buckets and users "
                 + "cannot be changed",
-                "Run `ambryctl site promote --yes` at another site, which has the newest buckets and users.",
+                $"Run `ambryctl site promote --yes` at a site other than {report.Primary}, which lacks later changes.",
                 "a-restored-primary");
         }
 
