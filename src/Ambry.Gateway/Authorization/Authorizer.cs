@@ -129,9 +129,14 @@ internal sealed class Authorizer(
         }
     }
 
-    /// <summary>Returns the AccessDenied that replaces a 404 for a caller that may not list the bucket.</summary>
+    /// <summary>
+    /// Returns the AccessDenied that replaces a 404 for a caller that may not list the bucket. As at MinIO, a user with
+    /// one of its policies gets the 404 of a key that it may read.
+    /// </summary>
     private static S3Exception? HideAbsence(OperationCall call, S3Exception fault) =>
         fault.Error != S3Errors.NoSuchKey && fault.Error != S3Errors.NoSuchVersion ? null
+        : call.Caller.HasMinioPolicy && !HasSource(call) && call.Request.Method is "GET" or "HEAD"
+            && call.Approved.Owner == call.Caller.Account ? null
         : HasSource(call) ? call.Permissions.HideAbsence(call, call.Source.Target)
         : call.Operation.Kind == S3OperationKind.RenameObject ? call.Permissions.HideAbsence(
             call, call.TargetFor(RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName)))
