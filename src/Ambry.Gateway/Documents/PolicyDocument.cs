@@ -54,6 +54,14 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
         return PolicyCodec.Write(policy, ids);
     }
 
+    /// <summary>The checks of <see cref="AdmitAsync"/> that do not depend on the bucket's state.</summary>
+    public static Policy Check(OperationCall call, ReadOnlySpan<byte> body)
+    {
+        var policy = Parse(call.BucketName, body);
+        ResolvePrincipals(call, policy);
+        return policy;
+    }
+
     protected override Task<ReadOnlyMemory<byte>> ReadAsync(
         OperationCall call, BodyRules rules, GatewayOptions options) =>
         long.TryParse(call.Header("Content-Length"), out var length) && length > options.SmallDocumentBytesMax

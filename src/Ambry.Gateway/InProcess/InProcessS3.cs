@@ -1,10 +1,16 @@
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
+using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Operations;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
+using Ambry.S3.CrossOrigin;
 using Ambry.S3.Errors;
+using Ambry.S3.Locks;
+using Ambry.S3.Operations;
 using Ambry.S3.Payload;
+using Ambry.S3.Tags;
+using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.InProcess;
 
@@ -60,10 +66,35 @@ public sealed class InProcessS3
             who, arguments, call => _rules.Documents[kind].SetAsync(call, BodyRules.Document, _options), token);
     }
 
+    /// <summary>Checks the form of a document, for a bucket that need not exist. It stores nothing.</summary>
+    public Task CheckDocumentAsync(
+        Requester who, string bucket, BucketDocumentKind kind, ReadOnlyMemory<byte> body, CancellationToken token) =>
+        _calls.RunAsync(
+            who, new(S3OperationKind.CreateBucket, bucket), call => Task.FromResult(Parse(call, kind, body)), token);
+
     /// <summary>Also succeeds if the bucket has no such document.</summary>
     public async Task DeleteDocumentAsync(
         Requester who, string bucket, BucketDocumentKind kind, CancellationToken token) =>
         await _calls.RunAsync(who, ArgumentsOf("DELETE", bucket, kind), _rules.Documents[kind].DeleteAsync, token);
+
+    private object? Parse(InProcessCall call, BucketDocumentKind kind, ReadOnlyMemory<byte> body)
+    {
+        if (kind == BucketDocumentKind.Tagging)
+        {
+            TagRules.Check(Tagging.Parse(body).Tags, TagOwner.Bucket);
+        }
+
+        return kind switch
+        {
+            BucketDocumentKind.Policy => PolicyDocument.Check(call, body.Span),
+            BucketDocumentKind.Lifecycle => LifecycleDocument.Parse(body, null, "rule", _options.IsLenient),
+            BucketDocumentKind.Cors => CorsConfiguration.Parse(body),
+            BucketDocumentKind.Encryption => EncryptionConfiguration.Parse(body),
+            BucketDocumentKind.ObjectLock => ObjectLockConfiguration.Parse(body),
+            BucketDocumentKind.PublicAccessBlock => PublicAccessBlockDocument.Parse(body),
+            _ => null,
+        };
+    }
 
     private CallArguments ArgumentsOf(string method, string bucket, BucketDocumentKind kind) => new(
         _rules.Documents[kind].Operations.SingleOrDefault(row => row.Method == method)?.Kind
