@@ -15,7 +15,10 @@ public sealed class ImportOperations
     private readonly ShardSet _shards;
     private readonly ObjectOperations _objects;
 
-    internal ImportOperations(ShardSet shards, ObjectOperations objects) => (_shards, _objects) = (shards, objects);
+    internal ImportOperations(ShardSet shards, ObjectOperations objects) =>
+        (_shards, _objects, Receipts) = (shards, objects, new ImportReceipts(shards));
+
+    public ImportReceipts Receipts { get; }
 
     /// <summary>Permanently bars metadata replicas of releases without imports, or returns NotUpgraded.</summary>
     public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
@@ -85,14 +88,22 @@ public sealed class ImportOperations
     }
 
     /// <summary>Ends a fall-back in all shards, and removes its marks. Idempotent.</summary>
-    public async ValueTask<MetadataError> EndFallbackAsync(BucketRecord bucket, Guid fallback, CancellationToken token)
+    public ValueTask<MetadataError> EndFallbackAsync(BucketRecord bucket, Guid fallback, CancellationToken token) =>
+        RemoveMarksAsync(_shards.ShardsOf(bucket), bucket.Id, fallback, token);
+
+    /// <summary>For a deleted bucket. Idempotent.</summary>
+    public ValueTask<MetadataError> RemoveReceiptsAsync(BucketId bucket, CancellationToken token) =>
+        RemoveMarksAsync(_shards.All, ImportReceipts.PlaceOf(bucket), Guid.Empty, token);
+
+    private async ValueTask<MetadataError> RemoveMarksAsync(
+        IEnumerable<IShard> shards, BucketId bucket, Guid fallback, CancellationToken token)
     {
-        foreach (IShard shard in _shards.ShardsOf(bucket))
+        foreach (IShard shard in shards)
         {
             CommandOutcome outcome;
             do
             {
-                outcome = await _shards.SubmitAsync(shard, new EndFallbackCommand(bucket.Id, fallback), token);
+                outcome = await _shards.SubmitAsync(shard, new EndFallbackCommand(bucket, fallback), token);
             }
             while (outcome is { Error: MetadataError.None, Number: > 0 });
 
@@ -117,9 +128,16 @@ public sealed class ImportOperations
                 return found;
             }
 
-            if (found.Version is { IsImported: true })
+            if (found.Version is { IsImported: true } version)
             {
                 marker = ExpiryMarkers.OverImported(marker);
+                bool stays = expiry.Kind == ExpiryKind.Current && _shards.ModeOf(bucket) == VersioningMode.Enabled;
+                if (!stays && await Receipts.FindAsync(bucket, key, version.SourceId, token) != Guid.Empty
+                    && await Receipts.PutAsync(bucket, key, version.SourceId, Guid.Empty, token)
+                        is not MetadataError.None and var error)
+                {
+                    return new ObjectResult(error, null);
+                }
             }
         }
 
