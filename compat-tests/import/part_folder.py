@@ -3,7 +3,7 @@
 import os
 from pathlib import Path
 
-from checks import check
+from checks import check, long_check
 from target import Ambry
 from uploads import MIB, content
 
@@ -72,3 +72,21 @@ def nothing_outside_the_allowed_folder_is_read():
     (allowed / "links/to-a-folder").symlink_to(outside)
     ambry.start_import(allowed / "links", "--wait", "--into", "links").exits(0, 1)
     assert [entry.key for entry in ambry.s3.listing("links", "v2")] == ["file"]
+
+
+@check
+def the_folders_of_the_file_system_are_left_out_and_named():
+    for path in ("lost+found/#12", "shared/.snapshot/hourly/file", "shared/file"):
+        write(allowed / "disk" / path, b"text")
+    assert ambry.run_import(allowed / "disk")["left out"] == 2
+    assert [entry.key for entry in ambry.s3.listing("shared", "v2")] == ["file"]
+
+
+@long_check
+def one_source_neither_removes_nor_replaces_the_objects_of_another():
+    for source in ("first", "second"):
+        for key in (source, "both"):
+            write(allowed / source / key, source.encode())
+    ambry.run_import(allowed / "first", "--into", "merged")
+    ambry.start_import(allowed / "second", "--into", "merged", "--remove", "--wait").fails_with("merged/both: an object of another source")
+    assert [ambry.s3.send("GET", "merged", key).body for key in ("both", "first", "second")] == [b"first", b"first", b"second"]

@@ -52,6 +52,10 @@ class Ambry(Server):
         """Returns the counters of an import that must succeed."""
         return self.start_import(source, "--wait", *flags).succeeds()
 
+    def import_bucket(self, source, bucket, *flags):
+        """Returns the command of an import that has the bucket's name."""
+        return self.start_import(source, "--wait", "--name", bucket, "--bucket", bucket, *flags)
+
     def follow_import(self, source, *flags):
         """Starts an import with --wait. Returns the command, which still runs, and its job."""
         def jobs():
@@ -104,6 +108,12 @@ class Command:
 
     def problems(self):
         return [finding for finding in self.json()["findings"] if finding.startswith("problem: ")]
+
+    def fails_with(self, *texts):
+        """Each text is in a problem, and each problem has one of the texts."""
+        problems = self.exits(1).problems()
+        assert all(any(text in problem for problem in problems) for text in texts), self
+        assert all(any(text in problem for text in texts) for problem in problems), self
 
     def succeeds(self):
         """Returns the job's counters, where a missing one is 0."""

@@ -13,7 +13,7 @@ need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
 
 run_part() (
   case $1 in
-    minio) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
+    minio | again | proxied) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
     fallback) need_conda minio minio-server ;;
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
@@ -23,7 +23,7 @@ run_part() (
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
-for part in ${COMPAT_PARTS:-$(sized "minio peers fallback folder" "minio folder")}; do
+for part in ${COMPAT_PARTS:-$(sized "minio again proxied peers fallback folder" "minio again folder")}; do
   case $part in
     speed | memory) wait; run_part "$part" ;;
     *) run_part "$part" & ;;

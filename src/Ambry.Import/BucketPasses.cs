@@ -13,7 +13,7 @@ namespace Ambry.Import;
 /// <param name="advance">Receives each finished key, in the order of the listing.</param>
 internal sealed class BucketPasses(
     ImportServices services,
-    string importName,
+    ImportDefinition import,
     IImportSource source,
     IImportJob job,
     ImportOptions options,
@@ -33,11 +33,12 @@ internal sealed class BucketPasses(
 
     public async Task CountAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
     {
-        await foreach (var (key, versions) in ListAsync(bucket, after, token))
+        await foreach (var (key, versions) in ListAsync(bucket, WalkOf(after, reports: options.IsDryRun), token))
         {
             job.Add(ImportCounters.Versions, versions.Count);
             job.Add(ImportCounters.Bytes, versions.Sum(version => version.SizeBytes));
             job.Add(ImportCounters.Archived, versions.Count(version => ArchiveClasses.Contains(version.StorageClass)));
+            job.Add(ImportCounters.Hidden, versions.Count(version => version.IsHidden));
             await advance(key);
         }
     }
@@ -48,13 +49,13 @@ internal sealed class BucketPasses(
         KeyCopier copier = await OpenAsync(bucket, token);
         var work = new KeyWork { Refreshes = true };
         await OrderedWork.RunAsync(
-            ListAsync(bucket, after, token),
+            ListAsync(bucket, new(After: after) { FindsHidden = job.CountOf(ImportCounters.Hidden) > 0 }, token),
             options.Parallel,
             async (group, stop) => new Finished(
                 group.Key,
                 group.Versions.Count,
                 group.Versions.Sum(version => version.SizeBytes),
-                await RepeatAsync(again => copier.CopyAsync(group.Key, group.Versions, work, again), stop)),
+                await RepeatAsync(group.Key, again => copier.CopyAsync(group.Key, group.Versions, work, again), stop)),
             finished =>
             {
                 job.Add(ImportCounters.VersionsDone, finished.Versions);
@@ -65,8 +66,7 @@ internal sealed class BucketPasses(
     }
 
     /// <param name="repairs">Whether missing versions are copied.</param>
-    public async Task CompareAsync(
-        ImportDefinition import, SourceBucket bucket, ObjectKey after, bool repairs, CancellationToken token)
+    public async Task CompareAsync(SourceBucket bucket, ObjectKey after, bool repairs, CancellationToken token)
     {
         KeyCopier copier = await OpenAsync(bucket, token);
         var comparer = new KeyComparer(services, copier, import.SwitchedAt.GetValueOrDefault(bucket.Name))
@@ -78,39 +78,44 @@ internal sealed class BucketPasses(
         var here =
             services.Store.ListByKeyAsync(copier.Pair.Here, new(default, default, after.Bytes, null, 1000), token);
         await OrderedWork.RunAsync(
-            KeyGroups.JoinAsync(ListAsync(bucket, after, token), here),
+            KeyGroups.JoinAsync(ListAsync(bucket, WalkOf(after, reports: true), token), here),
             options.Parallel,
             async (pair, stop) =>
             {
                 ObjectKey key = pair.Left?.Key ?? pair.Right!.Key;
                 var state = new KeyState(pair.Left?.Versions ?? [], pair.Right?.Versions ?? []);
-                KeyOutcome outcome = await RepeatAsync(again => comparer.CompareAsync(key, state, again), stop);
+                KeyOutcome outcome = await RepeatAsync(key, again => comparer.CompareAsync(key, state, again), stop);
                 return new Finished(key, state.Source.Count, 0, outcome);
             },
             finished =>
             {
                 job.Add(ImportCounters.Compared, finished.Versions);
-                job.Add(ImportCounters.Extra, finished.Outcome.Extra);
                 return ReportAsync(bucket, finished, finished.Outcome.Missing.Concat(finished.Outcome.Problems));
             },
             token);
     }
 
+    /// <param name="reports">True for the last walk of a run, so that each finding counts once.</param>
+    private SourceQuery WalkOf(ObjectKey after, bool reports) =>
+        new(After: after) { FindsHidden = true, Report = reports ? job : null };
+
     private IAsyncEnumerable<KeyGroup<SourceVersion>> ListAsync(
-        SourceBucket bucket, ObjectKey after, CancellationToken token) =>
-        source.ListAsync(bucket, new SourceQuery(After: after), token).ByKeyAsync();
+        SourceBucket bucket, SourceQuery query, CancellationToken token) =>
+        source.ListAsync(bucket, query, token).ByKeyAsync();
 
     private async Task<KeyCopier> OpenAsync(SourceBucket bucket, CancellationToken token)
     {
         BucketRecord here = (await services.Store.FindBucketAsync(bucket.Name, token)).Require();
+        var pair = new BucketPair(import, source, bucket, here) { Throttle = _throttle, Restores = options.Restores };
 
         // Another process may have ended the import. Without its marks, a copy would bring deleted keys back.
-        return BucketSetup.ImportOf(here) == importName
-            ? new KeyCopier(services, new BucketPair(source, bucket, here) { Throttle = _throttle })
+        return BucketSetup.ImportOf(here) == import.Name
+            ? new KeyCopier(services, pair)
             : throw SourceException.Refused("its import was ended, or the bucket here was replaced");
     }
 
-    private async Task<KeyOutcome> RepeatAsync(Func<CancellationToken, Task<KeyOutcome>> work, CancellationToken token)
+    private async Task<KeyOutcome> RepeatAsync(
+        ObjectKey key, Func<CancellationToken, Task<KeyOutcome>> work, CancellationToken token)
     {
         try
         {
@@ -121,6 +126,11 @@ internal sealed class BucketPasses(
             // The walk around this key would otherwise be repeated as often.
             throw new TimeoutException(fault.Message, fault);
         }
+        catch (IOException fault) when (
+            fault is SourceException { Fault: not SourceFault.Unavailable } or StoreException { ConcernsOneKey: true })
+        {
+            return new KeyOutcome { Missing = { $"{key}: {fault.Message}" } };
+        }
     }
 
     private Task ReportAsync(SourceBucket bucket, Finished finished, IEnumerable<string> problems)
@@ -130,6 +140,9 @@ internal sealed class BucketPasses(
         {
             job.Fail($"{bucket.Name}/{problem}");
         }
+
+        finished.Outcome.Differences.ForEach(one => job.Differ(one.Waiver, $"{bucket.Name}/{one.Line}"));
+        finished.Outcome.Tallies.ForEach(one => job.Tally(one.Counter, $"{bucket.Name}/{one.Line}"));
 
         // The position is one in the source's order, so a key that is only here does not move it.
         return finished.Versions > 0 ? advance(finished.Key) : Task.CompletedTask;

@@ -9,11 +9,33 @@ namespace Ambry.Import;
 /// </summary>
 internal interface IAccountImport
 {
+    IAccountImport For(AccountScope scope);
+
     /// <summary>Copies users, groups, policies and service accounts with their secrets.</summary>
     /// <returns>Whether the source has shown them.</returns>
     Task<bool> ImportUsersAsync(S3Client source, IImportReport report, bool isDryRun, CancellationToken token);
 
+    /// <summary>Removes a quota that an import of this source has set, unless it was changed here.</summary>
+    Task LiftQuotaAsync(string name, CancellationToken token);
+
     /// <param name="buckets">Exist here under the same names, unless this is a dry run.</param>
     Task ImportQuotasAsync(
         S3Client source, IReadOnlyList<string> buckets, IImportReport report, bool isDryRun, CancellationToken token);
+}
+
+/// <summary>What an import of users and quotas must know of its run. Immutable.</summary>
+/// <param name="Origin">See <see cref="ImportDefinition.Origin"/>.</param>
+internal sealed record AccountScope(string Origin)
+{
+    /// <inheritdoc cref="ImportOptions.Restores"/>
+    public bool Restores { get; init; }
+
+    /// <summary>Whether the clients use this store already, so that changes here are no problems.</summary>
+    public bool HasSwitched { get; init; }
+
+    /// <summary>From this time on, a release without ledgers may have imported users of this source.</summary>
+    public DateTimeOffset? InheritedSince { get; init; }
+
+    /// <summary>The root account's buckets that may have objects from elsewhere.</summary>
+    public IReadOnlyList<string> OtherBuckets { get; init; } = [];
 }

@@ -18,6 +18,24 @@ internal sealed record ImportDefinition(string Name, string From)
 
     public string? Authority { get; init; }
 
+    public S3Addressing Addressing { get; init; }
+
+    /// <summary>Identifies the source across imports; see <see cref="ImportOrigins"/>.</summary>
+    public string Origin
+    {
+        get => field ?? From;
+        init;
+    }
+
+    /// <summary>The <see cref="Waivers"/> of all its runs.</summary>
+    public IReadOnlyList<string> Waived { get; init; } = [];
+
+    /// <summary>Of the last job that has ended.</summary>
+    public long ProblemCount { get; init; }
+
+    /// <summary>Of the last job that has ended.</summary>
+    public long WaivedCount { get; init; }
+
     /// <summary>Differs for each start, so that gateways notice new keys.</summary>
     public Guid Start { get; init; }
 
@@ -42,7 +60,7 @@ internal sealed record ImportDefinition(string Name, string From)
     public IReadOnlyDictionary<string, DateTimeOffset> SwitchedAt { get; init; } =
         new Dictionary<string, DateTimeOffset>();
 
-    /// <summary>Whether the users have arrived. During a fall-back they are managed here from then on.</summary>
+    /// <summary>Whether the users have arrived. During a fall-back, changes here are then expected.</summary>
     public bool HasUsers { get; init; }
 
     /// <summary>Whether the import is being removed, so that a comparison would no longer be right.</summary>
@@ -71,19 +89,21 @@ internal sealed class ImportCatalog(ISystemSettings settings, OutboundSecrets se
     public async Task<ImportDefinition?> ChangeAsync(
         string name, Func<ImportDefinition?, ImportDefinition?> change, CancellationToken token)
     {
-        Setting? stored = await settings.FindAsync(Prefix + name, token);
-        ImportDefinition? next = change(stored is null ? null : Parse(stored));
-        if (next is null)
-        {
-            await secrets.DeleteAsync(Prefix + name, token);
-        }
-
-        SettingResult result = next is null
-            ? await settings.DeleteAsync(Prefix + name, stored?.Version, token)
-            : await settings.PutAsync(
-                Prefix + name, JsonSerializer.SerializeToUtf8Bytes(next), stored?.Version ?? 0, token);
-        result.Error.Require();
+        ImportDefinition? next = null;
+        (await settings.UpdateAsync(Prefix + name, NextAsync, token)).Require();
         return next;
+
+        async ValueTask<byte[]?> NextAsync(Setting? stored)
+        {
+            next = change(stored is null ? null : Parse(stored));
+            if (next is not null)
+            {
+                return JsonSerializer.SerializeToUtf8Bytes(next);
+            }
+
+            await secrets.DeleteAsync(Prefix + name, token);
+            return null;
+        }
     }
 
     private static ImportDefinition Parse(Setting setting) =>

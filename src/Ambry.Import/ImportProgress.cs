@@ -35,6 +35,15 @@ internal sealed record ImportOptions(
     long BytesPerSecond,
     int Parallel)
 {
+    /// <summary>Whether the operator has named no bucket.</summary>
+    public bool HasAllBuckets { get; init; }
+
+    /// <summary>Whether what the import made follows the source although it was changed or deleted here.</summary>
+    public bool Restores { get; init; }
+
+    /// <summary>Whether the source's settings may publish, expire or lock objects that are not from it.</summary>
+    public bool AppliesSettings { get; init; }
+
     /// <summary>
     /// What the run settles if it ends without problems; see <see cref="ImportDefinition.Unsettled"/>.
     /// </summary>
@@ -48,6 +57,12 @@ internal sealed record ImportProgress(string Name, ImportOptions Options)
 
     /// <summary>The buckets that the plan has admitted.</summary>
     public IReadOnlyList<SourceBucket> Buckets { get; init; } = [];
+
+    /// <inheritdoc cref="ImportOrigin.IsSuccessor"/>
+    public bool IsSuccessor { get; init; }
+
+    /// <summary>False in the job of an earlier release, whose plan knew nothing of hidden keys.</summary>
+    public bool IsProbed { get; init; }
 
     /// <summary>The index of the bucket that the stage works on.</summary>
     public int Bucket { get; init; }
@@ -67,9 +82,21 @@ internal static class ImportCounters
     public const string Compared = "versions compared";
     public const string Extra = "versions only here";
     public const string Archived = "versions archived";
+    public const string Hidden = "versions hidden";
+    public const string Unchecked = "versions unchecked";
+    public const string Repaired = "versions repaired";
+    public const string Kept = "changes kept";
+    public const string LeftOut = "left out";
+    public const string Widened = "wider rights";
+    public const string Waived = "waived";
     public const string Problems = "problems";
     public const string SecondsLeft = "seconds left";
     public const string Fallback = "fallback";
+
+    /// <summary>The clauses that qualify "everything has arrived"; empty if there are none.</summary>
+    public static string DescribeRemarks(this IImportJob job) => string.Concat(
+        new[] { Waived, LeftOut, Unchecked, Kept, Extra, Widened }.Where(counter => job.CountOf(counter) > 0)
+            .Select(counter => $"; {counter}: {job.CountOf(counter)}"));
 
     /// <summary>Only one task may add to a counter.</summary>
     public static void Add(this IImportJob job, string counter, long amount)

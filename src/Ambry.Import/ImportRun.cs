@@ -2,7 +2,6 @@ using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.S3.Client;
 
 namespace Ambry.Import;
 
@@ -18,7 +17,7 @@ internal sealed class ImportRun
 
     private readonly ImportServices _services;
     private readonly IImportSource _source;
-    private readonly IAccountImport _accounts;
+    private readonly AccountSteps _accounts;
     private readonly IImportJob _job;
     private readonly BucketPasses _passes;
     private readonly BucketSetup _setup;
@@ -36,15 +35,18 @@ internal sealed class ImportRun
         IImportJob job,
         ImportProgress progress)
     {
-        (_services, _import, _source, _accounts, _job, _progress) = (services, import, source, accounts, job, progress);
-        _passes = new BucketPasses(services, import.Name, source, job, progress.Options, AdvanceAsync);
-        _setup = new BucketSetup(services, import.Name);
+        (_services, _import, _source, _job, _progress) = (services, import, source, job, progress);
+        _accounts = new AccountSteps(services, source, accounts, job, progress.Options);
+        _passes = new BucketPasses(services, import, source, job, progress.Options, AdvanceAsync);
+        _setup = new BucketSetup(services, import, progress.Options);
         _after = new ObjectKey(progress.After);
     }
 
     private ImportOptions Options => _progress.Options;
 
     private bool HasFallback => _import.Fallback != default;
+
+    private string[] Names => [.. _progress.Buckets.Select(bucket => bucket.Name)];
 
     private bool IsClean => _job.CountOf(ImportCounters.Problems) == 0;
 
@@ -67,11 +69,15 @@ internal sealed class ImportRun
         }
 
         await _passes.RetryAsync(EndAsync, token);
+        string arrived = _job.CountOf(ImportCounters.Waived) > 0 ? "the rest has arrived"
+            : _job.CountOf(ImportCounters.LeftOut) > 0 ? "everything has arrived, except what no import brings"
+            : "everything has arrived";
+        arrived += _job.DescribeRemarks();
         return Options.IsDryRun ? "nothing was changed"
             : !IsClean ? "not everything has arrived; mend the problems, and start it again"
             : _import.Unsettled is [var other, ..] ? $"these buckets have arrived; {other} needs another run"
-            : HasFallback ? $"everything has arrived; end the fall-back with 'ambryctl import finish {_import.Name}'"
-            : "everything has arrived";
+            : HasFallback ? $"{arrived}; end the fall-back with 'ambryctl import finish {_import.Name}'"
+            : arrived;
     }
 
     private Task RunStageAsync(CancellationToken token) => _progress.Stage switch
@@ -80,15 +86,26 @@ internal sealed class ImportRun
         ImportStage.SetUp => SetUpAsync(token),
         ImportStage.Count => CountAsync(token),
         ImportStage.Copy => WalkAsync((bucket, stop) => _passes.CopyAsync(bucket, _after, stop), token),
-        _ => WalkAsync((bucket, stop) => _passes.CompareAsync(_import, bucket, _after, repairs: true, stop), token),
+        _ => WalkAsync(CompareAsync, token),
     };
+
+    private async Task CompareAsync(SourceBucket bucket, CancellationToken token)
+    {
+        if (!_progress.IsProbed)
+        {
+            SourceSettings settings = await _source.ReadSettingsAsync(bucket.Name, token);
+            await _setup.PlanAsync(settings, _job, token);
+            bucket = settings.Bucket;
+        }
+
+        await _passes.CompareAsync(bucket, _after, repairs: true, token);
+    }
 
     private async Task PlanAsync(CancellationToken token)
     {
         _job.Count(ImportCounters.Problems, 0);
         _job.Count(ImportCounters.Copied, 0);
         List<SourceBucket> admitted = [];
-        bool isMinio = false;
         foreach (string name in Options.Buckets)
         {
             await GoOnAsync(name, PlanOneAsync, token);
@@ -97,18 +114,54 @@ internal sealed class ImportRun
             {
                 SourceSettings settings = await _source.ReadSettingsAsync(name, stop);
                 _ = await _source.ListAsync(settings.Bucket, new SourceQuery(FirstPage: 1), stop).AnyAsync(stop);
-                isMinio |= settings.IsMinio;
                 admitted.AddRange(await _setup.PlanAsync(settings, _job, stop) ? [settings.Bucket] : []);
             }
         }
 
-        if (isMinio)
+        _progress = _progress with { Buckets = admitted, IsProbed = true };
+        await GoOnAsync("the buckets", NoteOtherBucketsAsync, token);
+        if (Options.IsDryRun)
         {
-            _job.Note("MinIO does not list a key such as a/b while the key a has a version, so that is not imported");
+            await ImportUsersAsync(token);
+        }
+    }
+
+    /// <summary>A bucket that the source has deleted stays, because its move may be the reason.</summary>
+    private async Task NoteOtherBucketsAsync(CancellationToken token)
+    {
+        if (_progress.IsSuccessor)
+        {
+            _job.Note("the source has none of the buckets that an earlier import saw under this address or name, "
+                + "so the users, settings and objects of that import do not follow it");
         }
 
-        _progress = _progress with { Buckets = admitted };
-        await (Options.IsDryRun ? ImportUsersAsync(token) : Task.CompletedTask);
+        if (!Options.HasAllBuckets || _import.Into is not null)
+        {
+            return;
+        }
+
+        foreach (string name in _source is FolderSource folder ? await folder.ListBesideBucketsAsync(token) : [])
+        {
+            _job.Tally(ImportCounters.LeftOut, $"{name}: it is hidden, or belongs to the file system");
+        }
+
+        foreach ((BucketRecord bucket, BucketLedger ledger) in await _services.Ledgers.ListAsync(token))
+        {
+            if (!ledger.Origins.Contains(_import.Origin) || Options.Buckets.Contains(bucket.Name))
+            {
+                continue;
+            }
+
+            string line = $"{bucket.Name}: the source no longer shows it; it stays here with its objects and settings";
+            if (Options.Removes || bucket.HasSetting(BucketSettingNames.Policy))
+            {
+                _job.Differ(Waivers.LocalChanges, line);
+            }
+            else
+            {
+                _job.Tally(ImportCounters.Kept, line);
+            }
+        }
     }
 
     private async Task CountAsync(CancellationToken token)
@@ -116,6 +169,11 @@ internal sealed class ImportRun
         await WalkAsync((bucket, stop) => _passes.CountAsync(bucket, _after, stop), token);
         _job.Note($"{_progress.Buckets.Count} buckets have {_job.CountOf(ImportCounters.Versions)} versions "
             + $"with {_job.CountOf(ImportCounters.Bytes)} bytes");
+        if (_job.CountOf(ImportCounters.Hidden) is > 0 and var hidden)
+        {
+            _job.Note($"MinIO does not list {hidden} of them, such as a/b below the key a; they are imported too");
+        }
+
         if (_job.CountOf(ImportCounters.Archived) is > 0 and var archived)
         {
             _job.Note($"{archived} versions are archived, and arrive only if they are restored at the source");
@@ -139,7 +197,8 @@ internal sealed class ImportRun
         }
 
         _progress = _progress with { Buckets = ready };
-        if (!(HasFallback && _import.HasUsers) && await ImportUsersAsync(token))
+        await _passes.RetryAsync(LiftQuotasAsync, token);
+        if (await ImportUsersAsync(token))
         {
             await ChangeAsync(import => import with { HasUsers = HasFallback }, token);
         }
@@ -147,6 +206,15 @@ internal sealed class ImportRun
         if (HasFallback)
         {
             await StartFallbackAsync(token);
+        }
+    }
+
+    /// <summary>The quota of an earlier run would refuse what the source has taken since. The end renews it.</summary>
+    private async Task LiftQuotasAsync(CancellationToken token)
+    {
+        foreach (string name in Names)
+        {
+            await _accounts.LiftQuotaAsync(_import, name, token);
         }
     }
 
@@ -168,34 +236,15 @@ internal sealed class ImportRun
     /// <summary>Returns whether all users have arrived.</summary>
     private async Task<bool> ImportUsersAsync(CancellationToken token)
     {
-        if (!Options.Users)
+        bool hasAll = false;
+        if (Options.Users)
         {
-            return false;
+            await GoOnAsync(
+                "users", async stop => hasAll = await _accounts.ImportUsersAsync(_import, Names, stop), token);
         }
 
-        long before = _job.CountOf(ImportCounters.Problems);
-        bool isShown = false;
-        await _services.UsersGate.WaitAsync(token);
-        try
-        {
-            await CallAdminAsync(
-                "users",
-                async (s3, stop) => isShown = await _accounts.ImportUsersAsync(s3, _job, Options.IsDryRun, stop),
-                token);
-        }
-        finally
-        {
-            _services.UsersGate.Release();
-        }
-
-        return isShown && _job.CountOf(ImportCounters.Problems) == before;
+        return hasAll;
     }
-
-    private Task CallAdminAsync(
-        string subject, Func<S3Client, CancellationToken, Task> call, CancellationToken token) =>
-        _source is S3Source s3 && _progress.Buckets is [var any, ..]
-            ? GoOnAsync(subject, stop => s3.Calls.RunLongAsync(any.Name, call, stop), token)
-            : Task.CompletedTask;
 
     private async Task EndAsync(CancellationToken token)
     {
@@ -204,12 +253,14 @@ internal sealed class ImportRun
             _job.Note($"{extra} imported versions are no longer at the source; --remove removes them here");
         }
 
-        // A bucket may be above its quota at the source, so the quotas wait until nothing is missing.
-        string[] names = [.. _progress.Buckets.Select(bucket => bucket.Name)];
-        if (Options.IsDryRun || IsClean)
+        // A bucket may be above its quota at the source, and a fall-back must be able to copy what is missing.
+        if (Options.IsDryRun || IsClean || !HasFallback)
         {
-            await CallAdminAsync(
-                "quotas", (s3, stop) => _accounts.ImportQuotasAsync(s3, names, _job, Options.IsDryRun, stop), token);
+            await GoOnAsync("quotas", stop => _accounts.ImportQuotasAsync(_import, Names, stop), token);
+        }
+        else if (_progress.Buckets.Any(bucket => bucket.IsMinio))
+        {
+            _job.Note("the source's quotas are set only by a run without problems, or by 'import finish --force'");
         }
 
         if (Options.IsDryRun)
@@ -226,7 +277,10 @@ internal sealed class ImportRun
             string[] givenUp = [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
             Array.ForEach(givenUp, subject => _job.Note($"{subject}: left out, after a run with problems"));
             await ChangeAsync(import => import with { Unsettled = [.. left.Except(givenUp)] }, token);
-            await (HasFallback ? Task.CompletedTask : new ImportEnd(_services).ReleaseAsync(_import, names, token));
+            if (!HasFallback)
+            {
+                await new ImportEnd(_services).ReleaseAsync(_import, Names, token);
+            }
         }
     }
 

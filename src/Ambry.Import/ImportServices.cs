@@ -25,6 +25,10 @@ internal sealed record ImportServices(
 {
     public ObjectImports Objects { get; } = Store.OpenImports(Metadata.Imports);
 
+    public BucketLedgers Ledgers { get; } = new(Metadata);
+
+    public ImportOrigins Origins { get; } = new(Metadata.Settings);
+
     /// <summary>Set once, before any job runs: the gateway is built over the fall-back, which needs the rest.</summary>
     public S3Gateway Gateway { get; set; } = null!;
 
@@ -38,10 +42,39 @@ internal sealed record ImportServices(
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, Options.OwnerId, Options.OwnerDisplayName));
 
+    /// <summary>For what the import itself has made. The source's policy must not keep that from following.</summary>
+    public Requester Maker => Root with { IgnoresBucketPolicy = true };
+
     /// <summary>Whether a run may still add older versions to the bucket's keys.</summary>
     public async ValueTask<bool> IsCopyingAsync(BucketRecord bucket, CancellationToken token) =>
         BucketSetup.ImportOf(bucket) is { } name && await Catalog.FindAsync(name, token) is { IsIdle: false } import
         && import.Unsettled.Contains(bucket.Name);
+
+    /// <summary>Keeps the result of a job for the status and the metrics of all gateways.</summary>
+    /// <param name="problemsMin">1 for a job that has failed.</param>
+    public async Task RecordResultAsync(string name, IImportJob job, long problemsMin, CancellationToken token)
+    {
+        long problems = Math.Max(job.CountOf(ImportCounters.Problems), problemsMin);
+        long waived = job.CountOf(ImportCounters.Waived);
+        await Catalog.ChangeAsync(
+            name, now => now is null ? null : now with { ProblemCount = problems, WaivedCount = waived }, token);
+        Metrics.Publish(await Catalog.ListAsync(token));
+    }
+
+    /// <summary>The worker: publishes the metrics, and removes the receipts of deleted buckets.</summary>
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        try
+        {
+            Metrics.Publish(await Catalog.ListAsync(token));
+            return await Ledgers.RemoveUnusedAsync(token);
+        }
+        catch (IOException)
+        {
+            // The metadata store reports its own outages, and this work can wait.
+            return 0;
+        }
+    }
 
     public async Task<IImportSource> OpenAsync(ImportDefinition import, bool isPatient, CancellationToken token) =>
         Sources.Open(import, await Catalog.FindKeysAsync(import.Name, token), isPatient);

@@ -28,9 +28,9 @@ internal sealed partial class ImportStart(ImportServices services)
         return text[^Math.Min(text.Length, NameLengthMax)..].Trim('.', '-') is { Length: > 0 } made ? made : "import";
     }
 
-    /// <summary>Asks the source, and returns the buckets of the run.</summary>
+    /// <summary>Asks the source, and returns the buckets of the run and all that it lists.</summary>
     /// <param name="wanted">Empty for all.</param>
-    public async Task<IReadOnlyList<string>> ProbeAsync(
+    public async Task<(string[] Chosen, IReadOnlyDictionary<string, DateTimeOffset?> Listed)> ProbeAsync(
         ImportDefinition import, S3Keys? keys, IReadOnlyList<string> wanted, CancellationToken token)
     {
         if (import.Into is not null && !SourceOpener.IsFolder(import.From))
@@ -49,7 +49,7 @@ internal sealed partial class ImportStart(ImportServices services)
         {
             // Keys for single buckets often may not list all.
             await ListEachAsync(source, wanted, mayBeGone: false, token);
-            return [.. wanted.Distinct()];
+            return ([.. wanted.Distinct()], new Dictionary<string, DateTimeOffset?>());
         }
 
         // A folder's bucket is a path, which must be one of its subfolders.
@@ -64,8 +64,8 @@ internal sealed partial class ImportStart(ImportServices services)
             throw SourceException.Refused("the source is this store");
         }
 
-        return wanted.Count > 0 ? [.. wanted.Distinct()]
-            : there.Count > 0 ? [.. there.Keys.Order(StringComparer.Ordinal)]
+        return wanted.Count > 0 ? ([.. wanted.Distinct()], there)
+            : there.Count > 0 ? ([.. there.Keys.Order(StringComparer.Ordinal)], there)
             : throw SourceException.Refused("the source shows no bucket");
     }
 
@@ -98,6 +98,8 @@ internal sealed partial class ImportStart(ImportServices services)
     {
         From = asked.From,
         Authority = asked.Authority,
+        Addressing = asked.Addressing,
+        Waived = [.. old.Waived.Union(asked.Waived)],
         Start = asked.Start,
         IsIdle = false,
         Unsettled = [.. old.Unsettled.Union(asked.Unsettled)],

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -15,8 +14,6 @@ internal static class KeyGroups
     /// A key's versions are ordered in memory. A group with more is cut off after one further version.
     /// </summary>
     public const int VersionsMax = 100_000;
-
-    private const int PageMax = 1000;
 
     public static IAsyncEnumerable<KeyGroup<SourceVersion>> ByKeyAsync(this IAsyncEnumerable<SourceVersion> listing) =>
         GroupAsync(listing, entry => (entry.Key, entry.IsPrefix ? null : entry), VersionsMax + 1);
@@ -53,29 +50,9 @@ internal static class KeyGroups
         }
     }
 
-    private static async IAsyncEnumerable<VersionListItem> ListAsync(
-        IObjectStore store,
-        BucketRecord bucket,
-        VersionListQuery query,
-        [EnumeratorCancellation] CancellationToken token)
-    {
-        while (true)
-        {
-            VersionListPage page = (await store.ListVersionsAsync(bucket.Ref, query, token)).Require();
-            foreach (VersionListItem item in page.Items)
-            {
-                yield return item;
-            }
-
-            if (page is not { IsTruncated: true, Items: [.., var last] })
-            {
-                yield break;
-            }
-
-            VersionRef? marker = last.Version is { } version ? new VersionRef(version.Number) : null;
-            query = new VersionListQuery(query.Prefix, query.Delimiter, last.Key, marker, PageMax);
-        }
-    }
+    private static IAsyncEnumerable<VersionListItem> ListAsync(
+        IObjectStore store, BucketRecord bucket, VersionListQuery first, CancellationToken token) =>
+        VersionWalk.RunAsync(first, async query => (await store.ListVersionsAsync(bucket.Ref, query, token)).Require());
 
     private static async IAsyncEnumerable<KeyGroup<T>> GroupAsync<TEntry, T>(
         IAsyncEnumerable<TEntry> listing, Func<TEntry, (ObjectKey Key, T? Version)> split, int versionsMax)

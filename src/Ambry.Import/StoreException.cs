@@ -8,6 +8,10 @@ internal sealed class StoreException(ObjectError error) : IOException(Describe(e
 {
     public ObjectError Error { get; } = error;
 
+    /// <summary>Whether other keys may succeed, although a repetition for this one would not.</summary>
+    public bool ConcernsOneKey => !IsTransient(this)
+        && Error is not (ObjectError.InsufficientCapacity or ObjectError.NotUpgraded or ObjectError.NoSuchBucket);
+
     /// <summary>Whether a fault of this store, and not of the source, may pass by itself.</summary>
     public static bool IsTransient(Exception fault) => fault switch
     {

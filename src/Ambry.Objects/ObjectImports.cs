@@ -95,11 +95,10 @@ public sealed class ObjectImports
         CancellationToken token) =>
         ErrorOf(await _imports.ReviseAsync(bucket, key, fallback, version, _locks.Check(false).Now, tags, token));
 
-    /// <summary>Applies <see cref="ObjectLock.Change"/>. The caller passes only a stronger lock.</summary>
-    public async ValueTask<ObjectError> TightenLockAsync(
+    /// <summary>Applies <see cref="ObjectLock.Change"/>. Only compliance mode resists it.</summary>
+    public async ValueTask<ObjectError> SetLockAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, ObjectLock change, CancellationToken token) =>
-        ErrorOf(await _metadata.SetLockAsync(
-            bucket, key, version, change, _locks.Check(change.Retention?.IsCompliance == true), token));
+        ErrorOf(await _metadata.SetLockAsync(bucket, key, version, change, _locks.Check(true), token));
 
     private static ObjectError ErrorOf(ObjectResult result) => ObjectErrorMap.From(result.Error);
 }

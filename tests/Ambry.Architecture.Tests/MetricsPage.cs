@@ -170,6 +170,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Copied(isDone: true);
         metrics.Read(1);
         metrics.FellBack(isDone: true);
+        metrics.Reread();
+        metrics.Found(ImportCounters.Problems);
     }
 
     private static void Measure(ObjectsMetrics metrics)

@@ -489,6 +489,20 @@ tests:
             exp_annotations:
               summary: "The restored site ambry still refuses writes."
 
+  - name: an import alerts if its problems last
+    interval: 1m
+    input_series:
+      - series: ambry_import_problems{job="ambry",instance="a"}
+        values: 2+0x70
+    alert_rule_test:
+      - { alertname: AmbryImportHasProblems, eval_time: 59m, exp_alerts: [] }
+      - alertname: AmbryImportHasProblems
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry }
+            exp_annotations:
+              summary: "An import into ambry has problems."
+
   - name: a withheld copy alerts until its repair, and a planned move does not
     interval: 1m
     input_series:

@@ -288,3 +288,11 @@ groups:
           severity: critical
         annotations:
           summary: "The restored site {{ $labels.job }} still refuses writes."
+
+      - alert: AmbryImportHasProblems
+        expr: max by (job) (ambry_import_problems) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "An import into {{ $labels.job }} has problems."

@@ -41,7 +41,14 @@ public sealed record ImportList(IReadOnlyList<ImportLine> Imports);
 /// <param name="FallbackSince">Null unless its buckets fall back to the source.</param>
 /// <param name="Job">Its newest job in this process, without the findings.</param>
 public sealed record ImportLine(
-    string Name, string From, IReadOnlyList<string> Buckets, DateTimeOffset? FallbackSince, JobReport? Job);
+    string Name, string From, IReadOnlyList<string> Buckets, DateTimeOffset? FallbackSince, JobReport? Job)
+{
+    /// <summary>Of its last job that has ended, in any process.</summary>
+    public long? Problems { get; init; }
+
+    /// <summary>The differences that this job has accepted.</summary>
+    public long? Waived { get; init; }
+}
 
 [JsonSerializable(typeof(StartImportRequest))]
 [JsonSerializable(typeof(FinishImportRequest))]

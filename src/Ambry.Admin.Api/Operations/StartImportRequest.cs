@@ -34,6 +34,18 @@ public sealed record StartImportRequest(string From)
     /// <summary>The comparison reads the content on both sides.</summary>
     public bool VerifyContent { get; init; }
 
+    /// <summary>The kinds of differences that are accepted. Each problem that can be waived names its kind.</summary>
+    public IReadOnlyList<string>? Waive { get; init; }
+
+    /// <summary>Brings back what an import made, although it was changed or deleted here.</summary>
+    public bool Restore { get; init; }
+
+    /// <summary>Lets the source's policy, lifecycle rules and object lock apply to objects that were here.</summary>
+    public bool ApplySettings { get; init; }
+
+    /// <summary>Where requests name the bucket: auto, path or virtual.</summary>
+    public string? Addressing { get; init; }
+
     /// <summary>Bytes per second, such as 50MiB.</summary>
     public string? Bandwidth { get; init; }
 

@@ -39,7 +39,11 @@ internal static class ImportHandlers
                 import.From,
                 [.. import.Buckets.Select(bucket => bucket.Name)],
                 import.FallbackSince,
-                FindJob(call, import.Name) is { } job ? JobHandlers.ToReport(job) with { Findings = [] } : null)),
+                FindJob(call, import.Name) is { } job ? JobHandlers.ToReport(job) with { Findings = [] } : null)
+            {
+                Problems = import.ProblemCount,
+                Waived = import.WaivedCount,
+            }),
         ]));
 
     public static readonly AdminHandler Finish = AdminHandler.Of(ImportApi.Finish, async (call, request) =>
@@ -70,13 +74,21 @@ internal static class ImportHandlers
         {
             Into = request.Into,
             Authority = request.Authority,
+            Addressing = AddressingOf(request.Addressing),
             Start = services.Ids.NextId(),
             Fallback = request.Fallback ? services.Ids.NextId() : default,
             FallbackSince = request.Fallback ? services.Time.GetUtcNow() : null,
         };
         var start = new ImportStart(services);
-        var progress = new ImportProgress(
-            import.Name, options with { Buckets = await start.ProbeAsync(import, keys, options.Buckets, call.Token) });
+        var (buckets, listed) = await start.ProbeAsync(import, keys, options.Buckets, call.Token);
+        ImportDefinition? open = await services.Catalog.FindAsync(import.Name, call.Token);
+        var origin = await services.Origins.IdentifyAsync(import, request.Name is not null, listed, call.Token);
+        origin = open is null ? origin : origin with { Id = open.Origin, IsSuccessor = false };
+        import = import with { Origin = origin.Id, Waived = [.. (request.Waive ?? []).Union(open?.Waived ?? [])] };
+        var progress = new ImportProgress(import.Name, options with { Buckets = buckets })
+        {
+            IsSuccessor = origin.IsSuccessor,
+        };
         call.Note = $"{import.Name} from {import.From}";
         var jobs = new ImportJobs(services, call.Process.Node);
         if (request.DryRun)
@@ -91,8 +103,17 @@ internal static class ImportHandlers
 
         import = import with { Unsettled = progress.Options.ListSubjects() };
         await start.RecordAsync(import, keys, hasOwnName: request.Name is not null, call.Token);
+        await services.Origins.RecordAsync(origin, call.Token);
         return jobs.Plan(progress);
     }
+
+    private static S3Addressing AddressingOf(string? text) => text switch
+    {
+        null or "auto" => S3Addressing.Auto,
+        "path" => S3Addressing.Path,
+        "virtual" => S3Addressing.Virtual,
+        _ => throw SourceException.Refused("the addressing must be auto, path or virtual"),
+    };
 
     private static S3Keys? KeysOf(StartImportRequest request) => (request.AccessKey, request.SecretKey) switch
     {
@@ -119,6 +140,11 @@ internal static class ImportHandlers
             throw SourceException.Refused($"parallel must be 1 to {ImportApi.ParallelMax}, and a bucket a plain name");
         }
 
+        if (request.Waive?.Except(Waivers.All).Any() == true)
+        {
+            throw SourceException.Refused($"only these can be waived: {string.Join(", ", Waivers.All)}");
+        }
+
         // A share of the bandwidth below this rate would miss the deadline of a large object.
         int parallel = request.Parallel ?? ImportApi.ParallelDefault;
         return new ImportOptions(
@@ -128,6 +154,11 @@ internal static class ImportHandlers
             request.Remove,
             request.VerifyContent,
             bandwidth,
-            bandwidth == 0 ? parallel : (int)Math.Clamp(bandwidth / ObjectImports.BytesPerSecondMin, 1, parallel));
+            bandwidth == 0 ? parallel : (int)Math.Clamp(bandwidth / ObjectImports.BytesPerSecondMin, 1, parallel))
+        {
+            HasAllBuckets = buckets.Count == 0,
+            Restores = request.Restore,
+            AppliesSettings = request.ApplySettings,
+        };
     }
 }

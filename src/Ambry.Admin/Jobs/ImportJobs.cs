@@ -11,6 +11,8 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
 {
     public const string Kind = "import";
 
+    private MinioAccountImport Accounts => new(node.Iam!, services.Metadata);
+
     public static string ClaimOf(string name) => $"{Kind} {name}";
 
     /// <summary>The import must be recorded.</summary>
@@ -25,10 +27,12 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
         Claim = $"import plan {import.Name}",
     };
 
-    public JobPlan PlanFinish(ImportDefinition import, bool isForced) => new(
-        "import finish",
-        async (job, token) =>
-            ResultOf(job, await new ImportEnd(services).FinishAsync(import, isForced, new Report(job), token)))
+    public JobPlan PlanFinish(ImportDefinition import, bool isForced) => new("import finish", (job, token) =>
+    {
+        var report = new Report(job, isForced ? Waivers.All : import.Waived, services.Metrics);
+        return RecordAsync(
+            import, report, new ImportEnd(services).FinishAsync(import, isForced, Accounts, report, token), token);
+    })
     {
         Claim = ClaimOf(import.Name),
     };
@@ -41,24 +45,43 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
             : new JobResult(IsClean: false, "the import was ended before this job; start it again to compare");
     }
 
-    private static JobResult ResultOf(AdminJob job, string line) =>
-        new(job.CountOf(ImportCounters.Problems) == 0, line);
+    private static JobResult ResultOf(Report job, string line) => new(job.CountOf(ImportCounters.Problems) == 0, line);
+
+    private async Task<JobResult> RecordAsync(
+        ImportDefinition import, Report report, Task<string> work, CancellationToken token)
+    {
+        try
+        {
+            string line = await work;
+            await services.RecordResultAsync(import.Name, report, problemsMin: 0, token);
+            return ResultOf(report, line);
+        }
+        catch (IOException fault) when (!StoreException.IsTransient(fault))
+        {
+            await services.RecordResultAsync(import.Name, report, problemsMin: 1, token);
+            throw;
+        }
+    }
 
     private async Task<JobResult> RunAsync(
         AdminJob job, ImportDefinition import, IImportSource source, ImportProgress progress, CancellationToken token)
     {
         using (source)
         {
-            var accounts = new MinioAccountImport(node.Iam!, services.Metadata);
-            var run = new ImportRun(services, import, source, accounts, new Report(job), progress);
-            return ResultOf(job, await run.RunAsync(token));
+            bool isDryRun = progress.Options.IsDryRun;
+            var report = new Report(job, import.Waived, isDryRun ? null : services.Metrics);
+            Task<string> run = new ImportRun(services, import, source, Accounts, report, progress).RunAsync(token);
+            return isDryRun ? ResultOf(report, await run) : await RecordAsync(import, report, run, token);
         }
     }
 
-    private sealed class Report(AdminJob job) : IImportJob
+    private sealed class Report(AdminJob job, IReadOnlyList<string> waived, ImportMetrics? metrics) : IImportJob
     {
         /// <summary>A job lists 1,000 lines, and the problems must have room.</summary>
         private const int NotesMax = 500;
+
+        /// <summary>For each counter, so that one kind of lines does not crowd out the others.</summary>
+        private const int TalliedMax = 60;
 
         private readonly Lock _gate = new();
 
@@ -76,18 +99,44 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
 
         public void Fail(PlainText line)
         {
-            lock (_gate)
-            {
-                this.Add(ImportCounters.Problems, 1);
-            }
-
+            Increment(ImportCounters.Problems);
             job.Find($"problem: {line}");
+        }
+
+        public void Differ(string waiver, PlainText line)
+        {
+            if (waived.Contains(waiver))
+            {
+                Tally(ImportCounters.Waived, line);
+            }
+            else
+            {
+                Fail($"{line} (--waive {waiver})");
+            }
+        }
+
+        public void Tally(string counter, PlainText line)
+        {
+            if (Increment(counter) <= TalliedMax)
+            {
+                job.Find($"{counter}: {line}");
+            }
         }
 
         public ValueTask CheckpointAsync(ImportProgress progress)
         {
             job.HasAdvanced = true;
             return job.CheckpointAsync(progress);
+        }
+
+        private long Increment(string counter)
+        {
+            metrics?.Found(counter);
+            lock (_gate)
+            {
+                this.Add(counter, 1);
+                return job.CountOf(counter);
+            }
         }
     }
 }

@@ -58,6 +58,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
         Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
         Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
+        Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         var own = new NodeSummary(OwnName, NodeSummary.Up, reporter.Describe(hasDetails: false));
@@ -75,6 +76,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             findings.Insert(finding.Severity == StatusSummary.Failing ? 0 : findings.Count, finding);
         }
 
+        findings.AddRange(await ofImports ?? []);
         if (metadata is null && view.Node.MetadataStore.Store is not null)
         {
             findings.Add(Findings.Attention(

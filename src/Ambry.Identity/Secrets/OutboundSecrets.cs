@@ -9,14 +9,17 @@ namespace Ambry.Identity.Secrets;
 /// </summary>
 internal sealed class OutboundSecrets(ISystemSettings settings, SecretSeal seal)
 {
+    /// <summary>Begins the names of secrets whose loss needs no operator.</summary>
+    public const string Dispensable = "dispensable/";
+
     private const string Prefix = "outbound-secret/";
 
-    /// <summary>The ring key of each sealed secret, by the secret's name.</summary>
+    /// <summary>The ring key of each sealed secret that is needed, by the secret's name.</summary>
     public static async Task<IEnumerable<(string Name, string RingKeyId)>> ListSealedAsync(
         ISystemSettings settings, CancellationToken token) =>
         from setting in await settings.ListAsync(Prefix, token)
         let box = Parse(setting).Sealed
-        where box is not null
+        where box is not null && !setting.Name.StartsWith(Prefix + Dispensable, StringComparison.Ordinal)
         select (setting.Name[Prefix.Length..], KeyRing.IdOf(box));
 
     public async Task PutAsync(string name, string secret, CancellationToken token) =>
@@ -33,6 +36,10 @@ internal sealed class OutboundSecrets(ISystemSettings settings, SecretSeal seal)
     public async Task<string?> FindAsync(string name, CancellationToken token) =>
         await settings.FindAsync(Prefix + name, token) is not { } setting ? null
         : TryOpen(setting, seal.Ring) ?? throw new IOException($"the key ring does not open the secret of {name}");
+
+    /// <summary>Null also if the key ring does not open it.</summary>
+    public async Task<string?> TryFindAsync(string name, CancellationToken token) =>
+        await settings.FindAsync(Prefix + name, token) is { } setting ? TryOpen(setting, seal.Ring) : null;
 
     public async Task DeleteAsync(string name, CancellationToken token) =>
         Require(await settings.DeleteAsync(Prefix + name, null, token));

@@ -1,10 +1,7 @@
-using System.Security.Cryptography;
-using Ambry.Gateway.InProcess;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
 using Ambry.Objects;
-using Ambry.S3.Errors;
 
 namespace Ambry.Import.Copying;
 
@@ -41,17 +38,11 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
             await JudgeAsync(key, state, outcome, token);
         }
 
-        if (state.Cover is { } cover && state.Source[0].LastModified > cover.LastModified)
+        await JudgeCoverAsync(state, outcome, token);
+        var contents = new ContentComparer(services, copier) { Repairs = Repairs, ReadsAll = ReadsContent };
+        foreach (SourceVersion version in state.Source.Where(one => !one.IsMarker && state.HasArrived(one)))
         {
-            outcome.Problems.Add($"{state.Source[0]}: it is current at the source, and an earlier write here hides it");
-        }
-
-        foreach (SourceVersion version in ReadsContent ? state.Source.Where(state.HasArrived) : [])
-        {
-            if (!version.IsMarker && await FindContentFaultAsync(version, token) is { } fault)
-            {
-                outcome.Problems.Add($"{version}: {fault}");
-            }
+            await contents.CompareAsync(version, state.Find(version)!, outcome, token);
         }
 
         return outcome;
@@ -63,13 +54,17 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
         bool isExplained = outcome.Missing.Count > 0;
         foreach (SourceVersion version in state.Source.Where(version => !state.HasArrived(version)))
         {
-            string? fault = !isChanged && !state.IsOverwritten(version) ? (isExplained ? null : "it has not arrived")
-                : Pair.Fallback == default ? "another object was written here under this key, and stays"
-                : version.LastModified > switchedAt ? "it was written at the source after the switch, and changed here"
-                : null;
-            if (fault is not null)
+            if (Pair.Fallback != default && (isChanged || state.IsOverwritten(version)))
             {
-                outcome.Missing.Add($"{version}: {fault}");
+                await JudgeChangedAsync(version, outcome, token);
+            }
+            else if (await copier.FindLocalChangeAsync(state, version, token) is { } change)
+            {
+                outcome.Differences.Add((Waivers.LocalChanges, $"{version}: {change}"));
+            }
+            else if (!isExplained)
+            {
+                outcome.Missing.Add($"{version}: it has not arrived");
             }
         }
 
@@ -78,38 +73,96 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
             outcome.Problems.Add($"{key}: its versions have another order here");
         }
 
+        if (state is { Expiry: not null, Source: [{ IsMarker: false }, ..] } && !isChanged && outcome.Missing is [])
+        {
+            outcome.Problems.Add($"{key}: a lifecycle rule has deleted it here, and the source still has it");
+        }
+
+        // A version that did not arrive may be the only successor of another, and one that is not shown may exist.
+        bool isShownWhole = !Pair.There.DeniesVersions
+            && (Pair.There.ShowsDrives || !state.Source.Any(version => version.IsHidden));
+        bool removes = Removes && !isChanged && outcome.Missing is [] && isShownWhole;
+        await JudgeExtraAsync(key, state, removes, outcome, token);
+    }
+
+    /// <summary>Judges a version that a client has deleted or overwritten during the fall-back.</summary>
+    private async Task JudgeChangedAsync(SourceVersion version, KeyOutcome outcome, CancellationToken token)
+    {
+        if (await copier.Receipts.HadArrivedAsync(version, token))
+        {
+            return;
+        }
+
+        if (version.LastModified > switchedAt)
+        {
+            outcome.Differences.Add(
+                (Waivers.LocalChanges, $"{version}: it was written at the source after the switch, and changed here"));
+            return;
+        }
+
+        // The key's mark ends with the fall-back, and a later import must not bring the version either.
+        var receipt = Receipt.Of(Pair.Origin, version, labels: null, ContentCheck.Unknown);
+        await copier.Receipts.PutAsync(version.Key, version.Id, receipt, token);
+    }
+
+    /// <summary>A write here may hide the source's current version only if its client could know that.</summary>
+    private async Task JudgeCoverAsync(KeyState state, KeyOutcome outcome, CancellationToken token)
+    {
+        if (state is not { Cover: { } cover, Source: [var newest, ..] })
+        {
+            return;
+        }
+
+        // The receipt knows the order of the two where it can, because the source has a clock of its own.
+        bool hasSwitched = Pair.Fallback != default && cover.LastModified >= switchedAt;
+        Receipt? receipt = await copier.Receipts.FindAsync(newest.Key, newest.Id, token);
+        if (newest.LastModified > cover.LastModified || (!hasSwitched && receipt?.IsCovered == true))
+        {
+            string what = $"{(cover.IsDeleteMarker ? "delete marker" : "version")} {VersionIds.Format(cover)}";
+            outcome.Differences.Add(
+                (Waivers.LocalChanges, $"{newest}: it is current at the source, and the {what} hides it here"));
+        }
+        else if (!hasSwitched)
+        {
+            outcome.Tallies.Add((ImportCounters.Kept, $"{newest.Key}: a later write here stays current"));
+        }
+    }
+
+    private async Task JudgeExtraAsync(
+        ObjectKey key, KeyState state, bool removes, KeyOutcome outcome, CancellationToken token)
+    {
         // The oldest goes first, so that no removed version becomes current in between.
         foreach (ObjectVersion version in state.Extra.Reverse())
         {
             try
             {
-                // A version that did not arrive may be the only successor of this one.
-                bool isRemoved = Removes && !isChanged && outcome.Missing.Count == 0;
-                await (isRemoved ? copier.RemoveAsync(key, version, token) : Task.CompletedTask);
-                outcome.Extra += isRemoved ? 0 : 1;
+                if (await copier.Receipts.IsForeignAsync(key, version, token))
+                {
+                    if (state.Source.Count > 0)
+                    {
+                        outcome.Differences.Add((Waivers.LocalChanges, $"{key}: another source has this key too"));
+                        return;
+                    }
+                }
+                else if (removes)
+                {
+                    await copier.RemoveAsync(key, version, token);
+                }
+                else
+                {
+                    string name = version.IsNull ? $"{key}" : $"{key} (version {version.SourceId})";
+                    outcome.Tallies.Add((ImportCounters.Extra, $"{name}: the source no longer shows it"));
+                }
             }
             catch (SourceException fault)
             {
                 outcome.Problems.Add($"{key} (version {VersionIds.Format(version)}) stays: {fault.Message}");
             }
         }
-    }
 
-    private async Task<string?> FindContentFaultAsync(SourceVersion version, CancellationToken token)
-    {
-        try
+        if (removes && state.Expiry is not null && await copier.ListHereAsync(key, token) is [_])
         {
-            var request = new ReadRequest(Pair.Here.Name, $"{version.Key}") { VersionId = KeyState.IdOf(version) };
-            await using OpenedObject here = await services.Gateway.InProcess.ReadAsync(services.Root, request, token);
-            byte[] stored = await SHA256.HashDataAsync(here.Content, token);
-            await using var there = await Pair.Source.OpenAsync(Pair.There, version, withContent: true, token);
-            await using var content = new CheckedContent(
-                there.Content, version.SizeBytes, [], _ => true, Pair.Throttle, services.Metrics);
-            return (await SHA256.HashDataAsync(content, token)).SequenceEqual(stored) ? null : "its content differs";
-        }
-        catch (Exception fault) when (fault is S3Exception or SourceException { Fault: not SourceFault.Unavailable })
-        {
-            return $"its content cannot be compared: {fault.Message.TrimEnd('.')}";
+            await copier.RemoveExpiryAsync(key, state, token);
         }
     }
 }

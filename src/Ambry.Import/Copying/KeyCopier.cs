@@ -27,8 +27,14 @@ internal sealed class KeyOutcome
     /// <summary>Other differences.</summary>
     public List<string> Problems { get; } = [];
 
-    /// <summary>Imported versions that stay although the source no longer has them.</summary>
-    public int Extra { get; set; }
+    /// <summary>For <see cref="IImportReport.Differ"/>.</summary>
+    public List<(string Waiver, string Line)> Differences { get; } = [];
+
+    /// <summary>For <see cref="IImportReport.Tally"/>.</summary>
+    public List<(string Counter, string Line)> Tallies { get; } = [];
+
+    /// <summary>Whether a version is missing because of <see cref="SourceFault.Damaged"/>.</summary>
+    public bool IsDamaged { get; set; }
 }
 
 /// <summary>
@@ -44,6 +50,8 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
     public BucketPair Pair => pair;
 
     public VersionCopier Versions { get; } = new(services, pair);
+
+    public BucketReceipts Receipts { get; } = new(services.Metadata.Imports.Receipts, pair);
 
     public async ValueTask<KeyMark> FindMarkAsync(ObjectKey key, CancellationToken token) => pair.Fallback == default
         ? KeyMark.None
@@ -113,9 +121,24 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
         }
     }
 
-    /// <summary>Removes an imported version that the source no longer has.</summary>
-    public async Task RemoveAsync(ObjectKey key, ObjectVersion version, CancellationToken token) =>
+    /// <summary>Removes an imported version, so that it may arrive again.</summary>
+    public async Task RemoveAsync(ObjectKey key, ObjectVersion version, CancellationToken token)
+    {
+        await Receipts.PutAsync(key, version.SourceId, receipt: null, token);
         VersionCopier.Require(await services.Objects.ReviseAsync(pair.Here, key, pair.Fallback, version, null, token));
+    }
+
+    /// <summary>Returns why a version that is not here must not be copied; null if it may.</summary>
+    public async Task<string?> FindLocalChangeAsync(KeyState state, SourceVersion version, CancellationToken token) =>
+        state.Find(version) switch
+        {
+            null when !pair.Restores && await Receipts.HadArrivedAsync(version, token) =>
+                "it had arrived, and was deleted here; --restore brings it back",
+            { IsImported: true } other when await Receipts.IsForeignAsync(version.Key, other, token) =>
+                "an object of another source has this key here, and stays",
+            _ when state.IsOverwritten(version) => "another object was written here under this key, and stays",
+            _ => null,
+        };
 
     /// <summary>The rules wait during the import, and then judge the key with the source's present versions.</summary>
     public async Task RemoveExpiryAsync(ObjectKey key, KeyState state, CancellationToken token)
@@ -142,10 +165,15 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
 
             try
             {
-                await (hasArrived
-                    ? RefreshAsync(version, state.Find(version)!, token)
-                    : CopyAsync(version, numbers[at], state.Find(version), token));
-                outcome.Copied += hasArrived ? 0 : 1;
+                if (!hasArrived && await FindLocalChangeAsync(state, version, token) is null)
+                {
+                    await CopyAsync(state, at, numbers[at], token);
+                    outcome.Copied++;
+                }
+                else if (hasArrived && state.Find(version) is { IsImported: true } local)
+                {
+                    await new LabelCopier(services, pair, Receipts).RefreshAsync(version, local, outcome, token);
+                }
             }
             catch (SourceException fault) when (fault.Fault == SourceFault.Changed && mayRetry)
             {
@@ -154,6 +182,7 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
             catch (SourceException fault) when (fault.Fault != SourceFault.Unavailable)
             {
                 (hasArrived ? outcome.Problems : outcome.Missing).Add($"{version}: {fault.Message}");
+                outcome.IsDamaged |= fault.Fault == SourceFault.Damaged;
                 if (!hasArrived)
                 {
                     services.Metrics.Copied(isDone: false);
@@ -169,45 +198,20 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
         return true;
     }
 
-    private async Task CopyAsync(SourceVersion version, ulong number, ObjectVersion? same, CancellationToken token)
+    private async Task CopyAsync(KeyState state, int at, ulong number, CancellationToken token)
     {
+        SourceVersion version = state.Source[at];
+        ObjectVersion? same = state.Find(version);
         if (number == 0 || same is { IsNull: false })
         {
             throw SourceException.Refused("the versions that were imported earlier contradict the source's history");
         }
 
-        await Versions.CopyAsync(version, number, same, token);
+        Receipt receipt = await Versions.CopyAsync(version, number, same, token);
+        bool isCovered = at == 0 && state.Local is [{ IsImported: false } top, ..]
+            && (top.IsDeleteMarker || state.Local[^1].IsImported);
+        receipt = receipt with { IsCovered = isCovered };
+        await Receipts.PutAsync(version.Key, version.Id, receipt, CancellationToken.None);
         services.Metrics.Copied(isDone: true);
-    }
-
-    /// <summary>A lock only gets stronger, because it may have been set here.</summary>
-    private async Task RefreshAsync(SourceVersion version, ObjectVersion local, CancellationToken token)
-    {
-        if (version.IsMarker || !local.IsImported)
-        {
-            return;
-        }
-
-        (var tags, ObjectLock there) = await pair.Source.ReadLabelsAsync(pair.There, version, token);
-        if (tags is not null && !tags.ToHashSet().SetEquals(local.Tags))
-        {
-            VersionCopier.Require(
-                await services.Objects.ReviseAsync(pair.Here, version.Key, pair.Fallback, local, tags, token));
-        }
-
-        ObjectLock here = ObjectLock.Of(local);
-        if (there.LegalHold == true && here.LegalHold != true)
-        {
-            await TightenAsync(new ObjectLock(LegalHold: true));
-        }
-
-        if (there.Retention is { } wanted && (here.Retention is not { } had
-            || wanted.Until > had.Until || (wanted.IsCompliance && !had.IsCompliance && wanted.Until == had.Until)))
-        {
-            await TightenAsync(new ObjectLock(wanted));
-        }
-
-        async Task TightenAsync(ObjectLock change) => VersionCopier.Require(
-            await services.Objects.TightenLockAsync(pair.Here, version.Key, local, change, token));
     }
 }

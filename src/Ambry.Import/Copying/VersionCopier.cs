@@ -10,8 +10,13 @@ using Ambry.S3.Xml;
 namespace Ambry.Import.Copying;
 
 /// <summary>A bucket at its source and here. Immutable.</summary>
-internal sealed record BucketPair(IImportSource Source, SourceBucket There, BucketRecord Here)
+internal sealed record BucketPair(ImportDefinition Import, IImportSource Source, SourceBucket There, BucketRecord Here)
 {
+    public string Origin => Import.Origin;
+
+    /// <inheritdoc cref="ImportOptions.Restores"/>
+    public bool Restores { get; init; }
+
     /// <summary>The id of the bucket's fall-back; empty for none.</summary>
     public Guid Fallback { get; } =
         Here.Settings.TryGetValue(BucketSettingNames.Fallback, out var id)
@@ -29,6 +34,9 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
 {
     /// <summary>A version is stored in one piece. Encryption adds less than a thousandth.</summary>
     public const long SizeBytesMax = (long)BlobLimits.MaxContentBytes * BlobLimits.MaxListedBlobs / 1000 * 999;
+
+    /// <summary>One damaged read, and two that agree.</summary>
+    private const int ReadsMax = 3;
 
     /// <summary>Throws unless a change of this store has succeeded.</summary>
     public static void Require(ObjectError error)
@@ -48,7 +56,8 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
     }
 
     /// <param name="replaces">The imported null version that a null version replaces.</param>
-    public async Task CopyAsync(SourceVersion version, ulong number, ObjectVersion? replaces, CancellationToken token)
+    public async Task<Receipt> CopyAsync(
+        SourceVersion version, ulong number, ObjectVersion? replaces, CancellationToken token)
     {
         if (version.Key.Span.Length is 0 or > ObjectKey.MaxBytes || version.SizeBytes > SizeBytesMax
             || version.Id?.Length > ObjectKey.MaxBytes)
@@ -60,13 +69,20 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
         if (version.IsMarker)
         {
             Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
-            return;
+            return Receipt.Of(pair.Origin, version, labels: null, ContentCheck.Verified);
         }
 
-        // Some stores have ETags that only look like an MD5. Damage on the way would not be the same twice.
-        if (await TryCopyAsync(version, imported, before: null, token) is { } computed)
+        HashSet<string> earlier = [];
+        for (int read = 1; ; read++)
         {
-            await TryCopyAsync(version, imported, computed, token);
+            try
+            {
+                return await CopyOnceAsync(version, imported, earlier, token);
+            }
+            catch (SourceException fault) when (fault.Fault == SourceFault.Damaged && read < ReadsMax)
+            {
+                services.Metrics.Reread();
+            }
         }
     }
 
@@ -74,42 +90,33 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
     public async Task<ObjectVersion> DescribeAsync(SourceVersion version, CancellationToken token)
     {
         await using SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: false, token);
-        var content = new ObjectContent(Stream.Null, 0, () => DigestOf(version.ETag, opened));
+        var content = new ObjectContent(Stream.Null, 0, () => new ContentDigest(version.ETag, opened.Checksums));
         var imported = new ImportedVersion(
             VersionOrder.ImportedFrom, version.Id, version.LastModified, await ToRequestAsync(opened, content, token));
         return imported.Describe(pair.Here.Owner) with { SizeBytes = version.SizeBytes };
     }
 
-    private static ContentDigest DigestOf(string etag, SourceObject opened) =>
-        new(etag, opened.Checksum is { } checksum ? [checksum] : []);
-
-    /// <summary>Returns the computed ETag if that differs from the source's, and nothing was stored.</summary>
-    private async Task<string?> TryCopyAsync(
-        SourceVersion version, ImportedVersion imported, string? before, CancellationToken token)
+    /// <summary>Some ETags only look like an MD5. Damage on the way would not be the same twice.</summary>
+    /// <param name="earlier">The computed ETags of the rejected reads.</param>
+    private async Task<Receipt> CopyOnceAsync(
+        SourceVersion version, ImportedVersion imported, HashSet<string> earlier, CancellationToken token)
     {
-        await using SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: true, token);
-        version = version.ETag.Length > 0 ? version : version with { ETag = opened.ETag ?? "" };
-        bool isCheckable = !opened.Headers.ContainsKey(S3Objects.EncryptionHeader)
-            && (version.ETag.Length == 32 || opened.Parts.Count > 0);
+        SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: true, token);
         await using var content = new CheckedContent(
-            opened.Content,
-            version.SizeBytes,
-            opened.Parts,
-            etag => !isCheckable || etag == before || etag.Equals(version.ETag, StringComparison.OrdinalIgnoreCase),
+            version,
+            opened,
+            (check, etag) => check is ContentCheck.Verified or ContentCheck.NoDigest || !earlier.Add(etag),
             pair.Throttle,
             services.Metrics);
-        var body = new ObjectContent(
-            content, version.SizeBytes, () => DigestOf(version.ETag.Length > 0 ? version.ETag : content.ETag!, opened));
+        if (version.SizeBytes == 0)
+        {
+            await content.CopyToAsync(Stream.Null, token);
+        }
+
+        var body = new ObjectContent(content, version.SizeBytes, () => content.Digest);
         imported = imported with { Put = await ToRequestAsync(opened, body, token), Parts = opened.Parts };
-        try
-        {
-            Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
-            return null;
-        }
-        catch (SourceException) when (content.IsRejected && before is null)
-        {
-            return content.ETag;
-        }
+        Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
+        return Receipt.Of(pair.Origin, version, opened.Labels, content.Check);
     }
 
     private async Task<PutObjectRequest> ToRequestAsync(

@@ -43,7 +43,13 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
                 return local;
             }
 
-            if (!await TryPullAsync(copier, listed, wanted, mayStream, token))
+            // The copier decides on a key with a history here: its version may be deleted, or another source's.
+            if (await copier.Receipts.HadArrivedAsync(wanted, token)
+                || (here is { IsImported: true } && await copier.Receipts.IsForeignAsync(key, here, token)))
+            {
+                await pulls.PullAsync(copier, key, listed, only: null, token);
+            }
+            else if (!await TryPullAsync(copier, listed, wanted, mayStream, token))
             {
                 ObjectVersion remote = await copier.Versions.DescribeAsync(wanted, token);
                 return new StoredObject(path, remote, VersionIds.Format(remote, copier.Pair.Here.Versioning));
@@ -72,9 +78,22 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         var version = new SourceVersion(
             new ObjectKey(found.Path.Key), remote.SourceId, remote.SizeBytes, remote.ETag, remote.LastModified);
         BucketPair pair = copier.Pair;
-        Stream content = length == 0
-            ? Stream.Null
-            : await pair.Source.OpenRangeAsync(pair.There, version, offset, length, token);
+        if (length == 0)
+        {
+            return new SourceReader(Stream.Null, length);
+        }
+
+        if (length < remote.SizeBytes)
+        {
+            Stream range = await pair.Source.OpenRangeAsync(pair.There, version, offset, length, token);
+            return new SourceReader(range, length);
+        }
+
+        // A failed check withholds the last block, so the client sees a broken response.
+        SourceObject opened = await pair.Source.OpenAsync(pair.There, version with { IsAwaited = true }, true, token);
+        bool isWaived = pair.Import.Waived.Contains(Waivers.ETags);
+        var content = new CheckedContent(
+            version, opened, (check, _) => isWaived || check != ContentCheck.WrongETag, null, services.Metrics);
         return new SourceReader(content, length);
     }
 
@@ -126,7 +145,8 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
             await pulls.PullAsync(copier, wanted.Key, listed, wanted, token);
             return true;
         }
-        catch (IOException fault) when (mayStream && fault is not SourceException { Fault: SourceFault.Unavailable })
+        catch (IOException fault) when (
+            mayStream && fault is not SourceException { Fault: SourceFault.Unavailable or SourceFault.Damaged })
         {
             // A full disk or a quota here must not fail a read.
             return false;

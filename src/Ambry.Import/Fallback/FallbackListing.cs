@@ -116,6 +116,7 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
         if (current?.IsWrittenHere() != true)
         {
             current = await copier.FindMarkAsync(key, token) == KeyMark.None
+                && (current?.IsExpiryOfImported() == true || !await copier.Receipts.HadArrivedAsync(version, token))
                 ? version.ToListed(Pair.Here.Owner)
                 : await copier.FindCurrentAsync(key, token);
         }

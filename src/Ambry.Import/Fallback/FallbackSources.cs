@@ -58,7 +58,8 @@ internal sealed class FallbackSources(ImportServices services) : IDisposable
     private KeyCopier? TryUse(string name, BucketRecord bucket) =>
         _opened.TryGetValue(name, out Opened? opened) && services.Time.GetElapsedTime(opened.At) < AgeMax
         && opened.Buckets.TryGetValue(bucket.Name, out SourceBucket? there)
-        && new BucketPair(opened.Source, there, bucket) is var pair && pair.Fallback == opened.Import.Fallback
+        && new BucketPair(opened.Import, opened.Source, there, bucket) is var pair
+        && pair.Fallback == opened.Import.Fallback
             ? new KeyCopier(services, pair)
             : null;
 

@@ -38,7 +38,9 @@ internal sealed class Pulls : IAsyncDisposable
         KeyOutcome outcome = await pull.WaitAsync(token);
         if (outcome.Missing.Concat(outcome.Problems).FirstOrDefault() is { } cause)
         {
-            throw SourceException.Refused($"A version cannot be imported: {cause[(cause.LastIndexOf(": ") + 2)..]}.");
+            throw new SourceException(
+                outcome.IsDamaged ? SourceFault.Damaged : SourceFault.Refused,
+                $"A version cannot be imported: {cause[(cause.LastIndexOf(": ") + 2)..]}.");
         }
     }
 

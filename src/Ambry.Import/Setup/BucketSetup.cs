@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Gateway.Documents;
+using Ambry.Gateway.InProcess;
 using Ambry.Import.Copying;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -11,32 +12,25 @@ using Ambry.S3.Xml;
 namespace Ambry.Import.Setup;
 
 /// <summary>
-/// Creates the buckets of an import, and gives them their source's settings. A setting that a bucket has here stays,
-/// and after one complete set-up only versioning and object lock follow the source. Every step may be repeated. Thread
-/// safe.
+/// Creates the buckets of an import, and gives them their source's settings. A <see cref="SettingPlan"/> decides
+/// on each. Every step may be repeated. One caller at a time.
 /// </summary>
-internal sealed class BucketSetup(ImportServices services, string import)
+internal sealed class BucketSetup(ImportServices services, ImportDefinition import, ImportOptions options)
 {
     private static readonly ReadOnlyMemory<byte> Begun = new byte[] { 0 };
     private static readonly ReadOnlyMemory<byte> Complete = new byte[] { 1 };
 
-    private static readonly Dictionary<BucketDocumentKind, string> Names = new()
-    {
-        [BucketDocumentKind.Versioning] = BucketSettingNames.Versioning,
-        [BucketDocumentKind.ObjectLock] = BucketSettings.ObjectLock,
-        [BucketDocumentKind.Encryption] = BucketSettingNames.Encryption,
-        [BucketDocumentKind.PublicAccessBlock] = BucketSettingNames.PublicAccessBlock,
-        [BucketDocumentKind.Tagging] = BucketSettingNames.Tagging,
-        [BucketDocumentKind.Cors] = BucketSettingNames.Cors,
-        [BucketDocumentKind.Lifecycle] = BucketSettingNames.Lifecycle,
-        [BucketDocumentKind.Policy] = BucketSettingNames.Policy,
-    };
+    private readonly HashSet<(string Bucket, string Line)> _reported = [];
 
     /// <summary>The name of the bucket's incomplete import; null if it has none.</summary>
     public static string? ImportOf(BucketRecord bucket) =>
         bucket.Settings.TryGetValue(BucketSettingNames.Import, out var name)
             ? Encoding.UTF8.GetString(name.Span)
             : null;
+
+    /// <summary>Whether all settings of the bucket were imported once.</summary>
+    public static bool IsComplete(BucketRecord bucket) =>
+        bucket.Settings.GetValueOrDefault(BucketSettingNames.Imported).Span.SequenceEqual(Complete.Span);
 
     /// <summary>Reports what a set-up would do. Returns false if the bucket cannot be imported.</summary>
     public async Task<bool> PlanAsync(SourceSettings settings, IImportReport report, CancellationToken token)
@@ -49,14 +43,27 @@ internal sealed class BucketSetup(ImportServices services, string import)
             return false;
         }
 
-        string[] kept = [.. settings.Documents.Where(one => !Applies(one.Kind, here)).Select(one => Names[one.Kind])];
-        string[] set = [.. settings.Documents.Select(one => Names[one.Kind]).Except(kept)];
-        report.Note($"{name}: {(here is null ? "new" : "exists")}"
-            + (set.Length > 0 ? $"; gets {string.Join(", ", set)}" : "")
-            + (kept.Length > 0 ? $"; keeps its own {string.Join(", ", kept)}" : ""));
+        var plan = new SettingPlan(services, import.Origin, options, settings, here);
+        await plan.MakeAsync(token);
+        var byRemoval = plan.Steps.Where(step => !step.IsStored)
+            .ToLookup(step => step.Text is null, step => SettingPlan.Names[step.Kind]);
+        report.Note($"{name}: {(here is null ? "new" : "exists")}" + Clause("gets", [.. byRemoval[false]])
+            + Clause("loses", [.. byRemoval[true]]) + Clause("keeps its own", plan.Kept.FindAll(IsSet)));
+        foreach (string kept in plan.Kept)
+        {
+            string line = IsSet(kept) ? $"its own {kept} applies to imported objects too" : $"its {kept} stays removed";
+            report.Tally(ImportCounters.Kept, $"{name}: {line}");
+        }
+
         settings.Notes.ForEach(note => report.Note($"{name}: {note}"));
-        settings.Problems.ForEach(problem => report.Fail($"{name}: {problem}"));
+        settings.LeftOut.ForEach(line => report.Tally(ImportCounters.LeftOut, $"{name}: {line}"));
+        Report(name, settings.Differences.Concat(plan.Differences), report);
         return true;
+
+        bool IsSet(string setting) => here!.HasSetting(setting);
+
+        static string Clause(string verb, List<string> names) =>
+            names.Count > 0 ? $"; {verb} {string.Join(", ", names)}" : "";
     }
 
     /// <summary>Returns false if the bucket cannot take its source's versions.</summary>
@@ -70,17 +77,16 @@ internal sealed class BucketSetup(ImportServices services, string import)
             return false;
         }
 
-        // This comes before the lifecycle rules, which would otherwise start at once.
-        BucketRecord here = await SetAsync(name, BucketSettingNames.Import, Encoding.UTF8.GetBytes(import), token);
-        here = here.HasSetting(BucketSettingNames.Imported)
-            ? here
-            : await SetAsync(name, BucketSettingNames.Imported, Begun, token);
-        bool isComplete = settings.Problems.Count == 0;
-        foreach ((BucketDocumentKind kind, string text) in settings.Documents.Where(one => Applies(one.Kind, here)))
+        BucketRecord here = await EnrolAsync(name, token);
+        var plan = new SettingPlan(services, import.Origin, options, settings, here);
+        await plan.MakeAsync(token);
+        Report(name, settings.Differences.Concat(plan.Differences), report);
+        bool isComplete = settings.Differences.Count + plan.Differences.Count == 0;
+        foreach (SettingStep step in plan.Steps)
         {
-            if (await TrySetAsync(name, kind, text, token) is { } refusal)
+            if (await TryStepAsync(here, step, token) is { } refusal)
             {
-                report.Fail($"{name}: its {Names[kind]} configuration is refused here: {refusal}");
+                Report(name, [(Waivers.Settings, refusal)], report);
                 isComplete = false;
             }
         }
@@ -101,26 +107,75 @@ internal sealed class BucketSetup(ImportServices services, string import)
         string bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token) =>
         (await services.Store.SetBucketSettingAsync(bucket, name, value, token)).Require();
 
-    /// <summary>A later run must not bring back a setting that was removed here, such as a public policy.</summary>
-    private static bool Applies(BucketDocumentKind kind, BucketRecord? here) => here is null
-        || (!here.HasSetting(Names[kind])
-            && (kind is BucketDocumentKind.Versioning or BucketDocumentKind.ObjectLock
-                || !here.Settings.GetValueOrDefault(BucketSettingNames.Imported).Span.SequenceEqual(Complete.Span)));
+    /// <summary>The ledger announces the write first, so that a repetition does not take it for a client's.</summary>
+    private async Task<string?> TryStepAsync(BucketRecord here, SettingStep step, CancellationToken token)
+    {
+        string name = SettingPlan.Names[step.Kind];
+        var made = new ImportedSetting(import.Origin, CanonicalText.DigestOfDocument(step.Text), Here: null);
+        if (!step.IsStored)
+        {
+            ImportedSetting? before = (await services.Ledgers.ReadAsync(here, token)).Settings.GetValueOrDefault(name);
+            Requester who = before?.Origin == import.Origin ? services.Maker : services.Root;
+            await RecordAsync(made);
+            if (await TrySetAsync(who, here.Name, step.Kind, step.Text, token) is { } refusal)
+            {
+                await RecordAsync(before);
+                return $"its {name} configuration is refused here: {refusal}";
+            }
+        }
+
+        BucketRecord now = (await services.Store.FindBucketAsync(here.Ref, token)).Require();
+        await RecordAsync(made with { Here = await SettingPlan.DigestHereAsync(services, now, step.Kind, token) });
+        return null;
+
+        Task RecordAsync(ImportedSetting? setting) =>
+            services.Ledgers.ChangeAsync(here, ledger => ledger.With(name, setting), token);
+    }
+
+    /// <summary>Comes before the lifecycle rules, which would otherwise start at once.</summary>
+    private async Task<BucketRecord> EnrolAsync(string name, CancellationToken token)
+    {
+        BucketRecord here = (await services.Store.FindBucketAsync(name, token)).Require();
+        bool hasOwn = await services.Ledgers.ReadAsync(here, token) is { IsInherited: false, Origins: [] }
+            && await services.Metadata.WalkVersionsAsync(here, VersionWalk.All, token).AnyAsync(token);
+        string[] origins = hasOwn ? ["", import.Origin] : [import.Origin];
+        await services.Ledgers.ChangeAsync(here, old => old with { Origins = [.. old.Origins.Union(origins)] }, token);
+        here = await SetAsync(name, BucketSettingNames.Import, Encoding.UTF8.GetBytes(import.Name), token);
+        return here.HasSetting(BucketSettingNames.Imported)
+            ? here
+            : await SetAsync(name, BucketSettingNames.Imported, Begun, token);
+    }
+
+    /// <summary>Hours may lie between the plan and the set-up, so both report, and each line counts once.</summary>
+    private void Report(string bucket, IEnumerable<(string Waiver, string Line)> differences, IImportReport report)
+    {
+        foreach ((string waiver, string line) in differences.Where(one => _reported.Add((bucket, one.Line))))
+        {
+            report.Differ(waiver, $"{bucket}: {line}");
+        }
+    }
 
     private string? FindObstacle(string name, BucketRecord? here) => here switch
     {
         null when !(services.Options.IsLenient ? BucketName.IsWellFormed(name) : BucketName.IsValid(name)) =>
             "S3 does not allow this name",
         not null when here.Owner != services.Options.OwnerId => "another account has a bucket of this name here",
-        not null when ImportOf(here) is { } other && other != import => $"the import {other} is not complete",
+        not null when ImportOf(here) is { } other && other != import.Name =>
+            $"the import {other} is not complete",
         _ => null,
     };
 
     private async Task<string?> TrySetAsync(
-        string bucket, BucketDocumentKind kind, string text, CancellationToken token)
+        Requester who, string bucket, BucketDocumentKind kind, string? text, CancellationToken token)
     {
         try
         {
+            if (text is null)
+            {
+                await services.Gateway.InProcess.DeleteDocumentAsync(who, bucket, kind, token);
+                return null;
+            }
+
             byte[] document = Encoding.UTF8.GetBytes(text);
             if (kind == BucketDocumentKind.Encryption && EncryptionConfiguration.Parse(document) is var usual
                 && ImportKeys.ToEnvelope(usual.Algorithm, usual.KeyId, false) is { } envelope)
@@ -128,7 +183,7 @@ internal sealed class BucketSetup(ImportServices services, string import)
                 await services.Keys.EnsureAsync(envelope.KeyName, token);
             }
 
-            await services.Gateway.InProcess.SetDocumentAsync(services.Root, bucket, kind, document, [], token);
+            await services.Gateway.InProcess.SetDocumentAsync(who, bucket, kind, document, [], token);
             return null;
         }
         catch (Exception refusal) when (refusal is S3Exception or SourceException)

@@ -116,6 +116,16 @@ internal static class SettingRewrites
                 .Select(name => $"its lifecycle rule '{rule.Text("ID")}' loses the element {name}"));
             unknown.Remove();
             Named(rule, Actions).Where(action => !action.HasElements).Remove();
+            foreach (XElement kept in Named(rule, "NewerNoncurrentVersions"))
+            {
+                // MinIO takes the number alone. S3 needs days too, and its smallest value removes nothing earlier.
+                if (kept.Parent!.Text("NoncurrentDays") is null or "0")
+                {
+                    kept.Parent!.SetElementValue(kept.Name.Namespace + "NoncurrentDays", 1);
+                    notes.Add($"its lifecycle rule '{rule.Text("ID")}' removes surplus versions only after one day");
+                }
+            }
+
             if (Named(rule, Actions).Count == 0)
             {
                 rule.Remove();

@@ -15,6 +15,9 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
 {
     private const char NotUtf8 = '\uFFFD';
 
+    /// <summary>The file system's own folders: what fsck has found, and the snapshots of a filer or of ZFS.</summary>
+    private static readonly string[] SystemFolders = ["lost+found", ".snapshot", "~snapshot", ".zfs"];
+
     private static readonly FileExtensionContentTypeProvider Types = new();
 
     private readonly MinioFiles _minio = new(folder);
@@ -24,7 +27,7 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
             () =>
             {
                 _minio.CheckLayout();
-                PlainEntry[] top = [.. folder.List("").Where(entry => !entry.Name.StartsWith('.'))];
+                PlainEntry[] top = [.. folder.List("").Where(entry => !IsNoBucket(entry))];
                 if (into is null && Array.Find(top, entry => entry.Kind != PlainKind.Folder) is { } stray)
                 {
                     throw SourceException.Refused($"{stray.Name} is in no subfolder, and so in no bucket; use --into");
@@ -34,6 +37,11 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
                 return names.ToDictionary(name => name, _ => (DateTimeOffset?)null);
             },
             token);
+
+    /// <summary>The names beside the buckets, which are not imported.</summary>
+    public Task<string[]> ListBesideBucketsAsync(CancellationToken token) => RunAsync<string[]>(
+        () => into is null ? [.. folder.List("").Where(IsNoBucket).Select(one => one.Name).Except([".minio.sys"])] : [],
+        token);
 
     public Task<SourceSettings> ReadSettingsAsync(string bucket, CancellationToken token) => RunAsync(
         () =>
@@ -60,8 +68,13 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
     {
         await RequireMountedAsync(PathOf(bucket, ""), token);
 
-        // A folder is a key only if it is empty or unreadable, and a name that is not UTF-8 cannot be looked up.
         string name = key.ToString();
+        if (name.Split('/')[..^1].Any(SystemFolders.Contains))
+        {
+            return [];
+        }
+
+        // A folder is a key only if it is empty or unreadable, and a name that is not UTF-8 cannot be looked up.
         return name.EndsWith('/') || name.Contains(NotUtf8)
             ? await WalkAsync(bucket, "", new(key), token).Take(1).Where(one => one.Key == key).ToListAsync(token)
             : await RunAsync<IReadOnlyList<SourceVersion>>(
@@ -104,6 +117,11 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
     public void Dispose()
     {
     }
+
+    private static bool IsSystem(PlainEntry entry) =>
+        entry.Kind == PlainKind.Folder && SystemFolders.Contains(entry.Name);
+
+    private static bool IsNoBucket(PlainEntry entry) => entry.Name.StartsWith('.') || IsSystem(entry);
 
     /// <summary>A network file system may block for long, so no request's thread calls it.</summary>
     private static async Task<T> RunAsync<T>(Func<T> read, CancellationToken token)
@@ -155,7 +173,7 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
         {
             PlainKind.Link => throw SourceException.Refused("it is a symbolic link"),
             PlainKind.Folder when path.EndsWith('/') =>
-                folder.List(path).Any() ? throw SourceException.Changed() : Stream.Null,
+                folder.List(path).All(IsSystem) ? Stream.Null : throw SourceException.Changed(),
             null when path.Contains(NotUtf8) => throw SourceException.Refused("its name is not UTF-8"),
             _ => folder.OpenRead(path),
         };
@@ -175,7 +193,7 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
     {
         try
         {
-            return await RunAsync(() => folder.List(path).Any(), token);
+            return await RunAsync(() => !folder.List(path).All(IsSystem), token);
         }
         catch (SourceException)
         {
@@ -195,7 +213,15 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
         foreach ((PlainEntry entry, string name, ObjectKey key) in sorted)
         {
             bool isListed = key.Span.StartsWith(query.Prefix.Span) && key.CompareTo(query.After) > 0;
-            if (entry.Kind != PlainKind.Folder || (isListed && !await HasEntriesAsync(PathOf(bucket, name), token)))
+            if (IsSystem(entry))
+            {
+                if (isListed)
+                {
+                    query.Report?.Tally(ImportCounters.LeftOut, $"{bucket.Name}/{name}: it belongs to the file system");
+                }
+            }
+            else if (entry.Kind != PlainKind.Folder
+                || (isListed && !await HasEntriesAsync(PathOf(bucket, name), token)))
             {
                 if (isListed)
                 {

@@ -37,6 +37,20 @@ internal sealed record SourceBucket(string Name, bool HasVersions, bool HasLock,
 
     /// <summary>Whether the source is known to count an object's tags in the response to a GET.</summary>
     public bool CountsTags { get; init; }
+
+    public bool IsMinio { get; init; }
+
+    /// <summary>Whether the source is Google Cloud Storage; see <see cref="GoogleVersions"/>.</summary>
+    public bool IsGoogle { get; init; }
+
+    /// <summary>Whether <see cref="MinioDrives"/> can be read.</summary>
+    public bool ShowsDrives { get; init; }
+
+    /// <summary>Whether it may have versions, of which the keys can read only the current ones.</summary>
+    public bool DeniesVersions { get; init; }
+
+    /// <summary>Whether an object arrives although the keys may not read its tags.</summary>
+    public bool DeniesTags { get; init; }
 }
 
 /// <summary>The settings of a bucket, as this store takes them.</summary>
@@ -45,11 +59,14 @@ internal sealed record SourceSettings(SourceBucket Bucket)
     /// <summary>In the order in which they are set.</summary>
     public List<(BucketDocumentKind Kind, string Text)> Documents { get; } = [];
 
-    public bool IsMinio { get; init; }
+    /// <summary>The kinds that the source may have although they are not among the documents.</summary>
+    public HashSet<BucketDocumentKind> Unknown { get; } = [];
 
     public List<string> Notes { get; } = [];
 
-    public List<string> Problems { get; } = [];
+    public List<string> LeftOut { get; } = [];
+
+    public List<(string Waiver, string Line)> Differences { get; } = [];
 }
 
 /// <param name="After">Lists the keys after this one.</param>
@@ -60,9 +77,16 @@ internal sealed record SourceQuery(
     ObjectKey Delimiter = default,
     ObjectKey After = default,
     bool IsCurrentOnly = false,
-    int FirstPage = 1000);
+    int FirstPage = 1000)
+{
+    /// <summary>For a walk over a whole bucket: also searches for <see cref="HiddenKeys"/>.</summary>
+    public bool FindsHidden { get; init; }
 
-/// <param name="Tags">Null if the source has no tags at all.</param>
+    /// <summary>Receives what the listing skips or cannot search.</summary>
+    public IImportReport? Report { get; init; }
+}
+
+/// <param name="Tags">Null if the source has no tags at all, or does not show them.</param>
 internal sealed record SourceLabels(IReadOnlyList<KeyValuePair<string, string>>? Tags, ObjectLock Lock);
 
 /// <summary>An opened version. Must be disposed.</summary>
@@ -72,7 +96,8 @@ internal sealed record SourceObject(IReadOnlyDictionary<string, string> Headers,
 {
     public IReadOnlyList<PartSummary> Parts { get; init; } = [];
 
-    public ObjectChecksum? Checksum { get; init; }
+    /// <summary>The first one is stored.</summary>
+    public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
 
     /// <summary>For a version that is listed without one; null if the source has none.</summary>
     public string? ETag { get; init; }

@@ -42,14 +42,21 @@ internal sealed class MinioFiles(PlainFolder folder)
     public void AddSettings(SourceSettings settings)
     {
         string path = $"{System}/buckets/{settings.Bucket.Name}";
+        settings.Unknown.UnionWith(Enum.GetValues<BucketDocumentKind>());
+        if (_isThere && folder.Find($"{path}/.metadata.bin") is null)
+        {
+            settings.Unknown.Remove(BucketDocumentKind.Policy);
+        }
+
         if (_isThere && Read($"{path}/policy.json") is { } policy)
         {
+            settings.Unknown.Remove(BucketDocumentKind.Policy);
             settings.Documents.Add(
                 (BucketDocumentKind.Policy, SettingRewrites.AdaptMinioPolicy(policy, settings.Notes)));
         }
         else if (_isThere)
         {
-            settings.Notes.Add("its settings and MinIO's users are imported only from the running MinIO");
+            settings.LeftOut.Add("its settings and MinIO's users are imported only from the running MinIO");
         }
     }
 

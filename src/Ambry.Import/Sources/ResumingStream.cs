@@ -22,6 +22,12 @@ internal sealed class ResumingStream(
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        // A response without a length may be longer than the object, as when a proxy unpacks it.
+        if (_read == length && !buffer.IsEmpty && await TryReadAsync(buffer, cancellationToken) > 0)
+        {
+            throw SourceException.Damaged($"the source sends more than its {length} bytes");
+        }
+
         buffer = buffer[..(int)Math.Min(buffer.Length, length - _read)];
         for (int stalls = 0; !buffer.IsEmpty; stalls++)
         {

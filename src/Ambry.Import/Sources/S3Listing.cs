@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using System.Xml.Linq;
 using Ambry.Metadata;
@@ -10,7 +11,7 @@ using Ambry.S3.Client;
 namespace Ambry.Import.Sources;
 
 /// <summary>Pages through the listing of an S3 source. A page may be empty although more follow. Stateless.</summary>
-internal static class S3Listing
+internal static partial class S3Listing
 {
     private const int PageMax = 1000;
 
@@ -38,20 +39,50 @@ internal static class S3Listing
                     .. position,
                 ],
             };
-            XElement page = await ReadAsync(calls, request, byVersions, token);
-            foreach (SourceVersion entry in EntriesOf(page).Where(entry => entry.Key != query.After))
+            if (await ReadAsync(calls, request, query, byVersions, token) is not { } page)
+            {
+                await foreach (SourceVersion entry in ListAroundAsync(calls, bucket, query, token))
+                {
+                    yield return entry;
+                }
+
+                yield break;
+            }
+
+            List<SourceVersion> entries = EntriesOf(page);
+            position = NextOf(page, entries, byVersions, position);
+            foreach (SourceVersion entry in entries.Where(entry => entry.Key != query.After))
             {
                 yield return entry;
             }
-
-            position = NextOf(page, byVersions, position);
         }
     }
 
     private static string? OrNull(ObjectKey text) => text.Span.IsEmpty ? null : text.ToString();
 
-    private static async Task<XElement> ReadAsync(
-        S3Calls calls, ClientRequest request, bool byVersions, CancellationToken token)
+    /// <summary>Lists from before the part of the prefix or marker that MinIO refuses in any name.</summary>
+    private static IAsyncEnumerable<SourceVersion> ListAroundAsync(
+        S3Calls calls, SourceBucket bucket, SourceQuery query, CancellationToken token)
+    {
+        // The prefix "." is refused too, although the key ".a" is valid.
+        if (InvalidAtMinio().IsMatch($"{query.Prefix}a"))
+        {
+            return AsyncEnumerable.Empty<SourceVersion>();
+        }
+
+        return ListAsync(calls, bucket, query with { Prefix = Cut(query.Prefix), After = Cut(query.After) }, token)
+            .Where(entry => entry.Key.CompareTo(query.After) > 0 && entry.Key.CompareTo(query.Prefix) >= 0)
+            .TakeWhile(entry => entry.Key.Span.StartsWith(query.Prefix.Span));
+
+        static ObjectKey Cut(ObjectKey text) => new(Encoding.UTF8.GetBytes(InvalidAtMinio().Split($"{text}")[0]));
+    }
+
+    [GeneratedRegex(@"(?<=^|[/\\])\s*\.\.?\s*(?:[/\\]|$)|(?<=/)/|\x00")]
+    public static partial Regex InvalidAtMinio();
+
+    /// <summary>Returns null if MinIO refuses the query's prefix or marker.</summary>
+    private static async Task<XElement?> ReadAsync(
+        S3Calls calls, ClientRequest request, SourceQuery query, bool byVersions, CancellationToken token)
     {
         try
         {
@@ -63,6 +94,11 @@ internal static class S3Listing
                     ? page
                     : throw SourceException.Refused("the source does not answer with a listing");
         }
+        catch (S3ClientException refusal) when (refusal.Code.StartsWith("XMinioInvalid", StringComparison.Ordinal)
+            && (InvalidAtMinio().IsMatch($"{query.Prefix}") || InvalidAtMinio().IsMatch($"{query.After}")))
+        {
+            return null;
+        }
         catch (S3ClientException refusal)
         {
             throw new SourceException(
@@ -71,7 +107,9 @@ internal static class S3Listing
         }
     }
 
-    private static (string, string?)[]? NextOf(XElement page, bool byVersions, (string, string?)[] present)
+    /// <param name="entries">Loses those that the next page repeats.</param>
+    private static (string, string?)[]? NextOf(
+        XElement page, List<SourceVersion> entries, bool byVersions, (string, string?)[] present)
     {
         if (page.Text("IsTruncated") != "true")
         {
@@ -85,6 +123,15 @@ internal static class S3Listing
                 ("version-id-marker", page.Text("NextVersionIdMarker") is { Length: > 0 } id ? id : null),
             ]
             : [("continuation-token", page.Text("NextContinuationToken"))];
+        if (byVersions && string.IsNullOrEmpty(next[0].Value) && entries is [var first, ..])
+        {
+            // GCS names no marker. The next page starts after a whole key, unless one key fills this page.
+            ObjectKey open = entries[^1].Key;
+            entries.RemoveAll(entry => entry.Key == open && first.Key != open);
+            string? within = first.Key == open && !first.IsPrefix ? entries[^1].Id ?? "null" : null;
+            next = [("key-marker", $"{entries[^1].Key}"), ("version-id-marker", within)];
+        }
+
         return string.IsNullOrEmpty(next[0].Value) || next.SequenceEqual(present)
             ? throw SourceException.Refused("the source's listing does not advance")
             : next;

@@ -15,6 +15,12 @@ internal sealed class S3Objects(S3Calls calls)
 
     private const int PartsMax = 10_000;
 
+    /// <summary>Each part costs a request before the first byte.</summary>
+    private const int AwaitedPartsMax = 100;
+
+    /// <summary>Without it, R2 and GCS unpack an object that is stored as gzip. GCS rewrites the header.</summary>
+    private static readonly (string, string) AsStored = ("accept-encoding", "gzip");
+
     private static readonly (string, string) WithChecksum = ("x-amz-checksum-mode", "ENABLED");
 
     // The buckets in which a missing count means no tags. AWS also omits it for keys that may not read tags.
@@ -30,11 +36,11 @@ internal sealed class S3Objects(S3Calls calls)
         {
             Headers = [WithChecksum],
         };
-        HttpResponseMessage? response = await SendAsync(bucket, request, token);
+        HttpResponseMessage? response = await GetAsStoredAsync(bucket, version, request, version.SizeBytes, token);
         try
         {
             Dictionary<string, string> headers = HeadersOf(response);
-            string? etag = headers.GetValueOrDefault("ETag")?.Trim('"');
+            string? etag = ETagOf(headers);
             if (response.Content.Headers.ContentLength is { } length && length != version.SizeBytes
                 || (version is { Id: null, ETag.Length: > 0 } && !headers.ContainsKey(EncryptionHeader)
                     && etag != version.ETag))
@@ -53,7 +59,7 @@ internal sealed class S3Objects(S3Calls calls)
             return new SourceObject(headers, labels, content)
             {
                 Parts = parts,
-                Checksum = ChecksumOfObject(headers, etag),
+                Checksums = [.. ChecksumsOf(headers).Select(sum => AsOfObject(sum, headers)), .. GoogleCrcOf(headers)],
                 ETag = etag,
             };
         }
@@ -91,30 +97,41 @@ internal sealed class S3Objects(S3Calls calls)
         return new SourceLabels(tags, new ObjectLock(ToRetention(mode, until), isHeld));
     }
 
-    private static ClientRequest RequestOf(
+    public static ClientRequest RequestOf(
         HttpMethod method, SourceBucket bucket, SourceVersion version, params (string, string?)[] query) =>
         new(method, $"{bucket.Name}/{version.Key}")
         {
             Query = [("versionId", bucket.HasVersions ? version.Id ?? "null" : null), .. query],
+            UnsignedHeaders = [AsStored],
         };
 
-    private static Dictionary<string, string> HeadersOf(HttpResponseMessage response) =>
+    public static Dictionary<string, string> HeadersOf(HttpResponseMessage response) =>
         response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated).ToDictionary(
             header => header.Key, header => string.Join(',', header.Value), StringComparer.OrdinalIgnoreCase);
 
-    private static ObjectChecksum? ChecksumOf(Dictionary<string, string> headers) => ChecksumAlgorithms.All
-        .Select(algorithm => headers.GetValueOrDefault(ChecksumAlgorithms.HeaderName(algorithm)) is { Length: > 0 } sum
-            ? new ObjectChecksum(ChecksumAlgorithms.Name(algorithm), sum, sum.Contains('-'))
-            : null)
-        .FirstOrDefault(checksum => checksum is not null);
+    /// <summary>A proxy that may recode the content makes the ETag a weak one.</summary>
+    public static string? ETagOf(Dictionary<string, string> headers) =>
+        headers.GetValueOrDefault("ETag") is { } etag ? (etag is ['W', '/', ..] ? etag[2..] : etag).Trim('"') : null;
+
+    private static IEnumerable<ObjectChecksum> ChecksumsOf(Dictionary<string, string> headers) =>
+        from algorithm in ChecksumAlgorithms.All
+        let sum = headers.GetValueOrDefault(ChecksumAlgorithms.HeaderName(algorithm), "")
+        where sum.Length > 0
+        select new ObjectChecksum(ChecksumAlgorithms.Name(algorithm), sum, sum.Contains('-'));
+
+    /// <summary>It is the only digest of an object that GCS has composed.</summary>
+    private static IEnumerable<ObjectChecksum> GoogleCrcOf(Dictionary<string, string> headers) =>
+        from hash in headers.GetValueOrDefault("x-goog-hash", "").Split(',', StringSplitOptions.TrimEntries)
+        where hash.StartsWith("crc32c=", StringComparison.Ordinal)
+        select new ObjectChecksum("CRC32C", hash["crc32c=".Length..]);
 
     /// <summary>
     /// Garage does not mark the checksum of a multipart object as composite. Taken for one of the whole content, it
     /// would fail every client that checks it.
     /// </summary>
-    private static ObjectChecksum? ChecksumOfObject(Dictionary<string, string> headers, string? etag) =>
-        ChecksumOf(headers) is var checksum && checksum is { IsComposite: false, Algorithm: not "CRC64NVME" }
-        && etag?.Split('-') is [_, var parts] && headers.GetValueOrDefault("x-amz-checksum-type") != "FULL_OBJECT"
+    private static ObjectChecksum AsOfObject(ObjectChecksum checksum, Dictionary<string, string> headers) =>
+        checksum is { IsComposite: false, Algorithm: not "CRC64NVME" } && ETagOf(headers)?.Split('-') is [_, var parts]
+        && headers.GetValueOrDefault("x-amz-checksum-type") != "FULL_OBJECT"
             ? new ObjectChecksum(checksum.Algorithm, $"{checksum.Value}-{parts}", IsComposite: true)
             : checksum;
 
@@ -149,6 +166,29 @@ internal sealed class S3Objects(S3Calls calls)
         }
     }
 
+    /// <summary>A proxy may pack a plain object for a caller that accepts gzip. The length or ETag shows it.</summary>
+    private async Task<HttpResponseMessage> GetAsStoredAsync(
+        SourceBucket bucket, SourceVersion version, ClientRequest request, long length, CancellationToken token)
+    {
+        HttpResponseMessage packed = await SendAsync(bucket, request, token);
+        if (packed.Content.Headers.ContentLength == length
+            || !packed.Content.Headers.NonValidated.Contains("Content-Encoding"))
+        {
+            return packed;
+        }
+
+        bool isRecoded = HeadersOf(packed).GetValueOrDefault("ETag")?.Trim('"') != version.ETag;
+        packed.Dispose();
+        HttpResponseMessage plain = await SendAsync(bucket, request with { UnsignedHeaders = [] }, token);
+        if (isRecoded || plain.Content.Headers.ContentLength == length)
+        {
+            return plain;
+        }
+
+        plain.Dispose();
+        return await SendAsync(bucket, request, token);
+    }
+
     private ResumingStream Resume(
         SourceBucket bucket, SourceVersion version, HttpResponseMessage first, long offset, long length) => new(
         first, length, (read, token) => GetRangeAsync(bucket, version, offset + read, offset + length, token), calls);
@@ -160,7 +200,7 @@ internal sealed class S3Objects(S3Calls calls)
         {
             Headers = [("range", $"bytes={offset}-{end - 1}"), ("if-match", $"\"{version.ETag}\"")],
         };
-        HttpResponseMessage response = await SendAsync(bucket, request, token);
+        HttpResponseMessage response = await GetAsStoredAsync(bucket, version, request, end - offset, token);
         if ((response.Content.Headers.ContentRange?.From ?? 0) == offset
             && response.Content.Headers.ContentLength == end - offset)
         {
@@ -179,10 +219,11 @@ internal sealed class S3Objects(S3Calls calls)
         if (etag.Length == 0)
         {
             using var whole = await SendAsync(bucket, RequestOf(HttpMethod.Head, bucket, version), token);
-            etag = HeadersOf(whole).GetValueOrDefault("ETag", "").Trim('"');
+            etag = ETagOf(HeadersOf(whole)) ?? "";
         }
 
-        if (etag.Split('-') is not [_, var suffix] || !int.TryParse(suffix, out int count) || count > PartsMax)
+        if (etag.Split('-') is not [_, var suffix] || !int.TryParse(suffix, out int count)
+            || count > (version.IsAwaited ? AwaitedPartsMax : PartsMax))
         {
             return [];
         }
@@ -197,7 +238,7 @@ internal sealed class S3Objects(S3Calls calls)
                 HttpMethod method = bucket.IsSeaweed ? HttpMethod.Get : HttpMethod.Head;
                 var request = RequestOf(method, bucket, version, ("partNumber", $"{parts.Count + 1}"));
                 using var head = await SendAsync(bucket, request with { Headers = [WithChecksum] }, token);
-                string? checksum = ChecksumOf(HeadersOf(head)) is { IsComposite: false } sum ? sum.Value : null;
+                string? checksum = ChecksumsOf(HeadersOf(head)).FirstOrDefault(sum => !sum.IsComposite)?.Value;
                 parts.Add(new PartSummary(parts.Count + 1, head.Content.Headers.ContentLength ?? 0, checksum));
                 bytes += parts[^1].SizeBytes;
             }
@@ -221,6 +262,11 @@ internal sealed class S3Objects(S3Calls calls)
         }
 
         XElement? tagging = await ReadDocumentAsync(bucket, version, "tagging", token);
+        if (_lacksTags || (tagging is null && bucket.DeniesTags))
+        {
+            return null;
+        }
+
         List<KeyValuePair<string, string>> tags =
         [
             .. (tagging?.Children("TagSet") ?? []).SelectMany(set => set.Children("Tag"))
@@ -231,7 +277,7 @@ internal sealed class S3Objects(S3Calls calls)
             _countsTags[bucket.Name] = true;
         }
 
-        return _lacksTags ? null : tags;
+        return tags;
     }
 
     /// <summary>Null if the version has no such document.</summary>
@@ -250,7 +296,8 @@ internal sealed class S3Objects(S3Calls calls)
             return null;
         }
         catch (S3ClientException refusal) when (refusal.Code is "NoSuchObjectLockConfiguration"
-            or "ObjectLockConfigurationNotFoundError" or "NoSuchObjectLegalHold" or "NoSuchTagSet")
+            or "ObjectLockConfigurationNotFoundError" or "NoSuchObjectLegalHold" or "NoSuchTagSet"
+            || (name == "tagging" && bucket.DeniesTags && refusal.Status == HttpStatusCode.Forbidden))
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
 using System.Xml.Linq;
 using Ambry.Gateway.Documents;
@@ -32,9 +33,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
 
     private readonly SourceSettings _found = new(new SourceBucket(bucket, false, false, false));
     private readonly HashSet<string> _unread = [];
-    private string _server = "";
-
-    private bool IsMinio => _server.StartsWith("MinIO", StringComparison.Ordinal);
+    private readonly HashSet<string> _servers = [];
 
     public async Task<SourceSettings> ReadAsync(CancellationToken token)
     {
@@ -47,30 +46,73 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
             }
         }
 
+        bool isMinio = IsNamed("MinIO") || await RefusesAsMinioAsync(token);
         if (await ReadAsync("policy", isNeeded: true, token) is { } body
             && Encoding.UTF8.GetString(body).Trim() is ['{', ..] policy)
         {
-            string adapted = IsMinio ? SettingRewrites.AdaptMinioPolicy(policy, _found.Notes) : policy;
+            string adapted = isMinio ? SettingRewrites.AdaptMinioPolicy(policy, _found.Notes) : policy;
             _found.Documents.Add((BucketDocumentKind.Policy, adapted));
         }
 
         await NoteLeftOutAsync(token);
 
-        // An unreadable setting may be there, and to assume so loses nothing.
-        bool Has(BucketDocumentKind kind) => _found.Documents.Exists(document => document.Kind == kind);
-        return _found with
+        _found.Unknown.UnionWith(Documents.Where(one => _unread.Contains(one.Name)).Select(one => one.Kind));
+        if (_unread.Contains("policy"))
         {
-            IsMinio = IsMinio,
-            Bucket = new SourceBucket(
-                bucket,
-                Has(BucketDocumentKind.Versioning) || _unread.Contains("versioning"),
-                Has(BucketDocumentKind.ObjectLock),
-                Has(BucketDocumentKind.Encryption))
-            {
-                IsSeaweed = _server.StartsWith("SeaweedFS", StringComparison.Ordinal),
-                CountsTags = IsMinio || _server == "AmazonS3",
-            },
+            _found.Unknown.Add(BucketDocumentKind.Policy);
+        }
+
+        bool Has(BucketDocumentKind kind) => _found.Documents.Exists(document => document.Kind == kind);
+        var assumed = new SourceBucket(
+            bucket,
+            Has(BucketDocumentKind.Versioning) || _unread.Contains("versioning"),
+            Has(BucketDocumentKind.ObjectLock),
+            Has(BucketDocumentKind.Encryption))
+        {
+            IsMinio = isMinio,
+            IsSeaweed = IsNamed("SeaweedFS"),
+            IsGoogle = IsNamed("UploadServer"),
+            CountsTags = isMinio || IsNamed("AmazonS3"),
         };
+        SourceBucket probed = await new S3Rights(calls, _found).ProbeAsync(assumed, token);
+        if (probed.HasVersions && _found.Unknown.Remove(BucketDocumentKind.Versioning))
+        {
+            const string Enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+            _found.Documents.Insert(0, (BucketDocumentKind.Versioning, Enabled));
+        }
+
+        return _found with { Bucket = probed };
+    }
+
+    private bool IsNamed(string server) => _servers.Any(name => name.StartsWith(server, StringComparison.Ordinal));
+
+    private void NoteServer(HttpResponseHeaders? headers)
+    {
+        if (headers is not null && headers.NonValidated.TryGetValues("Server", out var value))
+        {
+            _servers.Add($"{value}");
+        }
+    }
+
+    /// <summary>
+    /// A proxy replaces the header Server, and other stores imitate MinIO's health routes. Only MinIO refuses this
+    /// prefix with a code of its own, whatever the keys may do.
+    /// </summary>
+    private async Task<bool> RefusesAsMinioAsync(CancellationToken token)
+    {
+        try
+        {
+            var request = new ClientRequest(HttpMethod.Get, bucket)
+            {
+                Query = [("list-type", "2"), ("max-keys", "1"), ("prefix", "./")],
+            };
+            await calls.RunOnObjectAsync(bucket, stop => calls.Client.SendAsync(request, stop), token);
+            return false;
+        }
+        catch (Exception fault) when (fault is S3ClientException or SourceException { Fault: SourceFault.Refused })
+        {
+            return fault is S3ClientException { Code: "XMinioInvalidResourceName" or "XMinioInvalidObjectName" };
+        }
     }
 
     private async Task NoteLeftOutAsync(CancellationToken token)
@@ -79,7 +121,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
         {
             if (await FindAsync(name, root, isNeeded: false, token) is { } document && document.Value.Trim() != "")
             {
-                _found.Notes.Add($"its {name} configuration is not imported");
+                _found.LeftOut.Add($"its {name} configuration is not imported");
             }
         }
 
@@ -88,7 +130,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
         if (acl?.Descendants().Where(one => one.Name.LocalName == "Grantee").DistinctBy(one => one.Value).Count() > 1
             || (ownership is not null && !ownership.Value.Contains("BucketOwnerEnforced", StringComparison.Ordinal)))
         {
-            _found.Notes.Add(
+            _found.LeftOut.Add(
                 "the ACLs of the bucket and its objects are not imported; give those rights in its policy");
         }
     }
@@ -109,7 +151,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
                 {
                     var request = new ClientRequest(HttpMethod.Get, bucket) { Query = [(name, "")] };
                     using HttpResponseMessage response = await calls.Client.OpenAsync(request, stop);
-                    _server = response.Headers.NonValidated.TryGetValues("Server", out var value) ? $"{value}" : "";
+                    NoteServer(response.Headers);
                     return await ResponseReader.ReadAsync(response, stop);
                 },
                 token);
@@ -121,10 +163,12 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
         }
         catch (S3ClientException refusal)
         {
+            NoteServer(refusal.Headers);
             if (isNeeded && refusal.Status != HttpStatusCode.NotFound && !S3Calls.IsUnsupported(refusal))
             {
                 _unread.Add(name);
-                _found.Problems.Add($"its {name} configuration cannot be read: {S3Calls.Describe(refusal)}");
+                _found.Differences.Add(
+                    (Waivers.Settings, $"its {name} configuration cannot be read: {S3Calls.Describe(refusal)}"));
             }
 
             return null;

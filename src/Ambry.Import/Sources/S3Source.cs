@@ -11,6 +11,7 @@ internal sealed class S3Source(HttpClient http, S3Calls calls) : IImportSource
     private const int KeyPage = 8;
 
     private readonly S3Objects _objects = new(calls);
+    private readonly HiddenKeys _hidden = new(calls);
 
     public S3Calls Calls => calls;
 
@@ -30,15 +31,24 @@ internal sealed class S3Source(HttpClient http, S3Calls calls) : IImportSource
     public Task<SourceSettings> ReadSettingsAsync(string bucket, CancellationToken token) =>
         new S3Settings(calls, bucket).ReadAsync(token);
 
-    public IAsyncEnumerable<SourceVersion> ListAsync(SourceBucket bucket, SourceQuery query, CancellationToken token) =>
-        bucket is { IsSeaweed: true, HasVersions: true } && !query.IsCurrentOnly
-            ? SeaweedVersions.CorrectAsync(S3Listing.ListAsync(calls, bucket, query, token), calls, bucket.Name, token)
+    public IAsyncEnumerable<SourceVersion> ListAsync(SourceBucket bucket, SourceQuery query, CancellationToken token)
+    {
+        IAsyncEnumerable<SourceVersion> listing = query.FindsHidden && bucket.ShowsDrives
+            ? _hidden.ListAsync(bucket, query, token)
             : S3Listing.ListAsync(calls, bucket, query, token);
+        return !bucket.HasVersions || query.IsCurrentOnly ? listing
+            : bucket.IsSeaweed ? SeaweedVersions.CorrectAsync(listing, calls, bucket.Name, token)
+            : bucket.IsGoogle ? GoogleVersions.CorrectAsync(listing)
+            : listing;
+    }
 
     public async Task<IReadOnlyList<SourceVersion>> ListKeyAsync(
-        SourceBucket bucket, ObjectKey key, CancellationToken token) =>
-        await ListAsync(bucket, new SourceQuery(key, FirstPage: KeyPage), token)
+        SourceBucket bucket, ObjectKey key, CancellationToken token)
+    {
+        List<SourceVersion> listed = await ListAsync(bucket, new SourceQuery(key, FirstPage: KeyPage), token)
             .TakeWhile(version => version.Key == key).Take(KeyGroups.VersionsMax + 1).ToListAsync(token);
+        return listed.Count == 0 && bucket.IsMinio ? await _hidden.ListKeyAsync(bucket, key, token) : listed;
+    }
 
     public Task<SourceObject> OpenAsync(
         SourceBucket bucket, SourceVersion version, bool withContent, CancellationToken token) =>

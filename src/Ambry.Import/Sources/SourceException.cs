@@ -8,6 +8,8 @@ internal sealed class SourceException(SourceFault fault, string message) : IOExc
 
     public static SourceException Refused(string message) => new(SourceFault.Refused, message);
 
+    public static SourceException Damaged(string message) => new(SourceFault.Damaged, message);
+
     public static SourceException Changed() => new(SourceFault.Changed, "it changed at the source while it was read");
 }
 
@@ -15,6 +17,9 @@ internal enum SourceFault
 {
     /// <summary>This object or bucket cannot be imported; others may be.</summary>
     Refused,
+
+    /// <summary>The version's content contradicts its size or its digests, so no client may get it.</summary>
+    Damaged,
 
     /// <summary>The version or bucket is no longer as it was listed.</summary>
     Changed,

@@ -18,6 +18,8 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
     /// <summary>For the calls that have no shorter limit of their own.</summary>
     private static readonly TimeSpan HeadersLimit = TimeSpan.FromMinutes(3);
 
+    public OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
+
     public static bool IsFolder(string from) => Path.IsPathFullyQualified(from);
 
     /// <param name="keys">Null for a folder or a public source.</param>
@@ -37,12 +39,19 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
         }
 
         X509ChainPolicy? trust = import.Authority is { } pem ? Trust(pem) : null;
-        var guard = new OutboundGuard([import.From], "the source of an import") { IsListedByCall = true };
-        SocketsHttpHandler handler = OutboundConnections.CreateHandler(guard, ConnectLimit);
-        handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8;
-        handler.SslOptions.CertificateChainPolicy = trust;
+        var guard = new OutboundGuard([import.From], "the source of an import")
+        {
+            IsListedByCall = true,
+            IncludesSubdomains = true,
+        };
+        HttpMessageHandler handler = Network.CreateHandler(guard, ConnectLimit, sockets =>
+        {
+            sockets.ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8;
+            sockets.SslOptions.CertificateChainPolicy = trust;
+        });
         var http = new HttpClient(handler) { Timeout = HeadersLimit };
-        return new S3Source(http, new S3Calls(new S3Client(http, new Uri(import.From), keys, time), isPatient, time));
+        var client = new S3Client(http, new Uri(import.From), keys, time) { Addressing = import.Addressing };
+        return new S3Source(http, new S3Calls(client, isPatient, time));
     }
 
     private static X509ChainPolicy Trust(string pem)

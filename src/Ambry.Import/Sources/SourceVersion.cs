@@ -22,6 +22,12 @@ internal sealed record SourceVersion(
 
     public bool IsPrefix { get; init; }
 
+    /// <summary>Whether the source's listings omit it.</summary>
+    public bool IsHidden { get; init; }
+
+    /// <summary>Whether a client waits for its first byte.</summary>
+    public bool IsAwaited { get; init; }
+
     public bool IsLatest { get; init; } = true;
 
     public string? StorageClass { get; init; }

@@ -56,17 +56,30 @@ public static class MinioPayload
         byte[] key = (Algorithm)box[SaltBytes] == Algorithm.Pbkdf2AesGcm
             ? DeriveWithPbkdf2(credential, box)
             : await DeriveWithArgon2Async(credential, box);
-        using var cipher = new Cipher(box, key);
-        var plain = new List<byte>(box.Length);
-        byte[][] chunks = [.. box[HeaderBytes..].Chunk(ChunkBytes + TagBytes)];
-        for (int i = 0; i < chunks.Length; i++)
+        return TryOpen(box, key, box.AsSpan(HeaderBytes));
+    }
+
+    /// <summary>
+    /// Opens the answer of the call inspect-data: the version 1, the key itself, and AES chunks with a nonce of zeros.
+    /// </summary>
+    public static byte[]? TryOpenInspection(ReadOnlySpan<byte> answer) => answer.Length > HeaderBytes && answer[0] == 1
+        ? TryOpen(new byte[HeaderBytes], answer.Slice(1, KeyBytes).ToArray(), answer[(1 + KeyBytes)..])
+        : null;
+
+    private static byte[]? TryOpen(byte[] header, byte[] key, ReadOnlySpan<byte> chunks)
+    {
+        using var cipher = new Cipher(header, key);
+        var plain = new List<byte>(chunks.Length);
+        for (int number = 1; !chunks.IsEmpty; number++)
         {
-            if (cipher.TryDecrypt(i + 1, isLast: i == chunks.Length - 1, chunks[i]) is not { } opened)
+            int length = Math.Min(chunks.Length, ChunkBytes + TagBytes);
+            if (cipher.TryDecrypt(number, isLast: length == chunks.Length, chunks[..length]) is not { } opened)
             {
                 return null;
             }
 
             plain.AddRange(opened);
+            chunks = chunks[length..];
         }
 
         return [.. plain];

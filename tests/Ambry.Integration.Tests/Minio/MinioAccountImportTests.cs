@@ -124,7 +124,7 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     [Fact]
     public async Task A_redefined_built_in_policy_keeps_its_document_unless_the_built_in_one_is_in_use()
     {
-        await ImportAsync();
+        await ImportAsync(scope: new("another source"));
         _minio.Put("policies", "readwrite", Statement("Allow", "s3:GetObject"));
         _minio.Put("policies", "writeonly", Statement("Allow", "s3:DeleteObject"));
         AddUser("bob", "readwrite,writeonly");
@@ -157,16 +157,83 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Later_changes_at_the_source_are_reported_and_overwrite_nothing()
+    public async Task Later_changes_at_the_source_follow_through_any_crash()
+    {
+        string before = JsonSerializer.Serialize(_minio.Tables);
+        for (int allowed = 0, left = -1; left < 0; allowed++)
+        {
+            _minio.Tables = JsonSerializer.Deserialize<Dictionary<string, Dictionary<string, JsonElement>>>(before)!;
+            _settings = new ObservedSettings(new MemorySettings());
+            Array.ForEach(["gone", "paused", "detached"], name => AddUser(name, "readwrite"));
+            AddService("revoked", "alice");
+            await ImportAsync();
+            _minio.Put("policies", "keep", Statement("Deny", "s3:PutObject"));
+            _minio.Put("users", "alice", """{"secretKey":"hidden-new wörd"}""");
+            AddService("reader", "alice");
+            AddUser("paused", "readwrite", "disabled");
+            AddUser("detached", "");
+            _minio.Remove("gone", "revoked");
+            int writes = allowed;
+            _settings.Write = (_, write) => Interlocked.Decrement(ref writes) >= 0 ? write() : throw new IOException();
+            (await Record.ExceptionAsync(() => ImportAsync()) is null or IOException).ShouldBeTrue();
+            (left, writes) = (writes, int.MaxValue);
+
+            (await ImportAsync()).Failures.ShouldBeEmpty();
+
+            (await RightsAsync("alice", "reader", "gone", "revoked", "paused", "detached"))
+                .ShouldBe("Get Delete|Get Delete|off|off|off|");
+            _seal.TryOpen((await FollowAsync()).Cache.FindRecord("alice")!).ShouldBe("hidden-new wörd");
+        }
+    }
+
+    [Fact]
+    public async Task A_group_and_a_policy_go_with_their_source_and_never_with_another()
     {
         await ImportAsync();
-        _minio.Put("policies", "keep", Statement("Deny", "s3:DeleteBucket"));
-        AddService("reader", "alice");
-        AddService("further", "alice");
+        _minio.Remove("team", "keep");
 
-        (await ImportAsync()).Failed.ShouldBe("keep|team|alice|further|reader");
+        await ImportAsync(scope: new("another source"));
+        (await RightsAsync("alice")).ShouldBe("Get Put");
 
-        (await RightsAsync("alice", "reader", "further")).ShouldBe("Get Put|Get|off");
+        (await ImportAsync()).Failures.ShouldBeEmpty();
+        (await FollowAsync()).Account.All.Select(entity => entity.Name).ShouldBe(["alice"]);
+    }
+
+    [Fact]
+    public async Task Changes_and_deletions_here_stay_unless_they_are_to_be_restored()
+    {
+        AddUser("bob", "readwrite");
+        AddUser("carol", "readwrite");
+        await ImportAsync();
+        IamGateway gateway = await FollowAsync();
+        await gateway.Services.Credentials.DeleteAsync("reader", default);
+        await gateway.ChangeAsync(edit =>
+        {
+            edit.Remove(edit.Account.Find<IamUser>("bob")!);
+            edit.Put(edit.Account.Find<IamUser>("carol")! with { IsDisabled = true });
+        });
+
+        (await ImportAsync()).Failed.ShouldBe("bob|carol|reader");
+        (await ImportAsync(scope: new("minio") { HasSwitched = true })).Failures.ShouldBeEmpty();
+        (await RightsAsync("bob", "carol", "reader")).ShouldBe("off|off|off");
+
+        (await ImportAsync(scope: new("minio") { Restores = true })).Failures.ShouldBeEmpty();
+        (await RightsAsync("bob", "carol", "reader")).ShouldBe("Get Put Delete|Get Put Delete|Get");
+    }
+
+    [Fact]
+    public async Task After_an_import_without_a_ledger_equal_keys_follow_and_others_are_named()
+    {
+        AddUser("bob", "readwrite");
+        await ImportAsync(scope: new("an earlier release"));
+        var scope = new AccountScope("minio") { InheritedSince = DateTimeOffset.UnixEpoch, Restores = true };
+        _minio.Remove("bob");
+        (await ImportAsync(scope: scope)).Failed.ShouldBe("bob");
+        _minio.Remove("reader");
+
+        (await ImportAsync(scope: scope)).Failed.ShouldBe("bob");
+
+        (await RightsAsync("bob", "reader")).ShouldBe("Get Put Delete|off");
     }
 
     [Fact]
@@ -332,12 +399,13 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
             '|', accessKeys.Select(key => gateway.Cache.Find(key) is { } found ? RightsOf(found.Principal) : "off"));
     }
 
-    private async Task<Lines> ImportAsync(bool isDryRun = false, string accessKey = "oldroot")
+    private async Task<Lines> ImportAsync(
+        bool isDryRun = false, string accessKey = "oldroot", AccountScope? scope = null)
     {
         using var http = new HttpClient(_minio, disposeHandler: false);
         var keys = new S3Keys(accessKey, "hidden-source");
         var source = new S3Client(http, new Uri("http://minio.invalid"), keys, TimeProvider.System);
-        var import = new MinioAccountImport((await FollowAsync()).Services, _store);
+        var import = new MinioAccountImport((await FollowAsync()).Services, _store).For(scope ?? new("minio"));
         var lines = new Lines();
         await import.ImportUsersAsync(source, lines, isDryRun, default);
         await import.ImportQuotasAsync(source, ["media", "logs"], lines, isDryRun, default);
@@ -361,7 +429,7 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
 
     private sealed class StubMinio : HttpMessageHandler
     {
-        public Dictionary<string, Dictionary<string, JsonElement>> Tables { get; } = [];
+        public Dictionary<string, Dictionary<string, JsonElement>> Tables { get; set; } = [];
 
         public long QuotaBytes { get; set; }
 
@@ -371,6 +439,9 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
         public bool IsLive { get; set; } = true;
 
         public bool IsObject { get; set; }
+
+        public void Remove(params string[] names) =>
+            Tables.Values.ToList().ForEach(table => Array.ForEach(names, name => table.Remove(name)));
 
         public void Put(string table, string name, string json)
         {

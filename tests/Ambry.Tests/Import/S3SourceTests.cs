@@ -42,6 +42,22 @@ public sealed class S3SourceTests
             .ShouldBe(["a3-", "a3", "a2-", "a1", "b0-", "c1"]);
     }
 
+    [Fact]
+    public async Task Googles_generations_are_paged_without_markers_and_a_deleted_key_stays_deleted()
+    {
+        const string More = "<IsTruncated>true</IsTruncated>";
+        using S3Source source = SourceOf(
+            Page(More + Entry("Version", "a", 1) + Entry("Version", "b", 1)),
+            Page(More + Entry("Version", "b", 1) + Entry("Version", "b", 2)),
+            Page("<IsTruncated>false</IsTruncated>" + Entry("Version", "b", 3, isLatest: true)));
+
+        (await source.ListAsync(Plain with { HasVersions = true, IsGoogle = true }, new(), default).ToListAsync())
+            .Select(one => $"{one.Key}{one.LastModified.Second}{(one.IsMarker ? "-" : "")}")
+            .ShouldBe(["a1-", "a1", "b3", "b2", "b1"]);
+        _requests[1].RequestUri!.Query.ShouldEndWith("key-marker=a&max-keys=1000&versions=");
+        _requests[2].RequestUri!.Query.ShouldContain("key-marker=b&max-keys=1000&version-id-marker=Version2");
+    }
+
     [Theory]
     [InlineData("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", "does not advance")]
     [InlineData("<html><body>Sign in</body></html>", "does not answer with a listing")]

@@ -58,6 +58,21 @@ internal static class ImportCommand
     private static readonly Option<bool> VerifyContent =
         Switch("--verify-content", "Let the comparison read every version on both sides.");
 
+    private static readonly Option<string[]> Waive = new("--waive")
+    {
+        Description = "Accept the differences of a kind that a problem names; may be repeated.",
+        HelpName = "KIND",
+    };
+
+    private static readonly Option<bool> Restore =
+        Switch("--restore", "Bring back what an import made, although it was changed or deleted here.");
+
+    private static readonly Option<bool> ApplySettings = Switch(
+        "--apply-settings", "Let the source's policy, lifecycle rules and lock apply to objects that were here.");
+
+    private static readonly Option<string> Addressing =
+        Text("--addressing", "auto|path|virtual", "Whether requests name the bucket in the path or in the host.");
+
     private static readonly Option<string> Bandwidth =
         Text("--bandwidth", "SIZE", "Read at most this much each second, such as 50MiB.");
 
@@ -101,7 +116,8 @@ internal static class ImportCommand
         var command = new Command("start", "Plan, copy and compare. A repeated run copies only the difference.")
         {
             From, AccessKey, SecretKey, SessionToken, SourceCa, Name, Buckets, Into, Users, Fallback, DryRun, Remove,
-            VerifyContent, Bandwidth, Parallel, Wait, Json, AdminTarget.Admin, ClusterOptions.Token,
+            VerifyContent, Waive, Restore, ApplySettings, Addressing, Bandwidth, Parallel, Wait, Json,
+            AdminTarget.Admin, ClusterOptions.Token,
         };
         command.SetAction(async (parsed, token) =>
         {
@@ -137,6 +153,10 @@ internal static class ImportCommand
             DryRun = parsed.GetValue(DryRun),
             Remove = parsed.GetValue(Remove),
             VerifyContent = parsed.GetValue(VerifyContent),
+            Waive = parsed.GetValue(Waive) is [_, ..] kinds ? [.. kinds.SelectMany(some => some.Split(','))] : null,
+            Restore = parsed.GetValue(Restore),
+            ApplySettings = parsed.GetValue(ApplySettings),
+            Addressing = parsed.GetValue(Addressing),
             Bandwidth = parsed.GetValue(Bandwidth),
             Parallel = parsed.GetValue(Parallel),
         };
@@ -162,6 +182,8 @@ internal static class ImportCommand
     private static string Describe(ImportLine import) =>
         $"{import.Name}: {import.Buckets.Count} buckets from {import.From}"
         + (import.FallbackSince is null ? "" : $", with a fall-back since {Formats.Time(import.FallbackSince)}")
+        + (import.Problems > 0 ? $"; {import.Problems} problems" : "")
+        + (import.Waived > 0 ? $"; {import.Waived} waived" : "")
         + import.Job switch
         {
             null => "; this process has no job of it",

@@ -1,15 +1,22 @@
+using System.IO.Enumeration;
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Ambry.Import.Setup;
 
 namespace Ambry.Admin.Minio.Import;
 
 /// <summary>Inspects the JSON of MinIO's policies. Pure.</summary>
-internal static class ExportedPolicy
+internal static partial class ExportedPolicy
 {
-    /// <summary>MinIO writes the items of a list in another order each time.</summary>
-    /// <param name="first">A valid policy, or null for none.</param>
-    public static bool AreEqual(string? first, string? second) => first is null || second is null
-        ? first == second
-        : Normalize(JsonElement.Parse(first)) == Normalize(JsonElement.Parse(second));
+    /// <summary>Whether an Allow of the policy can match a bucket. It ignores conditions and any Deny.</summary>
+    public static bool MayReach(string policy, string bucket) => CanonicalText.PartsOf(policy)
+        .Where(statement => statement.Contains("\"Allow\"", StringComparison.Ordinal))
+        .Any(statement => statement.Contains("\"NotResource\"", StringComparison.Ordinal)
+            || Buckets().Matches(statement).Any(
+                named => FileSystemName.MatchesSimpleExpression(named.Value, bucket, ignoreCase: false)));
+
+    /// <param name="policy">Valid, or null for none.</param>
+    public static string Normalize(string? policy) => policy is null ? "" : CanonicalText.Of(JsonElement.Parse(policy));
 
     /// <summary>Also reads a policy that does not compile here.</summary>
     public static bool HasDeny(JsonElement json) => json.ValueKind switch
@@ -28,18 +35,6 @@ internal static class ExportedPolicy
     public static bool IsBlank(JsonElement json) =>
         json.ValueKind == JsonValueKind.Object && json.EnumerateObject().All(one => one.Value.ToString() is "");
 
-    /// <summary>Ignores order, and the difference between a value and a list of one.</summary>
-    private static string Normalize(JsonElement json) => json.ValueKind switch
-    {
-        JsonValueKind.Array => Join(json.EnumerateArray().Select(Normalize)),
-        JsonValueKind.Object => "{" + Join(json.EnumerateObject().Select(NormalizeField)) + "}",
-        JsonValueKind.String => JsonSerializer.Serialize(json.GetString()),
-        _ => JsonSerializer.Serialize(json.GetRawText()),
-    };
-
-    private static string NormalizeField(JsonProperty one) =>
-        JsonSerializer.Serialize(one.Name) + ":" + Normalize(one.Value);
-
-    private static string Join(IEnumerable<string> parts) =>
-        string.Join(',', parts.Distinct().Order(StringComparer.Ordinal));
+    [GeneratedRegex("(?<=arn:aws:s3:::)[^/\"]+|(?<=\"Resource\":\")\\*")]
+    private static partial Regex Buckets();
 }

@@ -4,29 +4,41 @@ using Ambry.Configuration;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
-using Ambry.Identity.Query;
 using Ambry.Import;
+using Ambry.Import.Setup;
 using Ambry.Metadata;
 using Ambry.S3.Client;
-using IamLog = Ambry.Identity.Iam.Log;
 
 namespace Ambry.Admin.Minio.Import;
 
 /// <summary>
-/// Imports MinIO's users, groups, policies, service accounts and quotas into the root account. It only creates, and a
-/// key signs nothing before all its limits are stored. Only one import of users may run at a time, because it replaces
-/// the keys that an unfinished one has written.
+/// Imports MinIO's users, groups, policies, service accounts and quotas into the root account. A key signs nothing
+/// before all its limits are stored. Only one import of users may run at a time, because it replaces the keys that an
+/// unfinished one has written.
 /// </summary>
 internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore store) : IAccountImport
 {
-    /// <summary>This many of the largest policies fit in one transaction, and concurrent writes share a sync.</summary>
-    private const int BatchLength = 32;
+    private const string QuotaName = "quota";
+
+    private readonly BucketLedgers _ledgers = new(store);
+
+    private AccountScope Scope { get; init; } = new("source");
 
     private string RootId => iam.Keys.Iam.Root.Id;
+
+    public IAccountImport For(AccountScope scope) => new MinioAccountImport(iam, store) { Scope = scope };
 
     public async Task<bool> ImportUsersAsync(
         S3Client source, IImportReport report, bool isDryRun, CancellationToken token)
     {
+        // An earlier release has brought the users of this fall-back, and any of them may have been deleted since.
+        AccountLedger ledger = await AccountLedger.ReadAsync(iam, Scope.Origin, token);
+        if (ledger.IsNew && Scope.HasSwitched)
+        {
+            report.Note("The users are managed here, and no longer follow the source.");
+            return true;
+        }
+
         if (await ReadExportAsync(source, report, token) is not { } export)
         {
             return false;
@@ -44,11 +56,21 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
         }
 
         IReadOnlyList<CredentialRecord> stored = await iam.Credentials.ListAsync(token);
-        var plan = new MinioAccountPlan(export, await iam.Store.ReadAsync(RootId, token), stored, iam, report);
-        plan.Make(root);
+        var changes = new AccountChanges(await iam.Store.ReadAsync(RootId, token), stored, ledger, Scope, iam, report);
+        if (ledger.IsNew && Scope.InheritedSince is { } since)
+        {
+            changes.SuspectSince(since);
+        }
+
+        new MinioAccountPlan(export, changes, iam, report).Make(root, Scope.OtherBuckets);
         if (!isDryRun)
         {
-            await ApplyAsync(plan, source.Endpoint.Authority, report, token);
+            await ledger.SaveAsync(token);
+            if (await new AccountWriter(iam, source.Endpoint.Authority, report).ApplyAsync(changes, token))
+            {
+                ledger.Complete();
+                await ledger.SaveAsync(token);
+            }
         }
 
         return true;
@@ -65,16 +87,23 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
                 break;
             }
 
-            if (quota.Bytes != 0)
-            {
-                found++;
-                await SetQuotaAsync(bucket, quota, report, isDryRun, token);
-            }
+            found += quota.Bytes == 0 ? 0 : 1;
+            await FollowQuotaAsync(bucket, quota, report, isDryRun, token);
         }
 
         if (found > 0)
         {
             report.Note($"MinIO has {Count(found, "bucket quota", "bucket quotas")}.");
+        }
+    }
+
+    public async Task LiftQuotaAsync(string name, CancellationToken token)
+    {
+        if (await store.FindBucketAsync(name, token) is { } bucket
+            && await store.Quotas.FindLimitedAsync(bucket, token) is { Quota: { Bytes: not null } here }
+            && IsAsLeft((await _ledgers.ReadAsync(bucket, token)).Settings.GetValueOrDefault(QuotaName), here))
+        {
+            await SetQuotaAsync(bucket, here with { Bytes = null }, token);
         }
     }
 
@@ -102,11 +131,11 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
         }
         catch (S3ClientException refusal) when (MinioAdminSource.IsFinal(refusal))
         {
-            report.Fail($"{Failed} {Explain(refusal, "ExportIAM")}");
+            report.Differ(Waivers.Users, $"{Failed} {Explain(refusal, "ExportIAM")}");
         }
         catch (InvalidDataException fault)
         {
-            report.Fail($"{Failed} MinIO's export cannot be read. {fault.Message}");
+            report.Differ(Waivers.Users, $"{Failed} MinIO's export cannot be read. {fault.Message}");
         }
 
         return null;
@@ -128,7 +157,7 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
         }
         catch (S3ClientException refusal) when (MinioAdminSource.IsFinal(refusal))
         {
-            report.Fail($"Quotas are not imported. {Explain(refusal, "GetBucketQuota")}");
+            report.Differ(Waivers.Settings, $"Quotas are not imported. {Explain(refusal, "GetBucketQuota")}");
             return null;
         }
         catch (JsonException)
@@ -139,107 +168,52 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
     }
 
     /// <summary>A limit on objects, which MinIO does not have, stays.</summary>
-    private async Task SetQuotaAsync(
-        string name, MinioQuota wanted, IImportReport report, bool isDryRun, CancellationToken token)
+    private async Task FollowQuotaAsync(
+        string name, MinioQuota there, IImportReport report, bool isDryRun, CancellationToken token)
     {
-        BucketRecord? bucket = await store.FindBucketAsync(name, token);
-        UsageLine? line = bucket is null ? null : await store.Quotas.FindLimitedAsync(bucket, token);
-        Quota here = line?.Quota ?? default;
-        if (!wanted.IsHard)
+        long? wanted = there.Bytes == 0 ? null : there.Bytes;
+        if (wanted is not null && !there.IsHard)
         {
-            report.Fail($"The quota of the bucket {name} is not imported. It is no hard limit on bytes.");
+            report.Differ(Waivers.Settings, $"The quota of the bucket {name} is not imported. It is no hard limit.");
+            return;
         }
-        else if (here.Bytes is { } bytes && bytes != wanted.Bytes)
+
+        if (await store.FindBucketAsync(name, token) is not { } bucket)
         {
-            report.Fail(
-                $"The quota of the bucket {name} is not imported. It is {Quantity.Format(wanted.Bytes)} at MinIO, and "
-                + $"stays {Quantity.Format(bytes)} here.");
+            return;
         }
-        else if (here.Bytes is null && bucket is not null && !isDryRun)
+
+        Quota here = (await store.Quotas.FindLimitedAsync(bucket, token))?.Quota ?? default;
+        BucketLedger ledger = await _ledgers.ReadAsync(bucket, token);
+        ImportedSetting? made = ledger.Settings.GetValueOrDefault(QuotaName);
+        bool follows = made?.Origin == Scope.Origin
+            ? IsAsLeft(made, here) || Scope.Restores
+            : wanted is not null && (here.Bytes is null || (ledger.IsInherited && here.Bytes == wanted));
+        if (follows && !isDryRun)
         {
-            await store.Quotas.SetAsync(bucket, here with { Bytes = wanted.Bytes }, token);
+            await SetQuotaAsync(bucket, here with { Bytes = wanted }, token);
+        }
+        else if (!follows && made?.Origin == Scope.Origin && made.There == $"{wanted}")
+        {
+            report.Tally(ImportCounters.Kept, $"The quota of the bucket {name} was changed here, and stays.");
+        }
+        else if (!follows && wanted is { } bytes && here.Bytes != bytes)
+        {
+            report.Differ(
+                Waivers.LocalChanges,
+                $"The quota of the bucket {name} is not imported. It is {Quantity.Format(bytes)} at MinIO, and "
+                + $"stays {(here.Bytes is { } own ? Quantity.Format(own) : "removed")} here.");
         }
     }
 
-    /// <summary>
-    /// A user's key comes first and signs nothing until the user exists. After an interruption a user is therefore
-    /// either complete or absent.
-    /// </summary>
-    private async Task ApplyAsync(MinioAccountPlan plan, string origin, IImportReport report, CancellationToken token)
+    private bool IsAsLeft(ImportedSetting? made, Quota here) =>
+        made?.Origin == Scope.Origin && (made.Here is null || made.Here == $"{here.Bytes}");
+
+    private async Task SetQuotaAsync(BucketRecord bucket, Quota quota, CancellationToken token)
     {
-        HashSet<string> written = await CreateKeysAsync(plan.Keys.Where(key => key.Service is null), report, token);
-        IEnumerable<IamEntity> entities = plan.Entities.Where(one => one is not IamUser || written.Contains(one.Name));
-        foreach (IamEntity[] batch in entities.Chunk(BatchLength))
-        {
-            try
-            {
-                await iam.Store.ChangeAsync(RootId, edit => Array.ConvertAll(batch, one => edit.Put(one)), token);
-            }
-            catch (QueryException fault) when (fault.Error == QueryErrors.LimitExceeded)
-            {
-                report.Fail($"The import of users stops at {batch[0].Kind.Word} '{batch[0].Name}'. {fault.Message}");
-                return;
-            }
-            catch (QueryException fault)
-            {
-                // The plan of the repetition reports the entity that came first.
-                throw new IOException($"The IAM entities have changed during the import. {fault.Message}", fault);
-            }
-
-            Array.ForEach(batch, one => IamLog.EntityImported(iam.Audit, origin, one.Kind.Word, one.Name));
-        }
-
-        IamAccount account = await iam.Store.ReadAsync(RootId, token);
-        IEnumerable<NewCredential> services = plan.Keys.Where(key => key.Service is not null)
-            .Where(key => key.IamUserId is not { } id || account.FindById<IamUser>(id) is not null);
-        foreach (NewCredential[] batch in services.Chunk(BatchLength))
-        {
-            foreach (string accessKey in await CreateKeysAsync(batch, report, token))
-            {
-                IamLog.EntityImported(iam.Audit, origin, "service account", accessKey);
-            }
-        }
-    }
-
-    /// <summary>Returns the access keys that are stored.</summary>
-    private async Task<HashSet<string>> CreateKeysAsync(
-        IEnumerable<NewCredential> keys, IImportReport report, CancellationToken token)
-    {
-        HashSet<string> written = [];
-        foreach (NewCredential[] batch in keys.Chunk(BatchLength))
-        {
-            string?[] created = await Task.WhenAll(batch.Select(key => CreateKeyAsync(key, report, token)));
-            written.UnionWith(created.OfType<string>());
-            await iam.RefreshKeysAsync(created.OfType<string>(), token);
-        }
-
-        return written;
-    }
-
-    /// <summary>Returns the access key, or null after a refusal.</summary>
-    private async Task<string?> CreateKeyAsync(NewCredential key, IImportReport report, CancellationToken token)
-    {
-        string accessKey = key.AccessKey!;
-        if (await iam.Credentials.FindAsync(accessKey, token) is { } old
-            && MinioUsers.IsLeftOver(old, await iam.Store.ReadAsync(RootId, token))
-            && await iam.Credentials.DeleteAsync(accessKey, token) != MetadataError.None)
-        {
-            throw new IOException($"The unused access key {accessKey} cannot be removed just now.");
-        }
-
-        (_, ServiceResult answer) = await iam.Credentials.CreateAsync(key, token);
-        if (answer.IsTemporary)
-        {
-            throw new IOException(answer.Fault);
-        }
-
-        if (answer.Fault is { } fault)
-        {
-            string kind = key.Service is null ? "user" : "service account";
-            report.Fail($"The {kind} '{accessKey}' is not imported: {fault}.");
-            return null;
-        }
-
-        return accessKey;
+        var made = new ImportedSetting(Scope.Origin, $"{quota.Bytes}", Here: null);
+        await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, made), token);
+        await store.Quotas.SetAsync(bucket, quota, token);
+        await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, made with { Here = made.There }), token);
     }
 }

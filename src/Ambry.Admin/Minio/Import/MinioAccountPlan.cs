@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using Ambry.Admin.Status;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
@@ -8,16 +10,13 @@ using Ambry.Import;
 namespace Ambry.Admin.Minio.Import;
 
 /// <summary>
-/// Decides which entities of an export are new here, and reports those that cannot arrive as they were. It applies
-/// IAM's rules to a copy of the account and stores nothing. It never plans a change to an existing entity. Not thread
+/// Translates an export into IAM's entities and keys, and reports those that cannot arrive as they were. Not thread
 /// safe.
 /// </summary>
-/// <param name="stored">All stored access keys, read before the account.</param>
 internal sealed class MinioAccountPlan(
-    MinioExport source, IamAccount account, IEnumerable<CredentialRecord> stored, IamServices iam, IImportReport report)
+    MinioExport source, AccountChanges changes, IamServices iam, IImportReport report)
 {
-    private readonly IamEdit _edit = new(account);
-    private readonly Dictionary<string, CredentialRecord> _stored = stored.ToDictionary(key => key.AccessKey);
+    private readonly IamEdit _edit = changes.Edit;
 
     // By MinIO's name: the ids of the entities that are planned, or that exist and stand for the source's.
     private readonly Dictionary<string, string> _policyIds = [];
@@ -28,22 +27,28 @@ internal sealed class MinioAccountPlan(
     private readonly HashSet<string> _changedUsers = [];
     private readonly HashSet<string> _denyingPolicies = [];
 
-    /// <summary>Each is complete, and follows the entities that it uses.</summary>
-    public List<IamEntity> Entities { get; } = [];
-
-    /// <summary>The keys of the new users, and the new service accounts.</summary>
-    public List<NewCredential> Keys { get; } = [];
+    // The labels of the entities that were deleted here. That is reported once, and not again for their users.
+    private readonly HashSet<string> _deleted = [];
 
     /// <param name="root">The name of MinIO's root; null if it is unknown.</param>
-    public void Make(string? root)
+    public void Make(string? root, IReadOnlyList<string> otherBuckets)
     {
         ILookup<string?, string> groupsOf = source.Groups
             .SelectMany(pair => (pair.Value.Members ?? []).Distinct().Select(member => (member, pair.Key)))
             .ToLookup(pair => pair.member, pair => pair.Key);
+        changes.Revoke<IamUser>(source.Users.Keys);
+        changes.RevokeServices(source.ServiceAccounts.Keys);
         AddEach("policy", source.Policies, AddPolicy);
         AddEach("group", source.Groups, AddGroup);
         AddEach("user", source.Users, (name, user) => AddUser(name, user, [.. groupsOf[name]]));
         AddEach("service account", source.ServiceAccounts, (name, key) => AddServiceAccount(name, key, root));
+        changes.Revoke<IamGroup>(source.Groups.Keys);
+        changes.Revoke<ManagedPolicy>(source.Policies.Keys);
+        foreach (string name in _policyIds.Keys)
+        {
+            NoteReach(name, otherBuckets);
+        }
+
         ReportExternal(
             "user",
             source.UserMappings.Concat(source.StsUserMappings),
@@ -51,7 +56,7 @@ internal sealed class MinioAccountPlan(
         ReportExternal("group", source.GroupMappings.Concat(source.StsGroupMappings), source.Groups.ContainsKey);
     }
 
-    private static string Quote(string name) => $"'{IamErrors.Quote(name)}'";
+    private static string Quote(string name) => AccountChanges.Quote(name);
 
     private static string[] Label(string kind, IEnumerable<string> names) =>
         [.. names.Select(name => $"the {kind} {Quote(name)}")];
@@ -61,12 +66,9 @@ internal sealed class MinioAccountPlan(
     private static string[] IdsOf(IEnumerable<string> names, Dictionary<string, string> ids) =>
         [.. names.Where(ids.ContainsKey).Select(name => ids[name])];
 
-    private static bool HaveEqualRights(IamIdentity here, IamIdentity wanted) =>
-        here is { InlinePolicies.Count: 0, BoundaryId: null } && here.IsDisabled == wanted.IsDisabled
-        && here.References.ToHashSet().SetEquals(wanted.References);
-
-    private static QueryException Differs(string how) =>
-        MinioErrors.Invalid($"It exists here with {how}, and stays as it is.");
+    /// <summary>MinIO takes blanks and any letter in a secret. Signatures use its UTF-8, here as there.</summary>
+    private static void CheckKeys(string accessKey, string? secretKey) =>
+        MinioUsers.CheckKeys(accessKey, new string('x', Math.Min(Encoding.UTF8.GetByteCount(secretKey ?? ""), 128)));
 
     private void AddEach<T>(string kind, IReadOnlyDictionary<string, T> table, Action<string, T> add)
     {
@@ -78,21 +80,51 @@ internal sealed class MinioAccountPlan(
             }
             catch (QueryException fault)
             {
-                report.Fail($"The {kind} {Quote(name)} is not imported. {fault.Message}");
+                report.Differ(Waivers.Users, $"The {kind} {Quote(name)} is not imported. {fault.Message}");
             }
         }
     }
 
-    /// <summary>Returns the id.</summary>
-    private string Create(IamEntity entity)
+    /// <summary>Returns whether the entity will be as wanted. One that was changed here keeps its place.</summary>
+    private bool Follow(IamEntity? here, IamEntity wanted, Dictionary<string, string> ids)
     {
-        if (_edit.Account.Find(entity.Kind, entity.Name) is { } namesake && namesake.Name != entity.Name)
+        bool isAsWanted = changes.Follow(here, wanted);
+        if (isAsWanted || (here is not null && changes.IsImported(here)))
         {
-            throw MinioErrors.Invalid($"Its name differs only in case from {Quote(namesake.Name)}.");
+            ids[wanted.Name] = wanted.Id;
+        }
+        else if (here is null)
+        {
+            _deleted.Add(Label(wanted.Kind.Word, [wanted.Name])[0]);
         }
 
-        Entities.Add(_edit.Put(entity));
-        return entity.Id;
+        return isAsWanted;
+    }
+
+    /// <summary>A policy for "all buckets" meant the source's. Here it has the account's other buckets too.</summary>
+    private void NoteReach(string name, IReadOnlyList<string> otherBuckets)
+    {
+        string text = source.Policies[name].GetRawText();
+        if (otherBuckets.Where(bucket => ExportedPolicy.MayReach(text, bucket)).ToArray() is not [_, ..] open)
+        {
+            return;
+        }
+
+        string[] holders =
+        [
+            .. Label("user", Holders(source.UserMappings).Where(_userIds.ContainsKey)),
+            .. Label("group", Holders(source.GroupMappings).Where(_groupIds.ContainsKey)),
+        ];
+        if (holders.Length > 0)
+        {
+            report.Tally(
+                ImportCounters.Widened,
+                $"The policy {Quote(name)} of {holders[0]}{(holders.Length > 1 ? " and others" : "")} also covers "
+                + $"objects that are not from the source, in the {Findings.Name("bucket", open)}.");
+        }
+
+        IEnumerable<string> Holders(IReadOnlyDictionary<string, MinioExport.Mapping> mappings) =>
+            mappings.Where(pair => source.PoliciesOf(pair.Value).Contains(name)).Select(pair => pair.Key);
     }
 
     private void AddPolicy(string name, JsonElement json)
@@ -104,28 +136,27 @@ internal sealed class MinioAccountPlan(
 
         var document = PolicyDocument.ParseMinio(json.GetRawText());
         ManagedPolicy? here = _edit.Before.FindPolicy(name);
-        if (here is { Document: { IsMinio: true } known } && ExportedPolicy.AreEqual(known.Text, document.Text))
+        ManagedPolicy? own = here is { IsBuiltIn: false } ? here : null;
+        DateTimeOffset now = iam.Time.GetUtcNow();
+        int number = (own?.LastVersion ?? 0) + 1;
+        var wanted = (own ?? new() { Id = EntityKind.Policy.NewId(), Name = name, CreatedAt = now, Versions = [] }) with
+        {
+            Versions = [.. own?.Versions.TakeLast(EntityRules.VersionsMax - 1) ?? [], new(number, document, now)],
+            DefaultVersion = number,
+            LastVersion = number,
+        };
+        if (here is { IsBuiltIn: true } && AccountLedger.StateOf(here) == AccountLedger.StateOf(wanted))
         {
             _policyIds[name] = here.Id;
             return;
         }
 
-        if (here is not null && (!here.IsBuiltIn || _edit.Before.ListReferrers(here.Id).Any()))
+        if (here is { IsBuiltIn: true } && !_edit.Before.ListReferrers(here.Id).All(changes.IsImported))
         {
-            throw here.IsBuiltIn
-                ? MinioErrors.Invalid("It differs from the built-in policy of this name, which is in use here.")
-                : Differs("another document");
+            throw MinioErrors.Invalid("It differs from the built-in policy of this name, which is in use here.");
         }
 
-        DateTimeOffset now = iam.Time.GetUtcNow();
-        _policyIds[name] = Create(new ManagedPolicy
-        {
-            Id = EntityKind.Policy.NewId(),
-            Name = name,
-            CreatedAt = now,
-            Versions = [new PolicyVersion(1, document, now)],
-        });
-        if (here is not null)
+        if (Follow(own, wanted, _policyIds) && here is { IsBuiltIn: true })
         {
             report.Note($"The policy {Quote(name)} differs from the built-in policy of this name, and overrides it.");
         }
@@ -136,26 +167,24 @@ internal sealed class MinioAccountPlan(
     private void AddGroup(string name, MinioExport.Group group)
     {
         string[] policies = PoliciesOfGroup(name);
-        var wanted = new IamGroup
+        IamGroup? here = _edit.Before.FindExactly<IamGroup>(name);
+        var created = new IamGroup { Id = EntityKind.Group.NewId(), Name = name, CreatedAt = iam.Time.GetUtcNow() };
+        IamGroup wanted = (here ?? created) with
         {
-            Id = EntityKind.Group.NewId(),
-            Name = name,
-            CreatedAt = iam.Time.GetUtcNow(),
+            InlinePolicies = [],
             AttachedPolicyIds = IdsOf(policies, _policyIds),
             IsDisabled = MinioExport.IsEnabled(group.Status) ? null : true,
         };
-        _groupIds[name] = _edit.Before.FindExactly<IamGroup>(name) is not { } here ? Create(wanted)
-            : HaveEqualRights(here, wanted) ? here.Id
-            : throw Differs("other policies or another status");
-        if (Label("policy", policies.Where(policy => !_policyIds.ContainsKey(policy))) is { Length: > 0 } lost)
+        string[] lost = [.. Label("policy", policies.Where(one => !_policyIds.ContainsKey(one))).Except(_deleted)];
+        if (Follow(here, wanted, _groupIds) && lost.Length > 0)
         {
-            report.Fail($"The group {Quote(name)} is imported without {Join(lost)}.");
+            report.Differ(Waivers.Users, $"The group {Quote(name)} is imported without {Join(lost)}.");
         }
     }
 
     private void AddUser(string name, MinioExport.User user, string[] groups)
     {
-        MinioUsers.CheckKeys(name, user.SecretKey);
+        CheckKeys(name, user.SecretKey);
         string[] own = source.PoliciesOf(source.UserMappings.GetValueOrDefault(name));
         string[] active = [.. groups.Where(group => MinioExport.IsEnabled(source.Groups[group].Status))];
         string[] policies = [.. own.Union(active.SelectMany(PoliciesOfGroup))];
@@ -168,22 +197,23 @@ internal sealed class MinioAccountPlan(
             : isEnabled && policies.Length > 0 && groups.Except(active).FirstOrDefault() is { } disabled
                 ? $"MinIO may deny all requests of a member of the disabled group {Quote(disabled)}"
             : null;
-        var wanted = new IamUser
+        IamUser? here = _edit.Before.FindExactly<IamUser>(name);
+        var created = new IamUser { Id = EntityKind.User.NewId(), Name = name, CreatedAt = iam.Time.GetUtcNow() };
+        IamUser wanted = (here ?? created) with
         {
-            Id = EntityKind.User.NewId(),
-            Name = name,
-            CreatedAt = iam.Time.GetUtcNow(),
+            InlinePolicies = [],
+            BoundaryId = null,
             AttachedPolicyIds = IdsOf(own, _policyIds),
             GroupIds = IdsOf(groups, _groupIds),
-            AccessKeys = [name],
+            AccessKeys = [.. (here?.AccessKeys ?? []).Union([name])],
             IsDisabled = isEnabled && risk is null ? null : true,
         };
-        CreateOrMatch(wanted, user.SecretKey);
-        string[] missing =
-            [.. Label("policy", lost), .. Label("group", groups.Where(group => !_groupIds.ContainsKey(group)))];
-        if (missing.Length > 0 || risk is not null)
+        string[] lostGroups = Label("group", groups.Where(group => !_groupIds.ContainsKey(group)));
+        string[] missing = [.. Label("policy", lost).Concat(lostGroups).Except(_deleted)];
+        if (FollowUser(here, wanted, user.SecretKey) && (missing.Length > 0 || risk is not null))
         {
-            report.Fail(
+            report.Differ(
+                Waivers.Users,
                 $"The user {Quote(name)} is imported" + (missing.Length > 0 ? $" without {Join(missing)}." : ".")
                 + (risk is null ? "" : $" It is disabled here, because {risk}."));
         }
@@ -191,37 +221,47 @@ internal sealed class MinioAccountPlan(
 
     /// <summary>
     /// One transaction creates a user with its rights and its key, so no user is ever half imported. An existing user
-    /// is the source's only if it has the source's key and secret.
+    /// is the source's only if an import has made it, or it has the source's key and secret.
     /// </summary>
-    private void CreateOrMatch(IamUser wanted, string? secretKey)
+    private bool FollowUser(IamUser? here, IamUser wanted, string? secretKey)
     {
         string name = wanted.Name;
-        CredentialRecord? key = FindKey(name);
-        if (_edit.Before.FindExactly<IamUser>(name) is not { } here)
+        CredentialRecord? key = changes.FindKey(name);
+        if (key is not null && (key.Service is not null || key.IamUserId != wanted.Id))
         {
-            _userIds[name] =
-                key is null ? Create(wanted) : throw MinioErrors.Invalid("Its access key has another owner here.");
-            Keys.Add(new NewCredential(name, secretKey) { IamUserId = wanted.Id });
-            return;
+            throw MinioErrors.Invalid("Its access key has another owner here.");
         }
 
-        if (key is not { Service: null } || key.IamUserId != here.Id || iam.Seal.TryOpen(key) != secretKey)
+        if (here is not null && !changes.IsImported(here) && (key is null || iam.Seal.TryOpen(key) != secretKey))
         {
-            throw Differs("another key or secret");
+            changes.ReportLocal("user", name, "It exists here with another key or secret, and stays as it is.");
+            return false;
         }
 
-        _userIds[name] = here.Id;
-        if (!key.IsEnabled || !HaveEqualRights(here, wanted))
+        bool isAsWanted = Follow(here, wanted, _userIds);
+        if (here is null && !isAsWanted)
+        {
+            return false;
+        }
+
+        _userIds[name] = wanted.Id;
+        if (!changes.Follow(new NewCredential(name, secretKey) { IamUserId = wanted.Id }) || !isAsWanted)
         {
             _changedUsers.Add(name);
-            throw Differs("other policies, other groups or another status");
         }
+
+        return isAsWanted;
     }
 
     private void AddServiceAccount(string accessKey, MinioExport.ServiceKey key, string? root)
     {
-        MinioUsers.CheckKeys(accessKey, key.SecretKey);
+        CheckKeys(accessKey, key.SecretKey);
         string parent = key.Parent ?? "";
+        if (_deleted.Contains(Label("user", [parent])[0]))
+        {
+            return;
+        }
+
         string? parentId = key.IsExternal
             ? throw MinioErrors.Invalid($"Its parent {Quote(parent)} signs in through LDAP or another provider.")
             : FindParentId(parent, root);
@@ -239,28 +279,18 @@ internal sealed class MinioAccountPlan(
             Note = MinioServiceAccounts.CheckDescription(key.Description) ?? "",
             IsEnabled = MinioExport.IsEnabled(key.Status),
         };
-        if (FindKey(accessKey) is { } here)
+        changes.Follow(wanted, () =>
         {
-            if (here is not { UserId: null, Service: { } known } || here.IamUserId != parentId
-                || iam.Seal.TryOpen(here) != key.SecretKey || here.IsEnabled != wanted.IsEnabled
-                || here.Note != wanted.Note || known.Name != service.Name || known.ExpiresAt != service.ExpiresAt
-                || !ExportedPolicy.AreEqual(known.Policy, policy))
+            if (changes.FindKey(accessKey) is null && _changedUsers.Contains(parent))
             {
-                throw Differs("another parent, secret, policy, status, expiry, name or description");
+                throw MinioErrors.Invalid($"Its user {Quote(parent)} has other rights here.");
             }
 
-            return;
-        }
-
-        if (_changedUsers.Contains(parent))
-        {
-            throw MinioErrors.Invalid($"Its user {Quote(parent)} has other rights here.");
-        }
-
-        Keys.Add(
-            _edit.Account.FindExactly<IamUser>(accessKey) is null
-                ? wanted
-                : throw MinioErrors.Invalid("A user here has its access key as name."));
+            if (_edit.Account.FindExactly<IamUser>(accessKey) is not null)
+            {
+                throw MinioErrors.Invalid("A user here has its access key as name.");
+            }
+        });
     }
 
     /// <summary>Null for the root.</summary>
@@ -272,12 +302,6 @@ internal sealed class MinioAccountPlan(
             : root is not null ? $"Its parent {Quote(parent)} is no user of MinIO."
             : $"Its parent {Quote(parent)} is no user. If it is MinIO's root, repeat the import with the root keys.");
 
-    /// <summary>Ignores a record that signs nothing, such as one of an interrupted import.</summary>
-    private CredentialRecord? FindKey(string accessKey) =>
-        iam.Keys.IsConfigured(accessKey) ? throw MinioErrors.Invalid("Its access key is a root key here.")
-        : _stored.TryGetValue(accessKey, out CredentialRecord? key) && !MinioUsers.IsLeftOver(key, _edit.Before) ? key
-        : null;
-
     private void ReportExternal(
         string kind, IEnumerable<KeyValuePair<string, MinioExport.Mapping>> mappings, Func<string, bool> isOwn)
     {
@@ -285,7 +309,8 @@ internal sealed class MinioAccountPlan(
         {
             if (Label("policy", source.PoliciesOf(mapping)) is { Length: > 0 } policies)
             {
-                report.Fail(
+                report.Differ(
+                    Waivers.Users,
                     $"The {kind} {Quote(name)} with {Join(policies)} is not imported. It belongs to LDAP or another "
                     + "provider, or no longer exists.");
             }

@@ -1,0 +1,64 @@
+using Ambry.Import.Sources;
+using Ambry.S3.Client;
+
+namespace Ambry.Import;
+
+/// <summary>Imports the users and the quotas for a run or for the end of an import. One caller at a time.</summary>
+internal sealed class AccountSteps(
+    ImportServices services, IImportSource source, IAccountImport accounts, IImportJob job, ImportOptions options)
+{
+    /// <summary>Returns whether all users have arrived.</summary>
+    public async Task<bool> ImportUsersAsync(ImportDefinition import, string[] buckets, CancellationToken token)
+    {
+        long before = job.CountOf(ImportCounters.Problems);
+        bool isShown = false;
+        await services.UsersGate.WaitAsync(token);
+        try
+        {
+            IAccountImport scoped = accounts.For(await ScopeOfAsync(import, buckets, token));
+            await CallAsync(
+                buckets,
+                async (s3, stop) => isShown = await scoped.ImportUsersAsync(s3, job, options.IsDryRun, stop),
+                token);
+        }
+        finally
+        {
+            services.UsersGate.Release();
+        }
+
+        return isShown && job.CountOf(ImportCounters.Problems) == before;
+    }
+
+    public Task ImportQuotasAsync(ImportDefinition import, string[] buckets, CancellationToken token)
+    {
+        IAccountImport scoped = accounts.For(new AccountScope(import.Origin) { Restores = options.Restores });
+        return CallAsync(
+            buckets, (s3, stop) => scoped.ImportQuotasAsync(s3, buckets, job, options.IsDryRun, stop), token);
+    }
+
+    public Task LiftQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>
+        accounts.For(new AccountScope(import.Origin)).LiftQuotaAsync(bucket, token);
+
+    private async Task CallAsync(
+        string[] buckets, Func<S3Client, CancellationToken, Task> call, CancellationToken token)
+    {
+        if (source is S3Source s3 && buckets is [var any, ..])
+        {
+            await s3.Calls.RunLongAsync(any, call, token);
+        }
+    }
+
+    private async Task<AccountScope> ScopeOfAsync(ImportDefinition import, string[] buckets, CancellationToken token)
+    {
+        var all = (await services.Ledgers.ListAsync(token))
+            .FindAll(one => one.Bucket.Owner == services.Options.OwnerId);
+        return new AccountScope(import.Origin)
+        {
+            Restores = options.Restores,
+            HasSwitched = import.HasUsers,
+            InheritedSince = all.Where(one => one.Ledger.IsInherited && buckets.Contains(one.Bucket.Name))
+                .Min(one => (DateTimeOffset?)one.Bucket.CreatedAt),
+            OtherBuckets = [.. all.Where(one => one.Ledger.IsShared(import.Origin)).Select(one => one.Bucket.Name)],
+        };
+    }
+}

@@ -1,0 +1,91 @@
+using System.IO.Compression;
+using System.Text;
+using Ambry.Metadata;
+using Ambry.S3.Client;
+using Ambry.S3.Minio;
+
+namespace Ambry.Import.Sources;
+
+/// <summary>
+/// Reads the files xl.meta on MinIO's drives, by the admin call behind `mc support inspect`. Each key has one in the
+/// folder of its name. Thread safe.
+/// </summary>
+internal sealed class MinioDrives(S3Calls calls)
+{
+    private const string MetaFile = "/xl.meta";
+    private const string FormatFile = ".minio.sys/format.json";
+    private const string FolderKey = "__XLDIR__";
+
+    /// <summary>A pattern for this text. Some releases refuse escapes and "..", so it may match others too.</summary>
+    public static string Quote(string text) =>
+        string.Concat(text.Select(c => c is '*' or '[' or '\\' ? '?' : c))
+            .Replace("..", ".?", StringComparison.Ordinal);
+
+    public static string PatternOf(ObjectKey key) =>
+        Quote($"{key}" is [.. var name, '/'] ? name + FolderKey : $"{key}");
+
+    /// <summary>Returns the versions that any drive has, by key and newest first, without sizes and ETags.</summary>
+    /// <param name="pattern">Of the keys; "**" stands for a folder and all below it.</param>
+    /// <exception cref="S3ClientException">MinIO refuses the call.</exception>
+    public Task<List<SourceVersion>> SearchAsync(string bucket, string pattern, CancellationToken token) =>
+        InspectAsync(bucket, bucket, pattern, zip => VersionsIn(zip, bucket), token);
+
+    /// <summary>An empty result proves something only if "**" finds the bucket's own description.</summary>
+    /// <exception cref="S3ClientException">MinIO refuses the call.</exception>
+    public Task<bool> CanSearchAsync(string bucket, CancellationToken token) => InspectAsync(
+        bucket, ".minio.sys", $"buckets/{bucket}/.metadata.bin**", zip => Named(zip, MetaFile).Any(), token);
+
+    private static IEnumerable<ZipArchiveEntry> Named(ZipArchive zip, string end) =>
+        zip.Entries.Where(entry => entry.FullName.EndsWith(end, StringComparison.Ordinal));
+
+    private static List<SourceVersion> VersionsIn(ZipArchive zip, string bucket)
+    {
+        string[] roots = [.. Named(zip, FormatFile).Select(one => $"{one.FullName[..^FormatFile.Length]}{bucket}/")];
+        List<(SourceVersion Version, long Nanoseconds)> found = [];
+        foreach (ZipArchiveEntry entry in Named(zip, MetaFile))
+        {
+            string root = Array.Find(roots, one => entry.FullName.StartsWith(one, StringComparison.Ordinal))
+                ?? throw new InvalidDataException();
+            string name = entry.FullName[root.Length..^MetaFile.Length];
+            name = name.EndsWith(FolderKey, StringComparison.Ordinal) ? $"{name[..^FolderKey.Length]}/" : name;
+            using Stream file = entry.Open();
+            found.AddRange(XlMeta.Read(new ObjectKey(Encoding.UTF8.GetBytes(name)), file));
+        }
+
+        var newestFirst = found.OrderByDescending(one => one.Nanoseconds).Select(one => one.Version);
+        return [.. newestFirst.DistinctBy(one => (one.Key, one.Id)).OrderBy(one => one.Key)];
+    }
+
+    private async Task<T> InspectAsync<T>(
+        string bucket, string volume, string pattern, Func<ZipArchive, T> read, CancellationToken token)
+    {
+        var request = new ClientRequest(HttpMethod.Get, "minio/admin/v3/inspect-data")
+        {
+            Query = [("volume", volume), ("file", pattern + MetaFile)],
+            Region = "",
+        };
+        byte[] answer = await calls.RunOnObjectAsync(bucket, stop => ReadAsync(request, stop), token);
+        try
+        {
+            byte[] archive = MinioPayload.TryOpenInspection(answer) ?? throw new InvalidDataException();
+            await using var zip = new ZipArchive(new MemoryStream(archive), ZipArchiveMode.Read);
+            return read(zip);
+        }
+        catch (Exception fault) when (fault is InvalidDataException or EndOfStreamException)
+        {
+            throw SourceException.Refused("MinIO describes them in an unknown format");
+        }
+    }
+
+    private async Task<byte[]> ReadAsync(ClientRequest request, CancellationToken token)
+    {
+        try
+        {
+            return await calls.Client.SendAsync(request, token);
+        }
+        catch (HttpRequestException fault) when (fault.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw SourceException.Refused("their descriptions exceed 16 MiB; rename the key that hides them");
+        }
+    }
+}
