@@ -103,14 +103,15 @@ export default {
             await form.getByRole("alert").waitFor();
             await form.getByText("More options").click();
             await fillIn(form, { ...KEYS, Buckets: `${Bucket}, `, Bandwidth: "50MiB", "Verify content": true });
+            await fillIn(form, { "Tags that the source denies": true });
             await runJob(page, () => click(form, "Show the plan"), "done");
             await see(card(page, "Job"), "2 versions, 6 B");
             await assert.rejects(s3.headBucket({ Bucket }), { name: "NotFound" });
             await inspect(page, "import-plan");
 
             const request = await runJob(page, () => click(form, "Start"), "done");
-            const { buckets, bandwidth, verifyContent } = request.postDataJSON();
-            assert.deepEqual([buckets, bandwidth, verifyContent], [[Bucket], "50MiB", true]);
+            const { buckets, bandwidth, verifyContent, waive } = request.postDataJSON();
+            assert.deepEqual([buckets, bandwidth, verifyContent, waive], [[Bucket], "50MiB", true, ["tags"]]);
             assert.equal(await textOf(Bucket, "second"), "two");
             await row.waitFor({ state: "detached" });
             const kept = await page.evaluate(() => JSON.stringify([location.href, localStorage, sessionStorage]));
@@ -126,6 +127,7 @@ export default {
             await see(card(page, "Problems"), HOSTILE);
             assert.equal(await page.locator("main img").count(), 0);
             await see(row, "found problems");
+            await see(row, "1 problem, 0 waived");
             await inspect(page, "import-problems");
             await runJob(page, () => click(row, "Finish"), "found problems");
             await click(row, "Force finish");

@@ -30,7 +30,7 @@ const controls = (name, onStarted) =>
         button("Force finish", () => force(name, onStarted), { kind: "warn", small: true }),
     );
 
-const item = ({ name, from, buckets, fallbackSince, job }, onStarted) =>
+const item = ({ name, from, buckets, fallbackSince, job, problems, waived }, onStarted) =>
     h(
         "li.list-group-item.actions.justify-content-between.py-3",
         h(
@@ -44,6 +44,7 @@ const item = ({ name, from, buckets, fallbackSince, job }, onStarted) =>
             ),
             detail(from),
             detail(buckets.length > BUCKETS_SHOWN ? count(buckets.length, "bucket") : buckets.join(", ")),
+            problems + waived > 0 && detail(`${count(problems, "problem")}, ${count(waived, "waived difference")}`),
             fallbackSince && detail(`Falls back to the source since ${time(fallbackSince)}`),
         ),
         mayAdmin(FINISH) && controls(name, onStarted),

@@ -8,6 +8,16 @@ import { actions, card } from "../kit/layout.js";
 // With "off", a browser would fill in the password that it has saved for the console.
 const SECRET = { type: "password", autocomplete: "new-password" };
 
+const WAIVERS = [
+    ["etags", "Content that contradicts its ETag in two equal reads"],
+    ["hidden-keys", "No search for the keys that MinIO hides"],
+    ["local-changes", "Changes here that keep the source's state out"],
+    ["settings", "Settings that do not arrive"],
+    ["tags", "Tags that the source denies"],
+    ["users", "Identities and policies that do not arrive"],
+    ["versions", "Versions that the source denies"],
+];
+
 function toRequest(values, dryRun) {
     const text = (name) => values[name].trim() || undefined;
     return {
@@ -24,6 +34,10 @@ function toRequest(values, dryRun) {
         fallback: !!values.fallback,
         remove: !!values.remove,
         verifyContent: !!values.verifyContent,
+        restore: !!values.restore,
+        applySettings: !!values.applySettings,
+        addressing: values.addressing,
+        waive: WAIVERS.map(([kind]) => kind).filter((kind) => values[`waive-${kind}`]),
         dryRun,
     };
 }
@@ -38,6 +52,11 @@ const moreFields = () =>
             class: "font-monospace",
             help: "In PEM format. It replaces the system's roots for this source.",
         }),
+        select("Addressing", "addressing", [
+            ["auto", "Automatic"],
+            ["path", "Path style"],
+            ["virtual", "Virtual hosts"],
+        ]),
         field("Name", "name", { help: "By default the source's HOST-PORT, or the folder's name." }),
         field("Buckets", "buckets", { help: "Separate the names with commas. By default all buckets." }),
         field("Into bucket", "into", {
@@ -58,6 +77,17 @@ const moreFields = () =>
             help: "Deletes the imported versions that were since deleted at the source.",
         }),
         check("Verify content", "verifyContent", { help: "The comparison reads all content on both sides." }),
+        check("Restore what was changed here", "restore", {
+            help: "Brings back the objects, tags, settings and users that an earlier run made.",
+        }),
+        check("Apply settings to objects that were here", "applySettings", {
+            help: "The source's policy, lifecycle rules and object lock may publish, expire and lock them.",
+        }),
+        h(
+            "fieldset",
+            h("legend.form-label", "Waive these problems"),
+            WAIVERS.map(([kind, label]) => check(label, `waive-${kind}`, { help: `Reported with --waive ${kind}.` })),
+        ),
     );
 
 export function sourceCard(onStarted) {
