@@ -9,7 +9,7 @@ namespace Ambry.Feed.Delivery;
 /// later ones of its key. The feed keeps their records, and the queue stores which ones they are. One caller adds
 /// items; <c>_gate</c> guards the state.
 /// </summary>
-/// <param name="read">The position up to which the items of the first call reach.</param>
+/// <param name="read">The position at which the reader goes on.</param>
 internal sealed class DeliveryQueue(
     FeedServices services, RunningTarget target, FeedPosition read, CancellationToken token)
 {
@@ -131,7 +131,13 @@ internal sealed class DeliveryQueue(
     {
         if (!_keys.TryGetValue(item.Id, out var key))
         {
-            _keys[item.Id] = key = ([], Task.Run(() => RunAsync(item), CancellationToken.None));
+            // Without fairness, the keys of a page would start in reverse order.
+            var starting = Task.Factory.StartNew(
+                () => RunAsync(item),
+                CancellationToken.None,
+                TaskCreationOptions.PreferFairness,
+                TaskScheduler.Default);
+            _keys[item.Id] = key = ([], starting.Unwrap());
         }
         else if (item.Record is null && key.Items[0].Cause is not null && key.Items.Exists(one => one.Record is null))
         {
