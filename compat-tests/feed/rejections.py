@@ -13,7 +13,7 @@ from replicas import count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned
 
-PARTS = os.environ.get("COMPAT_PARTS", "share" if IS_SHORT else "share events run versions existing waits").split()
+PARTS = os.environ.get("COMPAT_PARTS", "webhook minio" if IS_SHORT else "webhook minio events run versions existing waits").split()
 ITEMS = int(os.environ.get("COMPAT_OBJECTS", 300 if IS_SHORT else 10_000))
 FAULTS = [500, 403, RESET, 400, 401, 404, 429, 502, 503]
 SHORT_DAY = ["--lifecycle-day", "1s"]
@@ -93,7 +93,7 @@ def wait_for_names(hook, names):
     until(lambda: names <= hook.names(), lambda: f"all arrive: {len(names & hook.names())} of {len(names)}", pause=0.3)
 
 
-@part("share")
+@part("webhook")
 def a_webhook_that_rejects_one_in_a_hundred_gets_all_others():
     hook, keys = hook_for("events", **QUICK if IS_SHORT else {"timeout": 5}), numbered("k", ITEMS)
     bad = dict(zip(keys[::100], itertools.cycle([*FAULTS, HANG]), strict=False))
@@ -111,7 +111,7 @@ def a_webhook_that_rejects_one_in_a_hundred_gets_all_others():
     assert len(hook.names()) == ITEMS and not store.targets()["events"]["setAside"]
 
 
-@part("share")
+@part("minio")
 def minio_that_rejects_one_in_a_hundred_gets_all_others():
     # MinIO itself refuses a name with two slashes, and the proxy refuses the other half.
     keys = [f"{key}//x" if at % 200 == 100 else key for at, key in enumerate(numbered("k", ITEMS))]
@@ -303,10 +303,10 @@ def lifecycle_waits_for_the_copies_of_another_site():
     with east, west:
         invitation = west.folder.with_name("invitation")
         invitation.write_text(east.ctl("site", "add", "west", "--own-name", "east").exits(0).output())
-        create_versioned(east.s3, "shared")
+        create_versioned(east.s3, "webhook miniod")
         west.ctl("site", "join", f"@{invitation}").exits(0)
-        until(lambda: west.s3.send("GET", "shared").ok, "the bucket arrives")
-        assert_expiry_waits("shared", east, west)
+        until(lambda: west.s3.send("GET", "webhook miniod").ok, "the bucket arrives")
+        assert_expiry_waits("webhook miniod", east, west)
 
 
 @part("waits")
