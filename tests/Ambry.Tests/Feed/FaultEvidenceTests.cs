@@ -1,5 +1,6 @@
 using Ambry.Feed.Delivery;
 using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Feed;
 

@@ -3,6 +3,7 @@ using Ambry.Feed.Notifications;
 using Ambry.Feed.Replication;
 using Ambry.Metadata.Feed;
 using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Feed;
 
