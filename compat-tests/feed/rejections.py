@@ -303,10 +303,10 @@ def lifecycle_waits_for_the_copies_of_another_site():
     with east, west:
         invitation = west.folder.with_name("invitation")
         invitation.write_text(east.ctl("site", "add", "west", "--own-name", "east").exits(0).output())
-        create_versioned(east.s3, "webhook miniod")
+        create_versioned(east.s3, "shared")
         west.ctl("site", "join", f"@{invitation}").exits(0)
-        until(lambda: west.s3.send("GET", "webhook miniod").ok, "the bucket arrives")
-        assert_expiry_waits("webhook miniod", east, west)
+        until(lambda: west.s3.send("GET", "shared").ok, "the bucket arrives")
+        assert_expiry_waits("shared", east, west)
 
 
 @part("waits")
