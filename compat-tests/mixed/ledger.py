@@ -54,6 +54,11 @@ class Bucket:
         for version in self.versions():
             version.may_expire |= version.tag in tags
 
+    def may_stay_behind(self, version):
+        """A late version would hide a newer one at the archive, unless that is still here to be sent again."""
+        versions = self.keys[version.key]
+        return version is not versions[-1] and not versions[-1].must_stay
+
     def current(self, key):
         """The version that a read must return; None if there is none, or if a rule may have hidden it."""
         for version in reversed(self.keys[key]):

@@ -136,7 +136,8 @@ class Story:
 
     def _wait_for_targets(self, may_wait):
         def missing():
-            versions = [one for bucket in self._with("replicated") for one in unreplicated(self._world, bucket, lambda _: True)]
+            versions = [one for bucket in self._with("replicated") for one in unreplicated(self._world, bucket, lambda _: True)
+                        if not bucket.may_stay_behind(one)]
             return [one for one in versions + unnotified(self._world, self._buckets) if not may_wait(one)]
 
         until(lambda: not missing(), lambda: f"the targets have {missing()[:3]}: {self._world.east.ask('/targets')}", pause=0.5)
