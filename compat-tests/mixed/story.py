@@ -77,11 +77,10 @@ class Story:
 
     def _join(self):
         east = self._world.east
-        east.ctl("import", "finish", "move").exits(0)
         for bucket in self._with("limited"):
             east.ctl("quota", "set", "--bucket", bucket.name, "--bytes", f"{self._dice.randint(100, 600)}KiB").exits(0)
         self._world.join()
-        until(lambda: len(self._world.west.s3.buckets()) == len(self._buckets), "west has the buckets")
+        until(lambda: self._world.west.s3.buckets() == east.s3.buckets(), "west has the buckets")
         self._work_at_sites()
         self._world.wait_for_sites()
 
