@@ -131,7 +131,9 @@ internal sealed class ImportRun
     {
         if (_progress.IsSuccessor)
         {
-            _job.Note("the source has none of the buckets that an earlier import saw under this address or name, "
+            _job.Tally(
+                ImportCounters.Kept,
+                "the source has none of the buckets that an earlier import saw under this address or name, "
                 + "so the users, settings and objects of that import do not follow it");
         }
 
