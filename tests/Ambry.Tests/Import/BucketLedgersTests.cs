@@ -18,7 +18,7 @@ public sealed class BucketLedgersTests
         var receipt = new Receipt(0xFFFFFF, 1, uint.MaxValue, 2, true, ContentCheck.WrongETag) { IsCovered = true };
         BucketRecord[] buckets = [await ImportAsync("kept"), await ImportAsync("deleted")];
         await store.Imports.EndFallbackAsync(buckets[0], Guid.AllBitsSet, default);
-        await store.DeleteBucketAsync("deleted", default);
+        await store.DeleteBucketAsync(buckets[1], default);
 
         (await ledgers.RemoveUnusedAsync(default)).ShouldBe(1);
 
