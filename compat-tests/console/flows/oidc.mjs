@@ -17,7 +17,11 @@ async function startProvider() {
         claims: { openid: ["sub", "groups"] },
         ttl: { Interaction: 600, Session: 600, Grant: 600, AccessToken: 600, IdToken: 600 },
         pkce: { required: () => true },
-        findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, groups: [sub.split("-")[0]] }) }),
+        // The groups of the staff are only in UserInfo, as by default at Authelia.
+        findAccount: (_, sub) => ({
+            accountId: sub,
+            claims: (use) => (use === "id_token" && sub === "staff-1" ? { sub } : { sub, groups: [sub.split("-")[0]] }),
+        }),
     });
     const server = provider.listen(new URL(issuer).port, "127.0.0.1").on("connection", (socket) => socket.unref());
     await once(server.unref(), "listening");
