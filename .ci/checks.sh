@@ -11,6 +11,7 @@ upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 console     2     10    shared  the console, admin operations
 samples     2     3     shared  formats, recovery, restore
+mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
 disks       1.5   18    shared  disk sets, clusters from URLs, coding
@@ -18,6 +19,7 @@ import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     8     shared  MinIO's command line, variables and admin API
+rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
 tls         -     2     shared  listeners, signatures, body framing
 identity    -     6     shared  IAM, STS, OIDC, Vault
@@ -120,10 +122,10 @@ run_samples() {
 
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
-    compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,website,sites,inventory,scan}.sh \
+    compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
-      compat-tests/{differential,disks,import,feed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
+      compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan}_suite.py compat-tests/lib
 }
 
@@ -155,9 +157,15 @@ run_import() { suites import --suite import; }
 
 run_big_import() { COMPAT_PARTS="speed memory" COMPAT_SUITE_SECONDS=7200 suites big_import --suite import; }
 
-run_replication() { suites replication --suite replication; }
+run_replication() {
+  if is_long; then suites replication --suite replication; else suites replication --suite replication --suite rejections; fi
+}
 
-run_events() { COMPAT_BROKERS=$programs/brokers suites events --suite events; }
+run_rejections() { COMPAT_SUITE_SECONDS=2400 suites rejections --suite rejections; }
+
+run_mixed() { COMPAT_SUITE_SECONDS=2400 suites mixed --suite mixed; }
+
+run_events() { COMPAT_BROKERS=$programs/brokers suites events --suite events --suite targets; }
 
 run_minio() {
   if is_long; then suites minio --suite mc --suite miniogo --suite differential; else suites minio --suite mc; fi

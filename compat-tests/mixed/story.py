@@ -139,4 +139,5 @@ class Story:
                         if not bucket.may_stay_behind(one)]
             return [one for one in versions + unnotified(self._world, self._buckets) if not may_wait(one)]
 
-        until(lambda: not missing(), lambda: f"the targets have {missing()[:3]}: {self._world.east.ask('/targets')}", pause=0.5)
+        until(lambda: not missing(), lambda: f"the targets have {missing()[:3]}: {self._world.east.ask('/targets/archive/items')}",
+              pause=0.5)
