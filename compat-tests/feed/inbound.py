@@ -9,6 +9,7 @@ from pathlib import Path
 from checks import MIB, check, content, long_check
 from client import md5_header, tagging
 from outside import minio, store, upload
+from ports import hold_port
 from processes import until
 from replicas import LATER, UNTIL, assert_equal, list_versions
 from sources import KMS_KEY, mc
@@ -141,3 +142,12 @@ def a_store_that_is_not_started_like_minio_takes_replicas_also_after_its_rules_r
         time.sleep(6)
         old.send("PUT", "expiring", "a", body=b"newer").expect()
         wait_until_equal("expiring", plain.s3)
+
+
+@long_check
+def a_site_refuses_replicas():
+    with Store("--site-listen", f"127.0.0.1:{hold_port()}", name="east") as east:
+        create_versioned(east.s3, "by-hand")
+        send_replica("a", UNTIL, s3=east.s3).expect()
+        east.ctl("site", "add", "west", "--own-name", "east").exits(0)
+        assert b"A site takes no replicas" in send_replica("b", UNTIL, s3=east.s3).expect(400).body

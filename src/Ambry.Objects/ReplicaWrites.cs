@@ -15,6 +15,10 @@ public sealed class ReplicaWrites(ShardedMetadataStore metadata, ObjectImports i
     /// <summary>Later times do not fit into a version's number.</summary>
     public static readonly DateTimeOffset TimeMax = DateTimeOffset.FromUnixTimeMilliseconds(1L << (62 - TieBits));
 
+    /// <summary>A site's shards refuse imported versions, which would lie below its peers' tombstones.</summary>
+    public async ValueTask<bool> IsSiteAsync(CancellationToken token) =>
+        await metadata.Sites.FindNumberAsync(token) is not null;
+
     /// <summary>Lets the bucket's look-ups find the ids of another store.</summary>
     public async ValueTask<ObjectError> PrepareAsync(
         IBucketStore store, BucketRecord bucket, CancellationToken token) =>

@@ -136,6 +136,7 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
             }
         }
 
+        ReplicationRule.Check(!await Writes.IsSiteAsync(call.Aborted), "A site takes no replicas from MinIO.");
         if (call.Header("x-minio-source-replication-check") is not null)
         {
             throw new S3Exception(Permitted);
