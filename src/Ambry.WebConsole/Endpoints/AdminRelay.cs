@@ -26,6 +26,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         "POST /targets/{name}/retry", "POST /targets/{name}/skip",
         "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
         "POST /targets/{name}/resync", "POST /sites/verify", "POST /sites/repair", "POST /sites/promote",
+        "POST /sites/peers/{name}/address", "POST /sites/peers/{name}/retry", "POST /sites/peers/{name}/give-up",
         "DELETE /sites/peers/{name}",
     ];
 
