@@ -17,8 +17,9 @@ internal sealed record FeedOptions
     /// <summary>For the whole store. Each shard has an equal share.</summary>
     public long BytesMax { get; init; } = 1L << 30;
 
-    /// <summary>The unfinished items of one target in memory, over all shards.</summary>
-    public int QueuedMax { get; init; } = 16_384;
+    /// <summary>The unfinished items of one target, over all shards. Each takes a few KiB of memory.</summary>
+    public int QueuedMax { get; init; } =
+        (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (256 * 1024), 1024, 16_384);
 
     public IReadOnlyList<TargetType> Types { get; init; } = BuiltInTypes;
 
