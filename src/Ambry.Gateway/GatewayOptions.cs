@@ -99,6 +99,9 @@ public sealed record GatewayOptions
     /// <summary>Null for a store that cannot join a group of sites.</summary>
     public IPeerSites? Sites { get; init; }
 
+    /// <summary>The root key of the configuration, which no rollback can outdate.</summary>
+    public string? RootAccessKey { get; init; }
+
     /// <summary>Null refuses the uploads to buckets with an upload check.</summary>
     public Scanning.Scanners? Scanners { get; init; }
 

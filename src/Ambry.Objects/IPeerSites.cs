@@ -6,6 +6,9 @@ namespace Ambry.Objects;
 /// <summary>The other sites of a store's group. Outside a group it returns null at once. Thread safe.</summary>
 public interface IPeerSites
 {
+    /// <summary>Whether this site knows that a rollback gave it older keys and policies than the group's.</summary>
+    bool HasOutdatedRights { get; }
+
     /// <summary>Whether requests for a bucket's objects consult the peers.</summary>
     bool Asks(BucketRecord bucket);
 

@@ -31,6 +31,9 @@ public sealed class SiteReads : IPeerSites
     internal SiteReads(SiteServices services, Membership membership) =>
         (_services, _membership) = (services, membership);
 
+    public bool HasOutdatedRights => _membership.Known is { IsPrimary: true, IsDeciding: false } view
+        && view.State.RestoredFrom <= view.Marks.LastRollback?.CopiedAt;
+
     public bool Asks(BucketRecord bucket) => _membership.Known is { Peers.Count: > 0 } view
         && (view.IsFirstCopy || !bucket.HasSetting(BucketSettingNames.LocalReads));
 

@@ -33,6 +33,7 @@ internal sealed class Authorizer(
     /// <exception cref="S3Exception">AccessDenied or NoSuchBucket, also for a copy source.</exception>
     public async ValueTask CheckAsync(OperationCall call)
     {
+        _sites.RequirePresentRights(call, options.RootAccessKey);
         await CheckAsync(call, _sites);
         if (call.FoundBucket is { } bucket
             && (_sites.Asks(bucket) || (HasSource(call) && _sites.Asks(call.Source.Target.Bucket!)))

@@ -121,6 +121,19 @@ internal readonly struct SiteRules(IPeerSites? sites)
                 : deleted;
     }
 
+    /// <summary>A revoked key or a withdrawn public policy must not work again after a rollback.</summary>
+    /// <exception cref="S3Exception">ServiceUnavailable, except for the root.</exception>
+    public void RequirePresentRights(OperationCall call, string? rootAccessKey)
+    {
+        if (sites is { HasOutdatedRights: true } && !(call is S3Call
+            ? call.Authentication.Credential is { } key && key.AccessKey == rootAccessKey
+            : call.Permissions.IsRoot(call.Caller)))
+        {
+            throw new S3Exception(
+                S3Errors.ServiceUnavailable, "This site runs on an older copy of its files. Use another site.");
+        }
+    }
+
     /// <exception cref="S3Exception">AccessDenied, if only another site may change the bucket's objects.</exception>
     public void RequireWritingSite(OperationCall call, BucketRecord bucket)
     {

@@ -310,7 +310,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
-        options = options with { Scanners = Scanners };
+        options = options with { Scanners = Scanners, RootAccessKey = Secrets.Root?.AccessKey };
         var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {

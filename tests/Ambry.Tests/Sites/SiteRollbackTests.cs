@@ -47,9 +47,11 @@ public sealed class SiteRollbackTests
             ((await a.ReportAsync()).NeedsPromotion, (await b.ReportAsync()).NeedsPromotion).ShouldBe((true, true));
             (await b.Node.Verification.RunAsync(null, TimeSpan.Zero, _ => { }, default))[0].Others
                 .ShouldContain($"the setting {Revoked}: missing here");
+            (a.Node.Reads.HasOutdatedRights, b.Node.Reads.HasOutdatedRights).ShouldBe((true, false));
             await b.Node.Administration.PromoteAsync(default);
             await new SiteChecks(world).EverythingAsync();
             (await a.HasAsync(Versioned, "lost"), await b.HasAsync(Versioned, "new 0")).ShouldBe((true, isCut));
+            a.Node.Reads.HasOutdatedRights.ShouldBeFalse();
             (await a.Store.Settings.FindAsync(Revoked, default)).ShouldBeNull();
         });
 

@@ -22,6 +22,8 @@ internal sealed class OnePeer : IPeerSites
 
     public bool IsFirstCopy { get; set; }
 
+    public bool HasOutdatedRights { get; set; }
+
     /// <summary>Runs once a question has its answer.</summary>
     public Action? AfterFind { get; set; }
 

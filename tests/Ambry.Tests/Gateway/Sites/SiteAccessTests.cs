@@ -14,7 +14,7 @@ public sealed class SiteAccessTests : AccessTest
 
     private readonly OnePeer _peer = new();
 
-    private protected override GatewayOptions Options => new() { Sites = _peer };
+    private protected override GatewayOptions Options => new() { Sites = _peer, RootAccessKey = Owner };
 
     [Fact]
     public async Task The_tags_of_a_peers_version_decide_with_one_question()
@@ -93,6 +93,17 @@ public sealed class SiteAccessTests : AccessTest
         await ExpectAsync("200", Owner, "GET /bucket/far");
         await ExpectAsync("204", Owner, "DELETE /bucket/far");
         await ExpectAsync(Missing, Owner, "GET /bucket/far");
+    }
+
+    [Fact]
+    public async Task Outdated_rights_admit_only_the_root_key()
+    {
+        await SetPolicyAsync(Allow("GetObject", "bucket/x", "*"));
+        _peer.HasOutdatedRights = true;
+
+        await ExpectAsync(Waiting, Anonymous, "GET /bucket/x");
+        await ExpectAsync(Waiting, Ann, "GET /bucket/x");
+        await ExpectAsync("200", Owner, "GET /bucket/x");
     }
 
     [Theory]
