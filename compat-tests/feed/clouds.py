@@ -127,9 +127,12 @@ def a_copy_keeps_its_checksum_and_a_test_leaves_nothing():
 def a_policy_for_the_addresses_of_clients_does_not_stop_replication():
     s3.put_document("spaces", "policy", json.dumps({"Version": "2012-10-17", "Statement": [{
         "Effect": "Deny", "Principal": "*", "Action": "s3:Get*", "Resource": "arn:aws:s3:::spaces/*",
-        "Condition": {"NotIpAddress": {"aws:SourceIp": "127.0.0.0/8"}}}]})).expect()
+        "Condition": {"NotIpAddress": {"aws:SourceIp": "127.0.0.0/8"}}},
+        {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectVersion", "Resource": "arn:aws:s3:::spaces/denied"}]})).expect()
     s3.send("PUT", "spaces", "guarded", body=b"a").expect()
     assert outcome("spaces", "guarded") == "COMPLETED"
+    s3.send("PUT", "spaces", "denied", body=b"a").expect()
+    assert outcome("spaces", "denied") == "FAILED"
 
 
 @check

@@ -30,6 +30,10 @@ public sealed class ConditionKey
     /// <summary>Whether the resources of one request may have different values.</summary>
     internal bool MayVaryByResource => Name.StartsWith("s3:", StringComparison.Ordinal);
 
+    /// <summary>Whether the key tells how a client has reached the server.</summary>
+    internal bool IsOfConnection => Name is "aws:sourceip" or "aws:vpcsourceip" or "aws:sourcevpc" or "aws:sourcevpce"
+        or "aws:referer" or "aws:useragent" or "s3:tlsversion" or "s3:authtype" or "s3:signatureversion";
+
     /// <summary>Finds the value of <see cref="Tag"/>. Case is ignored, but an exact match wins.</summary>
     public string? FindTag(IEnumerable<KeyValuePair<string, string>>? tags)
     {

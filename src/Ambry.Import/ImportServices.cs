@@ -43,7 +43,7 @@ internal sealed record ImportServices(
         Requester.Worker(new Principal(PrincipalKind.Account, Options.OwnerId, Options.OwnerDisplayName));
 
     /// <summary>For what the import itself has made. The source's policy must not keep that from following.</summary>
-    public Requester Maker => Root with { IgnoresBucketPolicy = true };
+    public Requester Maker => Root with { Exemption = PolicyExemption.Whole };
 
     /// <summary>Whether a run may still add older versions to the bucket's keys.</summary>
     public async ValueTask<bool> IsCopyingAsync(BucketRecord bucket, CancellationToken token) =>

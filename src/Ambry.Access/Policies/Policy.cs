@@ -61,6 +61,14 @@ public sealed class Policy
     public IReadOnlyList<string> NamedOwners =>
         [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
 
+    /// <summary>The policy without the denials that test a client's connection, which a worker does not have.</summary>
+    public Policy ForWorkers => field ??= new(
+        Text,
+        Kind,
+        Array.FindAll(_statements, one => !one.IsDeny || !one.Conditions.Any(test => test.Key.IsOfConnection)),
+        ReadsObjectTags,
+        _ids);
+
     internal bool IsEmpty => _statements.Length == 0;
 
     /// <param name="error">A sentence for the client that names the first fault.</param>

@@ -223,7 +223,7 @@ internal sealed class VersionUpload(
 
     private Task<OpenedObject> OpenAsync(long offset, long length, CancellationToken token) =>
         services.Gateway.InProcess.ReadAsync(
-            services.Root with { IgnoresBucketPolicy = true },
+            services.Root with { Exemption = PolicyExemption.Connection },
             new ReadRequest(bucket, $"{key}")
             {
                 VersionId = VersionIds.Format(version),

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Documents;
+using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
@@ -58,8 +59,7 @@ internal sealed class Authorizer(
 
         var bucket = RequireBucket(call, call.BucketName, await store.FindBucketAsync(call.BucketName, call.Aborted));
         call.FoundBucket = bucket;
-        call.Access = await buckets.FindAsync(bucket, call.Aborted);
-        call.Access = call.IgnoresBucketPolicy ? call.Access with { Policy = null } : call.Access;
+        call.Access = Exempt(await buckets.FindAsync(bucket, call.Aborted), call.Exemption);
         await PrefetchDocumentAsync(call);
         var target = new AccessTarget(bucket, call.Access, resource) { VersionId = call.VersionId };
         var hasRules = call.Access.HasAcls || Permissions.HasPolicies(call.Caller, call.Access);
@@ -145,6 +145,13 @@ internal sealed class Authorizer(
         : null;
 
     public static bool HasSource(OperationCall call) => call.Operation.Header == CopySource.HeaderName;
+
+    private static BucketAccess Exempt(BucketAccess access, PolicyExemption exemption) => exemption switch
+    {
+        PolicyExemption.Connection => access with { Policy = access.Policy?.ForWorkers },
+        PolicyExemption.Whole => access with { Policy = null },
+        _ => access,
+    };
 
     private async ValueTask<bool> IsAnewAsync(OperationCall call, BucketRef approved) =>
         (await store.FindBucketAsync(approved.Name, call.Aborted)).Value is { } present && present.Ref != approved;

@@ -85,7 +85,7 @@ internal sealed class InProcessCalls(
             Operation = operation,
             Authentication = S3Authentication.Unsigned(who.Principal),
             Audit = audit,
-            IgnoresBucketPolicy = who.IgnoresBucketPolicy,
+            Exemption = who.Exemption,
         };
     }
 

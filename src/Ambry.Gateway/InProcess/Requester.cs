@@ -16,10 +16,7 @@ public sealed record Requester(Principal Principal, ClientOrigin Origin)
     /// <summary>Gives s3:TlsVersion, aws:UserAgent and aws:Referer; null without a client.</summary>
     internal Func<string, string?>? FindTransportKey { get; init; }
 
-    /// <summary>
-    /// For copies that were authorized when they were set up. A condition on the clients' addresses would deny them.
-    /// </summary>
-    public bool IgnoresBucketPolicy { get; init; }
+    public PolicyExemption Exemption { get; init; }
 
     /// <summary>
     /// Background work has no address, so it passes no test for one. Its data crosses no client's network, so its

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -38,7 +39,7 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
     public BucketAccess Access { get; set; } = BucketAccess.Default;
 
     /// <summary>Only for a worker in this process.</summary>
-    public bool IgnoresBucketPolicy { get; init; }
+    public PolicyExemption Exemption { get; init; }
 
     public Prefetched? Prefetched { get; set; }
 
