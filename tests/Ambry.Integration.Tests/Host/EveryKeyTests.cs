@@ -36,6 +36,7 @@ public sealed class EveryKeyTests : IDisposable
           "routes": [{"to": "a:1", "via": "b:2"}, {"to": "c:1", "via": "d:2"}],
           "handle.accounts": [{"name": "photos", "id": 7, "containers": [{"name": "public", "id": 1}]}],
           "s3.trustedProxies": ["10.0.0.0/8", "::1"], "oidc.privateOrigins": ["http://dex:5556"],
+          "outbound.proxy": "http://proxy:3128",
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
           "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "scan.scanners": ["a=clamd:///run/a", "c=icap://c/av"], "handle.scanner": "b",
