@@ -6,7 +6,6 @@ using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
-using Ambry.Metadata.Quotas;
 
 namespace Ambry.Feed;
 

@@ -1,5 +1,3 @@
-using Ambry.Metadata.Quotas;
-
 namespace Ambry.Metadata;
 
 /// <summary>Pages through the versions of a bucket, by key and then newest first. Stateless.</summary>

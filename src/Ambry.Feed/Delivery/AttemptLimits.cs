@@ -1,5 +1,3 @@
-using Ambry.Metadata.Quotas;
-
 namespace Ambry.Feed.Delivery;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Metadata.Quotas;
 
 namespace Ambry.Feed.Delivery;
 

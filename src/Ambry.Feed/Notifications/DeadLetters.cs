@@ -5,7 +5,6 @@ using Ambry.Feed.Targets;
 using Ambry.Gateway.InProcess;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Errors;
 
 namespace Ambry.Feed.Notifications;

@@ -3,7 +3,6 @@ using System.Text;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 using Ambry.S3.Names;
 

@@ -1,7 +1,6 @@
 using Ambry.Feed.Delivery;
 using Ambry.Gateway.Events;
 using Ambry.Metadata;
-using Ambry.Metadata.Shards;
 
 namespace Ambry.Feed.Replication;
 

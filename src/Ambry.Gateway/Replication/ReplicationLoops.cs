@@ -1,7 +1,6 @@
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
-using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Replication;

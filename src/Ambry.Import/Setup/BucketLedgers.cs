@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 
 namespace Ambry.Import.Setup;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Ambry.Import.Copying;
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Import.Sources;

@@ -1,6 +1,5 @@
 using System.Net;
 using Ambry.S3.Client;
-using Ambry.Tests.Gateway.Presigned;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;

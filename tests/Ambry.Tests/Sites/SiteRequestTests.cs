@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Sites;
 using Ambry.Sites.Checks;
 using Ambry.Testing.Simulation.Sites;
 using Shouldly;
