@@ -40,6 +40,10 @@ def unreplicated(world, bucket, is_at_east):
     missing = [one for one in bucket.versions()
                if one.body and not one.is_removed and is_at_east(one) and (one.key, one.body) not in arrived]
     assert len(missing) <= status["pending"] + status["failed"], f"the archive lacks {len(missing)} of {bucket}: {missing[:3]}; {status}"
+    if not status["pending"] and not status["failed"] and world.sites_say_equal():
+        for key, versions in bucket.keys.items():
+            if versions and (current := bucket.current(key)) is versions[-1] and is_at_east(current):
+                assert world.old.s3.send("GET", copy, key).body == current.body, f"the archive hides {current} of {bucket}"
     return missing
 
 

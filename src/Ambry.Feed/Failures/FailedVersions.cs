@@ -109,8 +109,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             foreach (var (_, copy) in ListOwed(source, key, version).Where(one => one.Copy.Failure is not null
                 && (!one.Copy.IsSkipped || Query is { Action: FailureAction.Retry, Key: not null })))
             {
-                bool isRetried = Query.Action == FailureAction.Retry && !copy.IsOvertaken;
-                ItemState state = isRetried ? ItemState.Retrying : ItemState.SetAside;
+                ItemState state = Query.Action == FailureAction.Retry ? ItemState.Retrying : ItemState.SetAside;
                 await VisitAsync(source, key, version, copy, state, token);
             }
 
@@ -133,9 +132,10 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         CancellationToken token)
     {
         bool skips = Query.Action == FailureAction.Skip;
-        if (skips != copy.IsSkipped)
+        RemoteCopy next = Query.Action == FailureAction.Retry ? copy.AsDemanded() : copy;
+        if (next.AsSkipped(skips) != copy)
         {
-            await Services.Feed.Replication.SetAsync(source.Bucket, key, version, copy.AsSkipped(skips), token);
+            await Services.Feed.Replication.SetAsync(source.Bucket, key, version, next.AsSkipped(skips), token);
         }
 
         string cause = copy.AsSkipped(false).Failure!;

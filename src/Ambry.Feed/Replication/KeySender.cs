@@ -3,12 +3,13 @@ using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
+using Ambry.Metadata.Sites;
 
 namespace Ambry.Feed.Replication;
 
 /// <summary>
 /// Brings one key up to date at one destination, from the present state of its versions. The target orders versions by
-/// arrival, so they go oldest first, and never after a newer one. One caller at a time.
+/// arrival, so they go oldest first. After a late one, the newest goes again. One caller at a time.
 /// </summary>
 internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSender sender)
 {
@@ -178,8 +179,62 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         }
         else if (newest is { } number && !VersionOrder.IsNewer(version.Number, number))
         {
-            await FailAsync(version, sender.CopyOf(version)?.Failure, isOvertaken: true, token);
+            for (bool goesOn = IsLate(version); goesOn && !_handled.Contains(named);)
+            {
+                goesOn = await SendLateAsync(source, mode, token);
+            }
+
+            if (!IsDeferred && !_handled.Contains(named))
+            {
+                await FailAsync(version, sender.CopyOf(version)?.Failure, isOvertaken: true, token);
+            }
         }
+    }
+
+    /// <summary>An import or another site can add a version below those that have arrived.</summary>
+    private bool IsLate(ObjectVersion version) => !HasCustomerKey(version) && (sender.CopyOf(version) is { } copy
+        ? copy is { IsDemanded: true, IsSkipped: false }
+        : version.IsImported || Stamps.IsStamp(version.Number));
+
+    /// <summary>
+    /// Sends some late versions, and then the newest that had arrived. That is pending meanwhile, so it follows also
+    /// after a crash. Returns false if none can be sent.
+    /// </summary>
+    private async Task<bool> SendLateAsync(ReplicatedBucket source, SendMode mode, CancellationToken token)
+    {
+        var ofKey = VersionWalk.All with
+        {
+            Prefix = Key.Bytes,
+            KeyMarker = Key.Bytes,
+            VersionMarker = VersionOrder.AboveAll,
+            MaxItems = ListedMax,
+        };
+        var listed = await Services.Metadata.WalkVersionsAsync(source.Bucket, ofKey, token)
+            .TakeWhile(one => one.Key.Span.SequenceEqual(Key.Span)).Select(one => one.Version!)
+            .SkipWhile(one => sender.CopyOf(one) is not { HasArrived: true })
+            .Where((one, place) => place == 0
+                || (IsLate(one) && !_handled.Contains(VersionRef.Of(one)) && FindRule(source, one) is not null))
+            .Take(UnsentMax).ToListAsync(token);
+        IsDeferred = listed.Exists(one => one.IsImported) && await Services.IsImportingAsync(source.Bucket, token);
+        if (IsDeferred || listed is not [var newest, _, ..] || FindRule(source, newest) is null
+            || !await sender.TryReopenAsync(newest, token))
+        {
+            return false;
+        }
+
+        foreach (ObjectVersion one in Enumerable.Reverse(listed))
+        {
+            // A listing omits the parts of large versions.
+            _handled.Add(VersionRef.Of(one));
+            if (await sender.FindAsync(VersionRef.Of(one), token) is { } version
+                && FindRule(source, version) is { } rule)
+            {
+                SendMode own = mode == SendMode.Last ? mode : SendMode.InOrder;
+                await SendVersionAsync(version, rule, own, cause: null, token);
+            }
+        }
+
+        return true;
     }
 
     private Task FailAsync(ObjectVersion version, string? cause, bool isOvertaken, CancellationToken token)

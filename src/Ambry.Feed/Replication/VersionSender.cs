@@ -96,6 +96,24 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         return id is not null;
     }
 
+    /// <summary>
+    /// Makes a version that has arrived pending again, so that older ones may go before it. Returns false unless it is
+    /// current at a destination that keeps versions.
+    /// </summary>
+    public async Task<bool> TryReopenAsync(ObjectVersion version, CancellationToken token)
+    {
+        var (exists, current) = await FindCurrentAsync(token);
+        bool isCurrent = version.IsDeleteMarker
+            ? !exists
+            : current is { VersionId: not ("" or "null") } && current.VersionId == CopyOf(version)?.VersionId;
+        if (isCurrent)
+        {
+            await StoreAsync(version, new(_hash, null, ~ReplicationRules.AttributesOf(version), null), token);
+        }
+
+        return isCurrent;
+    }
+
     /// <inheritdoc cref="VersionUpload.AbortAsync"/>
     public async Task AbortAsync()
     {
@@ -141,7 +159,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         }
 
         RemoteCopy Failed(RemoteCopy former) => (isOvertaken || former.IsOvertaken) && !former.HasArrived
-            ? (former with { Failure = cause }).AsOvertaken()
+            ? (former with { Failure = cause, Attributes = 0 }).AsOvertaken()
             : former with { Failure = cause };
     }
 

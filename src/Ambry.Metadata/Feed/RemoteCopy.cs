@@ -20,6 +20,11 @@ public sealed record RemoteCopy(ulong Destination, string? VersionId, ulong Attr
     /// <summary>Whether sending the version would hide a newer one at the destination.</summary>
     public bool IsOvertaken => Failure?.EndsWith(Overtaken, StringComparison.Ordinal) == true;
 
+    /// <summary>Whether an operator wants an overtaken version sent all the same.</summary>
+    public bool IsDemanded => IsOvertaken && Attributes == 1;
+
+    public RemoteCopy AsDemanded() => IsOvertaken ? this with { Attributes = 1 } : this;
+
     public RemoteCopy AsSkipped(bool isSkipped) => isSkipped == IsSkipped
         ? this
         : this with { Failure = isSkipped ? Skipped + Failure : Failure![Skipped.Length..] };

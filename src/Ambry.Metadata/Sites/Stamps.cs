@@ -26,6 +26,10 @@ public static class Stamps
     /// <summary>Returns the value below all stamps of a time.</summary>
     public static ulong At(DateTimeOffset time) => Next(0, time, 0);
 
+    /// <summary>Whether a version's number was made at a site.</summary>
+    public static bool IsStamp(ulong number) =>
+        !VersionOrder.IsImported(number) && number >= At(DateTimeOffset.UnixEpoch);
+
     public static DateTimeOffset TimeOf(ulong stamp) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)(stamp >> (SiteBits + CounterBits)));
 
