@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ambry.Gateway.Documents;
 using Ambry.Gateway.Events;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -39,6 +40,15 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
             .Where(rule => rule.Covers(key, version, shard))
             .GroupBy(rule => (rule.Target, rule.Bucket), (_, rules) => rules.MaxBy(rule => rule.Priority)!)
             .Where(rule => rule.Sends(version));
+
+    /// <summary>Returns false if no rule starts above a limit.</summary>
+    /// <param name="stored">The document in which none does.</param>
+    public bool TryLowerStarts(ulong limit, out ReadOnlyMemory<byte> stored)
+    {
+        stored = BucketDocument.ToBytes(ToXml(
+            rule => (rule with { Start = [.. rule.Start.Select(start => Math.Min(start, limit))] }).ToStored()));
+        return All.Any(rule => rule.Start.Any(start => start > limit));
+    }
 
     internal XmlTree ToXml(Func<ReplicationRule, XmlTree> show) =>
         new(Root, "", [new XmlTree("Role", Role, []), .. All.Select(show)]);

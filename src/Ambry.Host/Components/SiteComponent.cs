@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Ambry.Gateway.Replication;
+using Ambry.Feed.Replication;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;

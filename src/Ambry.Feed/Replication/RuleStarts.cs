@@ -1,8 +1,8 @@
-using Ambry.Gateway.Documents;
+using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Objects;
 
-namespace Ambry.Gateway.Replication;
+namespace Ambry.Feed.Replication;
 
 /// <summary>Keeps new versions newer than the replication rules when a site's clock is set back. Stateless.</summary>
 public static class RuleStarts
@@ -13,16 +13,9 @@ public static class RuleStarts
         const string Name = BucketSettingNames.Replication;
         foreach (var bucket in (await store.ListBucketsAsync(token)).Where(one => one.HasSetting(Name)))
         {
-            if (await store.FindBucketSettingAsync(bucket, Name, token) is not { } stored)
+            if (await store.FindBucketSettingAsync(bucket, Name, token) is { } stored
+                && ReplicationRules.FromStored(stored).TryLowerStarts(limit, out var lowered))
             {
-                continue;
-            }
-
-            var rules = ReplicationRules.FromStored(stored);
-            if (rules.All.Any(rule => rule.Start.Any(start => start > limit)))
-            {
-                var lowered = BucketDocument.ToBytes(rules.ToXml(
-                    rule => (rule with { Start = [.. rule.Start.Select(one => Math.Min(one, limit))] }).ToStored()));
                 var error = (await store.SetBucketSettingAsync(bucket, Name, lowered, token)).Error;
                 if (error is not (MetadataError.None or MetadataError.NoSuchBucket))
                 {
