@@ -143,7 +143,9 @@ public sealed class SiteReads : IPeerSites
         var peers = _membership.Known!.Peers;
         var request =
             new FindRequest([new(BucketKey.Of(bucket), key.Bytes.ToArray(), selector?.Number)], selector is null);
-        var pages = await Task.WhenAll(peers.Where(peer => limit is not null && peer.IsWorthTrying()).Select(AskAsync));
+        bool isForChange = limit > _services.Options.ReadTimeout;
+        var pages = await Task.WhenAll(
+            peers.Where(peer => limit is not null && (IsUp(peer) || peer.IsWorthTrying())).Select(AskAsync));
         int answered = pages.Count(one => one.Page is not null);
         if (answered == 0 && !await HasCopyAsync(bucket, token)
             && await _services.Sites.FindVersionAsync(bucket, key, selector, token) is null)
@@ -161,16 +163,23 @@ public sealed class SiteReads : IPeerSites
             offers.MaxBy(one => (unchecked((long)one.Version.Number), VersionStamps.Of(one.Version).Newest)),
             answered == peers.Count);
 
+        // A read that has timed out on a slow link must not make a change skip the peer.
+        bool IsUp(SiteClient peer) => !peer.IsDown || (isForChange && peer.WasHeardWithin(2 * limit!.Value));
+
         async Task<(SiteClient Peer, SitePage? Page)> AskAsync(SiteClient peer)
         {
+            long began = _services.Time.GetTimestamp();
             try
             {
-                var patience = peer.IsDown ? _services.Options.ReadTimeout : limit!.Value;
+                var patience = IsUp(peer) ? limit!.Value : _services.Options.ReadTimeout;
                 return (peer, await peer.CallAsync(SiteCalls.Find, request, patience, token));
             }
             catch (IOException)
             {
-                return (peer, null);
+                // A peer that has answered other calls in the second half of the wait is slow, and not cut off.
+                return isForChange && peer.WasHeardWithin(_services.Time.GetElapsedTime(began) - (limit!.Value / 2))
+                    ? throw new IOException($"The site {peer.Name} answers too slowly; raise site.readTimeout.")
+                    : (peer, null);
             }
         }
     }

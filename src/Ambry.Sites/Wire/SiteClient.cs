@@ -20,6 +20,7 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
     private volatile PeerContact? _contact;
     private int _address;
     private long _probedAt;
+    private long _heardAt;
 
     public SiteMember Member
     {
@@ -40,6 +41,10 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
 
     /// <summary>Whether the last call got no answer.</summary>
     public bool IsDown => _isDown;
+
+    /// <summary>Whether any call has had an answer lately, although an impatient one may have failed since.</summary>
+    public bool WasHeardWithin(TimeSpan span) =>
+        Volatile.Read(ref _heardAt) is not 0 and var at && services.Time.GetElapsedTime(at) < span;
 
     /// <summary>Whether a client's request should try the peer: always if it is up, and else now and then.</summary>
     public bool IsWorthTrying()
@@ -140,6 +145,7 @@ internal sealed class SiteClient(SiteServices services, SiteMember member, Rollb
         {
             T result = await step(either.Token);
             _isDown = false;
+            Volatile.Write(ref _heardAt, services.Time.GetTimestamp());
             return result;
         }
         catch (Exception fault) when (fault is IOException or OperationCanceledException)

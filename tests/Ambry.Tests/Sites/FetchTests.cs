@@ -77,6 +77,23 @@ public sealed class FetchTests
         (await b.ListAsync(Versioned)).Select(one => one.Version.IsDeleteMarker).ShouldBe([false, true, false]);
     });
 
+    [Fact]
+    public void A_slow_peer_does_not_pass_for_one_that_is_cut_off() => RunWithTwo(async (world, a, b) =>
+    {
+        int seconds = 2;
+        world.Network.BeforeReply = operation => operation == "find" ? world.PassAsync(seconds) : Task.CompletedTask;
+        b.Secrets.LacksKeyOf = _ => true;
+        await a.PutAsync(Plain, "key");
+
+        (await b.Node.Reads.FindAsync(b.Store.BucketCache.Find(Plain)!, Key, null, default)).ShouldBeNull();
+        (await FetchAsync(b)).ShouldNotBeNull();
+
+        seconds = 4;
+        await Assert.ThrowsAsync<IOException>(() => FetchAsync(b).AsTask());
+        world.Network.Cut(a, b);
+        (await FetchAsync(b)).ShouldBeNull();
+    });
+
     private static ValueTask<ObjectVersion?> FetchAsync(SimulatedSite site) =>
         site.Node.Reads.FetchAsync(site.Store.BucketCache.Find(Plain)!, Key, null, TimeSpan.FromSeconds(5), default);
 }
