@@ -1,5 +1,7 @@
 """Later runs against a MinIO that has changed, and the keys that MinIO hides or cannot have. A day lasts a second at Ambry."""
 
+import json
+
 import accounts
 import seed
 from checks import check, long_check
@@ -199,3 +201,40 @@ def a_refused_rule_is_named_in_the_plan_and_a_forced_finish_sets_the_quota():
     assert b"<NewerNoncurrentVersions>5<" in new.send("GET", "kept", query={"lifecycle": ""}).body
     assert "kept: given up" in ambry.ctl("import", "finish", "kept", "--force").exits(0).output()
     assert accounts.quota(ambry, "kept") == MIB
+
+
+@long_check
+def a_cancelled_run_puts_the_quota_back_or_names_it():
+    make_bucket(old, "limited")
+    mc(minio, "quota set s3/limited --size 8MiB")
+    ambry.import_bucket(minio, "limited").succeeds()
+    put(old, "limited", "slow", content("slow", MIB))
+    job = Job(ambry, ambry.start_import(minio, "--name", "limited", "--bucket", "limited", "--bandwidth", "1KiB").exits(0).json()["id"])
+    until(lambda: accounts.quota(ambry, "limited") == 0, "the quota is lifted")
+    ambry.ask(f"/jobs/{job.id}", "DELETE")
+    job.wait_for_end()
+    assert accounts.quota(ambry, "limited") == 8 * MIB, job
+    _, job = start_slow_fallback("limited")()
+    assert "the quotas of limited stay lifted" in str(job), job
+    assert "has lifted the quota" in ambry.ctl("status").exits(0, 1).output()
+    ambry.ctl("import", "finish", "limited", "--force").exits(0)
+    assert accounts.quota(ambry, "limited") == 8 * MIB
+
+
+@long_check
+def a_refused_bucket_policy_leaves_nothing_public_that_the_source_has_closed():
+    def statement(effect, keys, **more):
+        return accounts.statement(effect, "s3:GetObject", f"closing/{keys}", Principal={"AWS": ["*"]}, **more)
+
+    refused = {"StringNotEquals": {"aws:groups": ["staff"]}}
+    public, fence = statement("Allow", "*"), statement("Deny", "private/*")
+    make_bucket(old, "closing")
+    put(old, "closing", "key", b"text")
+    for statements, expected in (
+        ([public, fence], 200), ([statement("Allow", "other/*", Condition=refused), fence], 403),
+        ([public, fence], 200), ([public, fence, statement("Deny", "*", Condition=refused)], 403),
+    ):
+        old.send("PUT", "closing", "", {"policy": ""}, json.dumps({"Version": "2012-10-17", "Statement": statements}).encode()).expect()
+        counters = ambry.import_bucket(minio, "closing", "--waive", "settings").succeeds()
+        assert (status("closing", "key", keys=None), counters["waived"]) == (expected, expected == 403), (statements, counters)
+        assert b"private/*" in new.send("GET", "closing", query={"policy": ""}).body

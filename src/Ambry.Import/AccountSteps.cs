@@ -39,6 +39,9 @@ internal sealed class AccountSteps(
     public Task LiftQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>
         accounts.For(new AccountScope(import.Origin)).LiftQuotaAsync(bucket, token);
 
+    public Task RestoreQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>
+        accounts.For(new AccountScope(import.Origin)).RestoreQuotaAsync(bucket, token);
+
     private async Task CallAsync(
         string[] buckets, Func<S3Client, CancellationToken, Task> call, CancellationToken token)
     {

@@ -18,6 +18,9 @@ internal interface IAccountImport
     /// <summary>Removes a quota that an import of this source has set, unless it was changed here.</summary>
     Task LiftQuotaAsync(string name, CancellationToken token);
 
+    /// <summary>Puts a lifted quota back, without the source.</summary>
+    Task RestoreQuotaAsync(string name, CancellationToken token);
+
     /// <param name="buckets">Exist here under the same names, unless this is a dry run.</param>
     Task ImportQuotasAsync(
         S3Client source, IReadOnlyList<string> buckets, IImportReport report, bool isDryRun, CancellationToken token);

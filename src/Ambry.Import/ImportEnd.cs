@@ -33,6 +33,11 @@ internal sealed class ImportEnd(ImportServices services)
             return "the import goes on, because something is missing; start it again, or give that up with --force";
         }
 
+        foreach (string name in NamesOf(import))
+        {
+            await accounts.For(new AccountScope(import.Origin)).RestoreQuotaAsync(name, token);
+        }
+
         await services.Catalog.ChangeAsync(
             import.Name, now => now is null ? null : now with { IsEnding = true }, token);
         await ReleaseAsync(import, NamesOf(import), token);
@@ -93,7 +98,7 @@ internal sealed class ImportEnd(ImportServices services)
         catch (Exception fault) when (
             fault is IOException or OperationCanceledException && !token.IsCancellationRequested)
         {
-            job.Tally(ImportCounters.Waived, $"the source's quotas, if it has any, are not set: {fault.Message}");
+            job.Tally(ImportCounters.Waived, $"the source's present quotas, if any, are not set: {fault.Message}");
         }
     }
 

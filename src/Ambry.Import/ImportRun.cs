@@ -13,6 +13,9 @@ internal sealed class ImportRun
 {
     private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A cancelled job, or a process that ends, waits this long for each quota.</summary>
+    private static readonly TimeSpan QuotaLimit = TimeSpan.FromSeconds(5);
+
     private static readonly ImportStage[] LastStages = [ImportStage.Copy, ImportStage.Compare, ImportStage.End];
 
     private readonly ImportServices _services;
@@ -60,15 +63,15 @@ internal sealed class ImportRun
     /// <exception cref="IOException">The source or this store stayed unavailable.</exception>
     public async Task<string> RunAsync(CancellationToken token)
     {
-        ImportStage[] stages = Stages;
-        for (int at = Array.IndexOf(stages, _progress.Stage); stages[at] != ImportStage.End; at++)
+        try
         {
-            await RunStageAsync(token);
-            (_progress, _after) = (_progress with { Stage = stages[at + 1], Bucket = 0 }, default);
-            await CheckpointAsync();
+            await RunStagesAsync(token);
+        }
+        finally
+        {
+            await SettleQuotasAsync();
         }
 
-        await _passes.RetryAsync(EndAsync, token);
         string arrived = _job.CountOf(ImportCounters.Waived) > 0 ? "the rest has arrived"
             : _job.CountOf(ImportCounters.LeftOut) > 0 ? "everything has arrived, except what no import brings"
             : "everything has arrived";
@@ -78,6 +81,60 @@ internal sealed class ImportRun
             : _import.Unsettled is [var other, ..] ? $"these buckets have arrived; {other} needs another run"
             : HasFallback ? $"{arrived}; end the fall-back with 'ambryctl import finish {_import.Name}'"
             : arrived;
+    }
+
+    private async Task RunStagesAsync(CancellationToken token)
+    {
+        if (_progress.Stage is ImportStage.Copy or ImportStage.Compare)
+        {
+            // The process put the quotas back when it stopped.
+            await _passes.RetryAsync(LiftQuotasAsync, token);
+        }
+
+        ImportStage[] stages = Stages;
+        for (int at = Array.IndexOf(stages, _progress.Stage); stages[at] != ImportStage.End; at++)
+        {
+            await RunStageAsync(token);
+            (_progress, _after) = (_progress with { Stage = stages[at + 1], Bucket = 0 }, default);
+            await CheckpointAsync();
+        }
+
+        await _passes.RetryAsync(EndAsync, token);
+    }
+
+    /// <summary>However the run ends, each lifted quota is put back or named.</summary>
+    private async Task SettleQuotasAsync()
+    {
+        if (Options.IsDryRun)
+        {
+            return;
+        }
+
+        using var limit = new CancellationTokenSource(QuotaLimit, _services.Time);
+        Queue<string>? lifted = null;
+        string why = "the fall-back must be able to copy what is missing";
+        try
+        {
+            lifted = new Queue<string>(await _services.Ledgers.ListLiftedAsync(_import, limit.Token));
+            while (!HasFallback && lifted.TryPeek(out string? name))
+            {
+                limit.CancelAfter(QuotaLimit);
+                await _accounts.RestoreQuotaAsync(_import, name, limit.Token);
+                _job.Note($"{lifted.Dequeue()}: its quota of an earlier run applies again");
+            }
+        }
+        catch (Exception fault) when (fault is IOException or OperationCanceledException)
+        {
+            why = fault.Message;
+        }
+
+        if (lifted is not { Count: 0 })
+        {
+            _job.Tally(
+                ImportCounters.Widened,
+                lifted is null ? $"imported quotas may still be lifted: {why}"
+                    : $"the quotas of {string.Join(", ", lifted)} stay lifted: {why}");
+        }
     }
 
     private Task RunStageAsync(CancellationToken token) => _progress.Stage switch
@@ -268,6 +325,12 @@ internal sealed class ImportRun
         if (Options.IsDryRun)
         {
             return;
+        }
+
+        // The source may not have shown a quota, and a bucket must not leave the import without its former one.
+        foreach (string name in IsClean ? Names : [])
+        {
+            await _accounts.RestoreQuotaAsync(_import, name, token);
         }
 
         _job.Count(ImportCounters.SecondsLeft, 0);

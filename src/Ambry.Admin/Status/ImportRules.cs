@@ -9,6 +9,20 @@ internal static class ImportRules
     public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token)
     {
         var imports = view.Node.Imports is { } services ? await services.Catalog.ListAsync(token) : [];
+        List<StatusFinding> lifted = [];
+        foreach (var import in imports)
+        {
+            // Also during a run: a job that a crash has ended cannot record that it no longer runs.
+            if (await view.Node.Imports!.Ledgers.ListLiftedAsync(import, token) is [_, ..] buckets)
+            {
+                lifted.Add(Findings.Attention(
+                    "import",
+                    $"The import {import.Name} has lifted the quota of the {Findings.Name("bucket", buckets)}",
+                    "Wait for its job. If none runs, start the import again or finish it.",
+                    "import.md#minios-users"));
+            }
+        }
+
         return
         [
             .. imports.Where(import => import.ProblemCount > 0).Select(import => Findings.Attention(
@@ -17,6 +31,7 @@ internal static class ImportRules
                 + "and the lifecycle rules of its buckets wait",
                 "Keep its source. Mend or waive the problems that its job names, and start it again.",
                 "import.md#the-report")),
+            .. lifted,
         ];
     }
 }

@@ -25,7 +25,13 @@ internal sealed record BucketLedger(uint Bucket)
 
 /// <param name="There">The digest of the source's value; empty for none.</param>
 /// <param name="Here">The digest of the value that the import stored; null while it is being stored.</param>
-internal sealed record ImportedSetting(string Origin, string There, string? Here);
+internal sealed record ImportedSetting(string Origin, string There, string? Here)
+{
+    public const string Quota = "quota";
+
+    /// <summary>The bytes of a quota that a run has lifted, until a quota is stored again.</summary>
+    public long? Lifted { get; init; }
+}
 
 /// <summary>Keeps the ledgers in the system settings. Every fault is an IOException. Thread safe.</summary>
 internal sealed class BucketLedgers(ShardedMetadataStore store)
@@ -46,6 +52,23 @@ internal sealed class BucketLedgers(ShardedMetadataStore store)
         var stored = (await store.Settings.ListAsync(Prefix, token)).ToDictionary(setting => setting.Name);
         IReadOnlyList<BucketRecord> buckets = await store.ListBucketsAsync(token);
         return [.. buckets.Select(one => (one, Parse(one, stored.GetValueOrDefault(Prefix + one.Id.Value))))];
+    }
+
+    /// <summary>The names of the import's buckets that lack a quota because a run has lifted it.</summary>
+    public async Task<string[]> ListLiftedAsync(ImportDefinition import, CancellationToken token)
+    {
+        List<string> names = [];
+        foreach ((BucketRecord bucket, BucketLedger ledger) in await ListAsync(token))
+        {
+            if (ledger.Settings.GetValueOrDefault(ImportedSetting.Quota)?.Lifted is not null
+                && BucketSetup.ImportOf(bucket) == import.Name
+                && (await store.Quotas.FindLimitedAsync(bucket, token))?.Quota.Bytes is null)
+            {
+                names.Add(bucket.Name);
+            }
+        }
+
+        return [.. names];
     }
 
     /// <summary>Removes the receipts and then the ledgers of deleted buckets, and returns their number.</summary>

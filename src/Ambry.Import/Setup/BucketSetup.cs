@@ -86,7 +86,15 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
         {
             if (await TryStepAsync(here, step, token) is { } refusal)
             {
-                Report(name, [(Waivers.Settings, refusal)], report);
+                if (step.Withdrawal is { } withdrawal && await TryStepAsync(here, withdrawal, token) is not null)
+                {
+                    report.Fail($"{name}: {refusal}; the earlier one stays in force");
+                }
+                else
+                {
+                    Report(name, [(Waivers.Settings, refusal + step.Consequence)], report);
+                }
+
                 isComplete = false;
             }
         }

@@ -13,7 +13,16 @@ namespace Ambry.Import.Setup;
 /// <summary>One change of a bucket's settings and its ledger.</summary>
 /// <param name="Text">Null for no document.</param>
 /// <param name="IsStored">Whether the bucket has this value already, so that only the ledger changes.</param>
-internal sealed record SettingStep(BucketDocumentKind Kind, string? Text, bool IsStored = false);
+internal sealed record SettingStep(BucketDocumentKind Kind, string? Text, bool IsStored = false)
+{
+    /// <summary>The step to take if this one is refused, so that nothing withdrawn stays in force.</summary>
+    public SettingStep? Withdrawal { get; init; }
+
+    /// <summary>The end of the line that reports a refusal.</summary>
+    public string Consequence => Withdrawal is null ? ""
+        : Withdrawal.Text is null ? "; the earlier one is removed"
+        : "; the earlier one keeps only its Deny statements";
+}
 
 /// <summary>
 /// Decides each setting of one bucket from its value at the source, its value here and the ledger. A dry run and the
@@ -77,6 +86,17 @@ internal sealed class SettingPlan(
     private static bool Expires(string rule) => rule.Contains("Expiration(", StringComparison.Ordinal)
         && !rule.Contains("Status(\"Disabled\")", StringComparison.Ordinal);
 
+    /// <summary>Null if the present document allows and expires nothing that the source has withdrawn.</summary>
+    private static SettingStep? FindWithdrawal(
+        BucketDocumentKind kind, string? shown, HashSet<string> before, HashSet<string> after) => kind switch
+        {
+            BucketDocumentKind.Lifecycle when !before.IsSubsetOf(after) => new(kind, Text: null),
+            BucketDocumentKind.Policy when !before.All(IsDeny)
+                && (!before.Except(after).All(IsDeny) || after.Except(before).Any(IsDeny)) =>
+                new(kind, before.Any(IsDeny) ? SettingRewrites.KeepDenies(shown) : null),
+            _ => null,
+        };
+
     /// <summary>What a change does to the bucket's objects; null if it only narrows or is harmless.</summary>
     private static string? FindDanger(BucketDocumentKind kind, HashSet<string> before, HashSet<string> after) =>
         kind switch
@@ -137,9 +157,11 @@ internal sealed class SettingPlan(
     private async Task FollowAsync(BucketDocumentKind kind, string? shown, string? there, CancellationToken token)
     {
         (HashSet<string> before, HashSet<string> after) = (CanonicalText.PartsOf(shown), CanonicalText.PartsOf(there));
+        var step = new SettingStep(kind, there) { Withdrawal = FindWithdrawal(kind, shown, before, after) };
         if (there is not null && await FindRefusalAsync(kind, there, token) is { } refusal)
         {
-            Differences.Add((Waivers.Settings, $"its {Names[kind]} configuration is refused here: {refusal}"));
+            Differences.Add(
+                (Waivers.Settings, $"its {Names[kind]} configuration is refused here: {refusal}{step.Consequence}"));
         }
         else if (!options.AppliesSettings && FindDanger(kind, before, after) is { } danger
             && (_hasOthers ??= await HasOtherObjectsAsync(token)))
@@ -147,19 +169,17 @@ internal sealed class SettingPlan(
             Differences.Add((
                 Waivers.Settings,
                 $"it does not get the source's {Names[kind]} without --apply-settings: "
-                + $"objects that this import did not bring {danger}"));
+                + $"objects that this import did not bring {danger}{step.Consequence}"));
         }
         else
         {
-            Steps.Add(new SettingStep(kind, there));
+            Steps.Add(step);
             return;
         }
 
-        // A right or a rule that the source has withdrawn must not stay in force instead.
-        if (kind is BucketDocumentKind.Lifecycle or BucketDocumentKind.Policy
-            && !before.IsSubsetOf(after) && !before.Any(IsDeny))
+        if (step.Withdrawal is { } withdrawal)
         {
-            Steps.Add(new SettingStep(kind, Text: null));
+            Steps.Add(withdrawal);
         }
     }
 

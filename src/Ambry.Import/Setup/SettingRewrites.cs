@@ -62,6 +62,25 @@ internal static class SettingRewrites
         return root.ToJsonString();
     }
 
+    /// <summary>A policy without its Allow statements.</summary>
+    /// <param name="policy">Valid, or null for none.</param>
+    /// <param name="deniesAll">Adds a Deny of all S3 actions, in the form of an identity's policy.</param>
+    public static string KeepDenies(string? policy, bool deniesAll = false)
+    {
+        const string DenyAll = """{"Effect":"Deny","Action":["s3:*"],"Resource":["arn:aws:s3:::*"]}""";
+        var options = new JsonNodeOptions { PropertyNameCaseInsensitive = true };
+        JsonNode root = JsonNode.Parse(policy ?? """{"Version":"2012-10-17"}""", options)!;
+        JsonNode?[] all = root["Statement"] is JsonArray list ? [.. list] : [root["Statement"]];
+        JsonArray kept = [.. all.Where(one => one?["Effect"]?.ToString() == "Deny").Select(one => one!.DeepClone())];
+        if (deniesAll)
+        {
+            kept.Add(JsonNode.Parse(DenyAll));
+        }
+
+        root["Statement"] = kept;
+        return root.ToJsonString();
+    }
+
     private static List<XElement> Named(XElement document, params string[] names) =>
         [.. document.Descendants().Where(element => names.Contains(element.Name.LocalName))];
 

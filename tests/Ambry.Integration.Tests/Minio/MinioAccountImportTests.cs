@@ -1,6 +1,4 @@
-using System.IO.Compression;
 using System.Net;
-using System.Text;
 using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Minio.Import;
@@ -200,6 +198,47 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task What_can_no_longer_be_imported_loses_its_rights_until_it_can()
+    {
+        _minio.Put("policies", "own", Statement("Allow", "s3:GetObject"));
+        AddUser("bob", "own");
+        AddUser("carol", "own");
+        await ImportAsync();
+        string before = JsonSerializer.Serialize(_minio.Tables);
+        await (await FollowAsync()).ChangeAsync(edit => edit.Put(
+            edit.Account.Find<IamUser>("carol")! with { GroupIds = [edit.Account.Find<IamGroup>("team")!.Id] }));
+        AddService("reader", "alice", Statement("Allow", "s3:GetObject", Unknown));
+        _minio.Put("policies", "own", Statement("Allow", "s3:GetObject", Unknown));
+        _minio.Put("users", "bob", """{"secretKey":"short"}""");
+
+        for (int run = 0; run < 2; run++)
+        {
+            Lines lines = await ImportAsync(scope: new("minio") { HasSwitched = true });
+            (await RightsAsync("alice", "reader", "bob", "carol")).ShouldBe("Get Put|off|off|");
+            lines.Failed.ShouldBe("own|bob|carol|reader");
+            lines.Failures[^1].ShouldContain("disabled here");
+        }
+
+        _minio.Put("policies", "keep", Statement("Deny", "s3:GetObject", Unknown));
+        _minio.Put("policies", "own", Statement("Allow", "s3:GetObject"));
+        (await ImportAsync()).Failures[0].ShouldContain("denies all of S3");
+        (await RightsAsync("alice")).ShouldBe("off");
+
+        _minio.Tables = JsonSerializer.Deserialize<Dictionary<string, Dictionary<string, JsonElement>>>(before)!;
+        (await ImportAsync()).Failed.ShouldBe("carol");
+        (await RightsAsync("alice", "reader", "bob", "carol")).ShouldBe("Get Put|Get|Get|Get");
+    }
+
+    [Fact]
+    public async Task A_source_that_no_longer_shows_its_users_is_a_problem()
+    {
+        await ImportAsync();
+        (_minio.Refusal, _minio.IsLive) = (HttpStatusCode.NotFound, false);
+
+        (await ImportAsync()).Failures.ShouldHaveSingleItem().ShouldContain("keep their rights");
+    }
+
+    [Fact]
     public async Task Changes_and_deletions_here_stay_unless_they_are_to_be_restored()
     {
         AddUser("bob", "readwrite");
@@ -245,6 +284,7 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
         (await RightsAsync("ofroot")).ShouldBe("off");
 
         (await ImportAsync(accessKey: "ofroot")).Failures.ShouldBeEmpty();
+        (await ImportAsync(accessKey: "alice")).Failures.ShouldBeEmpty();
         (await RightsAsync("ofroot")).ShouldBe("Get Put Delete");
     }
 
@@ -425,67 +465,5 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
         public void Note(PlainText line) => Notes.Add(line.ToString());
 
         public void Fail(PlainText line) => Failures.Add(line.ToString());
-    }
-
-    private sealed class StubMinio : HttpMessageHandler
-    {
-        public Dictionary<string, Dictionary<string, JsonElement>> Tables { get; set; } = [];
-
-        public long QuotaBytes { get; set; }
-
-        /// <summary>The status of every admin call, with an error document.</summary>
-        public HttpStatusCode? Refusal { get; set; }
-
-        public bool IsLive { get; set; } = true;
-
-        public bool IsObject { get; set; }
-
-        public void Remove(params string[] names) =>
-            Tables.Values.ToList().ForEach(table => Array.ForEach(names, name => table.Remove(name)));
-
-        public void Put(string table, string name, string json)
-        {
-            Tables.TryAdd(table, []);
-            Tables[table][name] = JsonElement.Parse(json);
-        }
-
-        protected override Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            request.Method.ShouldBe(HttpMethod.Get);
-            HttpResponseMessage response = request.RequestUri!.AbsolutePath switch
-            {
-                "/minio/health/live" => Answer(IsLive ? HttpStatusCode.OK : HttpStatusCode.Forbidden, ""),
-                _ when Refusal is { } status => Answer(status, "<Error><Code>AccessDenied</Code></Error>"),
-                "/minio/admin/v3/export-iam" => new HttpResponseMessage { Content = new ByteArrayContent(Export()) },
-                "/minio/admin/v3/get-bucket-quota" => Answer(
-                    HttpStatusCode.OK, $$"""{"quota":{{QuotaBytes}},"size":0,"rate":0,"quotatype":"hard"}"""),
-                _ => Answer(HttpStatusCode.NotFound, ""),
-            };
-            if (IsObject)
-            {
-                response.Headers.Add("ETag", "\"1\"");
-            }
-
-            return Task.FromResult(response);
-        }
-
-        private static HttpResponseMessage Answer(HttpStatusCode status, string body) =>
-            new(status) { Content = new StringContent(body, Encoding.UTF8) };
-
-        private byte[] Export()
-        {
-            using var bytes = new MemoryStream();
-            using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true))
-            {
-                foreach ((string name, Dictionary<string, JsonElement> table) in Tables)
-                {
-                    using Stream entry = zip.CreateEntry($"iam-assets/{name}.json").Open();
-                    JsonSerializer.Serialize(entry, table);
-                }
-            }
-
-            return bytes.ToArray();
-        }
     }
 }

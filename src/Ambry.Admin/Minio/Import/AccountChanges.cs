@@ -126,6 +126,42 @@ internal sealed class AccountChanges(
         }
     }
 
+    /// <summary>Whether an import has given the root this service account, with this secret.</summary>
+    public bool IsOfRoot(string accessKey, string? secretKey) => ledger.Has(Service, accessKey)
+        && _keys.GetValueOrDefault(accessKey) is { IamUserId: null, UserId: null } key
+        && iam.Seal.TryOpen(key) == secretKey;
+
+    /// <summary>
+    /// Takes the rights from an imported entity whose state at the source is refused, because that state may be a
+    /// revocation. The entity still follows the source. Returns whether it will be closed.
+    /// </summary>
+    public bool Close<T>(string name, Func<T, T> close)
+        where T : IamEntity
+    {
+        if (account.FindExactly<T>(name) is not { } here || !ledger.Has(here.Kind.Word, name))
+        {
+            return false;
+        }
+
+        T closed = close(here);
+        (string present, string next) = (AccountLedger.StateOf(here), AccountLedger.StateOf(closed));
+        return Close(here.Kind.Word, name, present, next, () => Entities.Add((here, Edit.Put(closed))));
+    }
+
+    /// <summary>Disables an imported service account, as <see cref="Close{T}"/> does for an entity.</summary>
+    public bool CloseService(string name)
+    {
+        if (_keys.GetValueOrDefault(name) is not { Service: not null, UserId: null } key || !ledger.Has(Service, name))
+        {
+            return false;
+        }
+
+        NewCredential here = AccountLedger.Open(key, iam.Seal);
+        NewCredential closed = here with { IsEnabled = false };
+        return Close(
+            Service, name, AccountLedger.StateOf(here), AccountLedger.StateOf(closed), () => Keys.Add((key, closed)));
+    }
+
     public void ReportLocal(string kind, string name, string sentence)
     {
         if (scope.HasSwitched)
@@ -136,6 +172,27 @@ internal sealed class AccountChanges(
         {
             report.Differ(Waivers.LocalChanges, $"The {kind} {Quote(name)} is not imported. {sentence}");
         }
+    }
+
+    private bool Close(string kind, string name, string here, string closed, Action change)
+    {
+        if (here == closed)
+        {
+            return true;
+        }
+
+        if (!ledger.IsAsLeft(kind, name, here) && !scope.Restores)
+        {
+            report.Differ(
+                Waivers.LocalChanges,
+                $"The {kind} {Quote(name)} keeps its rights, which the source may have withdrawn. It was changed here, "
+                + "or an earlier import left no record.");
+            return false;
+        }
+
+        change();
+        ledger.Intend(kind, name, here, closed);
+        return true;
     }
 
     private void Remove(IamEntity entity)
@@ -178,6 +235,12 @@ internal sealed class AccountChanges(
         {
             string why = isUnknown ? "An earlier import may have brought it." : "It was changed here.";
             report.Differ(Waivers.LocalChanges, $"The {kind} {Quote(name)} stays, and the source lacks it. {why}");
+        }
+        else if (isKnown && !isUnknown && here != AccountLedger.Absent && !ledger.IsAsLeft(kind, name, there))
+        {
+            // The source's change may be a revocation, so it is a problem even after the clients have switched.
+            report.Differ(
+                Waivers.LocalChanges, $"The {kind} {Quote(name)} was changed here and at the source, and stays.");
         }
         else
         {

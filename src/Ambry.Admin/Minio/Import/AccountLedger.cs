@@ -62,16 +62,17 @@ internal sealed class AccountLedger
         key.Service?.ExpiresAt?.UtcTicks,
         ExportedPolicy.Normalize(key.Service?.Policy));
 
-    public static string StateOf(CredentialRecord? key, SecretSeal seal) => key is null
-        ? Absent
-        : StateOf(new NewCredential(key.AccessKey, seal.TryOpen(key))
-        {
-            UserId = key.UserId,
-            IamUserId = key.IamUserId,
-            IsEnabled = key.IsEnabled,
-            Note = key.Note,
-            Service = key.Service,
-        });
+    public static string StateOf(CredentialRecord? key, SecretSeal seal) =>
+        key is null ? Absent : StateOf(Open(key, seal));
+
+    public static NewCredential Open(CredentialRecord key, SecretSeal seal) => new(key.AccessKey, seal.TryOpen(key))
+    {
+        UserId = key.UserId,
+        IamUserId = key.IamUserId,
+        IsEnabled = key.IsEnabled,
+        Note = key.Note,
+        Service = key.Service,
+    };
 
     public string[] NamesOf(string kind) =>
         [.. _states.Keys.Select(key => key.Split('/', 2)).Where(parts => parts[0] == kind).Select(parts => parts[1])];

@@ -18,7 +18,7 @@ namespace Ambry.Admin.Minio.Import;
 /// </summary>
 internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore store) : IAccountImport
 {
-    private const string QuotaName = "quota";
+    private const string QuotaName = ImportedSetting.Quota;
 
     private readonly BucketLedgers _ledgers = new(store);
 
@@ -39,7 +39,7 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             return true;
         }
 
-        if (await ReadExportAsync(source, report, token) is not { } export)
+        if (await ReadExportAsync(source, wasShown: !ledger.IsNew, report, token) is not { } export)
         {
             return false;
         }
@@ -103,7 +103,28 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             && await store.Quotas.FindLimitedAsync(bucket, token) is { Quota: { Bytes: not null } here }
             && IsAsLeft((await _ledgers.ReadAsync(bucket, token)).Settings.GetValueOrDefault(QuotaName), here))
         {
-            await SetQuotaAsync(bucket, here with { Bytes = null }, token);
+            await SetQuotaAsync(bucket, here with { Bytes = null }, lifted: here.Bytes, token);
+        }
+    }
+
+    public async Task RestoreQuotaAsync(string name, CancellationToken token)
+    {
+        if (await store.FindBucketAsync(name, token) is not { } bucket
+            || (await _ledgers.ReadAsync(bucket, token)).Settings.GetValueOrDefault(QuotaName)?.Lifted is not { } bytes)
+        {
+            return;
+        }
+
+        Quota here = (await store.Quotas.FindLimitedAsync(bucket, token))?.Quota ?? default;
+        if (here.Bytes is null)
+        {
+            await SetQuotaAsync(bucket, here with { Bytes = bytes }, lifted: null, token);
+        }
+        else
+        {
+            // A quota that was set here meanwhile stays.
+            var before = new ImportedSetting(Scope.Origin, $"{bytes}", $"{bytes}");
+            await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, before), token);
         }
     }
 
@@ -116,9 +137,10 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             : "Its release may lack the call, or a proxy may block it.");
 
     private static async Task<MinioExport?> ReadExportAsync(
-        S3Client source, IImportReport report, CancellationToken token)
+        S3Client source, bool wasShown, IImportReport report, CancellationToken token)
     {
-        const string Failed = "Users, groups, policies and service accounts are not imported.";
+        string failed = "Users, groups, policies and service accounts are not imported."
+            + (wasShown ? " Those of an earlier run keep their rights." : "");
         try
         {
             if (await MinioAdminSource.GetAsync(source, "export-iam", bucket: null, token) is { } body
@@ -127,15 +149,22 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
                 return export;
             }
 
-            report.Note("The source is no MinIO, so users are not imported from it.");
+            if (wasShown)
+            {
+                report.Differ(Waivers.Users, $"{failed} The source no longer answers MinIO's admin calls.");
+            }
+            else
+            {
+                report.Note("The source is no MinIO, so users are not imported from it.");
+            }
         }
         catch (S3ClientException refusal) when (MinioAdminSource.IsFinal(refusal))
         {
-            report.Differ(Waivers.Users, $"{Failed} {Explain(refusal, "ExportIAM")}");
+            report.Differ(Waivers.Users, $"{failed} {Explain(refusal, "ExportIAM")}");
         }
         catch (InvalidDataException fault)
         {
-            report.Differ(Waivers.Users, $"{Failed} MinIO's export cannot be read. {fault.Message}");
+            report.Differ(Waivers.Users, $"{failed} MinIO's export cannot be read. {fault.Message}");
         }
 
         return null;
@@ -191,7 +220,7 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             : wanted is not null && (here.Bytes is null || (ledger.IsInherited && here.Bytes == wanted));
         if (follows && !isDryRun)
         {
-            await SetQuotaAsync(bucket, here with { Bytes = wanted }, token);
+            await SetQuotaAsync(bucket, here with { Bytes = wanted }, lifted: null, token);
         }
         else if (!follows && made?.Origin == Scope.Origin && made.There == $"{wanted}")
         {
@@ -209,11 +238,16 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
     private bool IsAsLeft(ImportedSetting? made, Quota here) =>
         made?.Origin == Scope.Origin && (made.Here is null || made.Here == $"{here.Bytes}");
 
-    private async Task SetQuotaAsync(BucketRecord bucket, Quota quota, CancellationToken token)
+    /// <summary>The ledger keeps a lifted quota until its successor is stored.</summary>
+    private async Task SetQuotaAsync(BucketRecord bucket, Quota quota, long? lifted, CancellationToken token)
     {
-        var made = new ImportedSetting(Scope.Origin, $"{quota.Bytes}", Here: null);
-        await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, made), token);
+        var made = new ImportedSetting(Scope.Origin, $"{quota.Bytes}", $"{quota.Bytes}") { Lifted = lifted };
+        await _ledgers.ChangeAsync(bucket, Announce, token);
         await store.Quotas.SetAsync(bucket, quota, token);
-        await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, made with { Here = made.There }), token);
+        await _ledgers.ChangeAsync(bucket, ledger => ledger.With(QuotaName, made), token);
+
+        BucketLedger Announce(BucketLedger ledger) => ledger.With(
+            QuotaName,
+            made with { Here = null, Lifted = lifted ?? ledger.Settings.GetValueOrDefault(QuotaName)?.Lifted });
     }
 }

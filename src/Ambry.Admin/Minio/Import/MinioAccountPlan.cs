@@ -6,6 +6,7 @@ using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 using Ambry.Import;
+using Ambry.Import.Setup;
 
 namespace Ambry.Admin.Minio.Import;
 
@@ -16,6 +17,8 @@ namespace Ambry.Admin.Minio.Import;
 internal sealed class MinioAccountPlan(
     MinioExport source, AccountChanges changes, IamServices iam, IImportReport report)
 {
+    private const string Disabled = " It is disabled here until a run can import it.";
+
     private readonly IamEdit _edit = changes.Edit;
 
     // By MinIO's name: the ids of the entities that are planned, or that exist and stand for the source's.
@@ -38,10 +41,11 @@ internal sealed class MinioAccountPlan(
             .ToLookup(pair => pair.member, pair => pair.Key);
         changes.Revoke<IamUser>(source.Users.Keys);
         changes.RevokeServices(source.ServiceAccounts.Keys);
-        AddEach("policy", source.Policies, AddPolicy);
-        AddEach("group", source.Groups, AddGroup);
-        AddEach("user", source.Users, (name, user) => AddUser(name, user, [.. groupsOf[name]]));
-        AddEach("service account", source.ServiceAccounts, (name, key) => AddServiceAccount(name, key, root));
+        AddEach("policy", source.Policies, AddPolicy, ClosePolicy);
+        AddEach("group", source.Groups, AddGroup, CloseGroup);
+        AddEach("user", source.Users, (name, user) => AddUser(name, user, [.. groupsOf[name]]), CloseUser);
+        AddEach(
+            "service account", source.ServiceAccounts, (name, key) => AddServiceAccount(name, key, root), CloseService);
         changes.Revoke<IamGroup>(source.Groups.Keys);
         changes.Revoke<ManagedPolicy>(source.Policies.Keys);
         foreach (string name in _policyIds.Keys)
@@ -70,7 +74,17 @@ internal sealed class MinioAccountPlan(
     private static void CheckKeys(string accessKey, string? secretKey) =>
         MinioUsers.CheckKeys(accessKey, new string('x', Math.Min(Encoding.UTF8.GetByteCount(secretKey ?? ""), 128)));
 
-    private void AddEach<T>(string kind, IReadOnlyDictionary<string, T> table, Action<string, T> add)
+    private static ManagedPolicy WithDocument(
+        ManagedPolicy policy, int last, PolicyDocument document, DateTimeOffset now) => policy with
+        {
+            Versions = [.. policy.Versions.TakeLast(EntityRules.VersionsMax - 1), new(last + 1, document, now)],
+            DefaultVersion = last + 1,
+            LastVersion = last + 1,
+        };
+
+    /// <param name="close">Takes the rights that an earlier run gave a refused item, and says so.</param>
+    private void AddEach<T>(
+        string kind, IReadOnlyDictionary<string, T> table, Action<string, T> add, Func<string, string> close)
     {
         foreach ((string name, T value) in table)
         {
@@ -80,8 +94,55 @@ internal sealed class MinioAccountPlan(
             }
             catch (QueryException fault)
             {
-                report.Differ(Waivers.Users, $"The {kind} {Quote(name)} is not imported. {fault.Message}");
+                report.Differ(Waivers.Users, $"The {kind} {Quote(name)} is not imported. {fault.Message}{Close(name)}");
             }
+        }
+
+        string Close(string name)
+        {
+            try
+            {
+                return close(name);
+            }
+            catch (QueryException fault)
+            {
+                report.Fail($"The {kind} {Quote(name)} keeps the rights of an earlier run. {fault.Message}");
+                return "";
+            }
+        }
+    }
+
+    private string CloseService(string name) => changes.CloseService(name) ? Disabled : "";
+
+    private string CloseUser(string name) =>
+        changes.Close<IamUser>(name, user => user with { IsDisabled = true, AttachedPolicyIds = [], GroupIds = [] })
+            ? Disabled
+            : "";
+
+    /// <summary>Disabling the group would lift its Deny from the members that were added here.</summary>
+    private string CloseGroup(string name)
+    {
+        string[] kept = MinioExport.IsEnabled(source.Groups[name].Status)
+            ? IdsOf(PoliciesOfGroup(name), _policyIds)
+            : [];
+        return changes.Close<IamGroup>(
+            name, group => group with { AttachedPolicyIds = [.. group.AttachedPolicyIds.Intersect(kept)] })
+            ? " It loses the policies that the source has withdrawn."
+            : "";
+    }
+
+    /// <summary>Users and groups that were made or changed here stay attached to the policy.</summary>
+    private string ClosePolicy(string name)
+    {
+        bool denies = _denyingPolicies.Contains(name);
+        return changes.Close<ManagedPolicy>(name, Close)
+            ? $" It {(denies ? "denies all of S3" : "allows nothing")} here until a run can import it."
+            : "";
+
+        ManagedPolicy Close(ManagedPolicy policy)
+        {
+            var document = PolicyDocument.ParseMinio(SettingRewrites.KeepDenies(policy.Document?.Text, denies));
+            return WithDocument(policy, policy.LastVersion, document, iam.Time.GetUtcNow());
         }
     }
 
@@ -138,13 +199,11 @@ internal sealed class MinioAccountPlan(
         ManagedPolicy? here = _edit.Before.FindPolicy(name);
         ManagedPolicy? own = here is { IsBuiltIn: false } ? here : null;
         DateTimeOffset now = iam.Time.GetUtcNow();
-        int number = (own?.LastVersion ?? 0) + 1;
-        var wanted = (own ?? new() { Id = EntityKind.Policy.NewId(), Name = name, CreatedAt = now, Versions = [] }) with
-        {
-            Versions = [.. own?.Versions.TakeLast(EntityRules.VersionsMax - 1) ?? [], new(number, document, now)],
-            DefaultVersion = number,
-            LastVersion = number,
-        };
+        ManagedPolicy wanted = WithDocument(
+            own ?? new() { Id = EntityKind.Policy.NewId(), Name = name, CreatedAt = now, Versions = [] },
+            own?.LastVersion ?? 0,
+            document,
+            now);
         if (here is { IsBuiltIn: true } && AccountLedger.StateOf(here) == AccountLedger.StateOf(wanted))
         {
             _policyIds[name] = here.Id;
@@ -257,13 +316,14 @@ internal sealed class MinioAccountPlan(
     {
         CheckKeys(accessKey, key.SecretKey);
         string parent = key.Parent ?? "";
-        if (_deleted.Contains(Label("user", [parent])[0]))
+        if (_deleted.Contains(Label("user", [parent])[0]) && changes.FindKey(accessKey) is null)
         {
             return;
         }
 
         string? parentId = key.IsExternal
             ? throw MinioErrors.Invalid($"Its parent {Quote(parent)} signs in through LDAP or another provider.")
+            : root is null && !source.Users.ContainsKey(parent) && changes.IsOfRoot(accessKey, key.SecretKey) ? null
             : FindParentId(parent, root);
         string? policy = key.SessionPolicy is { } json && !ExportedPolicy.IsBlank(json)
             ? PolicyDocument.ParseMinio(json.GetRawText()).Text
