@@ -94,7 +94,8 @@ internal sealed class MinioAccountPlan(
             }
             catch (QueryException fault)
             {
-                report.Differ(Waivers.Users, $"The {kind} {Quote(name)} is not imported. {fault.Message}{Close(name)}");
+                string why = fault.Message.TrimEnd('.');
+                report.Differ(Waivers.Users, $"The {kind} {Quote(name)} is not imported. {why}.{Close(name)}");
             }
         }
 
