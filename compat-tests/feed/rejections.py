@@ -267,6 +267,21 @@ def a_rejected_version_lets_the_next_pass_never_hides_it_and_expires_only_after_
     wait_for_target("single", setAside=0)
 
 
+@part("versions")
+def a_retry_sends_a_passed_version_and_then_the_newest_again():
+    proxy = copy_for("passed", **QUICK)
+    proxy.fault = lambda _, body: body == b"bad" and 503
+    put("passed", "key", "deleted", body=b"bad")
+    put("passed", "key", "other", body=b"good")
+    store.s3.send("DELETE", "passed", "deleted").expect()
+    until(lambda: str(items("passed")).count("a newer version") == 2, lambda: f"both are passed: {items('passed')}", pause=1)
+    proxy.fault = lambda *_: None
+    store.ctl("target", "retry", "passed").exits(0)
+    wait_for_counts("passed", pending=0, failed=0)
+    sizes = [(entry.key, entry.size) for entry in minio.s3.listing("passed-copy")]
+    assert sizes == [("deleted", 0), ("deleted", 3), ("key", 4), ("key", 3), ("key", 4), ("other", 4)], sizes
+
+
 @part("existing")
 def existing_objects_arrive_behind_a_run_of_rejected_ones():
     create_versioned(store.s3, "existing")

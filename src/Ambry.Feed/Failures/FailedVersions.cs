@@ -109,7 +109,9 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             foreach (var (_, copy) in ListOwed(source, key, version).Where(one => one.Copy.Failure is not null
                 && (!one.Copy.IsSkipped || Query is { Action: FailureAction.Retry, Key: not null })))
             {
-                ItemState state = Query.Action == FailureAction.Retry ? ItemState.Retrying : ItemState.SetAside;
+                bool isRetried = Query.Action == FailureAction.Retry
+                    && (!copy.IsOvertaken || await HasNewerCopyAsync(source, key, version, copy, token));
+                ItemState state = isRetried ? ItemState.Retrying : ItemState.SetAside;
                 await VisitAsync(source, key, version, copy, state, token);
             }
 
@@ -123,6 +125,13 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         return page.IsTruncated ? cursor : null;
     }
 
+    /// <summary>An overtaken version can go only if a newer one is here to be sent after it.</summary>
+    private async Task<bool> HasNewerCopyAsync(
+        ReplicatedBucket source, ObjectKey key, ObjectVersion version, RemoteCopy copy, CancellationToken token) =>
+        (await Services.Feed.Replication.ListVersionsAsync(source.Bucket, key, null, ListedMax, token)).Versions.Any(
+            one => VersionOrder.IsNewer(one.Number, version.Number)
+                && ReplicationState.Of(one).Find(copy.Destination) is { Failure: null });
+
     private async Task VisitAsync(
         ReplicatedBucket source,
         ObjectKey key,
@@ -132,7 +141,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         CancellationToken token)
     {
         bool skips = Query.Action == FailureAction.Skip;
-        RemoteCopy next = Query.Action == FailureAction.Retry ? copy.AsDemanded() : copy;
+        RemoteCopy next = Query.Action == FailureAction.Retry && state == ItemState.Retrying ? copy.AsDemanded() : copy;
         if (next.AsSkipped(skips) != copy)
         {
             await Services.Feed.Replication.SetAsync(source.Bucket, key, version, next.AsSkipped(skips), token);
