@@ -38,7 +38,9 @@ internal static class ReplicationReports
             source is null || from is not null ? [] : await ReplicationWarnings.ListAsync(host, source, token);
         string[] warnings =
         [
-            .. seen.Where(one => !one.Version.IsDeleteMarker).SelectMany(one => CopiesOf(one.Key, one.Version))
+            // MinIO keeps no versions of a folder's key, even with versioning.
+            .. seen.Where(one => !one.Version.IsDeleteMarker && !one.Key.Span.EndsWith("/"u8))
+                .SelectMany(one => CopiesOf(one.Key, one.Version))
                 .Where(one => one.Copy?.VersionId is "" or "null").Select(one => one.Rule).DistinctBy(rule => rule.Id)
                 .Select(ReplicationWarnings.OfNoVersioning)
                 .Union(general),
