@@ -3,6 +3,9 @@ namespace Ambry.Sites;
 /// <summary>How a site works with its peers. Immutable.</summary>
 public sealed record SiteOptions
 {
+    /// <summary>How long a change may be on its way before both sites report that.</summary>
+    public static readonly TimeSpan LagMax = TimeSpan.FromMinutes(1);
+
     /// <summary>A greater difference between two sites' clocks is reported. NTP keeps them far closer.</summary>
     public static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
 

@@ -11,7 +11,6 @@ internal static class SiteRules
     private const string TooOld = "tombstones are purged";
 
     private static readonly TimeSpan AtRiskAgeMax = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan LagMax = TimeSpan.FromMinutes(1);
 
     /// <summary>Adds those of scanners. Returns none without the metadata store, which has its own findings.</summary>
     public static async Task<StatusFinding[]> AskAsync(ProcessView view, TimeSpan limit, CancellationToken token)
@@ -95,7 +94,15 @@ internal static class SiteRules
 
     private static IEnumerable<StatusFinding> Check(PeerReport peer)
     {
-        if (peer.Fault is { } fault)
+        if (peer.Fault?.StartsWith("this site is full", StringComparison.Ordinal) == true)
+        {
+            yield return Attention(
+                "sitePeer",
+                $"The site {peer.Name} cannot be followed: {peer.Fault}",
+                "Add disks here, or delete objects at any site.",
+                "a-full-site");
+        }
+        else if (peer.Fault is { } fault)
         {
             bool isTooOld = fault.Contains(TooOld, StringComparison.Ordinal);
             yield return Attention(
@@ -148,7 +155,7 @@ internal static class SiteRules
                 "the-first-copy");
         }
 
-        if (peer.Uncopied > 0 || (!peer.IsComparing && now - peer.LacksSince > LagMax))
+        if (peer.Uncopied > 0 || (!peer.IsComparing && now - peer.LacksSince > SiteOptions.LagMax))
         {
             yield return Attention(
                 "sitePeerBehind",
@@ -156,6 +163,15 @@ internal static class SiteRules
                     ? $"The site {peer.Name} has not copied {peer.Uncopied} of this site's versions and settings"
                     : $"The site {peer.Name} has not confirmed this site's changes since {peer.LacksSince:u}",
                 "Run `ambryctl site status` there.",
+                "a-peer-is-not-followed");
+        }
+
+        if (peer is { IsAhead: true, ComparesAt: null, Fault: null, FailedCount: 0 })
+        {
+            yield return Attention(
+                "siteBehind",
+                $"This site lacks changes that {peer.Name} has had for over a minute",
+                "Check the link's bandwidth. `ambryctl site status` there shows the amount.",
                 "a-peer-is-not-followed");
         }
 

@@ -24,7 +24,7 @@ public sealed record SiteReport(
 
 /// <summary>The changes of this site's clients that no peer has confirmed.</summary>
 /// <param name="Oldest">Null if there are none.</param>
-/// <param name="IsLowerBound">No peer has finished a comparison, or the feed has dropped some of the changes.</param>
+/// <param name="IsLowerBound">No peer has compared itself and copied all, or the feed has dropped changes.</param>
 public readonly record struct Exposure(long Changes, long SizeBytes, DateTimeOffset? Oldest, bool IsLowerBound = false)
 {
     public static Exposure operator +(Exposure left, Exposure right) => new(
@@ -56,6 +56,9 @@ public sealed record PeerReport(
     public bool IsUnreached { get; init; }
 
     public bool IsRestoring { get; init; }
+
+    /// <summary>Whether this site lacks changes that are older than <see cref="SiteOptions.LagMax"/>.</summary>
+    public bool IsAhead { get; init; }
 
     /// <summary>How far the peer's clock is ahead of this process's; null if it is unknown.</summary>
     public TimeSpan? Skew { get; init; }

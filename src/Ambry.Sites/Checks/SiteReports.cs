@@ -44,6 +44,12 @@ internal sealed class SiteReports(SiteServices services)
                 IsLowerBound: true);
         }
 
+        // A peer confirms its place in the feed also past versions that it has skipped, or whose bucket differs.
+        if (peers.Count > 0 && peers.TrueForAll(peer => peer.Uncopied > 0 || peer.Notes.Count > 0))
+        {
+            atRisk = atRisk with { IsLowerBound = true };
+        }
+
         bool isRemoved = view.Self.IsRemoved;
         return new SiteReport(
             view.Self.Name,
@@ -70,13 +76,7 @@ internal sealed class SiteReports(SiteServices services)
     {
         var (member, contact) = (peer.Member, peer.Contact);
         var progress = await PeerProgress.FindAsync(services, member, token);
-        FeedBacklog backlog = default;
-        for (int shard = 0; shard < services.Feed.ShardCount; shard++)
-        {
-            var reader = await services.Feed.Readers.FindAsync(shard, PeerReaders.NameOf(member), token);
-            backlog += await services.Feed.MeasureAsync(shard, reader?.Position.Sequence, token);
-        }
-
+        FeedBacklog backlog = await _readers.MeasureAsync(member, token);
         return new PeerReport(
             member.Name,
             member.Number,
@@ -91,6 +91,7 @@ internal sealed class SiteReports(SiteServices services)
         {
             IsUnreached = contact is null,
             IsRestoring = trouble?.Condition?.IsRestoring == true,
+            IsAhead = trouble?.Condition?.IsAhead == true,
             Skew = contact?.Skew,
             FailedCount = progress?.FailedCount ?? 0,
             Skipped = Describe(progress?.Skipped),

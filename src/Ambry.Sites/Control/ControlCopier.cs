@@ -65,7 +65,7 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
         {
             var page = await peer.CallAsync(SiteCalls.Control, request, token);
             bool needsPromotion = page.Group.Primary == peer.Member.Number && !page.IsDeciding;
-            _condition = new PeerCondition(page.IsRestoring, needsPromotion, page.Uncopied, page.FirstCopy);
+            _condition = new(page.IsRestoring, needsPromotion, page.Uncopied, page.FirstCopy, page.IsAhead);
             return page;
         }
         catch (SiteRefusedException refusal) when (refusal.Message == SiteCalls.RemovedRefusal)

@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Sites.Group;
 using Ambry.Sites.Pulling;
+using Ambry.Sites.Serving;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Control;
@@ -29,8 +30,10 @@ internal sealed class ControlSource(SiteServices services, Membership membership
         var page = await ReadAsync(request, token);
         var progress = await PeerProgress.FindAsync(services, caller, token);
         var trouble = await services.FindAsync(PeerTrouble.SettingOf(caller), SiteJson.Default.PeerTrouble, token);
+        var backlog = await new PeerReaders(services).MeasureAsync(caller, token);
         return page with
         {
+            IsAhead = services.Time.GetUtcNow() - backlog.Oldest > SiteOptions.LagMax,
             Uncopied = (progress?.FailedCount + progress?.SkippedCount ?? 0) + (trouble?.Notes.Count ?? 0),
             FirstCopy = (await FirstCopy.FindAsync(services, caller.Number, token))?.Amount,
         };

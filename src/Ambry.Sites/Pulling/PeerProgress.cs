@@ -58,7 +58,8 @@ internal sealed record PeerProgress(
 internal sealed record FailedVersion(VersionKey Name, string Cause, bool OfRemovals = false, bool IsDeletion = false);
 
 /// <summary>A peer's own state, from its last <see cref="ControlPage"/>.</summary>
-internal sealed record PeerCondition(bool IsRestoring, bool NeedsPromotion, long Uncopied, Usage? FirstCopy);
+internal sealed record PeerCondition(
+    bool IsRestoring, bool NeedsPromotion, long Uncopied, Usage? FirstCopy, bool IsAhead = false);
 
 /// <summary>What keeps this site from following a peer; null for nothing.</summary>
 /// <param name="Notes">Differences in buckets and settings that an operator must resolve.</param>

@@ -57,6 +57,19 @@ internal sealed class PeerReaders(SiteServices services)
         return new FeedCursor([.. positions]);
     }
 
+    /// <summary>The records that a peer has not confirmed.</summary>
+    public async ValueTask<FeedBacklog> MeasureAsync(SiteMember peer, CancellationToken token)
+    {
+        FeedBacklog backlog = default;
+        for (int shard = 0; shard < services.Feed.ShardCount; shard++)
+        {
+            var reader = await services.Feed.Readers.FindAsync(shard, NameOf(peer), token);
+            backlog += await services.Feed.MeasureAsync(shard, reader?.Position.Sequence, token);
+        }
+
+        return backlog;
+    }
+
     private async ValueTask StoreAsync(SiteMember peer, FeedCursor cursor, byte[] note, CancellationToken token) =>
         await Task.WhenAll(cursor.Positions.Select(async (position, shard) =>
         {

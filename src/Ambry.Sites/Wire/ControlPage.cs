@@ -18,6 +18,9 @@ internal sealed record ControlPage(
     /// <summary>The caller's versions, buckets and settings that the site has failed to copy, or has skipped.</summary>
     public long Uncopied { get; init; }
 
+    /// <summary>Whether the caller lacks changes that are older than <see cref="SiteOptions.LagMax"/>.</summary>
+    public bool IsAhead { get; init; }
+
     /// <summary>The amount of the caller's first copy, while the site is its source.</summary>
     public Usage? FirstCopy { get; init; }
 }

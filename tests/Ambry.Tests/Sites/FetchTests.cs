@@ -94,6 +94,19 @@ public sealed class FetchTests
         (await FetchAsync(b)).ShouldBeNull();
     });
 
+    [Fact]
+    public void A_site_that_is_behind_knows_it() => RunWithTwo(async (world, a, b) =>
+    {
+        world.Network.Stalled = b;
+        await a.PutAsync(Plain, "key");
+        await world.PassAsync(seconds: 75);
+        (await b.ReportAsync()).Peers[0].IsAhead.ShouldBeTrue();
+
+        world.Network.Stalled = null;
+        await world.PassAsync(seconds: 20);
+        (await b.ReportAsync()).Peers[0].IsAhead.ShouldBeFalse();
+    });
+
     private static ValueTask<ObjectVersion?> FetchAsync(SimulatedSite site) =>
         site.Node.Reads.FetchAsync(site.Store.BucketCache.Find(Plain)!, Key, null, TimeSpan.FromSeconds(5), default);
 }
