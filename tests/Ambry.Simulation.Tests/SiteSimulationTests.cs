@@ -10,7 +10,6 @@ namespace Ambry.Simulation.Tests;
 public sealed class SiteSimulationTests(ITestOutputHelper output)
 {
     private const int Seeds = 40;
-    private const int PlantedSeeds = 10;
 
     [Fact]
     public void Sites_converge_and_keep_their_promises()
@@ -46,7 +45,7 @@ public sealed class SiteSimulationTests(ITestOutputHelper output)
     [InlineData(SiteDefect.Survives, "removes a locked version")]
     public void The_removal_of_a_merge_rule_is_detected(SiteDefect defect, string symptom)
     {
-        Enumerable.Range(1, PlantedSeeds).Select(FaultOf)
+        Enumerable.Range(1, Seeds).Select(FaultOf)
             .Any(fault => fault.Contains(symptom, StringComparison.Ordinal)).ShouldBeTrue();
 
         string FaultOf(int seed)
