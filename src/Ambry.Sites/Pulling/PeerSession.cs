@@ -61,13 +61,13 @@ internal sealed class PeerSession
     private SiteClient Peer => _job.Peer;
 
     /// <summary>Returns if the progress was changed from outside, or a comparison must begin.</summary>
-    /// <param name="onWorking">Called about every second while the peer answers.</param>
+    /// <param name="onState">Gets null about every second while the peer answers, and a fault that lasts.</param>
     public static async Task RunAsync(
         SiteServices services,
         Membership membership,
         VersionCopier copier,
         SiteClient peer,
-        Action onWorking,
+        Action<string?> onState,
         CancellationToken token)
     {
         string name = PeerProgress.SettingOf(peer.Member);
@@ -85,7 +85,7 @@ internal sealed class PeerSession
 
         if (await services.Metadata.Settings.FindAsync(name, token) is { } stored)
         {
-            await new PeerSession(services, membership, copier, peer, stored).RunAsync(onWorking, token);
+            await new PeerSession(services, membership, copier, peer, stored).RunAsync(onState, token);
         }
     }
 
@@ -99,17 +99,23 @@ internal sealed class PeerSession
         return (done, waiting);
     }
 
-    private async Task RunAsync(Action onWorking, CancellationToken token)
+    private async Task RunAsync(Action<string?> onState, CancellationToken token)
     {
         Task race = Lanes.RaceAsync(
-            [stop => AddAsync(onWorking, stop), RemoveAsync, PassFailuresAsync, RetryAsync, KeepAsync], token);
+            [stop => AddAsync(() => onState(null), stop), RemoveAsync, PassFailuresAsync, RetryAsync, KeepAsync],
+            token);
         await Lanes.EndOfAsync(race);
         if (!Peer.IsDown)
         {
             await Lanes.EndOfAsync(TryStoreAsync(token).AsTask());
         }
 
-        await (race.Exception?.InnerException is SiteFullException ? MakeRoomAsync(token) : Task.CompletedTask);
+        if (race.Exception?.InnerException is SiteFullException full)
+        {
+            onState(full.Message);
+            await MakeRoomAsync(token);
+        }
+
         await race;
     }
 

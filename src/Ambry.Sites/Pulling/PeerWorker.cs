@@ -20,8 +20,8 @@ internal sealed class PeerWorker : IAsyncDisposable
         (_services, Peer, _control) = (services, peer, new ControlCopier(services, membership, peer));
         _running = Task.WhenAll(
             RepeatAsync(
-                0, "versions", works => PeerSession.RunAsync(services, membership, copier, peer, works, _stop.Token)),
-            RepeatAsync(1, "buckets and users", works => _control.RunAsync(works, _stop.Token)),
+                0, "versions", note => PeerSession.RunAsync(services, membership, copier, peer, note, _stop.Token)),
+            RepeatAsync(1, "buckets and users", note => _control.RunAsync(() => note(null), _stop.Token)),
             RepeatAsync(2, "first copy", _ => FirstCopy.WatchAsync(services, peer.Member, _stop.Token)));
     }
 
@@ -40,28 +40,33 @@ internal sealed class PeerWorker : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(int slot, string what, Func<Action, Task> run)
+    private async Task RepeatAsync(int slot, string what, Func<Action<string?>, Task> run)
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                await run(OnWorking);
+                await run(Note);
             }
             catch (Exception fault)
             {
-                if (!_stop.IsCancellationRequested && Interlocked.Exchange(ref _faults[slot], fault.Message) is null)
+                if (!_stop.IsCancellationRequested)
                 {
-                    Log.PeerFails(_services.Logger, what, Peer.Name, fault.Message);
+                    Note(fault.Message);
                 }
             }
 
             await Lanes.EndOfAsync(_services.DelayAsync(RetryPause, _stop.Token));
         }
 
-        void OnWorking()
+        void Note(string? fault)
         {
-            if (Interlocked.Exchange(ref _faults[slot], null) is not null)
+            string? former = Interlocked.Exchange(ref _faults[slot], fault);
+            if (former is null && fault is not null)
+            {
+                Log.PeerFails(_services.Logger, what, Peer.Name, fault);
+            }
+            else if (former is not null && fault is null)
             {
                 Log.PeerWorks(_services.Logger, what, Peer.Name);
             }
