@@ -69,10 +69,18 @@ internal static class HeaderTable
             "x-amz-abort-date", "x-amz-abort-rule-id", "x-amz-access-point-alias", "x-amz-bucket-arn",
             "x-amz-bucket-region", "x-amz-copy-source-version-id", "x-amz-delete-marker", "x-amz-expiration",
             "x-amz-id-2", "x-amz-mp-parts-count", "x-amz-object-size", "x-amz-request-id", "x-amz-tagging-count",
-            "x-amz-version-id", "x-amz-replication-status", "X-Accel-Buffering",
+            "x-amz-version-id", "x-amz-replication-status", "X-Accel-Buffering", "x-minio-origin-endpoint",
+            "x-minio-replication-ready",
         ],
         ["They need a target or the feed, and the tests of those cover them."] =
             ["Accept", "Last-Event-ID", "x-ambry-replica", "x-amz-skip-destination-validation"],
+        ["Another store's replication sends them as headers, and the suite `targets` covers them."] =
+        [
+            "x-ambry-own-target", "x-amz-server-side-encryption-customer", "x-minio-replication-actual-object-size",
+            "x-minio-replication-server-side-encryption", "x-minio-source-deletemarker", "x-minio-source-etag",
+            "x-minio-source-mtime", "x-minio-source-proxy-request", "x-minio-source-replication-check",
+            "x-minio-source-replication-request",
+        ],
         ["They are parameters, or belong to forms."] = ["content-length-range", "x-id", "x-ignore-"],
     };
 
