@@ -9,7 +9,7 @@ from uploads import content, make_bucket, tag_header
 from wires import REJECTED
 
 TAGS = ("red", "blue")
-OLD_KEYS, NEW_KEYS = ("old/0", "old/1", "old/2"), ("new/0", "new/1", f"new/{REJECTED}")
+OLD_KEYS, NEW_KEYS = tuple(f"old/{number}" for number in range(12)), ("new/0", "new/1", f"new/{REJECTED}")
 
 
 class Clients:

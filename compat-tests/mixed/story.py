@@ -62,13 +62,13 @@ class Story:
     def _work_at_sites(self):
         for bucket in self._dice.sample(self._buckets, len(self._buckets) // 2):
             self._clients.change_rules(self._world.sites[0] if self._world.is_cut else self._dice.choice(self._world.sites), bucket)
-        self._work(self._world.sites, self._buckets, OLD_KEYS + NEW_KEYS)
+        self._work(self._world.sites, self._buckets, OLD_KEYS[:3] + NEW_KEYS)
 
     def _import(self):
         old, east, imported = self._world.old, self._world.east, self._with("imported")
         for bucket in self._buckets:
             self._clients.change_rules(old if bucket in imported else east, bucket)
-        self._work([old], imported, OLD_KEYS)
+        self._work([old], imported * 4, OLD_KEYS)
         self._work([east], self._buckets, NEW_KEYS)
         names = [word for bucket in imported for word in ("--bucket", bucket.name)]
         east.run_import(old, "--name", "move", "--remove", "--verify-content", "--apply-settings", *names)
