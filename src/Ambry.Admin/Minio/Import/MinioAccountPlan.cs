@@ -172,20 +172,20 @@ internal sealed class MinioAccountPlan(
             return;
         }
 
-        string[] holders =
+        string[] attached =
         [
-            .. Label("user", Holders(source.UserMappings).Where(_userIds.ContainsKey)),
-            .. Label("group", Holders(source.GroupMappings).Where(_groupIds.ContainsKey)),
+            .. Label("user", Attached(source.UserMappings).Where(_userIds.ContainsKey)),
+            .. Label("group", Attached(source.GroupMappings).Where(_groupIds.ContainsKey)),
         ];
-        if (holders.Length > 0)
+        if (attached.Length > 0)
         {
             report.Tally(
                 ImportCounters.Widened,
-                $"The policy {Quote(name)} of {holders[0]}{(holders.Length > 1 ? " and others" : "")} also covers "
+                $"The policy {Quote(name)} of {attached[0]}{(attached.Length > 1 ? " and others" : "")} also covers "
                 + $"objects that are not from the source, in the {Findings.Name("bucket", open)}.");
         }
 
-        IEnumerable<string> Holders(IReadOnlyDictionary<string, MinioExport.Mapping> mappings) =>
+        IEnumerable<string> Attached(IReadOnlyDictionary<string, MinioExport.Mapping> mappings) =>
             mappings.Where(pair => source.PoliciesOf(pair.Value).Contains(name)).Select(pair => pair.Key);
     }
 
