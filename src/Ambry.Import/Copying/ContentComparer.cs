@@ -77,6 +77,11 @@ internal sealed class ContentComparer(ImportServices services, KeyCopier copier)
             throw SourceException.Damaged("its content differs");
         }
 
+        if (receipt is not null && Receipt.OfTags(local.Tags) != receipt.Tags && !Pair.Restores)
+        {
+            throw SourceException.Damaged("its content differs, and its tags were changed here; --restore resets both");
+        }
+
         // Only a null version can be replaced in one step.
         if (!local.IsNull)
         {
