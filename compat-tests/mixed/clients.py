@@ -9,6 +9,7 @@ from uploads import content, make_bucket, tag_header
 from wires import REJECTED
 
 TAGS = ("red", "blue")
+NONCURRENT = "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"
 OLD_KEYS, NEW_KEYS = tuple(f"old/{number}" for number in range(12)), ("new/0", "new/1", f"new/{REJECTED}")
 
 
@@ -39,8 +40,7 @@ class Clients:
         tags = {tag for tag in TAGS if self._dice.random() < 0.6}
         rules = "".join(
             f"<Rule><ID>{tag}</ID><Status>Enabled</Status><Filter><Tag><Key>colour</Key><Value>{tag}</Value></Tag></Filter>"
-            "<Expiration><Days>1</Days></Expiration>"
-            "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule>" for tag in sorted(tags))
+            f"<Expiration><Days>1</Days></Expiration>{NONCURRENT if tag == TAGS[0] else ''}</Rule>" for tag in sorted(tags))
         if tags:
             server.s3.put_document(bucket.name, "lifecycle", f"<LifecycleConfiguration>{rules}</LifecycleConfiguration>").expect()
         else:

@@ -26,7 +26,7 @@ class Version:
 
 
 class Bucket:
-    """A lifecycle rule expires the current and noncurrent versions with one tag."""
+    """A lifecycle rule expires the versions with one tag."""
 
     def __init__(self, name, is_versioned, features):
         self.name, self.is_versioned = name, is_versioned
