@@ -27,6 +27,6 @@ def add_check(seed):
 
 # An orderly exit ends the servers.
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-for word in os.environ.get("COMPAT_SEEDS", "1" if checks.IS_SHORT else "1 2 3 4").split():
+for word in os.environ.get("COMPAT_SEEDS", "2" if checks.IS_SHORT else "1 2 3 4").split():
     add_check(int(word))
 checks.run()
