@@ -3,7 +3,6 @@ using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Metadata.Shards;
 
 namespace Ambry.Feed.Failures;
 

@@ -1,7 +1,6 @@
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Feed.Replication;

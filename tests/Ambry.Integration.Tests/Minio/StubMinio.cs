@@ -2,8 +2,6 @@ using System.IO.Compression;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Ambry.Gateway;
-using Ambry.Sites.Wire;
 
 namespace Ambry.Integration.Tests.Minio;
 

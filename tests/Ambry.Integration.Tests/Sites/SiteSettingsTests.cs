@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
-using Xunit;
 
 namespace Ambry.Integration.Tests.Sites;
 
