@@ -6,6 +6,12 @@ namespace Ambry.Network;
 /// <param name="exceptions">The entries of NO_PROXY.</param>
 public sealed class OutboundProxy(Uri? forHttp, Uri? forHttps, IReadOnlyList<string> exceptions)
 {
+    public Uri? ForHttp { get; init; } = forHttp;
+
+    public Uri? ForHttps { get; init; } = forHttps;
+
+    public IReadOnlyList<string> Exceptions { get; init; } = exceptions;
+
     /// <summary>
     /// False if only the environment names the proxy, which may be meant for other programs. A private address is then
     /// called directly first, and either route stands in when the other cannot connect.
@@ -21,9 +27,9 @@ public sealed class OutboundProxy(Uri? forHttp, Uri? forHttps, IReadOnlyList<str
 
     /// <summary>Returns null for a direct connection.</summary>
     public Uri? Find(Uri url) =>
-        url.IsLoopback || exceptions.Any(entry => Matches(entry.Trim().ToLowerInvariant(), url)) ? null
-        : url.Scheme == Uri.UriSchemeHttps ? forHttps
-        : forHttp;
+        url.IsLoopback || Exceptions.Any(entry => Matches(entry.Trim().ToLowerInvariant(), url)) ? null
+        : url.Scheme == Uri.UriSchemeHttps ? ForHttps
+        : ForHttp;
 
     private static bool Matches(string entry, Uri url)
     {

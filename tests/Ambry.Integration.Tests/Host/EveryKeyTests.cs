@@ -1,5 +1,7 @@
 using System.Collections;
 using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Ambry.Configuration;
 using Ambry.Host;
@@ -11,6 +13,17 @@ namespace Ambry.Integration.Tests.Host;
 public sealed class EveryKeyTests : IDisposable
 {
     private const string Text = "/a/text/that/is/long/enough/for/a/key";
+
+    /// <summary>The reader loads this file.</summary>
+    private static readonly Lazy<string> Authority = new(() =>
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 certificate = new CertificateRequest("CN=sample", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(99));
+        string path = Path.Combine(AppContext.BaseDirectory, "sample-authority.pem");
+        File.WriteAllText(path, certificate.ExportCertificatePem());
+        return path;
+    });
 
     /// <summary>Has every key that another needs beside it.</summary>
     private const string Base = """
@@ -24,6 +37,7 @@ public sealed class EveryKeyTests : IDisposable
           "peerTls.certificate": "/c", "peerTls.key": "/k", "peerTls.authority": "/a",
           "consoleOidc.issuer": "https://sso", "consoleOidc.clientId": "c", "consoleOidc.roles": ["r"],
           "scan.scanners": ["a=clamd://a", "b=clamd://b"], "handle.scanner": "a",
+          "outbound.proxy": "http://base:3128",
           "vault.address": "https://vault", "vault.tokenFile": "/t", "site.listen": "127.0.0.1:5"
         }
         """;
@@ -119,6 +133,7 @@ public sealed class EveryKeyTests : IDisposable
 
     private static JsonNode SampleOf(SettingsKey key) => Samples[key.Name]?.DeepClone() ?? key.Type switch
     {
+        _ when key.Name == "outbound.authorities" => new JsonArray(Authority.Value),
         "text" => Text,
         "list of texts" => new JsonArray(Text, Text + "2"),
         "number" => 7,
