@@ -122,6 +122,7 @@ public sealed class TwoSitesTests(SitePair pair) : IClassFixture<SitePair>
             await UntilAsync(
                 async () => await west.Settings.FindAsync(SessionState.SettingName, default) is not null,
                 "the session key is not copied");
+            await UntilAsync(() => Task.FromResult(west.Site.Fault is null), "the first copy does not end");
             await Task.WhenAll(east.StopAsync(), west.StopAsync());
             string file = west.PathOf("access.yaml");
             await File.WriteAllTextAsync(file, "users: {bob: {keys: {accessKey: bob-key, secretKey: " + Secret + "}}}");
