@@ -51,6 +51,7 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
             select new BucketEvent(name, record, source.Name, services.GatewayOptions.Region, rule.IsMinio)
             {
                 RuleId = rule.Id,
+                IsAboveMinio = rule.IsMinio && rule.IsAboveMinio,
                 Endpoint = services.GatewayOptions.PublicUrl,
                 Owner = source.Owner,
             }).DistinctBy(found => found.IsMinio);

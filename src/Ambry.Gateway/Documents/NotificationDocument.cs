@@ -48,7 +48,7 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
             }
 
             await Targets.PrepareAsync(target, call.Aborted);
-            rules[i] = rules[i] with { Target = target.Name };
+            rules[i] = rules[i] with { Target = target.Name, IsAboveMinio = former.All(one => one.IsAboveMinio) };
         }
 
         var all = await BindAsync(rules, former, call.Aborted);

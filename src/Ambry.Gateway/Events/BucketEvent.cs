@@ -22,6 +22,8 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
     /// <summary>Messages are not embedded in pages, and consumers compare their bytes with those of AWS.</summary>
     internal static readonly JsonWriterOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    public bool IsAboveMinio { get; init; } = IsMinio;
+
     public string RuleId { get; init; } = "Config";
 
     public string Owner { get; init; } = "";
@@ -175,7 +177,7 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
         {
             json.WriteString(
                 "sequencer",
-                IsMinio ? $"{AboveMinio + Record.Position.Sequence:X16}" : ChangeRecords.SequencerOf(Record));
+                IsAboveMinio ? $"{AboveMinio + Record.Position.Sequence:X16}" : ChangeRecords.SequencerOf(Record));
         }
     }
 }

@@ -33,6 +33,11 @@ public sealed record NotificationRule(
     /// <summary>Set once the rule was removed. It stays stored for the events that are not delivered yet.</summary>
     public FeedCursor? End { get; init; }
 
+    /// <summary>
+    /// False in a bucket whose rules are from 0.3.0. Its consumers know a repeated event by its former sequencer.
+    /// </summary>
+    public bool IsAboveMinio { get; init; }
+
     /// <summary>Returns the present and the removed rules of a stored document.</summary>
     public static IReadOnlyList<NotificationRule> AllOf(ReadOnlyMemory<byte> stored) =>
     [
@@ -41,6 +46,7 @@ public sealed record NotificationRule(
            select Read(xml with { Children = [.. xml.Children.Where(child => child.Name != Binding)] }) with
            {
                Target = binding.Require("Target").Text,
+               IsAboveMinio = binding["AboveMinio"]?.Text == "true",
                Start = FeedCursor.TryParse(binding.Require("Start").Text),
                End = binding["End"] is { } end ? FeedCursor.TryParse(end.Text) : null,
            },
@@ -104,7 +110,13 @@ public sealed record NotificationRule(
 
     internal XmlTree ToStored()
     {
-        XmlTree[] range = [new("Target", Target, []), new("Start", $"{Start}", []), new("End", $"{End}", [])];
+        XmlTree[] range =
+        [
+            new("Target", Target, []),
+            new("AboveMinio", IsAboveMinio ? "true" : "false", []),
+            new("Start", $"{Start}", []),
+            new("End", $"{End}", []),
+        ];
         return Xml with { Children = [.. Xml.Children, new XmlTree(Binding, "", End is null ? range[..^1] : range)] };
     }
 }
