@@ -9,3 +9,16 @@ run_feed_suite() {
   { mkdir "$COMPAT_SCRATCH/feed-$1" && cd "$COMPAT_SCRATCH/feed-$1"; } || exit 1
   exec "$PYTHON" -u "$COMPAT_HERE/${2:-feed}" "$1"
 }
+
+# After need_boto3.
+need_brokers() {
+  local program
+  [ -z "${COMPAT_BROKERS:-}" ] || PATH=$PATH:$COMPAT_BROKERS/bin:$COMPAT_BROKERS/sbin
+  for program in rabbitmq-server mosquitto redis-server initdb; do
+    need "$program" "micromamba create -p DIR -c conda-forge rabbitmq-server mosquitto redis-server postgresql; set COMPAT_BROKERS=DIR"
+  done
+  need nats-server "apt-get install nats-server"
+  need kcat "apt-get install kcat"
+  "$PYTHON" -c 'import pika' 2>/dev/null || PYTHON=/usr/bin/python3
+  "$PYTHON" -c 'import boto3, pika' 2>/dev/null || { echo "skip pika is not installed: apt-get install python3-boto3 python3-pika"; exit 0; }
+}

@@ -9,12 +9,6 @@ need_boto3
 # The short form has no brokers. run_feed_suite does not return.
 if is_short; then run_feed_suite targets; fi
 
-[ -z "${COMPAT_BROKERS:-}" ] || PATH=$PATH:$COMPAT_BROKERS/bin:$COMPAT_BROKERS/sbin
-for program in rabbitmq-server mosquitto redis-server initdb socat; do
-  need "$program" "micromamba create -p DIR -c conda-forge rabbitmq-server mosquitto redis-server postgresql; set COMPAT_BROKERS=DIR"
-done
-need nats-server "apt-get install nats-server"
-need kcat "apt-get install kcat"
-"$PYTHON" -c 'import pika' 2>/dev/null || PYTHON=/usr/bin/python3
-"$PYTHON" -c 'import boto3, pika' 2>/dev/null || { echo "skip pika is not installed: apt-get install python3-boto3 python3-pika"; exit 0; }
+need_brokers
+need socat "apt-get install socat"
 run_feed_suite targets
