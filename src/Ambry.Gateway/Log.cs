@@ -60,6 +60,13 @@ internal static partial class Log
     public static partial void DefaultKeyUnknown(ILogger logger);
 
     [LoggerMessage(
+        7010,
+        LogLevel.Warning,
+        "{Address} forwards requests, but s3.trustedProxies does not list it. Policies, logs and the limit on sign-ins "
+            + "take all its clients for that one address. If it is your proxy, list it.")]
+    public static partial void UnlistedProxy(ILogger logger, string address);
+
+    [LoggerMessage(
         7100, LogLevel.Information, "{RequestId} {AccessKey} at {Address} changed access with {Operation} on {Target}")]
     public static partial void AccessChanged(
         ILogger logger, string requestId, string accessKey, string address, string operation, PlainText target);

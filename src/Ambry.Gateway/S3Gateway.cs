@@ -73,6 +73,7 @@ public sealed class S3Gateway : IDisposable
             ? new(credentials, time, options.Region, options.Signatures with { AcceptsAnyRegion = true })
             : _verifier;
         _refusals = new RefusedProofs(time, _metrics, _logger) { ExplainsDefaultKey = options.ExplainsDefaultKey };
+        Proxies = new UnlistedProxies(options, time, _logger);
         _forms = new FormAuthentication(_verifier, _refusals, time);
         _owners = new Owners(options, credentials);
         _permissions = new Permissions(options, time, _metrics);
@@ -108,6 +109,8 @@ public sealed class S3Gateway : IDisposable
     public InProcessS3 InProcess { get; }
 
     public RootBuckets RootBuckets { get; }
+
+    public UnlistedProxies Proxies { get; }
 
     public BucketLogs BucketLogs { get; }
 
@@ -167,6 +170,7 @@ public sealed class S3Gateway : IDisposable
         };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
+        Proxies.Note(context);
         try
         {
             await (visit is null ? RunAsync(call) : _website.RunAsync(call, visit));
@@ -335,7 +339,7 @@ public sealed class S3Gateway : IDisposable
         }
         catch (S3Exception refusal)
         {
-            _refusals.Add(ClaimedKey.Of(received), call.Http.Connection.RemoteIpAddress, refusal.Error);
+            _refusals.Add(ClaimedKey.Of(received), call.Http.Connection.RemoteIpAddress, refusal);
             throw;
         }
     }

@@ -89,7 +89,7 @@ public sealed class ServiceRequest
         }
         catch (S3Exception refusal)
         {
-            _refusals.Add(ClaimedKey.Of(Head), _call.Http.Connection.RemoteIpAddress, refusal.Error);
+            _refusals.Add(ClaimedKey.Of(Head), _call.Http.Connection.RemoteIpAddress, refusal);
             throw;
         }
     }

@@ -287,7 +287,7 @@ internal sealed class Authorizer(
     {
         if (call.Caller.Kind == PrincipalKind.Anonymous)
         {
-            refusals.Add(accessKey: null, address: null, S3Errors.AccessDenied);
+            refusals.AddAnonymous();
         }
 
         return denial;

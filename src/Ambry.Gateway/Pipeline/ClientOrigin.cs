@@ -35,6 +35,14 @@ public readonly record struct ClientOrigin(IPAddress? Address, bool IsSecure, bo
         return new ClientOrigin(address, isSecure, IsForwarded: true);
     }
 
+    public static bool IsFromUnlistedProxy(HttpContext http, IReadOnlyList<IPNetwork> trustedProxies)
+    {
+        var headers = http.Request.Headers;
+        return (headers.ContainsKey("X-Forwarded-For") || headers.ContainsKey("X-Real-IP")
+                || headers.ContainsKey("Forwarded"))
+            && http.Connection.RemoteIpAddress is { } peer && !IsTrusted(AddressRanges.Unmap(peer), trustedProxies);
+    }
+
     private static bool IsTrusted(IPAddress? address, IReadOnlyList<IPNetwork> proxies)
     {
         for (var i = 0; address is not null && i < proxies.Count; i++)

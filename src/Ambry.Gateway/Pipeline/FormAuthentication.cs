@@ -26,10 +26,9 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
         }
         catch (S3Exception refusal)
         {
-            refusals.Add(ClaimedKey.Of(form), http.HttpContext.Connection.RemoteIpAddress, refusal.Error);
+            refusals.Add(ClaimedKey.Of(form), http.HttpContext.Connection.RemoteIpAddress, refusal);
             throw;
         }
-
 
         // A signed form always has a policy; a form without one is anonymous.
         var sizes = form["policy"] is { } policy

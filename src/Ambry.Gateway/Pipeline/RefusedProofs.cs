@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.S3.Auth;
 using Ambry.S3.Errors;
 using Microsoft.Extensions.Logging;
 
@@ -35,15 +36,20 @@ internal sealed class RefusedProofs : IDisposable
     /// <inheritdoc cref="GatewayOptions.ExplainsDefaultKey"/>
     public bool ExplainsDefaultKey { get; init; }
 
+    public void AddAnonymous() => _metrics.Refused("Anonymous");
+
     /// <param name="accessKey">The claimed key; null for an anonymous request, which is only counted.</param>
     /// <param name="address">The remote address; null when unknown.</param>
-    public void Add(string? accessKey, IPAddress? address, S3Error error)
+    public void Add(string? accessKey, IPAddress? address, S3Exception fault)
     {
-        _metrics.Refused(accessKey is null ? "Anonymous" : error.Code);
         if (accessKey is null)
         {
+            AddAnonymous();
             return;
         }
+
+        var error = fault.Error;
+        _metrics.Refused(error.Code);
 
         if (ExplainsDefaultKey && accessKey == "minioadmin" && error == S3Errors.InvalidAccessKeyId
             && Interlocked.Exchange(ref _hasExplained, 1) == 0)
@@ -52,7 +58,7 @@ internal sealed class RefusedProofs : IDisposable
         }
 
         var from = address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
-        var refusal = new Refusal(accessKey, from?.ToString() ?? "-", error.Code);
+        var refusal = new Refusal(ClaimedKey.ToLogText(accessKey, fault), from?.ToString() ?? "-", error.Code);
         lock (_gate)
         {
             if (!_isTimed)

@@ -1,3 +1,4 @@
+using Ambry.S3.Errors;
 using Ambry.S3.Forms;
 using Ambry.S3.Requests;
 
@@ -13,6 +14,8 @@ public static class ClaimedKey
     public const string Unreadable = "-";
 
     private const int LengthMax = 128;
+    private const int SecretLengthMin = 8;
+    private const int GeneratedLength = 20;
     private const string CredentialField = "Credential=";
 
     /// <summary>Null when the request carries no credentials.</summary>
@@ -34,6 +37,19 @@ public static class ClaimedKey
             : form["AWSAccessKeyId"] is { } key ? Cut(key)
             : form["X-Amz-Signature"] is null && form["Signature"] is null ? null
             : Unreadable;
+    }
+
+    /// <summary>
+    /// Hides a key that may be a secret in the wrong field. It is none if the store knows it, if it has the form of a
+    /// generated key, or if it is too short for one.
+    /// </summary>
+    public static string ToLogText(string key, S3Exception refusal)
+    {
+        var isKnown = refusal.Error == S3Errors.SignatureDoesNotMatch
+            && refusal.Extras.Contains(new("AWSAccessKeyId", key));
+        var isGenerated = key is ['A', 'K' or 'S', 'I', 'A', ..] and { Length: <= GeneratedLength }
+            && key.All(letter => char.IsAsciiLetterUpper(letter) || char.IsAsciiDigit(letter));
+        return isKnown || isGenerated || key.Length < SecretLengthMin ? key : "(hidden, as it may be a secret)";
     }
 
     /// <summary>The Credential field of a version 4 header; null if it has none.</summary>

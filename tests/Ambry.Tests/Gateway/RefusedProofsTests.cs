@@ -57,10 +57,10 @@ public sealed class RefusedProofsTests : GatewayTest
     public async Task A_claimed_key_writes_no_line_of_its_own()
     {
         var expires = World.Time.GetUtcNow().ToUnixTimeSeconds() + 60;
-        var request = AuthWorld.Request("GET", $"/bucket?AWSAccessKeyId=a%0A%1B[31mb&Signature=c&Expires={expires}");
+        var request = AuthWorld.Request("GET", $"/bucket?AWSAccessKeyId=a%0A%1B[1mb&Signature=c&Expires={expires}");
         var head = GatewayWorld.Head(request with { Host = World.Address.ToString() }, null);
         (await RawClient.SendAsync(World.Address, head, null)).Status.ShouldBe(403);
-        Lines().ShouldHaveSingleItem().ShouldContain("access key a\\u000a\\u001b[31mb:");
+        Lines().ShouldHaveSingleItem().ShouldContain("access key a\\u000a\\u001b[1mb:");
     }
 
     [Theory]
@@ -78,6 +78,19 @@ public sealed class RefusedProofsTests : GatewayTest
     [InlineData("/?prefix=a", null)]
     public void A_url_claims_a_key_too(string target, string? shown) =>
         ClaimedKey.Of(AuthWorld.Request("GET", target)).ShouldBe(shown);
+
+    [Theory]
+    [InlineData("wJalrXUtnFEMI/K7MDENG+bPxRfiCYsecret")]
+    [InlineData("password")]
+    public async Task A_secret_in_the_place_of_the_key_is_not_logged(string secret)
+    {
+        (await GuessAsync(secret)).Code.ShouldBe("InvalidAccessKeyId");
+        (await GuessAsync(secret)).Code.ShouldBe("InvalidAccessKeyId");
+        World.Time.Advance(RefusedProofs.Period);
+
+        Lines().Count.ShouldBe(2);
+        World.Log.ShouldAllBe(line => !line.Contains(secret));
+    }
 
     private Task<Answer> GuessAsync(string accessKey)
     {

@@ -56,6 +56,8 @@ internal static class HeaderTable
         ],
         ["They describe the caller, who must not be able to claim them in a URL."] =
             ["User-Agent", "Origin", "X-Forwarded-For", "X-Forwarded-Proto"],
+        ["They only show that a proxy sent the request."] =
+            ["X-Real-IP", "X-Client-IP", "X-Original-URL", "X-Envoy-Internal", "X-Varnish", "Via", "Forwarded"],
         ["They are in a scanner's answer, not in a request."] =
             ["X-Virus-ID", "X-Infection-Found", "X-Blocked-Reason", "X-Violations-Found"],
         ["They belong to the signature."] =
