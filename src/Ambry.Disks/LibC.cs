@@ -237,6 +237,21 @@ internal static class LibC
         }
     }
 
+    /// <summary>Null when unknown.</summary>
+    public static uint? OwnerOf(SafeFileHandle file)
+    {
+        const uint UserOnly = 0x8;
+        try
+        {
+            return FileStatus(file, "", OfDescriptor, UserOnly, out Status status) == 0 ? status.User : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // The C library predates this call.
+            return null;
+        }
+    }
+
     public static FileIdentity IdentityOf(SafeFileHandle file)
     {
         try
@@ -342,6 +357,9 @@ internal static class LibC
     {
         [FieldOffset(8)]
         public ulong Attributes;
+
+        [FieldOffset(20)]
+        public uint User;
 
         [FieldOffset(32)]
         public ulong Number;

@@ -39,8 +39,7 @@ internal sealed class AdminTarget : IDisposable
         DataNodeId? node = ClusterArguments.Node(AdminLink.Bare(text), "--admin", faults);
         faults.ThrowIfAny();
         DataNodeId address = node!.Value;
-        string? bearer = ClusterOptions.TokenOf(parsed) ?? LocalToken.TryFind(address.Host, address.Port);
-        return new AdminTarget(address, new AdminClient(AdminLink.Of(parsed, bearer, [text])), io);
+        return new AdminTarget(address, ClusterOptions.Client(parsed, text), io);
     }
 
     /// <summary>Runs an operation, and returns its response also as the server wrote it, for `--json`.</summary>

@@ -22,12 +22,12 @@ internal static class AdminUrl
     public static HttpClient Client(ParseResult parsed, TimeSpan limit, int answerBytesMax)
     {
         Uri admin = AddressOf(parsed);
-        string? bearer = ClusterOptions.TokenOf(parsed) ?? LocalToken.TryFind(admin.Host.Trim('[', ']'), admin.Port);
+        string? bearer = ClusterOptions.TokenOf(parsed);
         AdminLink link = AdminLink.Of(parsed, bearer, []);
 
         // A proxy from the environment cannot reach this machine's loopback.
         var handler = new SocketsHttpHandler { SslOptions = link.ToSslOptions(), UseProxy = !admin.IsLoopback };
-        var http = new HttpClient(handler)
+        var http = new HttpClient(new LocalToken(handler))
         {
             BaseAddress = admin,
             Timeout = limit,

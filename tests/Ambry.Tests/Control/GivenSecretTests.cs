@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Ambry.Control;
 using Ambry.Control.Access;
+using Ambry.Disks.Processes;
 using Ambry.Testing.Network;
 using Shouldly;
 using Xunit;
@@ -86,17 +87,17 @@ public sealed class GivenSecretTests : IDisposable
     }
 
     [Theory]
-    [InlineData("1000", 9001, true)]
-    [InlineData("1001", 9001, false)]
-    [InlineData("1000", 9002, false)]
-    [InlineData("1000", 9003, false)]
-    [InlineData("1000", 9004, false)]
-    public void A_token_is_only_shown_to_a_process_of_the_same_user(string user, int port, bool isShown) =>
-        LocalToken.IsOwner(user, port,
+    [InlineData(1000, 9001, true)]
+    [InlineData(1001, 9001, false)]
+    [InlineData(1000, 9002, false)]
+    [InlineData(1000, 9003, false)]
+    [InlineData(1000, 9004, false)]
+    public void A_token_is_only_shown_to_a_process_of_the_same_user(int user, int port, bool isShown) =>
+        (user == LocalToken.OwnerOf(TcpSocket.AtPort(port,
         [
             "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
             "   0: 0100007F:2329 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 1 1 0 100 0",
             "   1: 0100007F:232A 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1001        0 2 1 0 100 0",
             "   2: 0100007F:232B 0100007F:1111 01 00000000:00000000 00:00000000 00000000  1000        0 3 1 0 100 0",
-        ]).ShouldBe(isShown);
+        ]))).ShouldBe(isShown);
 }

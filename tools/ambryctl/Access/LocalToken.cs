@@ -1,58 +1,95 @@
-using System.Globalization;
-using System.Net;
+using System.Collections.Concurrent;
+using System.Net.Http.Headers;
+using Ambry.Disks.Processes;
 
 namespace Ambry.Control.Access;
 
 /// <summary>
-/// Finds the token of an `ambry dev` that the same user started in this folder. The token is sent automatically, but
-/// only to a process of that user, so another user listening on the port while the server is down cannot get it. The
-/// ownership check works only on Linux. Stateless.
+/// Adds the generated token to requests for a server on this machine, unless they have one. A token goes only to a
+/// listener of the user who owns it, so another user who takes the port while the server is down cannot get it. It
+/// works only on Linux. Thread safe.
 /// </summary>
-internal static class LocalToken
+internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
-    private static readonly string Place = Path.Combine("ambry-data", "admin-token");
+    private const string FileName = "admin-token";
+    private const string DefaultFolder = "ambry-data";
+    private const string ServiceFolder = "/var/lib/ambry";
+    private const int FileBytesMax = 64 * 1024;
 
-    /// <summary>Null when there is no token, or it is not safe to send.</summary>
-    public static string? TryFind(string host, int port)
+    /// <summary>By the inode of the listening socket, which another process at the port would not have.</summary>
+    private readonly ConcurrentDictionary<ulong, string> _known = [];
+
+    /// <summary>Returns the user who owns every listening socket; null if there is no such user.</summary>
+    internal static uint? OwnerOf(IEnumerable<TcpSocket> sockets) =>
+        sockets.Where(one => one.IsListening).Select(one => one.User).Distinct().ToList() is [var user] ? user : null;
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (!IsLoopback(host) || !File.Exists(Place))
+        if (request is { Headers.Authorization: null, RequestUri.IsLoopback: true }
+            && Find(request.RequestUri.Port) is { } token)
         {
-            return null;
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         }
 
+        return base.SendAsync(request, cancellationToken);
+    }
+
+    /// <summary>A server keeps the file "lock" of each of its folders open.</summary>
+    private static IEnumerable<string> FoldersOf(TcpSocket listener) => LinuxProcess.List()
+        .Where(process => process.User == listener.User)
+        .Select(process => process.ListOpenFiles())
+        .FirstOrDefault(files => files?.Contains(LinuxProcess.NameOf(listener)) == true)
+        ?.Where(file => Path.GetFileName(file) == "lock")
+        .Select(file => Path.GetDirectoryName(file)!)
+
+        // The Debian service has a capability, which hides its files from other processes of its user.
+        ?? [ServiceFolder];
+
+    private static string? Read(string folder, uint user)
+    {
         try
         {
-            return File.ReadLines("/proc/self/status")
-                .FirstOrDefault(line => line.StartsWith("Uid:", StringComparison.Ordinal)) is { } self
-                && IsOwner(self.Split('\t')[2], port, Listening())
-                    ? File.ReadLines(Place).FirstOrDefault()?.Trim()
-                    : null;
+            var entry = new FileInfo(Path.Combine(folder, FileName));
+            if (entry is not { Exists: true, Length: > 0 and <= FileBytesMax })
+            {
+                return null;
+            }
+
+            using FileStream file = entry.OpenRead();
+            using var text = new StreamReader(file);
+            bool isOwn = LinuxProcess.FindOwn()?.User == user || LinuxProcess.FindOwner(file.SafeFileHandle) == user;
+            return isOwn && text.ReadLine()?.Trim() is { Length: > 0 } line && line.All(c => c is >= ' ' and <= '~')
+                ? line
+                : null;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // Not Linux, or another user's store: the token must be given explicitly.
+            // Another user's store, or a failed disk of a set.
             return null;
         }
     }
 
-    /// <summary>Whether the user owns every socket listening on the port.</summary>
-    /// <param name="sockets">Lines of /proc/net/tcp: number, local and remote address, state, queues, timer,
-    /// retransmissions, user, and more.</param>
-    internal static bool IsOwner(string user, int port, IEnumerable<string> sockets)
+    private string? Find(int port)
     {
-        const string listens = "0A";
-        string suffix = ":" + port.ToString("X4", CultureInfo.InvariantCulture);
-        string[] owners = [.. sockets
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(fields => fields.Length > 7 && fields[3] == listens
-                && fields[1].EndsWith(suffix, StringComparison.Ordinal))
-            .Select(fields => fields[7])];
-        return owners.Length > 0 && Array.TrueForAll(owners, owner => owner == user);
+        try
+        {
+            List<TcpSocket> listeners = TcpSocket.AtPort(port).FindAll(socket => socket.IsListening);
+            if (OwnerOf(listeners) is not { } user)
+            {
+                return null;
+            }
+
+            string? token = _known.GetValueOrDefault(listeners[0].Inode) ?? FoldersOf(listeners[0])
+                .Append(DefaultFolder)
+                .Select(folder => Read(folder, user))
+                .FirstOrDefault(found => found is not null);
+            return token is null ? null : _known[listeners[0].Inode] = token;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            // The system hides its tables, so the token must be given.
+            return null;
+        }
     }
-
-    private static IEnumerable<string> Listening() => ((string[])["/proc/net/tcp", "/proc/net/tcp6"])
-        .Where(File.Exists).SelectMany(File.ReadLines);
-
-    private static bool IsLoopback(string host) =>
-        host == "localhost" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 }

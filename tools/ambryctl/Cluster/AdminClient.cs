@@ -32,7 +32,7 @@ internal sealed class AdminClient : IDisposable
     public AdminClient(AdminLink link)
     {
         _scheme = link.IsSecure ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
-        _http = new HttpClient(new SocketsHttpHandler
+        _http = new HttpClient(new LocalToken(new SocketsHttpHandler
         {
             ConnectTimeout = link.IsSecure ? SecureConnectLimit : ConnectLimit,
             AllowAutoRedirect = false,
@@ -40,7 +40,7 @@ internal sealed class AdminClient : IDisposable
             // An admin listener is never reached through a web proxy.
             UseProxy = false,
             SslOptions = link.ToSslOptions(),
-        })
+        }))
         {
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = MaxAnswerBytes,

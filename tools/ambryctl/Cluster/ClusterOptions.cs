@@ -56,8 +56,7 @@ internal static class ClusterOptions
     public static ClusterNodes Cluster(string admin, ParseResult parsed, ControlStreams io, Faults faults)
     {
         DataNodeId? entry = ClusterArguments.Node(AdminLink.Bare(admin), "--admin", faults);
-        string? bearer = TokenOf(parsed) ?? (entry is { } id ? LocalToken.TryFind(id.Host, id.Port) : null);
-        return new ClusterNodes(entry ?? default, new AdminClient(AdminLink.Of(parsed, bearer, [admin])), io);
+        return new ClusterNodes(entry ?? default, Client(parsed, admin), io);
     }
 
     /// <param name="admins">The given listeners. If they use TLS, the others are assumed to as well.</param>
