@@ -19,6 +19,7 @@ import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     8     shared  MinIO's command line, variables and admin API
+published   0.2   1     shared  the access to the admin listener and the handle API
 rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
 tls         -     2     shared  listeners, signatures, body framing
@@ -123,7 +124,7 @@ run_samples() {
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
+    compat-tests/suites/published.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
       compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan}_suite.py compat-tests/lib
@@ -161,7 +162,8 @@ run_replication() {
   if is_long; then suites replication --suite replication; else suites replication --suite replication --suite rejections; fi
 }
 
-run_rejections() { COMPAT_SUITE_SECONDS=2400 suites rejections --suite rejections; }
+run_rejections() { COMPAT_SUITE_SECONDS=2400 suites published   0.2   1     shared  the access to the admin listener and the handle API
+rejections --suite rejections; }
 
 run_mixed() { COMPAT_SUITE_SECONDS=2400 suites mixed --suite mixed; }
 
@@ -181,6 +183,8 @@ run_tls() { suites tls --tls --suite boto3 --suite rclone --suite dotnet --suite
 run_identity() { suites identity --suite iam --suite sts --suite terraform --suite vault; }
 
 run_proxies() { PATH=$programs/proxies/bin:$PATH suites proxies --suite proxies; }
+
+run_published() { PATH=$PATH:$programs/proxies/bin suites published --suite published; }
 
 run_scan() { suites scan --suite scan; }
 

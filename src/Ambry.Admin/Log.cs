@@ -29,6 +29,25 @@ internal static partial class Log
     [LoggerMessage(8072, LogLevel.Warning, "Job {Id} will not continue after a restart: {Fault}")]
     public static partial void JobWillNotResume(ILogger logger, string id, string fault);
 
+    [LoggerMessage(
+        8100,
+        LogLevel.Warning,
+        "A user signed in to the console under {Origin}, so the admin listener is published. From now on it requires "
+            + "the token in the file admin-token, also of local callers. To undo this, delete {File} and restart.")]
+    public static partial void PortPublished(ILogger logger, string origin, string file);
+
+    [LoggerMessage(
+        8101,
+        LogLevel.Information,
+        "The admin listener requires its token, because the console was published. {File} records that.")]
+    public static partial void PortWasPublished(ILogger logger, string file);
+
+    [LoggerMessage(
+        8102,
+        LogLevel.Error,
+        "{File} cannot be created, so a restart forgets that the admin listener is published. Set adminToken. {Fault}")]
+    public static partial void PublicationNotStored(ILogger logger, string file, string fault);
+
     [LoggerMessage(8367, LogLevel.Warning, "The history of the plots cannot be {Verb}: {Fault}")]
     public static partial void HistoryUnavailable(ILogger logger, string verb, string fault);
 

@@ -19,4 +19,7 @@ public enum Refusal
 
     /// <summary>A web page sent it.</summary>
     WebPage,
+
+    /// <summary>It had no secret, and came through a proxy or to a port that is known to be published.</summary>
+    Proxy,
 }

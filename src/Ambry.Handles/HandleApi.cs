@@ -90,14 +90,14 @@ internal sealed class HandleApi
             elapsed.TotalMilliseconds);
     }
 
-    private Task RunAsync(HandleCall call)
+    private async Task RunAsync(HandleCall call)
     {
         call.Http.Response.Headers[HandleHeaders.RequestId] = call.RequestId;
         _cors.Apply(call.Http);
         call.Route = HandleRoute.Of(call.Http.Request.Method, call.Http.Request.Path.Value ?? "");
         call.Operation = call.Route.Operation.ToString();
-        _authorizer.Check(call);
-        return AnswerAsync(call);
+        await _authorizer.CheckAsync(call);
+        await AnswerAsync(call);
     }
 
     private Task AnswerAsync(HandleCall call)

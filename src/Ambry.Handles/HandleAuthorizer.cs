@@ -6,7 +6,7 @@ namespace Ambry.Handles;
 
 /// <summary>
 /// Admits requests with a configured key or a signed URL, and determines their effective fields. Without a configured
-/// key, admits any request whose Host names this machine. Thread safe.
+/// key, admits any request that comes from this machine itself, and not through a proxy. Thread safe.
 /// </summary>
 internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
 {
@@ -15,7 +15,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
 
     /// <exception cref="HandleException">The request has no valid key, or its signed URL is altered or
     /// expired.</exception>
-    public void Check(HandleCall call)
+    public async ValueTask CheckAsync(HandleCall call)
     {
         var request = call.Http.Request;
         var headers = HandleFields.FromHeaders(request.Headers);
@@ -31,6 +31,7 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
         else
         {
             CheckKey(call);
+            await CheckDirectAsync(call);
             Require(IsAllowed(Service, call.Route), "The key does not permit this operation.");
             call.Fields = headers;
         }
@@ -63,6 +64,17 @@ internal sealed class HandleAuthorizer(HandleKeys keys, TimeProvider time)
             {
                 Headers = [new("WWW-Authenticate", "Bearer")],
                 Refusal = request.Headers.Authorization.Count > 0 ? Refusal.WrongProof : Refusal.NoProof,
+            };
+        }
+    }
+
+    private async ValueTask CheckDirectAsync(HandleCall call)
+    {
+        if (!keys.AsksForBearer && await LocalCaller.FindProxyAsync(call.Http) is { } sign)
+        {
+            throw new HandleException(HandleFault.Forbidden, $"Requests through a proxy need handle.key: {sign}.")
+            {
+                Refusal = Refusal.Proxy,
             };
         }
     }

@@ -50,6 +50,9 @@ internal static partial class Log
     [LoggerMessage(8701, LogLevel.Warning, "OpenTelemetry {Signal} are off: {Cause}.")]
     public static partial void TelemetryOff(ILogger logger, string signal, string cause);
 
+    [LoggerMessage(8103, LogLevel.Warning, "This process has no admin token until its next start: {Fault}")]
+    public static partial void NoAdminToken(ILogger logger, string fault);
+
     [LoggerMessage(8702, LogLevel.Warning, "Telemetry was not exported ({Cause}); check the OTLP endpoint.")]
     public static partial void TelemetryNotSent(ILogger logger, string? cause);
 }

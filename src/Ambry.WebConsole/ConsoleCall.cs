@@ -42,6 +42,9 @@ internal sealed class ConsoleCall(HttpContext http, ConsoleBackend backend, Date
         set;
     }
 
+    /// <summary>Runs when a sign-in has succeeded, before the browser learns that.</summary>
+    public Func<Task> OnSignedIn { get; init; } = () => Task.CompletedTask;
+
     public Principal Caller => Session.Credential.Principal;
 
     /// <summary>The condition keys that all of this caller's requests have.</summary>

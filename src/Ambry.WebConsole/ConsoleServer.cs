@@ -46,6 +46,9 @@ internal sealed class ConsoleServer : IDisposable
         _archives = new ArchiveEndpoints(time);
     }
 
+    /// <summary>Null if the admin listener always requires a token.</summary>
+    public PublishedPort? Port { get; init; }
+
     /// <param name="findBackend">Returns null until the gateway is open.</param>
     public void Use(Func<ConsoleBackend?> findBackend) => _findBackend = findBackend;
 
@@ -90,7 +93,9 @@ internal sealed class ConsoleServer : IDisposable
         try
         {
             ConsoleBackend backend = (_running.TryAdd(http) ? _findBackend() : null) ?? throw Unavailable();
-            await RouteAsync(new ConsoleCall(http, backend, _time.GetUtcNow()), route);
+            backend.S3.Proxies.Note(http);
+            var call = new ConsoleCall(http, backend, _time.GetUtcNow()) { OnSignedIn = () => NoteSignInAsync(http) };
+            await RouteAsync(call, route);
         }
         catch (Exception fault)
         {
@@ -141,6 +146,14 @@ internal sealed class ConsoleServer : IDisposable
                 _admin.CallAsync(call, route["admin".Length..]),
             _ => throw new ConsoleException(StatusCodes.Status404NotFound, "The console has no such call."),
         });
+    }
+
+    /// <summary>A browser that returns from an OIDC provider sends no Origin, but used the configured URL.</summary>
+    private Task NoteSignInAsync(HttpContext http)
+    {
+        bool isCallback = HttpMethods.IsGet(http.Request.Method);
+        string? page = isCallback ? _settings.Url?.AbsoluteUri : http.Request.Headers.Origin.FirstOrDefault();
+        return Port?.NoteSignInAsync(http, page) ?? Task.CompletedTask;
     }
 
     private async Task FailAsync(HttpContext http, Exception fault)

@@ -8,7 +8,7 @@ namespace Ambry.Admin;
 
 /// <summary>
 /// Identifies the caller of an admin request by its token. On a loopback-only listener without configured tokens,
-/// admits any request whose Host names this machine. Thread safe.
+/// admits the programs of this machine, but no proxy. Thread safe.
 /// </summary>
 /// <param name="opensToThisMachine">Whether local callers need no token.</param>
 internal sealed class AdminAccess(bool opensToThisMachine)
@@ -18,7 +18,12 @@ internal sealed class AdminAccess(bool opensToThisMachine)
 
     private const string Bearer = "Bearer ";
 
+    private static readonly Principal Scraper = ToOperator(AdminTokenSetting.LocalName, OperatorRight.Metrics);
+
     private volatile AdminTokens? _tokens;
+
+    /// <summary>Null where a token is always required.</summary>
+    public PublishedPort? Port { get; private set; }
 
     /// <param name="tokens">When empty, a loopback-only listener requires no token.</param>
     /// <exception cref="StartupException">A token file is unusable.</exception>
@@ -33,28 +38,29 @@ internal sealed class AdminAccess(bool opensToThisMachine)
     /// <summary>Starts accepting the given tokens.</summary>
     public void Use(AdminTokens tokens) => _tokens = tokens;
 
+    /// <summary>Call it before the listener starts.</summary>
+    public void WatchPort(string dataFolder, ILogger logger) =>
+        Port = opensToThisMachine ? new PublishedPort(dataFolder, logger) : null;
+
     public static Principal ToOperator(string name, OperatorRight right) =>
         new(PrincipalKind.Operator, "", name) { Right = right };
 
     /// <summary>Returns the caller and its authentication error, which is null for an operator.</summary>
-    public async ValueTask<(Principal Caller, Refusal? Fault)> IdentifyAsync(HttpContext context, ILogger logger)
+    /// <param name="needed">The right that the request needs.</param>
+    public async ValueTask<AdminCaller> IdentifyAsync(HttpContext context, OperatorRight needed, ILogger logger)
     {
         string shown = context.Request.Headers.Authorization.ToString();
         bool isToken = shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase);
         if (isToken && _tokens is { } tokens
             && await tokens.FindAsync(shown[Bearer.Length..], logger, context.RequestAborted) is { } caller)
         {
-            return (caller, null);
+            return new(caller);
         }
 
-        if (opensToThisMachine && LocalCaller.IsNamed(context.Request))
-        {
-            return (Local, null);
-        }
-
-        return (
-            Principal.Anonymous,
-            isToken ? Refusal.WrongProof : opensToThisMachine ? Refusal.ForeignHost : Refusal.NoProof);
+        AdminCaller other = opensToThisMachine
+            ? await IdentifyLocalAsync(context, needed)
+            : new(Principal.Anonymous, Refusal.NoProof);
+        return isToken && other.Fault is not null ? other with { Fault = Refusal.WrongProof } : other;
     }
 
     /// <summary>
@@ -65,4 +71,18 @@ internal sealed class AdminAccess(bool opensToThisMachine)
         (request.Headers.Origin.Count > 0 && !HttpMethods.IsGet(method))
         || (request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site"
             && request.Headers["Sec-Fetch-Mode"] != "navigate");
+
+    private async ValueTask<AdminCaller> IdentifyLocalAsync(HttpContext context, OperatorRight needed)
+    {
+        // Health checks and scrapes often come through a proxy, and change nothing.
+        string? sign = needed <= OperatorRight.Metrics ? null
+            : Port is { IsPublished: true } ? "the console of this port is published"
+            : await LocalCaller.FindProxyAsync(context);
+        return sign is not null ? new(Principal.Anonymous, Refusal.Proxy, sign)
+            : !LocalCaller.IsNamed(context.Request) ? new(Principal.Anonymous, Refusal.ForeignHost)
+            : new(LocalCaller.HasForwardingHeader(context.Request) ? Scraper : Local);
+    }
 }
+
+/// <param name="Cause">Why a caller on this machine needs the token.</param>
+internal sealed record AdminCaller(Principal Principal, Refusal? Fault = null, string? Cause = null);

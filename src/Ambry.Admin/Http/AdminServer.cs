@@ -59,17 +59,17 @@ internal sealed class AdminServer(
             return;
         }
 
-        (Principal caller, Refusal? fault) = await access.IdentifyAsync(context, _logger);
+        var (caller, fault, cause) = await access.IdentifyAsync(context, operation.Action.Right, _logger);
         var exchange = new HttpExchange(context, operation);
         AdminResult result = await dispatcher.RunAsync(
             operation, exchange, caller, context.Connection.RemoteIpAddress, context.RequestAborted);
         if (result.Status == AdminStatus.Denied && !context.Response.HasStarted)
         {
-            await RefuseAsync(context, fault ?? Refusal.TooLittle, caller);
+            await RefuseAsync(context, fault ?? Refusal.TooLittle, caller, cause);
         }
     }
 
-    private Task RefuseAsync(HttpContext context, Refusal reason, Principal caller)
+    private Task RefuseAsync(HttpContext context, Refusal reason, Principal caller, string? cause = null)
     {
         refused(context.Connection.RemoteIpAddress, reason);
         (int status, string line) = reason switch
@@ -80,6 +80,9 @@ internal sealed class AdminServer(
             Refusal.ForeignHost => (
                 StatusCodes.Status403Forbidden,
                 "without a token only this machine is answered: ask for localhost or a loopback address"),
+            Refusal.Proxy => (
+                StatusCodes.Status401Unauthorized,
+                $"show the token of the file admin-token, because {cause}: Authorization: Bearer …"),
             _ => (StatusCodes.Status401Unauthorized, "show the token: Authorization: Bearer …"),
         };
         if (status == StatusCodes.Status401Unauthorized)

@@ -12,14 +12,18 @@ internal static class ConsoleComponent
 {
     /// <summary>Call it before the admin routes are set. Returns null if the process has no console.</summary>
     public static ConsoleServer? TryAdd(
-        WebApplication admin, ServerOptions options, AdminDispatcher dispatcher, ILoggerFactory logs)
+        WebApplication admin,
+        ServerOptions options,
+        AdminDispatcher dispatcher,
+        PublishedPort? port,
+        ILoggerFactory logs)
     {
         if (!options.Console.IsEnabled)
         {
             return null;
         }
 
-        var console = new ConsoleServer(options, dispatcher, TimeProvider.System, logs);
+        var console = new ConsoleServer(options, dispatcher, TimeProvider.System, logs) { Port = port };
         admin.Use(console.InvokeAsync);
         return console;
     }

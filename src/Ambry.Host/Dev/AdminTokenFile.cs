@@ -8,7 +8,7 @@ using Ambry.Node.DiskSets;
 namespace Ambry.Host.Dev;
 
 /// <summary>
-/// The admin token that `ambry dev` generates when none is given. Stored next to the root keys, readable only by the
+/// The admin token that a server generates when none is given. Stored next to the root keys, readable only by the
 /// owner. Stateless.
 /// </summary>
 internal static class AdminTokenFile

@@ -128,6 +128,7 @@ internal sealed class HandleServer : IAsyncDisposable
     private static void Limit(KestrelServerOptions kestrel, HandleOptions options)
     {
         kestrel.AllowSynchronousIO = false;
+        CallingSocket.AddTo(kestrel);
 
         // Map each byte to one character, so that metadata is returned exactly as it was sent.
         kestrel.RequestHeaderEncodingSelector = _ => Encoding.Latin1;

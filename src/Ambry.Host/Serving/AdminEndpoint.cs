@@ -44,5 +44,6 @@ internal static class AdminEndpoint
         S3Component.ConfigureKestrel(kestrel);
         kestrel.Limits.MaxRequestBodySize = 0;
         kestrel.Limits.RequestHeadersTimeout = HeadLimit;
+        CallingSocket.AddTo(kestrel);
     }
 }

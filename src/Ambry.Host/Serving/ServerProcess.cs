@@ -95,10 +95,11 @@ internal sealed class ServerProcess(ServerOptions options)
         using var metrics = new MetricsText();
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
+        access.WatchPort(options.DataFolder, logger);
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
         metrics.WatchReadiness(() => view.UnreadyCause);
         var dispatcher = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
-        using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, logs);
+        using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, access.Port, logs);
         AdminEndpoint.Serve(admin, dispatcher, access);
         await HttpServers.StartAsync(admin, options.Admin, options.NameOf(ServerSettings.Admin), stop);
         if (options.Plan == NodePlan.OneDisk)
@@ -115,7 +116,7 @@ internal sealed class ServerProcess(ServerOptions options)
         {
             view.Opened = node;
             view.Monitor = node.StartMonitor(view);
-            await UseGeneratedTokenAsync(access, node, stop);
+            await UseGeneratedTokenAsync(access, node, logger, stop);
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
             await using BackgroundLoop? upkeep = options is { Minio: null } or { DiskSet: not null }
@@ -145,14 +146,25 @@ internal sealed class ServerProcess(ServerOptions options)
         return drained;
     }
 
-    private async Task UseGeneratedTokenAsync(AdminAccess access, ServerNode node, CancellationToken stop)
+    private async Task UseGeneratedTokenAsync(
+        AdminAccess access, ServerNode node, ILogger logger, CancellationToken stop)
     {
-        if (options is { Plan.HasOwnMap: false, AdminTokens: [] })
+        if (options.AdminTokens is not [])
+        {
+            return;
+        }
+
+        try
         {
             AdminTokenSetting generated = await (node.Disks is { } set
                 ? AdminTokenFile.FindAsync(set, stop)
                 : AdminTokenFile.FindAsync(options.DataFolder, stop));
             access.Use(await AdminTokens.LoadAsync([generated], TimeProvider.System, stop));
+        }
+        catch (Exception fault) when (options.Plan.HasOwnMap && fault is IOException or StartupException)
+        {
+            // Such a node needs the token only behind a proxy, and must also start on a full disk.
+            Log.NoAdminToken(logger, fault.Message);
         }
     }
 

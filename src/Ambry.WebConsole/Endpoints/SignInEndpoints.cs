@@ -162,6 +162,7 @@ internal sealed class SignInEndpoints(
         _limiter.Succeed(call.Origin.Address, attempt);
         await cookies.BeginAsync(call, credential);
         metrics.CountSignIn("accepted");
+        await call.OnSignedIn();
         call.Backend.Credentials.NoteUse(credential, "console", call.Backend.Options.Gateway.Region, call.Now);
         Log.SignedIn(_audit, call.Caller.Arn ?? call.Caller.Name, $"{call.Origin.Address}", credential.AccessKey);
     }

@@ -69,6 +69,28 @@ public sealed class AdminAccessTests
         }
     }
 
+    [Theory]
+    [InlineData("X-Forwarded-For")]
+    [InlineData("x-forwarded-host")]
+    [InlineData("X-Real-IP")]
+    [InlineData("Forwarded")]
+    [InlineData("Via")]
+    [InlineData("CF-Connecting-IP")]
+    public async Task A_forwarded_request_gets_only_health_and_metrics(string name)
+    {
+        await using AdminListener admin = await AdminListener.StartAsync();
+
+        foreach (string target in (string[])["GET /mapping/backup", "GET /users", "POST /users"])
+        {
+            (await admin.AskAsync(target, null, (name, "127.0.0.1"))).Status.ShouldBe(HttpStatusCode.Unauthorized);
+            (await admin.AskAsync(target, Reader, (name, "127.0.0.1"))).Status.ShouldBe(HttpStatusCode.Unauthorized);
+            (await admin.AskAsync(target)).Status.ShouldBe(HttpStatusCode.OK);
+        }
+
+        (await admin.AskAsync("GET /metrics", null, (name, "127.0.0.1"))).Status.ShouldBe(HttpStatusCode.OK);
+        (await admin.AskAsync("GET /health/live", null, (name, "127.0.0.1"))).Status.ShouldBe(HttpStatusCode.OK);
+    }
+
     [Fact]
     public async Task With_a_token_set_those_on_this_machine_show_it_too()
     {
