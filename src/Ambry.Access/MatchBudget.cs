@@ -12,9 +12,21 @@ public sealed class MatchBudget
     /// <summary>Vector instructions compare at least this many characters in one step.</summary>
     internal const int CharactersPerStep = 8;
 
+    /// <summary>More than all policies that can apply to one caller.</summary>
+    private const long CompiledLengthMax = 8 * 1024 * 1024;
+
+    private long _compiledLength;
+
     public long StepsSpent { get; private set; }
 
     public bool IsExceeded => StepsSpent > StepsMax;
 
     internal bool TrySpend(long steps) => (StepsSpent += steps) <= StepsMax;
+
+    /// <summary>
+    /// Compiling costs no steps, so that a decision does not depend on the cache. Only a request with many decisions,
+    /// whose policies evict each other again and again, loses its budget here.
+    /// </summary>
+    internal void NoteCompiled(int textLength) =>
+        StepsSpent += (_compiledLength += textLength) > CompiledLengthMax ? StepsMax + 1 : 0;
 }

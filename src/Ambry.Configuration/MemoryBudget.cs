@@ -55,6 +55,20 @@ internal sealed record MemoryBudget(long HeapBytes, int Cores = 1)
     /// <summary>What a large store may add to its metadata cache, and again to its memtables.</summary>
     public long MetadataGrowthBytes => Math.Max(0, HeapBytes - FixedBytes - (FullBytes * Growth)) / 16;
 
+    /// <summary>The compiled statements of all policies.</summary>
+    public long PolicyBytes => Math.Min(256 * Mebibyte, SpareBytes / 8);
+
+    /// <summary>The texts of service accounts' policies, and again the opened sessions.</summary>
+    public long CredentialBytes => PolicyBytes / 2;
+
+    /// <summary>Documents and socket buffers of the requests of all callers but the root.</summary>
+    public long RequestBytes => SpareBytes / 2;
+
+    /// <summary>The keys up to which users may create their own. Each takes up to 2 KiB of every gateway.</summary>
+    public int KeysMax => (int)Math.Min(500_000, SpareBytes / 4 / 2048);
+
+    private long SpareBytes => Math.Max(HeapBytes, HeapBytesMin) - FixedBytes;
+
     public int ConnectionsMax => Scale(S3ConnectionsMax);
 
     /// <summary>What one of a listener's pools may keep, in large blocks and again in small ones.</summary>

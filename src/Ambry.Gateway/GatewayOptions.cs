@@ -113,7 +113,7 @@ public sealed record GatewayOptions
     /// <summary>Maximum total size of x-amz-meta-* names and values; AWS's limit.</summary>
     public int UserMetadataBytesMax { get; init; } = 2 * 1024;
 
-    /// <summary>The cache of bucket policies and ACLs, in stored bytes. Compiled, they take ten times that.</summary>
+    /// <summary>The cache of bucket policies and ACLs, without the compiled statements.</summary>
     public long AccessCacheBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>The longest DeleteObjects document: it holds at most 1,000 keys of 1,024 bytes.</summary>

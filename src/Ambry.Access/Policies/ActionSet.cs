@@ -38,6 +38,8 @@ internal sealed class ActionSet
     public bool Matches(in Evaluation evaluation) =>
         evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action, evaluation.Budget);
 
+    public long Measure() => 128 + HeapSize.Of(_patterns, pattern => pattern.Measure());
+
     private static bool IsWellFormed(string name) =>
         name == "*"
         || (name.Split(':') is [not "", not ""]

@@ -74,4 +74,6 @@ internal sealed class ArnPattern : IValuePattern
 
         return _fields[^1].Matches(arn, evaluation);
     }
+
+    public long Measure() => 32 + HeapSize.Of(Prefix) + HeapSize.Of(_fields, one => one.Measure());
 }

@@ -58,6 +58,8 @@ internal sealed class AttributePatterns
             || (_lists.Length > 0 && ListsAny(_lists, [Join(value.Named.Select(one => one[0]))], evaluation));
     }
 
+    public long Measure() => 88 + HeapSize.Of(_all, pattern => 16 + pattern.Measure());
+
     private static bool ListsAny(IValuePattern[] patterns, string[] values, in Evaluation evaluation)
     {
         foreach (var value in values)

@@ -106,6 +106,9 @@ internal sealed class Condition
         return _needsAllValues;
     }
 
+    public long Measure() => 64 + HeapSize.Of(Operator) + HeapSize.Of(Key) + HeapSize.Of(Values, HeapSize.Of)
+        + HeapSize.Of(_patterns, pattern => pattern.Measure()) + (_ofAttribute?.Measure() ?? 0);
+
     private bool Holds(AttributeValue actual, AttributePatterns patterns, in Evaluation evaluation, bool isInDeny)
     {
         // Deny with Equals and Allow with NotEquals exclude their values. The other two admit them.

@@ -2,14 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Ambry.Access.Policies;
 
-/// <summary>A validated and compiled document of the IAM policy language. Immutable.</summary>
+/// <summary>A validated IAM policy, whose statements live in the <see cref="PolicyCache"/>. Immutable.</summary>
 public sealed class Policy
 {
     /// <summary>IAM's limit for a document with its white space. Each kind has a smaller quota besides.</summary>
     public const int TextLengthMax = 128 * 1024;
 
-    private const int PolicySteps = 30;
-    private const int PrefixSteps = 5;
     private const int TraceSteps = 200;
 
     public static readonly Policy AllowAll = OfEverything("Allow");
@@ -17,13 +15,11 @@ public sealed class Policy
     /// <summary>Takes the place of a stored document that does not compile, of any kind.</summary>
     public static readonly Policy DenyAll = OfEverything("Deny");
 
-    private readonly Statement[] _statements;
+    private readonly PolicyCache.Entry? _cached;
+    private readonly CompiledPolicy? _own;
     private readonly IReadOnlyDictionary<string, string>? _ids;
 
-    // By statement. Most statements are about other resources, and this array rules them out without reading them.
-    private readonly string[] _resourcePrefixes;
-    private readonly int _scanSteps;
-
+    /// <summary>A policy that holds its statements itself, and so must not outlive a request.</summary>
     internal Policy(
         string text,
         PolicyKind kind,
@@ -32,11 +28,15 @@ public sealed class Policy
         IReadOnlyDictionary<string, string>? ids = null)
     {
         (Text, Kind, ReadsObjectTags) = (text, kind, readsObjectTags);
-        (_statements, _ids) = (statements, ids);
-        _resourcePrefixes = Array.ConvertAll(statements, statement => statement.FindResourcePrefix());
-        _scanSteps = PolicySteps
-            + _resourcePrefixes.Sum(prefix => PrefixSteps + (prefix.Length / MatchBudget.CharactersPerStep));
+        (_own, _ids) = (new CompiledPolicy(statements), ids);
         IsPublic = statements.Any(PublicStatements.IsPublic);
+    }
+
+    private Policy(Policy source, PolicyCache.Entry? cached, IReadOnlyDictionary<string, string>? ids)
+    {
+        (Text, Kind, ReadsObjectTags) = (source.Text, source.Kind, source.ReadsObjectTags);
+        (IsPublic, IsMinio) = (source.IsPublic, source.IsMinio);
+        (_cached, _own, _ids) = (cached, cached is null ? source._own : null, ids);
     }
 
     /// <summary>The document as it was given, without a byte order mark.</summary>
@@ -55,21 +55,23 @@ public sealed class Policy
 
     /// <summary>The account numbers and the ARNs of the users, roles and sessions that the statements name.</summary>
     public IReadOnlyList<string> NamedPrincipals =>
-        [.. _statements.SelectMany(statement => statement.Principals?.Names ?? []).Distinct()];
+        [.. Statements.SelectMany(statement => statement.Principals?.Names ?? []).Distinct()];
 
     /// <summary>The ids that the statements name as CanonicalUser.</summary>
     public IReadOnlyList<string> NamedOwners =>
-        [.. _statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
+        [.. Statements.SelectMany(statement => statement.Principals?.CanonicalIds ?? []).Distinct()];
 
     /// <summary>The policy without the denials that test a client's connection, which a worker does not have.</summary>
-    public Policy ForWorkers => field ??= new(
+    public Policy ForWorkers => field ??= Cached(PolicyCache.Shared, () => new(
         Text,
         Kind,
-        Array.FindAll(_statements, one => !one.IsDeny || !one.Conditions.Any(test => test.Key.IsOfConnection)),
+        Array.FindAll(Statements, one => !one.IsDeny || !one.Conditions.Any(test => test.Key.IsOfConnection)),
         ReadsObjectTags,
-        _ids);
+        _ids));
 
-    internal bool IsEmpty => _statements.Length == 0;
+    internal bool IsEmpty => Statements.Length == 0;
+
+    private Statement[] Statements => Read(budget: null).Statements;
 
     /// <param name="error">A sentence for the client that names the first fault.</param>
     public static bool TryParse(
@@ -90,14 +92,13 @@ public sealed class Policy
     public static int SizeOf(string json) => json.Count(character => character is not (' ' or '\t' or '\r' or '\n'));
 
     /// <summary>Ties ARNs to unique ids, so that a new user or role with an old name inherits no grant.</summary>
-    public Policy Bind(IReadOnlyDictionary<string, string> uniqueIdByArn) =>
-        new(Text, Kind, _statements, ReadsObjectTags, uniqueIdByArn);
+    public Policy Bind(IReadOnlyDictionary<string, string> uniqueIdByArn) => new(this, _cached, uniqueIdByArn);
 
     /// <summary>
     /// The entries for <see cref="Bind"/> that tie account ids and numbers to the present accounts. An account of
     /// generation 0 needs none.
     /// </summary>
-    public Dictionary<string, string> FindGenerations(IPrincipalDirectory directory) => _statements
+    public Dictionary<string, string> FindGenerations(IPrincipalDirectory directory) => Statements
         .SelectMany(statement => statement.Principals?.Accounts ?? []).Distinct()
         .Select(name => (Name: name, Generation: directory.FindPrincipal(name)?.AccountGeneration ?? 0))
         .Where(account => account.Generation > 0)
@@ -105,22 +106,23 @@ public sealed class Policy
 
     /// <summary>The policy without the Allows that cover admin operations only by "*" or NotAction.</summary>
     internal Policy ForOperatorActions() => new(
-        Text, Kind, Array.FindAll(_statements, one => one.IsDeny || one.Actions.NamesOperatorAction), ReadsObjectTags);
+        Text, Kind, Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesOperatorAction), ReadsObjectTags);
 
     /// <summary>Whether the statement at a position of a bucket policy is an Allow that names the caller.</summary>
     internal bool GrantsByName(int position, Principal who) =>
-        _statements.ElementAtOrDefault(position) is { IsDeny: false, IsNotPrincipal: false, Principals: { } named }
+        Statements.ElementAtOrDefault(position) is { IsDeny: false, IsNotPrincipal: false, Principals: { } named }
         && !named.IsOpen && named.Match(who, _ids) != PrincipalMatch.None;
 
     internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
     {
         var result = default(PolicyResult);
         var explains = evaluation.Trace is not null && !evaluation.IsTraceBrief;
-        evaluation.Budget.TrySpend(_scanSteps);
-        for (var i = 0; i < _statements.Length && !evaluation.Budget.IsExceeded; i++)
+        var compiled = evaluation.Budget.IsExceeded ? DenyAll._own! : Read(evaluation.Budget);
+        evaluation.Budget.TrySpend(compiled.ScanSteps);
+        for (var i = 0; i < compiled.Statements.Length && !evaluation.Budget.IsExceeded; i++)
         {
-            var statement = _statements[i];
-            var match = evaluation.Arn.StartsWith(_resourcePrefixes[i])
+            var statement = compiled.Statements[i];
+            var match = evaluation.Arn.StartsWith(compiled.ResourcePrefixes[i])
                 ? statement.Match(evaluation, _ids)
                 : PrincipalMatch.None;
             var applies = match != PrincipalMatch.None;
@@ -146,9 +148,10 @@ public sealed class Policy
     internal Policy Narrow(in Evaluation evaluation, ResourceBatch batch)
     {
         List<Statement> statements = [];
-        for (var i = 0; i < _statements.Length && !evaluation.Budget.IsExceeded; i++)
+        var all = Read(evaluation.Budget).Statements;
+        for (var i = 0; i < all.Length && !evaluation.Budget.IsExceeded; i++)
         {
-            if (_statements[i].Narrow(evaluation, batch, _ids) is { } narrowed)
+            if (all[i].Narrow(evaluation, batch, _ids) is { } narrowed)
             {
                 statements.Add(narrowed);
             }
@@ -156,6 +159,15 @@ public sealed class Policy
 
         return new Policy(Text, Kind, [.. statements], ReadsObjectTags);
     }
+
+    /// <param name="read">Runs again after an eviction, and must give the same statements.</param>
+    internal static Policy Cached(PolicyCache cache, Func<Policy> read)
+    {
+        var first = read();
+        return new Policy(first, cache.Add(first.Text, first._own!, () => read().Statements), first._ids);
+    }
+
+    internal CompiledPolicy Read(MatchBudget? budget) => _own ?? _cached!.Read(budget);
 
     private static Policy OfEverything(string effect) => PolicyReader.Read(
         $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"*","Resource":"*"}]}""",
@@ -166,7 +178,7 @@ public sealed class Policy
     {
         try
         {
-            (policy, error) = (read(), null);
+            (policy, error) = (Cached(PolicyCache.Shared, read), null);
         }
         catch (MalformedPolicyException fault)
         {

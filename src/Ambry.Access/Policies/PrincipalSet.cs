@@ -72,6 +72,10 @@ internal sealed class PrincipalSet
             && (who.Kind == PrincipalKind.Account || NamesCaller(who, ids))
             && (who.Kind != PrincipalKind.RoleSession || NamesIssuer(who, ids)));
 
+    public long Measure() => 512 + HeapSize.Of<string>(
+        [.. _accountNumbers, .. _canonicalIds, .. _identities, .. _providers, .. _services],
+        name => 40 + HeapSize.Of(name));
+
     private bool IsBoundTo(string? uniqueId, IReadOnlyDictionary<string, string> ids)
     {
         foreach (var arn in _identities)

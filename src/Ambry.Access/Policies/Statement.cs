@@ -119,6 +119,10 @@ internal sealed class Statement
         return match == PrincipalMatch.Account ? "applies to the caller's account" : "applies";
     }
 
+    /// <summary>The bytes on the heap, without the conditions.</summary>
+    public long Measure() => 96 + HeapSize.Of(Sid) + Actions.Measure() + (Principals?.Measure() ?? 0)
+        + HeapSize.Of(Resources ?? [], resource => resource.Measure());
+
     private PrincipalMatch MatchPrincipal(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids)
     {
         var who = evaluation.Who;

@@ -56,6 +56,9 @@ internal sealed class TextPattern : IValuePattern
         : Substitute(textLengthMax, evaluation) is { } whole ? new TextPattern(whole, _comparison)
         : null;
 
+    public long Measure() =>
+        40 + _head.Measure() + HeapSize.Of(_pieces, one => 16 + HeapSize.Of(one.Text) + HeapSize.Of(one.Variable));
+
     private static IEnumerable<Piece> Split(string text, bool isPattern, PolicySyntax syntax)
     {
         var position = 0;

@@ -69,5 +69,7 @@ internal static class ValuePatterns
     {
         public bool Matches(string value, in Evaluation evaluation) =>
             evaluation.Budget.TrySpend(steps + (StepsPerCharacter * value.Length)) && matches(value);
+
+        public long Measure() => 224;
     }
 }

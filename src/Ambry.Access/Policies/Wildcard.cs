@@ -83,4 +83,6 @@ internal sealed class Wildcard
 
         return true;
     }
+
+    public long Measure() => 32 + HeapSize.Of(_segments, segment => segment.Measure());
 }

@@ -68,4 +68,6 @@ internal sealed class WildcardSegment
 
         return -1;
     }
+
+    public long Measure() => 40 + HeapSize.Of(_text) + (_isAny is null ? 0 : 32 + Length);
 }

@@ -15,7 +15,7 @@ namespace Ambry.Gateway.Authorization;
 internal sealed class BucketAccessCache(
     IObjectStore store, AccountBlocks accounts, AclGenerations generations, ILogger logger, long bytesMax)
 {
-    private const int EntryBytes = 128;
+    private const int EntryBytes = 512;
 
     private readonly ConcurrentDictionary<BucketId, Entry> _entries = new();
     private readonly Lock _gate = new();
@@ -77,7 +77,7 @@ internal sealed class BucketAccessCache(
         {
             Generations = generations,
         };
-        return new Entry(bucket, access, EntryBytes + (text?.Length ?? 0) + (acl?.Length ?? 0));
+        return new Entry(bucket, access, EntryBytes + (3 * (text?.Length ?? 0)) + (4 * (acl?.Length ?? 0)));
     }
 
     /// <summary>A setting that vanished since the look-up must not count as "no restrictions".</summary>

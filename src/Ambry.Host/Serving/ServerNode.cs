@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using Ambry.Access.Policies;
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Status;
@@ -199,6 +200,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
     {
         MemoryBudget.OfProcess.Report(Options, _node.Logs.CreateLogger("Ambry.Host"));
+        PolicyCache.Shared.BytesMax = MemoryBudget.OfProcess.PolicyBytes;
         WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
         Local = await LocalNodes.LockAsync(_node, layer);
         _node = Local.Process;
