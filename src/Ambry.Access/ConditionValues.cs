@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Ambry.Access.Policies;
 
 namespace Ambry.Access;
 
@@ -25,6 +26,9 @@ public sealed class ConditionValues : IRequestContext
 
     /// <summary>Sets a key. Without values the key is absent.</summary>
     public ConditionValues With(string key, params string[] values) => new(_values.SetItem(key, values));
+
+    internal long Measure() =>
+        _values.IsEmpty ? 0 : _values.Sum(pair => 80 + HeapSize.Of(pair.Key) + HeapSize.Of(pair.Value, HeapSize.Of));
 
     public ConditionValue Find(ConditionKey key) =>
         !_values.IsEmpty && _values.TryGetValue(key.Text, out var values) ? values : null;

@@ -87,4 +87,8 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>Whether the principal is an account that no policy of its own limits.</summary>
     public bool IsUnlimitedAccount =>
         Kind == PrincipalKind.Account && SessionPolicies is null && Boundary is null && Policies.Count == 0;
+
+    /// <summary>About the bytes on the heap of what a session or service account adds to its user or role.</summary>
+    public long Measure() => (SessionPolicies?.Sum(named => HeapSize.Of(named.Policy.Text)) ?? 0)
+        + (IssuedAt is null ? 0 : Keys.Measure() + Tags.Sum(tag => 48 + HeapSize.Of(tag.Key) + HeapSize.Of(tag.Value)));
 }

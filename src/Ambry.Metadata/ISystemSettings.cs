@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Ambry.Metadata;
 
 /// <summary>
@@ -41,6 +43,16 @@ public interface ISystemSettings
     /// <summary>All settings whose names begin with <paramref name="prefix"/>, in ordinal order of UTF-8.</summary>
     /// <exception cref="IOException">The system shard is unavailable.</exception>
     ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token);
+
+    /// <summary>The same page by page, for settings that may not fit into memory together.</summary>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
+    async IAsyncEnumerable<Setting> ScanAsync(string prefix, [EnumeratorCancellation] CancellationToken token)
+    {
+        foreach (Setting setting in await ListAsync(prefix, token))
+        {
+            yield return setting;
+        }
+    }
 
     /// <summary>
     /// Completes as soon as settings may have changed after a position. To miss no change, read the settings, wait from

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
@@ -59,17 +60,30 @@ internal sealed class SystemSettings(
     public async ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token)
     {
         var settings = new List<Setting>();
+        await foreach (Setting setting in ScanAsync(prefix, token))
+        {
+            settings.Add(setting);
+        }
+
+        return settings;
+    }
+
+    public async IAsyncEnumerable<Setting> ScanAsync(string prefix, [EnumeratorCancellation] CancellationToken token)
+    {
         byte[] begin = StateKeys.Setting(prefix);
         byte[] end = StateKeys.Successor(begin)!;
         ReadOnlyMemory<byte> from = begin;
         while (true)
         {
             var page = Require(await system.ReadAsync(new ScanQuery(null, from, end, ListPage), token));
-            settings.AddRange(page.Rows.Select(
-                row => StoredValues.Setting(StateKeys.SettingName(row.Key.Span), row.Value!.Value)));
+            foreach (var row in page.Rows)
+            {
+                yield return StoredValues.Setting(StateKeys.SettingName(row.Key.Span), row.Value!.Value);
+            }
+
             if (!page.IsTruncated || page.Rows.Count == 0)
             {
-                return settings;
+                yield break;
             }
 
             from = (byte[])[.. page.Rows[^1].Key.Span, 0];

@@ -49,7 +49,7 @@ internal static class MinioServiceAccounts
             Note = CheckDescription(wanted.Description ?? wanted.Comment) ?? "",
         };
         await ClaimNameAsync(call, account, accessKey);
-        EntityRules.Limit((await ListAsync(call))[parentId].Count() + 1, PerParentMax, "ServiceAccountsPerUser");
+        RequireRoom(call, parentId);
         if ((await call.Iam.Credentials.CreateAsync(key, call.Token)).Answer is { Fault: { } fault } answer)
         {
             throw answer.IsTemporary ? new IOException(fault) : IamErrors.LimitExceeded(fault);
@@ -57,6 +57,17 @@ internal static class MinioServiceAccounts
 
         await call.Iam.RefreshKeysAsync([accessKey], call.Token);
         return new { credentials = new { accessKey, secretKey, expiration = ExpiryOf(service) } };
+    }
+
+    /// <summary>A user's own calls leave at least as many of the store's keys free as the user has.</summary>
+    private static void RequireRoom(MinioCall call, string? parentId)
+    {
+        (int own, int free) = call.Iam.Keys.CountServiceAccounts(parentId);
+        EntityRules.Limit(own + 1, PerParentMax, "ServiceAccountsPerUser");
+        if (own >= free && !call.IsAllowed())
+        {
+            throw IamErrors.LimitExceeded("The store has too many access keys for its memory. Ask an administrator.");
+        }
     }
 
     private static string RandomText(int length) =>
@@ -130,7 +141,7 @@ internal static class MinioServiceAccounts
     {
         IamAccount account = await call.ReadAccountAsync();
         IEnumerable<CredentialRecord> keys = TryFindParent(call, account, call["user"], out string? parentId)
-            ? (await ListAsync(call))[parentId]
+            ? (await ListAsync(call, parentId))[parentId]
             : [];
         return new { accounts = keys.Select(key => Describe(call, account, key, isListed: true)) };
     }
@@ -146,7 +157,7 @@ internal static class MinioServiceAccounts
             names = [NameOf(call, account, null), .. MinioEntities.Names(account.List<IamUser>())];
         }
 
-        ILookup<string?, CredentialRecord> keys = await ListAsync(call);
+        ILookup<string?, CredentialRecord> keys = await ListAsync(call, call.IsAllowed() ? null : call.CallerUserId);
         var found = new Dictionary<string, object>();
         foreach (string name in names)
         {
@@ -162,8 +173,9 @@ internal static class MinioServiceAccounts
     }
 
     /// <summary>The root account's service accounts by the id of their user, which is null for the root.</summary>
-    private static async Task<ILookup<string?, CredentialRecord>> ListAsync(MinioCall call) =>
-        (await call.Iam.Credentials.ListAsync(call.Token))
+    /// <param name="userId">Null lists those of all users.</param>
+    private static async Task<ILookup<string?, CredentialRecord>> ListAsync(MinioCall call, string? userId) =>
+        (await call.Iam.Credentials.ListAsync(key => userId is null || key.IamUserId == userId, call.Token))
         .Where(key => key is { Service: not null, UserId: null }).ToLookup(key => key.IamUserId);
 
     private static object Describe(MinioCall call, IamAccount account, CredentialRecord key, bool isListed) => new
@@ -172,7 +184,7 @@ internal static class MinioServiceAccounts
         parentUser = NameOf(call, account, key.IamUserId),
         accountStatus = key.IsEnabled ? "on" : "off",
         impliedPolicy = key.Service!.Policy is null,
-        policy = key.Service.Policy ?? "{}",
+        policy = key.IsAbridged ? null : key.Service.Policy ?? "{}",
         name = key.Service.Name,
         description = key.Note,
         expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,

@@ -46,6 +46,12 @@ public sealed class AccessExplainer
         AccessQuestion question, CancellationToken token)
     {
         var who = FindPrincipal(question.User);
+        if (who is { IsServiceAccount: true })
+        {
+            // Its policy may not be in memory.
+            who = (await _directory.FindAsync(question.User, sessionToken: null, token))?.Principal ?? who;
+        }
+
         var ask = new Ask(question.Action, ReadResource(question.Resource));
         if ((who is null ? $"there is no account, user, role or access key {question.User}" : Check(ask)) is { } fault)
         {

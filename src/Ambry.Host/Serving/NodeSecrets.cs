@@ -43,7 +43,7 @@ internal sealed class NodeSecrets
             ILogger logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
             Accounts = S3Component.OpenAccounts(root, seal, node.Logs);
             Access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
-            Credentials = new SessionCredentials(Accounts, Accounts.Iam, SessionKeys, Access);
+            Credentials = new(Accounts, Accounts.Iam, SessionKeys, Access, MemoryBudget.OfProcess.CredentialBytes);
         }
     }
 

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text.Json;
+using Ambry.Access.Policies;
 using Ambry.Identity.Iam.Storage;
 using Ambry.Identity.Secrets;
 
@@ -15,6 +17,7 @@ internal sealed record CredentialRecord(
 {
     public const string Prefix = "credential/";
 
+    private const int ShortPolicyLengthMax = 256;
     private const string RootSecretName = "secretKey";
 
     /// <summary>
@@ -54,12 +57,36 @@ internal sealed record CredentialRecord(
     /// <summary>Null for an ordinary key.</summary>
     public ServiceAccount? Service { get; init; }
 
+    /// <summary>Whether the service account's policy is only the stand-in of <see cref="Abridge"/>.</summary>
+    public bool IsAbridged { get; private init; }
+
     public string SettingName => Prefix + AccessKey;
 
     public override string ToString() => $"{nameof(CredentialRecord)} {AccessKey}";
 
+    /// <summary>
+    /// Replaces a long policy by one that has its digest and denies everything. The policies of one user's keys may
+    /// take 40 MB, so copies of all keys leave them out.
+    /// </summary>
+    public CredentialRecord Abridge()
+    {
+        if (Service?.Policy is not { Length: > ShortPolicyLengthMax } text)
+        {
+            return this;
+        }
+
+        string digest = Convert.ToHexString(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())));
+        string standIn = $$"""{"ID":"{{digest}}","Statement":[{"Effect":"Deny","Action":"*","Resource":"*"}]}""";
+        return this with { Service = Service with { Policy = standIn }, IsAbridged = true };
+    }
+
     public byte[] ToJson()
     {
+        if (IsAbridged)
+        {
+            throw new InvalidOperationException("An abridged key would lose its policy.");
+        }
+
         var output = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(output))
         {

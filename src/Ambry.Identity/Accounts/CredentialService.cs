@@ -7,6 +7,7 @@ namespace Ambry.Identity.Accounts;
 /// <summary>Admin operations on access keys. All state is in the settings; thread safe.</summary>
 internal sealed class CredentialService(ISystemSettings settings, SecretSeal seal, TimeProvider time)
 {
+    private const int ListedPoliciesLengthMax = 128 * 1024;
     private const string AccessAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private const string SecretAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
@@ -52,13 +53,30 @@ internal sealed class CredentialService(ISystemSettings settings, SecretSeal sea
             ? CredentialRecord.TryParse(setting.Name, setting.Value)
             : null;
 
+    /// <summary>Once the policies reach a limit together, the further keys are abridged.</summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>
-    public async ValueTask<IReadOnlyList<CredentialRecord>> ListAsync(CancellationToken token)
+    public ValueTask<IReadOnlyList<CredentialRecord>> ListAsync(CancellationToken token) => ListAsync(_ => true, token);
+
+    /// <inheritdoc cref="ListAsync(CancellationToken)"/>
+    public async ValueTask<IReadOnlyList<CredentialRecord>> ListAsync(
+        Func<CredentialRecord, bool> isWanted, CancellationToken token)
     {
-        IReadOnlyList<Setting> kept = await settings.ListAsync(CredentialRecord.Prefix, token);
-        return [.. kept.Select(setting => CredentialRecord.TryParse(setting.Name, setting.Value))
-            .OfType<CredentialRecord>()];
+        List<CredentialRecord> keys = [];
+        long length = 0;
+        await foreach (CredentialRecord key in ScanAsync(token).Where(isWanted))
+        {
+            length += key.Service?.Policy?.Length ?? 0;
+            keys.Add(length > ListedPoliciesLengthMax ? key.Abridge() : key);
+        }
+
+        return keys;
     }
+
+    /// <summary>All keys with their whole policies.</summary>
+    /// <exception cref="IOException">The settings cannot be read just now.</exception>
+    public IAsyncEnumerable<CredentialRecord> ScanAsync(CancellationToken token) =>
+        settings.ScanAsync(CredentialRecord.Prefix, token)
+            .Select(setting => CredentialRecord.TryParse(setting.Name, setting.Value)).OfType<CredentialRecord>();
 
     /// <returns>NoSuchKey when there is none.</returns>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>

@@ -19,11 +19,15 @@ internal interface IKeyCache
     /// <summary>Whether this site refuses the key; see <see cref="BlockedKeys"/>.</summary>
     bool IsBlocked(string accessKey);
 
-    /// <summary>A stored key, even a disabled one; null if the copy has none.</summary>
+    /// <summary>A stored key, abridged, even a disabled one; null if the copy has none.</summary>
     CredentialRecord? FindRecord(string accessKey);
 
     /// <summary>An account's own stored keys, disabled ones too, without users' keys and service accounts.</summary>
     IReadOnlyList<CredentialRecord> ListOwnKeys(string accountId);
+
+    /// <summary>Also returns for how many further keys of any owner the copy has room.</summary>
+    /// <param name="userId">Null for the root.</param>
+    (int Own, int Free) CountServiceAccounts(string? userId);
 
     /// <summary>Reloads keys and accounts from the settings.</summary>
     /// <param name="names">The setting names of keys, their blocks and accounts; null for all.</param>

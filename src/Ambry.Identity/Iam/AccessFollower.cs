@@ -99,7 +99,7 @@ internal sealed class AccessFollower(IKeyCache keys, SessionKeys sessions, TimeP
         CredentialRecord? stored = await Settings.FindAsync(name, token) is { } setting
             ? CredentialRecord.TryParse(name, setting.Value)
             : null;
-        if (stored != keys.FindRecord(accessKey))
+        if (stored?.Abridge() != keys.FindRecord(accessKey))
         {
             await keys.RefreshAsync(Settings, [name], token);
         }

@@ -72,7 +72,7 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
         int closed = 0;
         int left = 0;
         List<string> unreadable = [];
-        foreach (Setting setting in await _settings.ListAsync(CredentialRecord.Prefix, token))
+        await foreach (Setting setting in _settings.ScanAsync(CredentialRecord.Prefix, token))
         {
             if (CredentialRecord.TryParse(setting.Name, setting.Value) is not { } record
                 || (record.SealedSecret is { } box && KeyRing.IdOf(box) == ring.FirstId))

@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Ambry.Access;
 using Ambry.Access.Policies;
+using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.S3.Auth;
@@ -14,11 +14,12 @@ namespace Ambry.Identity.Sts;
 /// comes from an expired copy: the look-up throws <see cref="IOException"/> instead. Thread safe.
 /// </summary>
 internal sealed class SessionCredentials(
-    ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys, AccessFollower access) : ICredentialStore
+    ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys, AccessFollower access, long bytesMax = 32 << 20)
+    : ICredentialStore
 {
     public const int CachedMax = 4_096;
 
-    private readonly ConcurrentDictionary<string, Cached> _cache = new(StringComparer.Ordinal);
+    private readonly WeighedCache<Cached> _cache = new(bytesMax, CachedMax);
 
     internal int CachedCount => _cache.Count;
 
@@ -85,7 +86,7 @@ internal sealed class SessionCredentials(
             return null;
         }
 
-        if (_cache.TryGetValue(accessKey, out Cached? known) && known.Credential.SessionToken == text)
+        if (_cache.Find(accessKey) is { } known && known.Credential.SessionToken == text)
         {
             await access.RequireAccountAsync(known.Account.Id, token);
             await access.RequireAccountAsync(known.ProviderAccount?.Id, token);
@@ -100,13 +101,7 @@ internal sealed class SessionCredentials(
             return null;
         }
 
-        if (known is null && _cache.Count >= CachedMax)
-        {
-            _cache.Clear();
-        }
-
-        _cache[accessKey] = opened;
-        return opened.Credential;
+        return _cache.Set(accessKey, opened, opened.Credential.Measure() + (opened.Parent?.Measure() ?? 0)).Credential;
     }
 
     private ValueTask<S3Credential?> FindParentAsync(string? parentKey, CancellationToken token) =>

@@ -37,6 +37,9 @@ public sealed class ControlRouting : ISystemSettings
     public ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token) =>
         _shards.Settings.ListAsync(prefix, token);
 
+    public IAsyncEnumerable<Setting> ScanAsync(string prefix, CancellationToken token) =>
+        _shards.Settings.ScanAsync(prefix, token);
+
     public ValueTask<SettingChanges> WaitForChangeAsync(ulong since, CancellationToken token) =>
         _shards.Settings.WaitForChangeAsync(since, token);
 

@@ -18,6 +18,9 @@ public sealed class LocalSettings(ControlRouting store) : ISystemSettings
     public ValueTask<IReadOnlyList<Setting>> ListAsync(string prefix, CancellationToken token) =>
         store.ListAsync(prefix, token);
 
+    public IAsyncEnumerable<Setting> ScanAsync(string prefix, CancellationToken token) =>
+        store.ScanAsync(prefix, token);
+
     public ValueTask<SettingChanges> WaitForChangeAsync(ulong since, CancellationToken token) =>
         store.WaitForChangeAsync(since, token);
 

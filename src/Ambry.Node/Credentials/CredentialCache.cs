@@ -7,6 +7,7 @@ using Ambry.Access.Policies;
 using Ambry.Configuration;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.S3.Auth;
@@ -34,9 +35,13 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     // By account: its own access keys.
     private readonly ConcurrentDictionary<string, ImmutableHashSet<string>> _ownKeys = new(StringComparer.Ordinal);
 
+    // The policies that abridged keys leave out, by their stand-ins.
+    private readonly WeighedCache<PolicyDocument> _policies = new(MemoryBudget.OfProcess.CredentialBytes);
+
     // Serialises refreshes. Otherwise a stale read could restore a key that was just disabled.
     private readonly SemaphoreSlim _refreshing = new(1);
 
+    private volatile ISystemSettings? _settings;
     private volatile FrozenDictionary<string, S3Credential> _roots = FrozenDictionary<string, S3Credential>.Empty;
 
     public CredentialCache(
@@ -68,14 +73,18 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     /// <inheritdoc/>
     public ValueTask<S3Credential?> FindAsync(string accessKey, string? sessionToken, CancellationToken token) =>
-        ValueTask.FromResult(Find(accessKey));
+        Find(accessKey, out bool isWhole) is var found && isWhole ? new(found) : LoadAsync(accessKey, token);
 
-    /// <summary>From memory; null when there is no such key, or it is disabled or blocked.</summary>
-    public S3Credential? Find(string accessKey) => IsBlocked(accessKey) ? null :
-        _roots.GetValueOrDefault(accessKey)
-        ?? (_keys.TryGetValue(accessKey, out CachedKey? key) && Iam.FindAccount(AccountOf(key.Record)) is { } account
-            ? key.Resolve(account)
-            : null);
+    /// <inheritdoc/>
+    public (int Own, int Free) CountServiceAccounts(string? userId) => (
+        _keys.Count(pair => pair.Value.Record is { Service: not null } key && key.IamUserId == userId),
+        MemoryBudget.OfProcess.KeysMax - _keys.Count);
+
+    /// <summary>
+    /// From memory; null when there is no such key, or it is disabled or blocked. A service account whose policy is
+    /// not in memory is denied everything; <see cref="FindAsync"/> reads the policy.
+    /// </summary>
+    public S3Credential? Find(string accessKey) => Find(accessKey, out _);
 
     /// <inheritdoc/>
     public S3Owner? FindOwner(string id) => _owners.GetValueOrDefault(id);
@@ -120,8 +129,9 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         await _refreshing.WaitAsync(token);
         try
         {
+            _settings = settings;
             var changes = names is null ? await ReadAllAsync(settings, token) : await ReadAsync(settings, names, token);
-            foreach ((string name, Setting? setting) in changes)
+            foreach ((string name, Stored? setting) in changes)
             {
                 Take(name, setting);
             }
@@ -132,31 +142,91 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         }
     }
 
-    private static async ValueTask<Dictionary<string, Setting?>> ReadAsync(
+    private static S3Credential WithPolicy(S3Credential key, PolicyDocument policy) =>
+        key.For(key.Principal with { SessionPolicies = [new(key.AccessKey, policy.Compile(PolicyKind.Session))] });
+
+    private S3Credential? Resolve(string accessKey, out string? standIn)
+    {
+        standIn = null;
+        if (IsBlocked(accessKey))
+        {
+            return null;
+        }
+
+        if (_roots.TryGetValue(accessKey, out S3Credential? root) || !_keys.TryGetValue(accessKey, out CachedKey? key))
+        {
+            return root;
+        }
+
+        standIn = key.Record.IsAbridged ? key.Record.Service!.Policy : null;
+        return Iam.FindAccount(AccountOf(key.Record)) is { } account ? key.Resolve(account) : null;
+    }
+
+    private S3Credential? Find(string accessKey, out bool isWhole)
+    {
+        S3Credential? key = Resolve(accessKey, out string? standIn);
+        PolicyDocument? policy = key is null || standIn is null ? null : _policies.Find(standIn);
+        isWhole = key is null || standIn is null || policy is not null;
+        return policy is null ? key : WithPolicy(key!, policy);
+    }
+
+    /// <summary>Reads the policy of an abridged key. If the key has changed, its copy follows first.</summary>
+    private async ValueTask<S3Credential?> LoadAsync(string accessKey, CancellationToken token)
+    {
+        string name = CredentialRecord.Prefix + accessKey;
+        CredentialRecord? stored = await _settings!.FindAsync(name, token) is { } setting
+            ? CredentialRecord.TryParse(name, setting.Value)
+            : null;
+        CredentialRecord? abridged = Abridge(stored, out PolicyDocument? policy);
+        if (abridged != FindRecord(accessKey))
+        {
+            await RefreshAsync(_settings, [name], token);
+        }
+
+        S3Credential? key = Resolve(accessKey, out string? standIn);
+        return key is null || standIn is null ? key
+            : policy is not null && standIn == abridged!.Service!.Policy ? WithPolicy(key, policy)
+            : throw new IOException("The policy of an access key changed while it was read.");
+    }
+
+    private CredentialRecord? Abridge(CredentialRecord? whole, out PolicyDocument? policy)
+    {
+        CredentialRecord? key = whole?.Abridge();
+        policy = key is { IsAbridged: true, Service.Policy: { } standIn } && whole?.Service?.Policy is { } text
+            ? _policies.Find(standIn) ?? _policies.Set(standIn, new(text, isMinio: true), 1024 + (2L * text.Length))
+            : null;
+        return key;
+    }
+
+    private Stored Parse(Setting setting) => setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal)
+        ? new Stored(setting.Name, default, Abridge(CredentialRecord.TryParse(setting.Name, setting.Value), out _))
+        : new Stored(setting.Name, setting.Value, Key: null);
+
+    private async ValueTask<Dictionary<string, Stored?>> ReadAsync(
         ISystemSettings settings, IReadOnlyCollection<string> names, CancellationToken token)
     {
-        var found = new Dictionary<string, Setting?>(StringComparer.Ordinal);
+        var found = new Dictionary<string, Stored?>(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            found[name] = await settings.FindAsync(name, token);
+            found[name] = await settings.FindAsync(name, token) is { } setting ? Parse(setting) : null;
         }
 
         return found;
     }
 
     /// <summary>Cached names that are no longer in the settings map to null.</summary>
-    private async ValueTask<Dictionary<string, Setting?>> ReadAllAsync(
+    private async ValueTask<Dictionary<string, Stored?>> ReadAllAsync(
         ISystemSettings settings, CancellationToken token)
     {
         var found = _owners.Keys.Select(id => UserRecord.Prefix + id)
             .Concat(_keys.Keys.Select(key => CredentialRecord.Prefix + key))
             .Concat(_blocked.Keys.Select(key => BlockedKeys.Prefix + key))
-            .ToDictionary(name => name, _ => (Setting?)null, StringComparer.Ordinal);
+            .ToDictionary(name => name, _ => (Stored?)null, StringComparer.Ordinal);
         foreach (string prefix in (string[])[BlockedKeys.Prefix, UserRecord.Prefix, CredentialRecord.Prefix])
         {
-            foreach (Setting setting in await settings.ListAsync(prefix, token))
+            await foreach (Setting setting in settings.ScanAsync(prefix, token))
             {
-                found[setting.Name] = setting;
+                found[setting.Name] = Parse(setting);
             }
         }
 
@@ -165,7 +235,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     private string AccountOf(CredentialRecord record) => record.UserId ?? Iam.Root.Id;
 
-    private void Take(string name, Setting? setting)
+    private void Take(string name, Stored? setting)
     {
         bool isTaken = name.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
             ? TakeUser(name[UserRecord.Prefix.Length..], setting)
@@ -178,10 +248,10 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         }
     }
 
-    private bool TakeBlock(string accessKey, Setting? setting) =>
+    private bool TakeBlock(string accessKey, Stored? setting) =>
         setting is null ? _blocked.TryRemove(accessKey, out _) : _blocked[accessKey] = true;
 
-    private bool TakeUser(string id, Setting? setting)
+    private bool TakeUser(string id, Stored? setting)
     {
         if (id != Iam.Root.Id && setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
         {
@@ -198,14 +268,14 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         return false;
     }
 
-    private bool TakeKey(string accessKey, Setting? setting)
+    private bool TakeKey(string accessKey, Stored? setting)
     {
         if (_keys.GetValueOrDefault(accessKey)?.Record is { IamUserId: null, Service: null } old)
         {
             _ownKeys[AccountOf(old)] = _ownKeys[AccountOf(old)].Remove(accessKey);
         }
 
-        if (setting is null || CredentialRecord.TryParse(setting.Name, setting.Value) is not { } record)
+        if (setting?.Key is not { } record)
         {
             _keys.TryRemove(accessKey, out _);
             return false;
@@ -245,4 +315,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
         return secret;
     }
+
+    /// <summary>A setting during a refresh. That of a key is parsed at once, so that its text need not stay.</summary>
+    private sealed record Stored(string Name, ReadOnlyMemory<byte> Value, CredentialRecord? Key);
 }

@@ -25,7 +25,7 @@ internal static class SealedSecrets
             all.AddRange(key.MissingFrom(ring).Select(id => new SealedSecret($"the master key {key.Name}", id)));
         }
 
-        foreach (Setting setting in await settings.ListAsync(CredentialRecord.Prefix, token))
+        await foreach (Setting setting in settings.ScanAsync(CredentialRecord.Prefix, token))
         {
             if (CredentialRecord.TryParse(setting.Name, setting.Value) is { SealedSecret: { } box } record)
             {

@@ -46,5 +46,11 @@ public sealed class S3Credential
     /// <summary>A keyed hash of the secret, which shows whether the secret has changed.</summary>
     public byte[] HashSecret(ReadOnlySpan<byte> key) => HMACSHA256.HashData(key, _secret);
 
+    /// <summary>The same key for another form of its principal.</summary>
+    public S3Credential For(Principal principal) => new(AccessKey, _secret, principal) { SessionToken = SessionToken };
+
+    /// <summary>About the bytes on the heap that the key does not share with others of its user or role.</summary>
+    public long Measure() => 1024 + (2L * (SessionToken?.Length ?? 0)) + Principal.Measure();
+
     public override string ToString() => $"{nameof(S3Credential)} {AccessKey}";
 }

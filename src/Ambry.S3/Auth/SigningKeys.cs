@@ -11,8 +11,7 @@ namespace Ambry.S3.Auth;
 internal sealed class SigningKeys(string region, int capacity)
 {
     private readonly Lock _gate = new();
-    private readonly ConcurrentDictionary<(string AccessKey, string Date), (S3Credential Credential, byte[] Key)> _keys
-        = [];
+    private readonly ConcurrentDictionary<(string AccessKey, string Date), (byte[] Secret, byte[] Key)> _keys = [];
 
     /// <summary>Caches only the endpoint's own region: clients could fill the cache with other names.</summary>
     public byte[] Get(S3Credential credential, CredentialScope scope) =>
@@ -21,7 +20,7 @@ internal sealed class SigningKeys(string region, int capacity)
     public byte[] Get(S3Credential credential, string date)
     {
         if (_keys.TryGetValue((credential.AccessKey, date), out var known)
-            && HasSameSecret(known.Credential, credential))
+            && HasSameSecret(known.Secret, credential))
         {
             return known.Key;
         }
@@ -34,7 +33,7 @@ internal sealed class SigningKeys(string region, int capacity)
                 _keys.Clear();
             }
 
-            _keys[(credential.AccessKey, date)] = (credential, key);
+            _keys[(credential.AccessKey, date)] = (credential.Secret.ToArray(), key);
         }
 
         return key;
@@ -73,6 +72,6 @@ internal sealed class SigningKeys(string region, int capacity)
         Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(provided));
 
     // A cached signing key is invalid once the access key's secret changes.
-    private static bool HasSameSecret(S3Credential a, S3Credential b) =>
-        ReferenceEquals(a, b) || CryptographicOperations.FixedTimeEquals(a.Secret, b.Secret);
+    private static bool HasSameSecret(byte[] secret, S3Credential credential) =>
+        CryptographicOperations.FixedTimeEquals(secret, credential.Secret);
 }

@@ -55,7 +55,7 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             report.Note("MinIO does not export its root keys. Applications that use them need the same ones here.");
         }
 
-        IReadOnlyList<CredentialRecord> stored = await iam.Credentials.ListAsync(token);
+        IReadOnlyList<CredentialRecord> stored = await iam.Credentials.ScanAsync(token).ToListAsync(token);
         var changes = new AccountChanges(await iam.Store.ReadAsync(RootId, token), stored, ledger, Scope, iam, report);
         if (ledger.IsNew && Scope.InheritedSince is { } since)
         {
