@@ -50,6 +50,12 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>The unique id of the issuer, unless <see cref="UniqueId"/> begins with it.</summary>
     public string? IssuerId { get; init; }
 
+    /// <summary>The caller at the start of a session's chain; null for a long-lived key.</summary>
+    public CallerId? StartedBy { get; init; }
+
+    /// <summary>The long-lived key at the start of a session's chain.</summary>
+    public string? ParentKey { get; init; }
+
     /// <summary>The identity policies, including those of groups.</summary>
     public IReadOnlyList<NamedPolicy> Policies { get; init; } = [];
 

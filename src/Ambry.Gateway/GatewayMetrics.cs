@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Ambry.Access.Policies;
 
 namespace Ambry.Gateway;
 
@@ -11,6 +12,7 @@ internal sealed class GatewayMetrics
     private readonly Counter<long> _aborts;
     private readonly Counter<long> _refusals;
     private readonly Counter<long> _overBudget;
+    private readonly Counter<long> _throttled;
     private readonly Counter<long> _bucketLogLines;
     private readonly Counter<long> _inventoryReports;
     private readonly Counter<long> _inventoryRows;
@@ -25,6 +27,15 @@ internal sealed class GatewayMetrics
             "ambry.gateway.proofs.refused", "{request}", "Requests that failed authentication");
         _overBudget = meter.CreateCounter<long>(
             "ambry.gateway.policy.budget_exceeded", "{request}", "Requests whose policies took too much work to match");
+        _throttled = meter.CreateCounter<long>(
+            "ambry.gateway.throttled", "{request}", "Requests refused by a rate limit, or beyond their caller's share");
+        meter.CreateObservableGauge(
+            "ambry.gateway.policy.cache", () => PolicyCache.Shared.SizeBytes, "By", "Compiled policies in memory");
+        meter.CreateObservableCounter(
+            "ambry.gateway.policy.compilations",
+            () => PolicyCache.Shared.Compilations,
+            "{policy}",
+            "Policies that were compiled again after the cache had evicted them");
         _bucketLogLines = meter.CreateCounter<long>(
             "ambry.gateway.bucket_log.lines", "{line}", "Lines of server access logs: delivered, refused or dropped");
         _inventoryReports = meter.CreateCounter<long>(
@@ -43,6 +54,8 @@ internal sealed class GatewayMetrics
         _aborts.Add(1, new KeyValuePair<string, object?>("operation", operation));
 
     public void BudgetExceeded() => _overBudget.Add(1);
+
+    public void Throttled(string limit) => _throttled.Add(1, new KeyValuePair<string, object?>("limit", limit));
 
     /// <param name="reason">The returned error code, or Anonymous for a request without credentials.</param>
     public void Refused(string reason) => _refusals.Add(1, new KeyValuePair<string, object?>("reason", reason));

@@ -116,6 +116,15 @@ public sealed record GatewayOptions
     /// <summary>The cache of bucket policies and ACLs, without the compiled statements.</summary>
     public long AccessCacheBytes { get; init; } = 16 * 1024 * 1024;
 
+    /// <summary>The documents and socket buffers of running requests. One caller gets half.</summary>
+    public long RequestBytesMax { get; init; } = 256 * 1024 * 1024;
+
+    /// <summary>The running uploads. One caller gets half, which is less than the router's queues hold.</summary>
+    public int UploadsMax { get; init; } = 2_000;
+
+    /// <summary>One caller's running calls of IAM, STS, MinIO's admin API and the console.</summary>
+    public int CallsOfCallerMax { get; init; } = 16;
+
     /// <summary>The longest DeleteObjects document: it holds at most 1,000 keys of 1,024 bytes.</summary>
     public int DeleteDocumentBytesMax { get; init; } = 2 * 1024 * 1024;
 

@@ -1,3 +1,5 @@
+using Ambry.Access;
+
 namespace Ambry.Gateway;
 
 /// <summary>
@@ -8,4 +10,7 @@ public interface IClientConnection
 {
     /// <summary>Marks the connection as authenticated. Cheap after the first call.</summary>
     void Trust();
+
+    /// <summary>The same within the caller's share of the connections.</summary>
+    void Trust(Principal who) => Trust();
 }

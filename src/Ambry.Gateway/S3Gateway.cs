@@ -5,6 +5,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Inventory;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Replication;
@@ -38,6 +39,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Meter _meter = new("Ambry.Gateway");
     private readonly GatewayMetrics _metrics;
     private readonly Cors _cors;
+    private readonly RequestShares _shares;
     private readonly LifecycleRulesDocument _lifecycle;
     private readonly ReplicationDocument _replication;
     private readonly SignatureVerifier _verifier;
@@ -68,6 +70,7 @@ public sealed class S3Gateway : IDisposable
         _options = options;
         _logger = loggers.CreateLogger<S3Gateway>();
         _metrics = new GatewayMetrics(_meter);
+        _shares = new RequestShares(options, _metrics, time);
         _verifier = new SignatureVerifier(credentials, time, options.Region, options.Signatures);
         _discoveryVerifier = options.AllowsRegionDiscovery
             ? new(credentials, time, options.Region, options.Signatures with { AcceptsAnyRegion = true })
@@ -132,8 +135,27 @@ public sealed class S3Gateway : IDisposable
     /// <summary>Lends the gateway's signature check, logs and metrics to one request of IAM or STS.</summary>
     public ServiceRequest BeginServiceRequest(HttpContext context)
     {
-        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions) { CorsRules = _cors.Default };
+        var call = new S3Call(context, RequestIds.Next(_ids), _owners, _permissions)
+        {
+            CorsRules = _cors.Default,
+            Shares = _shares,
+        };
         return new ServiceRequest(call, _options, _verifier, _refusals, _metrics, _time, _logger);
+    }
+
+    /// <summary>Waits for one of a caller's places for calls other than S3's. Disposing returns it.</summary>
+    /// <exception cref="S3Exception">SlowDown.</exception>
+    public async ValueTask<IDisposable> AdmitCallAsync(Access.Principal who, HttpContext client)
+    {
+        var call = new S3Call(client, RequestIds.Next(_ids), _owners, _permissions)
+        {
+            Request = RequestReader.Read(client, int.MaxValue),
+        };
+        await _shares.AdmitCallAsync(call, who);
+
+        // A call that is relayed to IAM keeps this place.
+        client.Features.Set(call.Place);
+        return call.Place!;
     }
 
     /// <summary>Returns the caller of in-process operations that act for a connected client.</summary>
@@ -167,6 +189,7 @@ public sealed class S3Gateway : IDisposable
             Audit = _audit,
             Recorder = _recorder,
             Website = visit,
+            Shares = _shares,
         };
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
@@ -183,6 +206,10 @@ public sealed class S3Gateway : IDisposable
         catch (Exception exception)
         {
             await FailAsync(call, span, exception);
+        }
+        finally
+        {
+            call.ReturnShares();
         }
 
         var elapsed = _time.GetElapsedTime(started);
@@ -221,6 +248,7 @@ public sealed class S3Gateway : IDisposable
     private async Task RunAsync(S3Call call)
     {
         var received = RequestReader.Read(call.Http, _options.HeaderBytesMax);
+        _shares.CloseIfLong(call.Http, received);
         call.Target = S3Target.Parse(received, _options.Domains);
         call.CorsRules = await _cors.FindRulesAsync(call.Target.Bucket, call);
         Cors.Apply(call);
@@ -242,9 +270,10 @@ public sealed class S3Gateway : IDisposable
             if (call.Authentication.Credential is { } credential)
             {
                 _credentials.NoteUse(credential, "s3", _options.Region, _time.GetUtcNow());
-                call.Http.Features.Get<IClientConnection>()?.Trust();
+                call.Http.Features.Get<IClientConnection>()?.Trust(credential.Principal);
             }
 
+            await _shares.AdmitAsync(call);
             await _authorizer.CheckAsync(call);
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target, MinioReplicas.Claims(call));
             await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);

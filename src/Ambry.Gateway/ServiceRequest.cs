@@ -15,7 +15,7 @@ namespace Ambry.Gateway;
 /// One request to IAM or STS, which share the gateway's credentials, CORS rules, log lines and metrics. Not thread
 /// safe.
 /// </summary>
-public sealed class ServiceRequest
+public sealed class ServiceRequest : IDisposable
 {
     private readonly S3Call _call;
     private readonly GatewayOptions _options;
@@ -62,6 +62,8 @@ public sealed class ServiceRequest
     /// <exception cref="S3Exception">The headers are too long.</exception>
     public S3Request Head => _head ??= RequestReader.Read(_call.Http, _options.HeaderBytesMax);
 
+    private bool HasPlace => (_call.Place ?? _call.Http.Features.Get<FairShares.Share>()) is not null;
+
     private ClientOrigin Origin => ClientOrigin.Of(_call.Http, _options.TrustedProxies);
 
     /// <summary>The condition keys that every request has.</summary>
@@ -74,6 +76,30 @@ public sealed class ServiceRequest
     /// <exception cref="S3Exception">The signature is incomplete, malformed, stale or wrong.</exception>
     public async ValueTask<S3Credential?> AuthenticateAsync(string service, ReadOnlyMemory<byte> body)
     {
+        var credential = await VerifyAsync(service, body);
+        if (credential is not null && !HasPlace)
+        {
+            _call.Request = Head;
+            await _call.Shares!.AdmitCallAsync(_call, credential.Principal);
+        }
+
+        return credential;
+    }
+
+    /// <summary>Waits until the client's share of the memory has room for the body.</summary>
+    /// <exception cref="S3Exception">SlowDown, or the headers are too long.</exception>
+    public ValueTask AdmitBodyAsync(int lengthMax)
+    {
+        _call.Request = Head;
+        _call.Shares!.CloseIfLong(_call.Http, Head);
+        return HasPlace ? default : _call.Shares.AdmitBodyAsync(_call, lengthMax);
+    }
+
+    /// <summary>Returns the request's memory and its place. A stream does that before it ends.</summary>
+    public void Dispose() => _call.ReturnShares();
+
+    private async ValueTask<S3Credential?> VerifyAsync(string service, ReadOnlyMemory<byte> body)
+    {
         try
         {
             var hash = Convert.ToHexStringLower(SHA256.HashData(body.Span));
@@ -82,7 +108,7 @@ public sealed class ServiceRequest
             {
                 _accessKey = credential.AccessKey;
                 _caller = credential.Principal;
-                _call.Http.Features.Get<IClientConnection>()?.Trust();
+                _call.Http.Features.Get<IClientConnection>()?.Trust(_caller);
             }
 
             return credential;

@@ -4,6 +4,7 @@ using Ambry.Admin;
 using Ambry.Configuration;
 using Ambry.Gateway;
 using Ambry.Identity.Query;
+using Ambry.S3.Errors;
 using Ambry.WebConsole.Endpoints;
 using Ambry.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
@@ -131,6 +132,10 @@ internal sealed class ConsoleServer : IDisposable
 
         // The listener's reserved places are for admin tokens, and browsers would use them up.
         call.Http.Features.Set<IClientConnection>(new UnreservedConnection());
+
+        // The gateway counts the requests of S3 itself, archives have their own places, and operators are trusted.
+        bool isCounted = route is not ("s3" or "archive") && !route.StartsWith("admin/", StringComparison.Ordinal);
+        using IDisposable? place = isCounted ? await call.Backend.S3.AdmitCallAsync(call.Caller, call.Http) : null;
         await ((request.Method, route) switch
         {
             ("DELETE", "session") => _signIn.SignOutAsync(call),
@@ -162,6 +167,7 @@ internal sealed class ConsoleServer : IDisposable
         {
             ConsoleException own => own,
             QueryException query => new(query.Error.Status, query.Message),
+            S3Exception refused => new(refused.Error.Status, refused.Message),
             JsonException => new(StatusCodes.Status400BadRequest, "The request is not the expected JSON."),
             BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
             IOException or OperationCanceledException => Unavailable(),

@@ -227,6 +227,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Aborted("GetObject");
         metrics.Refused("SignatureDoesNotMatch");
         metrics.BudgetExceeded();
+        metrics.Throttled("user");
         metrics.BucketLogLines("delivered", 1);
         metrics.InventoryEnded("written", 1);
     }

@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Admin.Api;
 using Ambry.Node.AccessLogs;
@@ -51,6 +52,6 @@ internal static class ActivityHandlers
         call.Process.Node.AccessLog ?? throw new AdminException(AdminError.Unavailable("starting"));
 
     private static TraceBatch Poll(AdminContext call, string? cursor, AccessFilter filter, string? grouping) =>
-        LogOf(call).Traces.Poll(cursor, filter, grouping)
-        ?? throw new AdminException(AdminError.Unavailable($"{LiveTraces.CountMax} traces are running already"));
+        LogOf(call).Traces.Poll(CallerId.Of(call.Caller), cursor, filter, grouping)
+        ?? throw new AdminException(AdminError.Unavailable("too many traces are running already"));
 }

@@ -34,7 +34,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
     public async Task InvokeAsync(HttpContext http, S3Gateway gateway, IamServices iam, string rootUser)
     {
-        var exchange = new Exchange(http, gateway.BeginServiceRequest(http), iam, rootUser) { Gateway = gateway };
+        using ServiceRequest request = gateway.BeginServiceRequest(http);
+        var exchange = new Exchange(http, request, iam, rootUser) { Gateway = gateway };
         QueryException? error = null;
         try
         {
@@ -109,6 +110,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         exchange.Request.IsChange = operation.IsChange;
         exchange.Request.Describe(LoggedParameters, name => request.Query[name]);
         exchange.Request.IsAuthorized = () => exchange.Call is { IsChecked: true };
+        await exchange.Request.AdmitBodyAsync(QueryEndpoint.BodyBytesMax);
         exchange.Body = await QueryEndpoint.ReadBodyAsync(exchange.Http);
         S3Credential credential = await AuthenticateAsync(exchange);
         if (!operation.IsChange)
@@ -154,6 +156,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
         if (result is MinioTrace trace)
         {
+            exchange.Request.Dispose();
             await trace.WriteAsync(
                 exchange.Http.Response,
                 async () => await exchange.Gateway.RefreshAsync(credential, call.Token) is { } present

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Node.AccessLogs;
 using Ambry.Protocol;
@@ -67,7 +68,8 @@ internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
     /// <summary>mc prints these texts as they are.</summary>
     private static string Escape(PlainText text) => text.ToString();
 
-    private TraceBatch Poll(LiveTraces traces, string? cursor) => traces.Poll(cursor, filter, grouping: null)
+    private TraceBatch Poll(LiveTraces traces, string? cursor) =>
+        traces.Poll(CallerId.Of(call.Caller), cursor, filter, grouping: null)
         ?? throw MinioErrors.Of("SlowDown", 503, "Too many traces are running.");
 
     private object Describe(AccessRecord record)

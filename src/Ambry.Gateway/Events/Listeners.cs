@@ -6,46 +6,28 @@ using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Events;
 
-/// <summary>Bounds a gateway's streams of the feed, and keeps each one authorized. Guarded by <c>_counts</c>.</summary>
+/// <summary>Bounds a gateway's streams of the feed, and keeps each one authorized. Thread safe.</summary>
 /// <param name="isAllowedAsync">Authorizes a request again, with its caller's present keys and policies.</param>
 internal sealed class Listeners(
     Func<S3Call, ValueTask<bool>> isAllowedAsync, BucketAccessCache buckets, TimeProvider time)
 {
     /// <summary>Each waits at every shard, and holds up to a page of each.</summary>
     private const int CountMax = 128;
-    private const int PerAccountMax = 32;
+    private const int OfCallerMax = 32;
 
     /// <summary>As long as a gateway may decide by cached policies.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, int> _counts = [];
+    private readonly FairShares _places =
+        new(CountMax) { CallerMax = OfCallerMax, AccountMax = OfCallerMax, RootMax = OfCallerMax };
 
     /// <summary>Runs a stream, which gets the test whether it may go on.</summary>
     /// <exception cref="S3Exception">SlowDown.</exception>
     public async Task RunAsync(S3Call call, Func<Func<ValueTask<bool>>, Task> stream)
     {
-        string account = call.Owner;
-        lock (_counts)
-        {
-            _counts[account] = _counts.GetValueOrDefault(account) < PerAccountMax && _counts.Values.Sum() < CountMax
-                ? _counts.GetValueOrDefault(account) + 1
-                : throw new S3Exception(S3Errors.SlowDown, "Too many clients listen for changes at this gateway.");
-        }
-
-        try
-        {
-            await stream(Watch(call));
-        }
-        finally
-        {
-            lock (_counts)
-            {
-                if (--_counts[account] == 0)
-                {
-                    _counts.Remove(account);
-                }
-            }
-        }
+        using var place = _places.TryTake(CallerId.Of(call.Caller))
+            ?? throw new S3Exception(S3Errors.SlowDown, "Too many clients listen for changes at this gateway.");
+        await stream(Watch(call));
     }
 
     /// <summary>Whether a policy explicitly keeps the caller from a bucket's events, or from its keys.</summary>

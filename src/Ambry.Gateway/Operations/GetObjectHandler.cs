@@ -38,6 +38,7 @@ internal sealed class GetObjectHandler(
             return;
         }
 
+        await call.Shares!.AdmitDownloadAsync(call, selection.Length);
         var opened = await store.OpenReadAsync(source, selection.Offset, selection.Length, call.Aborted);
         await using var reader = opened.Require(call);
         var block = await reader.ReadAsync(call.Aborted);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Gateway.Limits;
 using Ambry.S3.Xml;
 using Microsoft.AspNetCore.Http;
 
@@ -64,6 +65,7 @@ internal static class ResponseDocuments
     private static Task SendAsync(S3Call call, ReadOnlySpan<byte> document)
     {
         var output = call.Http.Response.BodyWriter;
+        RequestShares.NoteAnswer(call, document.Length);
         output.Write(document);
         call.BytesSent += document.Length;
         return output.FlushAsync(call.Aborted).AsTask();

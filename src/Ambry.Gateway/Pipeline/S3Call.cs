@@ -1,10 +1,13 @@
 using System.Security.Authentication;
+using Ambry.Access;
 using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Replication;
 using Ambry.Gateway.Websites;
 using Ambry.Objects.Lifecycle;
 using Ambry.S3.CrossOrigin;
+using Ambry.S3.Operations;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 
@@ -62,6 +65,26 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
     public string? AnsweredSourceVersionId { get; set; }
 
     public bool AnsweredDeleteMarker { get; set; }
+
+    /// <summary>Whether the body is the content of an object.</summary>
+    public bool IsUpload =>
+        Operation.Kind is S3OperationKind.PutObject or S3OperationKind.UploadPart or S3OperationKind.PostObject;
+
+    /// <summary>Null for a call that only repeats a decision.</summary>
+    public RequestShares? Shares { get; init; }
+
+    /// <summary>What <see cref="Shares"/> has reserved; null for nothing.</summary>
+    public FairShares.Share? Memory { get; set; }
+
+    /// <inheritdoc cref="Memory"/>
+    public FairShares.Share? Place { get; set; }
+
+    public void ReturnShares()
+    {
+        Memory?.Dispose();
+        Place?.Dispose();
+        (Memory, Place) = (null, null);
+    }
 
     public override ClientOrigin FindOrigin(GatewayOptions options) => ClientOrigin.Of(Http, options.TrustedProxies);
 

@@ -39,6 +39,6 @@ internal static class UnreadBody
         }
     }
 
-    private static bool CanHaveBody(HttpContext http) =>
+    public static bool CanHaveBody(HttpContext http) =>
         http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? false;
 }

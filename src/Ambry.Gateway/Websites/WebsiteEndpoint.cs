@@ -79,6 +79,7 @@ internal sealed class WebsiteEndpoint(
     private void Read(S3Call call, WebsiteVisit visit)
     {
         var received = RequestReader.Read(call.Http, options.HeaderBytesMax);
+        call.Shares!.CloseIfLong(call.Http, received);
         call.Target = S3Target.ParseWebsite(received, visit.Domains);
         call.Request = received with { Headers = new S3Headers() };
         foreach (var name in ReadHeaders)

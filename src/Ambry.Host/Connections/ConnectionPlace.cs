@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Access;
 using Ambry.Gateway;
 using Microsoft.AspNetCore.Connections;
 
@@ -28,8 +29,11 @@ internal sealed class ConnectionPlace : IClientConnection
     /// <summary>The timestamp at which the connection arrived.</summary>
     public long Since { get; }
 
-    /// <summary>The slot's node in the list of unauthenticated connections.</summary>
+    /// <summary>The slot's node in the list of unauthenticated or of surplus connections.</summary>
     public LinkedListNode<ConnectionPlace> Node { get; }
+
+    /// <summary>Null unless the slot is trusted for a caller with a key.</summary>
+    public FairShares.Share? Share { get; set; }
 
     public bool IsTrusted
     {
@@ -43,6 +47,15 @@ internal sealed class ConnectionPlace : IClientConnection
         if (!_isTrusted)
         {
             _places.Trust(this);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Trust(Principal who)
+    {
+        if (!_isTrusted)
+        {
+            _places.Trust(this, CallerId.Of(who));
         }
     }
 

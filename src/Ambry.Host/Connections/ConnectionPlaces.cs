@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using Ambry.Access;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -19,6 +20,12 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
     private readonly LinkedList<ConnectionPlace> _strangers = new();
 
     private readonly Dictionary<IPAddress, int> _strangersOf = [];
+
+    /// <summary>Authenticated connections beyond their callers' shares. They stay until a slot is needed.</summary>
+    private readonly LinkedList<ConnectionPlace> _surplus = new();
+
+    /// <summary>Leaves an eighth of the slots to the root and to connections that can be evicted.</summary>
+    private readonly FairShares _shares = new(limits.TrustedMax - (limits.TrustedMax / 8));
     private int _trusted;
 
     /// <summary>The number of occupied slots.</summary>
@@ -28,7 +35,7 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         {
             lock (_gate)
             {
-                return _trusted + _strangers.Count;
+                return _trusted + _strangers.Count + _surplus.Count;
             }
         }
     }
@@ -92,10 +99,32 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
     {
         lock (_gate)
         {
-            if (_trusted < limits.TrustedMax && RemoveStrangerLocked(place))
+            if (_trusted < limits.TrustedMax && RemoveUntrustedLocked(place))
             {
                 _trusted++;
                 place.IsTrusted = true;
+            }
+        }
+    }
+
+    public void Trust(ConnectionPlace place, CallerId who)
+    {
+        lock (_gate)
+        {
+            if (_trusted >= limits.TrustedMax || !RemoveUntrustedLocked(place))
+            {
+                return;
+            }
+
+            place.Share = _shares.TryTake(who);
+            place.IsTrusted = place.Share is not null;
+            if (place.IsTrusted)
+            {
+                _trusted++;
+            }
+            else
+            {
+                _surplus.AddLast(place.Node);
             }
         }
     }
@@ -107,15 +136,15 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         ConnectionPlace place;
         lock (_gate)
         {
-            if (_trusted + _strangers.Count >= limits.Max)
+            if (_trusted + _strangers.Count + _surplus.Count >= limits.Max)
             {
-                displaced = FindDispensableLocked(address);
+                displaced = FindDispensableLocked(address) ?? _surplus.First?.Value;
                 if (displaced is null)
                 {
                     return null;
                 }
 
-                RemoveStrangerLocked(displaced);
+                RemoveUntrustedLocked(displaced);
             }
 
             place = new ConnectionPlace(this, connection, address, time.GetTimestamp());
@@ -155,11 +184,17 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
         return time.GetElapsedTime(oldest.Value.Since) >= limits.Grace ? oldest.Value : null;
     }
 
-    private bool RemoveStrangerLocked(ConnectionPlace place)
+    private bool RemoveUntrustedLocked(ConnectionPlace place)
     {
         if (place.Node.List is null)
         {
             return false;
+        }
+
+        if (place.Node.List == _surplus)
+        {
+            _surplus.Remove(place.Node);
+            return true;
         }
 
         _strangers.Remove(place.Node);
@@ -180,9 +215,10 @@ internal sealed class ConnectionPlaces(ConnectionLimits limits, TimeProvider tim
     {
         lock (_gate)
         {
-            if (!RemoveStrangerLocked(place) && place.IsTrusted)
+            if (!RemoveUntrustedLocked(place) && place.IsTrusted)
             {
                 _trusted--;
+                place.Share?.Dispose();
             }
         }
     }

@@ -31,7 +31,8 @@ internal sealed class QueryEndpoint(
 
     public async Task InvokeAsync(HttpContext http)
     {
-        var exchange = new Exchange(http, gateway.BeginServiceRequest(http));
+        using ServiceRequest request = gateway.BeginServiceRequest(http);
+        var exchange = new Exchange(http, request);
         if (HttpMethods.IsOptions(http.Request.Method))
         {
             // A preflight needs only the CORS headers, which are already set.
@@ -73,6 +74,8 @@ internal sealed class QueryEndpoint(
         {
             throw new QueryException(QueryErrors.InvalidAction, "IAM and STS take GET and POST at the path /.");
         }
+
+        await request.AdmitBodyAsync(BodyBytesMax);
 
         // The body counts whatever its type: Content-Type need not be signed, and must not hide signed parameters.
         exchange.Body = await ReadBodyAsync(http);

@@ -14,8 +14,11 @@ namespace Ambry.Identity.Sts;
 /// comes from an expired copy: the look-up throws <see cref="IOException"/> instead. Thread safe.
 /// </summary>
 internal sealed class SessionCredentials(
-    ICredentialStore keys, IamDirectory directory, SessionKeys sessionKeys, AccessFollower access, long bytesMax = 32 << 20)
-    : ICredentialStore
+    ICredentialStore keys,
+    IamDirectory directory,
+    SessionKeys sessionKeys,
+    AccessFollower access,
+    long bytesMax = 32 * 1024 * 1024) : ICredentialStore
 {
     public const int CachedMax = 4_096;
 

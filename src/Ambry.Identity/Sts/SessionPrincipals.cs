@@ -31,11 +31,17 @@ internal static class SessionPrincipals
             SessionPolicies = PoliciesOf(session, account),
             Tags = TagsOf(session, who),
             Keys = KeysOf(session),
+            ParentKey = session.ParentKey,
+            StartedBy = parent is not null ? CallerId.Of(parent) : new(account.Owner.Number, WebIdentityOf(session)),
         };
     }
 
     public static string FederatedArn(Principal parent, string name) =>
         $"arn:aws:sts::{parent.AccountNumber}:federated-user/{name}";
+
+    /// <summary>The later sessions of a chain have no claims, and count as one caller for each provider.</summary>
+    private static string WebIdentityOf(Session session) =>
+        $"{session.ProviderId} {session.Claims?.GetValueOrDefault("sub")?.FirstOrDefault()}";
 
     private static Principal? OfRole(Session session, IamAccount account) =>
         account.FindById<IamRole>(session.RoleId!) is { } role

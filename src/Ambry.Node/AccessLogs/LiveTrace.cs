@@ -22,6 +22,8 @@ internal sealed class LiveTrace(string id, AccessFilter filter, string? grouping
 
     public string Id => id;
 
+    public required IDisposable Place { get; init; }
+
     public long PolledAt { get; private set; } = time.GetTimestamp();
 
     public bool Collects(AccessFilter wanted, string? by) => filter == wanted && grouping == by;

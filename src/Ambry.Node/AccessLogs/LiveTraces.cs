@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Protocol;
 
@@ -14,6 +15,7 @@ internal sealed class LiveTraces(IIdSource ids, TimeProvider time)
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
 
     private readonly Lock _gate = new();
+    private readonly FairShares _places = new(CountMax) { RootMax = CountMax };
     private volatile LiveTrace[] _traces = [];
 
     public bool IsActive => _traces.Length > 0;
@@ -38,21 +40,19 @@ internal sealed class LiveTraces(IIdSource ids, TimeProvider time)
     /// and replaces the cursor's trace if the filter or the grouping differs. Null when too many traces run.
     /// </summary>
     /// <param name="grouping">Null collects records; otherwise totals.</param>
-    public TraceBatch? Poll(string? cursor, AccessFilter filter, string? grouping)
+    public TraceBatch? Poll(CallerId who, string? cursor, AccessFilter filter, string? grouping)
     {
         lock (_gate)
         {
-            LiveTrace[] others = [.. _traces.Where(trace => trace.Id != cursor && !IsExpired(trace))];
-            if (others.Length >= CountMax)
+            EndLocked(trace => trace.Id == cursor ? !trace.Collects(filter, grouping) : IsExpired(trace));
+            LiveTrace? own = Array.Find(_traces, trace => trace.Id == cursor);
+            if (own is null && _places.TryTake(who) is { } place)
             {
-                return null;
+                own = new LiveTrace($"{ids.NextId():N}", filter, grouping, time) { Place = place };
+                _traces = [.. _traces, own];
             }
 
-            LiveTrace own = Array.Find(_traces, trace => trace.Id == cursor && trace.Collects(filter, grouping))
-                ?? new LiveTrace($"{ids.NextId():N}", filter, grouping, time);
-            TraceBatch batch = own.Take();
-            _traces = [.. others, own];
-            return batch;
+            return own?.Take();
         }
     }
 
@@ -60,8 +60,15 @@ internal sealed class LiveTraces(IIdSource ids, TimeProvider time)
     {
         lock (_gate)
         {
-            _traces = [.. _traces.Where(trace => trace.Id != cursor)];
+            EndLocked(trace => trace.Id == cursor);
         }
+    }
+
+    private void EndLocked(Predicate<LiveTrace> isOver)
+    {
+        LiveTrace[] ended = Array.FindAll(_traces, isOver);
+        _traces = [.. _traces.Except(ended)];
+        Array.ForEach(ended, trace => trace.Place.Dispose());
     }
 
     private bool IsExpired(LiveTrace trace) => time.GetElapsedTime(trace.PolledAt) > Lease;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ambry.Access;
 using Ambry.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
 
@@ -20,6 +21,12 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Place> _places = [];
+    private readonly FairShares _shares = new(ArchivesMax)
+    {
+        CallerMax = ArchivesOfCallerMax,
+        AccountMax = ArchivesOfAccountMax,
+        RootMax = ArchivesOfCallerMax,
+    };
 
     public async Task PrepareAsync(ConsoleCall call)
     {
@@ -32,7 +39,7 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
         }
         finally
         {
-            Replace(id, plan is null ? null : new Place(call.Session, plan, time.GetTimestamp()));
+            Replace(id, plan);
         }
 
         await call.AnswerAsync(new { Id = id });
@@ -69,14 +76,12 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
                 if (place.Plan is not null && time.GetElapsedTime(place.Since) > WaitLimit)
                 {
                     _places.Remove(old);
+                    place.Share.Dispose();
                 }
             }
 
-            var ofAccount = _places.Values.Select(place => place.Session.Credential.Principal)
-                .Where(who => who.Account == call.Caller.Account).ToList();
-            _places[id] = _places.Count < ArchivesMax && ofAccount.Count < ArchivesOfAccountMax
-                && ofAccount.Count(who => who.Arn == call.Caller.Arn) < ArchivesOfCallerMax
-                ? new Place(call.Session, null, 0)
+            _places[id] = _shares.TryTake(CallerId.Of(call.Caller)) is { } share
+                ? new Place(call.Session, share, null, 0)
                 : throw new ConsoleException(
                     StatusCodes.Status429TooManyRequests, "Too many archives are being downloaded. Try again later.");
         }
@@ -97,18 +102,22 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
         }
     }
 
-    private void Replace(string id, Place? place)
+    /// <param name="plan">Null frees the place.</param>
+    private void Replace(string id, ArchivePlan? plan)
     {
         lock (_gate)
         {
-            _places.Remove(id);
-            if (place is not null)
+            if (plan is not null)
             {
-                _places.Add(id, place);
+                _places[id] = _places[id] with { Plan = plan, Since = time.GetTimestamp() };
+            }
+            else if (_places.Remove(id, out Place? place))
+            {
+                place.Share.Dispose();
             }
         }
     }
 
     /// <param name="Plan">Null while a request uses the place.</param>
-    private sealed record Place(ConsoleSession Session, ArchivePlan? Plan, long Since);
+    private sealed record Place(ConsoleSession Session, FairShares.Share Share, ArchivePlan? Plan, long Since);
 }

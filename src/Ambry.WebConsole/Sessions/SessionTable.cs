@@ -1,3 +1,5 @@
+using Ambry.Access;
+
 namespace Ambry.WebConsole.Sessions;
 
 /// <summary>
@@ -15,13 +17,23 @@ internal sealed class SessionTable
     public string Add(ConsoleSession session, DateTimeOffset now)
     {
         string cookie = Secrets.Create();
+
+        // Each request looks its rights up again, and a thousand policies and sets of tags would take 80 MB.
+        Principal bare = session.Credential.Principal with
+        {
+            Policies = [],
+            SessionPolicies = [],
+            Tags = Principal.Anonymous.Tags,
+            Keys = ConditionValues.Empty,
+        };
+        session = session with { Credential = session.Credential.For(bare) };
         lock (_gate)
         {
             if (CountAt(now) >= SessionsMax)
             {
                 _sessions.Remove(_sessions
-                    .GroupBy(pair => pair.Value.Credential.Principal.Account).MaxBy(same => same.Count())!
-                    .GroupBy(pair => pair.Value.Credential.Principal.Name).MaxBy(same => same.Count())!
+                    .GroupBy(pair => CallerOf(pair.Value).Account).MaxBy(same => same.Count())!
+                    .GroupBy(pair => CallerOf(pair.Value)).MaxBy(same => (same.Count(), !same.Key.IsRoot))!
                     .MinBy(pair => pair.Value.ExpiresAt).Key);
             }
 
@@ -60,4 +72,6 @@ internal sealed class SessionTable
             return _sessions.Count;
         }
     }
+
+    private static CallerId CallerOf(ConsoleSession session) => CallerId.Of(session.Credential.Principal);
 }

@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Configuration;
 using Ambry.Gateway.AccessLogs;
@@ -117,15 +118,16 @@ public sealed class AccessLogTests
         _log = Open(_disk, AccessLogMode.Off);
         var filter = new AccessFilter { Prefix = "a" };
         _log.Wants(AccessCategory.Changes).ShouldBeFalse();
-        string cursor = _log.Traces.Poll(null, filter, null)!.Cursor;
+        string cursor = _log.Traces.Poll(CallerId.Root, null, filter, null)!.Cursor;
         _log.Wants(AccessCategory.Requests).ShouldBeTrue();
         Add(AccessCategory.Changes, 3000, "b");
         Add(AccessCategory.Changes, LiveTrace.ItemsMax + 5, "a");
 
-        TraceBatch batch = _log.Traces.Poll(cursor, filter, null)!;
+        TraceBatch batch = _log.Traces.Poll(CallerId.Root, cursor, filter, null)!;
 
         (batch.Cursor, batch.Records.Count, batch.Skipped).ShouldBe((cursor, LiveTrace.ItemsMax, 5));
-        Enumerable.Range(0, LiveTraces.CountMax).Count(_ => _log.Traces.Poll(null, filter, null) is null).ShouldBe(1);
+        Enumerable.Range(0, LiveTraces.CountMax)
+            .Count(_ => _log.Traces.Poll(CallerId.Root, null, filter, null) is null).ShouldBe(1);
         _time.Advance(LiveTraces.Lease);
         Add(AccessCategory.Changes, 1, "a");
         _log.Wants(AccessCategory.Requests).ShouldBeFalse();
