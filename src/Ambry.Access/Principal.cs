@@ -15,6 +15,10 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>The name of the service that writes server access logs. Inventories come from another one.</summary>
     public const string LoggingService = "logging.s3.amazonaws.com";
 
+    private static readonly HashSet<string> OwnNames = new(
+        ["root", "admin", "local", "anonymous", "lifecycle", "s3.amazonaws.com", LoggingService],
+        StringComparer.OrdinalIgnoreCase);
+
     /// <summary>The permission level. Only operators have one.</summary>
     public OperatorRight Right { get; init; }
 
@@ -89,6 +93,15 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
 
     /// <summary>The id under which ACLs name the caller.</summary>
     public string CanonicalId => IsOfAccount ? Account : Acl.AnonymousOwner;
+
+    /// <summary>
+    /// The name in access records. It is the ARN where a chosen name could pass for another caller: for a federated
+    /// user, which names itself, and for a user that is named like the root, an operator or the server.
+    /// </summary>
+    public string LogName =>
+        Kind == PrincipalKind.FederatedUser || (Kind == PrincipalKind.User && OwnNames.Contains(Name))
+            ? Arn ?? Name
+            : Name;
 
     /// <summary>Whether the principal is an account that no policy of its own limits.</summary>
     public bool IsUnlimitedAccount =>

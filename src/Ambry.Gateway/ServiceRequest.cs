@@ -26,7 +26,7 @@ public sealed class ServiceRequest : IDisposable
     private readonly ILogger _logger;
     private readonly long _started;
     private S3Request? _head;
-    private string _accessKey = "-";
+    private S3Credential? _credential;
     private Principal _caller = Principal.Anonymous;
 
     internal ServiceRequest(
@@ -106,7 +106,7 @@ public sealed class ServiceRequest : IDisposable
             var credential = await _verifier.AuthenticateServiceAsync(Head, service, hash, _call.Aborted);
             if (credential is not null)
             {
-                _accessKey = credential.AccessKey;
+                _credential = credential;
                 _caller = credential.Principal;
                 _call.Http.Features.Get<IClientConnection>()?.Trust(_caller);
             }
@@ -125,7 +125,7 @@ public sealed class ServiceRequest : IDisposable
         ' ', names.Where(name => find(name) is not null).Select(name => $"{name}={AccessRecord.Cut(find(name))}"));
 
     public void LogAccessChange() =>
-        Log.AccessChanged(_logger, Id, _accessKey, $"{Origin.Address}", Operation, "its account");
+        Log.AccessChanged(_logger, Id, _credential?.LogName ?? "-", $"{Origin.Address}", Operation, "its account");
 
     /// <summary>Logs an exception that the service did not expect.</summary>
     /// <returns>The error for the client; null if the client has disconnected.</returns>
@@ -156,7 +156,7 @@ public sealed class ServiceRequest : IDisposable
             _logger,
             level,
             Id,
-            _accessKey,
+            _credential?.LogName ?? "-",
             Operation,
             response.StatusCode,
             errorCode ?? "-",
@@ -200,12 +200,12 @@ public sealed class ServiceRequest : IDisposable
             IsChange ? AccessCategory.Changes : AccessCategory.Requests, IsAuthorized(), status);
         if (_options.AccessLog is { } log && log.Wants(category))
         {
-            log.Add(category, new AccessRecord(_time.GetUtcNow(), "iam", Operation, _caller.Name, status)
+            log.Add(category, new AccessRecord(_time.GetUtcNow(), "iam", Operation, _caller.LogName, status)
             {
                 Error = errorCode,
                 Arn = _caller.Kind == PrincipalKind.Account ? null : _caller.Arn,
                 Account = _caller.AccountNumber,
-                AccessKey = _caller.IsOfAccount ? _accessKey : null,
+                AccessKey = _credential?.AccessKey,
                 Address = Origin.Address?.ToString(),
                 Method = AccessRecord.Cut(_call.Http.Request.Method),
                 Detail = AccessRecord.Cut(Detail, 4096),

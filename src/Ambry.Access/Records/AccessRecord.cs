@@ -12,6 +12,8 @@ public sealed record AccessRecord(DateTimeOffset Time, string Api, string Operat
     /// <summary>The status of a request whose client left first, as nginx logs it. It may have taken effect.</summary>
     public const int ClientGoneStatus = 499;
 
+    private const string RootAccount = "000000000000";
+
     public string? Error { get; init; }
 
     public string? Arn { get; init; }
@@ -65,6 +67,9 @@ public sealed record AccessRecord(DateTimeOffset Time, string Api, string Operat
 
     /// <summary>A response can fail after its status was sent. 304 has an error code but is no failure.</summary>
     public bool HasFailed() => Status >= 400 || (Error is not null && Status != 304);
+
+    /// <summary>Each tenant chooses its own names, so those are shown as ARNs.</summary>
+    public string DescribeCaller() => Account is null or RootAccount ? Principal : Arn ?? Principal;
 
     /// <summary>Describes the resources of the request in one line.</summary>
     public string DescribeTarget() => string.Join(' ', new[]

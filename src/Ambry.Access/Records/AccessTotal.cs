@@ -35,6 +35,6 @@ public sealed record AccessTotal(
         "key" => record.Key is null ? record.Bucket : $"{record.Bucket}/{record.Key}",
         "access-key" => record.AccessKey,
         "account" => record.Account,
-        _ => record.Principal,
+        _ => record.DescribeCaller(),
     };
 }

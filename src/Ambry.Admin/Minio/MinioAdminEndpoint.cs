@@ -63,7 +63,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         {
             string line = $"{http.Request.Method} {http.Request.Path}{http.Request.QueryString}";
             _audit.Note(
-                AdminAccess.ToOperator(call.Credential.AccessKey, default),
+                AdminAccess.ToOperator(call.Credential.LogName, default),
                 http.Connection.RemoteIpAddress,
                 IamErrors.Quote(line),
                 http.Response.StatusCode,

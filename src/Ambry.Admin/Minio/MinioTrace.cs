@@ -81,7 +81,7 @@ internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
         {
             ["Host"] = [call.Host],
             ["User-Agent"] = [Escape(record.UserAgent)],
-            ["X-Ambry-Principal"] = [Escape(record.Principal)],
+            ["X-Ambry-Principal"] = [Escape(record.DescribeCaller())],
         };
         Dictionary<string, string?[]> answered = new() { ["X-Amz-Request-Id"] = [record.RequestId] };
         return new

@@ -161,7 +161,7 @@ internal sealed class AccessRecorder(
     private AccessRecord Describe(S3Call call, int status, TimeSpan elapsed)
     {
         var (who, target) = (call.KnownAuthentication?.Principal ?? Principal.Anonymous, call.KnownTarget);
-        return new AccessRecord(time.GetUtcNow(), "s3", call.OperationName, who.Name, status)
+        return new AccessRecord(time.GetUtcNow(), "s3", call.OperationName, who.LogName, status)
         {
             Error = call.ErrorCode,
             Arn = who.Kind == PrincipalKind.Account ? null : who.Arn,

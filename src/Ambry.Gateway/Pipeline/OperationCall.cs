@@ -163,7 +163,7 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
     public string BucketOwner => Approved.Owner;
 
     /// <summary>The caller's access key, for the log line of a request that may have failed early.</summary>
-    public virtual string AccessKey => _authentication?.Credential?.AccessKey ?? "-";
+    public virtual string AccessKey => _authentication?.Credential?.LogName ?? "-";
 
     /// <summary>The body as it arrives.</summary>
     public abstract Stream Input { get; }

@@ -29,7 +29,7 @@ internal sealed class CallerSessions(IamStore store, SessionKeys keys, ILogger l
         call.SkipAuthorization();
         var session = Session.Start(SessionKind.Caller, call.Caller.Account, call.Now, ReadSeconds(call));
         IamAccount account = await store.ReadAsync(call.Caller.Account, call.Aborted);
-        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.AccessKey);
+        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.LogName);
     }
 
     private async ValueTask<QueryResult?> GetFederationTokenAsync(QueryCall call)
@@ -47,7 +47,7 @@ internal sealed class CallerSessions(IamStore store, SessionKeys keys, ILogger l
 
         IamAccount account = await store.ReadAsync(call.Caller.Account, call.Aborted);
         Session session = request.Start(SessionKind.Federation, account, call.Now, seconds) with { Name = name };
-        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.AccessKey);
+        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.LogName);
     }
 
     /// <summary>
@@ -66,7 +66,7 @@ internal sealed class CallerSessions(IamStore store, SessionKeys keys, ILogger l
         call.RefuseIfDenied();
         IamAccount account = await store.ReadAsync(call.Caller.Account, call.Aborted);
         Session session = request.Start(SessionKind.Caller, account, call.Now, Math.Min(seconds, SecondsMax));
-        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.AccessKey);
+        return (await SessionIssuer.BeginAsync(call, keys, logger)).Issue(session, account, call.Credential!.LogName);
     }
 
     private static void RequireLongLivedKey(QueryCall call, string action)

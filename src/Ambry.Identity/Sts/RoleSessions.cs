@@ -54,7 +54,7 @@ internal sealed partial class RoleSessions(IamStore store, SessionKeys keys, ILo
         ];
         IamRole role = wanted.Authorize(call.Caller, account, context, actions.OfType<string>());
         Session session = wanted.Start(request, account!, role, issuer.Earlier) with { SourceIdentity = source };
-        return issuer.Issue(session, account!, call.Credential!.AccessKey);
+        return issuer.Issue(session, account!, call.Credential!.LogName);
     }
 
     /// <summary>A source identity stays the same along a chain.</summary>

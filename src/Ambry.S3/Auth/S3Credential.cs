@@ -25,6 +25,15 @@ public sealed class S3Credential
 
     public string AccessKey { get; }
 
+    /// <summary>
+    /// The caller in a log line. Users choose the keys of service accounts and of MinIO's users, and could choose
+    /// "root", so such a key follows its owner's ARN.
+    /// </summary>
+    public string LogName =>
+        Principal.IsServiceAccount || (Principal.Kind == PrincipalKind.User && !IsGenerated(AccessKey))
+            ? $"{Principal.Arn}({AccessKey})"
+            : AccessKey;
+
     /// <summary>The key's principal; its account is the canonical user id, as in Owner elements.</summary>
     public Principal Principal { get; private init; }
 
@@ -53,4 +62,6 @@ public sealed class S3Credential
     public long Measure() => 1024 + (2L * (SessionToken?.Length ?? 0)) + Principal.Measure();
 
     public override string ToString() => $"{nameof(S3Credential)} {AccessKey}";
+
+    private static bool IsGenerated(string key) => key is ['A', 'K' or 'S', 'I', 'A', ..];
 }

@@ -78,7 +78,7 @@ internal sealed class ArchiveWriter(ConsoleCall call, ArchivePlan plan, TimeProv
     /// <summary>The gateway records only its HTTP requests.</summary>
     private void Record(ReadRequest read, long sizeBytes, S3Error? error) => call.Backend.AccessLog?.Add(
         AccessCategory.Requests,
-        new AccessRecord(time.GetUtcNow(), "s3", "GetObject", call.Caller.Name, error?.Status ?? 200)
+        new AccessRecord(time.GetUtcNow(), "s3", "GetObject", call.Caller.LogName, error?.Status ?? 200)
         {
             Error = error?.Code,
             Arn = call.Caller.Arn,

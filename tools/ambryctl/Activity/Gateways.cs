@@ -82,7 +82,7 @@ internal sealed class Gateways(ParseResult parsed, ControlStreams io) : IDisposa
             $"{record.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.fff}Z",
             Targets.Count > 1 ? target.Address.ToString() : null,
             $"{record.Status} {record.Error}".TrimEnd(),
-            record.AccessKey is { } key && key != record.Principal ? $"{record.Principal} ({key})" : record.Principal,
+            record.DescribeCaller() + (record.AccessKey is { } key && key != record.Principal ? $" ({key})" : ""),
             record.Address,
             record.Operation,
             record.DescribeTarget(),

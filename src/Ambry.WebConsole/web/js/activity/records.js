@@ -5,6 +5,9 @@ import { h, userText } from "../kit/dom.js";
 import { bytes, number, time } from "../kit/format.js";
 import { badge, facts, muted, table } from "../kit/layout.js";
 
+/** Each tenant chooses its own names, so those appear as ARNs. */
+const callerOf = ({ principal, arn, account }) => (Number(account) ? (arn ?? principal) : principal);
+
 export const duration = (microseconds) => `${number((microseconds / 1000).toFixed(microseconds < 1e5 ? 1 : 0))} ms`;
 
 const pathOf = (bucket, key) => (key ? `${bucket}/${key}` : bucket);
@@ -50,13 +53,13 @@ const describe = (record) => [
     ),
     line(pathOf(record.bucket, record.key)),
     aside(record.sourceKey ? `from ${pathOf(record.sourceBucket, record.sourceKey)}` : record.detail),
-    h(".d-md-none", aside(`${record.principal}, ${time(record.time)}`)),
+    h(".d-md-none", aside(`${callerOf(record)}, ${time(record.time)}`)),
 ];
 
 const COLUMNS = [
     ["Time", (record) => muted(time(record.time)), "wide-only text-nowrap"],
     ["Request", describe, "ps-3"],
-    ["Principal", (record) => [line(record.principal), aside(record.address)], "wide-only"],
+    ["Principal", (record) => [line(callerOf(record)), aside(record.address)], "wide-only"],
     ["Size", (record) => !record.isItem && bytes(record.bytesIn + record.bytesOut), "number wide-only"],
     ["Duration", (record) => !record.isItem && duration(record.microseconds), "number wide-only"],
     [
