@@ -9,6 +9,10 @@ public interface IPrincipalDirectory
     /// <param name="name">An ARN, an account's number, name or id, "account/user", or an access key.</param>
     Principal? FindPrincipal(string name) => null;
 
+    /// <summary>Returns null unless the name is of an identity or access key that cannot authenticate.</summary>
+    /// <returns>Its ARN or name, and the clause that follows "denied".</returns>
+    (string Principal, string Cause)? FindRefused(string name, DateTimeOffset now) => null;
+
     /// <summary>Returns null for an unknown role.</summary>
     Policy? FindTrustPolicy(string roleArn) => null;
 

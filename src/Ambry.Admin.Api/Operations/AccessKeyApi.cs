@@ -56,7 +56,20 @@ public sealed record ListedAccessKey(
     DateTimeOffset CreatedAt,
     string Note,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? LastUsedAt,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? LastUsedService);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? LastUsedService)
+{
+    /// <summary>
+    /// "enabled" if the key signs requests, and otherwise the reason. <see cref="IsEnabled"/> is only the key's own
+    /// switch. Null from an older release.
+    /// </summary>
+    public string? State { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsServiceAccount { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ExpiresAt { get; init; }
+}
 
 /// <summary>The server generates a key that is absent or empty.</summary>
 /// <param name="Account">An account's id, or ACCOUNT/USER for an IAM user; null for the root account.</param>

@@ -28,6 +28,27 @@ public static class AccountApi
         "ambry:DeleteUser",
         OperatorRight.Operate,
         "Removes an account and its keys, and gives its buckets to another account.");
+
+    public static readonly AdminOperation<IdentityRequest, TextLine> Disable = new(
+        "POST /users/disable",
+        "ambry:DisableUser",
+        OperatorRight.Operate,
+        "Locks out an account, an IAM user or a person of an OIDC provider; gateways only.")
+    {
+        Page = "users.md#lock-a-person-out",
+    };
+
+    public static readonly AdminOperation<IdentityRequest, TextLine> Enable = new(
+        "POST /users/enable",
+        "ambry:EnableUser",
+        OperatorRight.Operate,
+        "Admits that identity again, without its earlier sessions and share links; gateways only.");
+
+    public static readonly AdminOperation<NoRequest, DisabledIdentities> ListDisabled = new(
+        "GET /users/disabled",
+        "ambry:ListUsers",
+        OperatorRight.Read,
+        "Lists the identities that are locked out; gateways only.");
 }
 
 public sealed record AccountList([property: JsonPropertyName("users")] IReadOnlyList<ListedAccount> Accounts);
@@ -41,7 +62,17 @@ public sealed record ListedAccount(
     string AccountId,
     DateTimeOffset CreatedAt,
     IReadOnlyList<string> AccessKeys,
-    IReadOnlyList<string> Buckets);
+    IReadOnlyList<string> Buckets)
+{
+    /// <summary>True or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsDisabled { get; init; }
+}
+
+/// <param name="Name">An account, ACCOUNT/USER, the ARN of either, or PROVIDER#NAME.</param>
+public sealed record IdentityRequest(string Name);
+
+public sealed record DisabledIdentities(IReadOnlyList<string> Names);
 
 /// <summary>The server generates the ids and keys that are absent or empty.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
@@ -61,6 +92,8 @@ public sealed record CreatedAccount(
 public sealed record DeleteAccountRequest(string Id, string? BucketsTo);
 
 [JsonSerializable(typeof(AccountList))]
+[JsonSerializable(typeof(IdentityRequest))]
+[JsonSerializable(typeof(DisabledIdentities))]
 [JsonSerializable(typeof(CreateAccountRequest))]
 [JsonSerializable(typeof(CreatedAccount))]
 [JsonSerializable(typeof(DeleteAccountRequest))]

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Gateway;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
@@ -15,8 +16,15 @@ internal static class AccessKeyHandlers
         IReadOnlyList<CredentialRecord> keys = await ServiceOf(call).ListAsync(call.Token);
         var pending = keys.ToDictionary(key => key.AccessKey, key => iam?.Keys.Uses.FindPending(key.AccessKey));
         Dictionary<string, KeyUse> stored = await KeyUseLog.ListStoredAsync(call.Process.Store.Settings, call.Token);
+        IamDirectory directory = iam?.Keys.Iam ?? await ReadAccountsAsync(call);
+        await directory.RefreshAsync(call.Process.Store.Settings, names: null, call.Token);
+        HashSet<string> blocked = [.. await BlockedKeys.ListAsync(call.Process.Store.Settings, call.Token)];
         return new AccessKeyList([.. keys.Select(key => ToListed(
-            key, KeyUse.LatestOf(key, stored.GetValueOrDefault(key.AccessKey), pending[key.AccessKey]), iam))]);
+            key,
+            KeyUse.LatestOf(key, stored.GetValueOrDefault(key.AccessKey), pending[key.AccessKey]),
+            directory,
+            iam?.StateOf(key) ?? KeyStates.Of(
+                key, directory, blocked.Contains(key.AccessKey), hasSecret: true, call.Process.Time.GetUtcNow())))]);
     });
 
     public static readonly AdminHandler Create = AdminHandler.Of(AccessKeyApi.Create, async (call, request) =>
@@ -77,17 +85,35 @@ internal static class AccessKeyHandlers
     private static CredentialService ServiceOf(AdminContext call) =>
         new(call.Process.Store.Settings, call.Process.Node.Seal, call.Process.Time);
 
-    private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, IamServices? iam) => new(
+    /// <summary>Only gateways keep the accounts in memory.</summary>
+    private static async Task<IamDirectory> ReadAccountsAsync(AdminContext call)
+    {
+        var directory = new IamDirectory(Account.Root(GatewayOptions.DefaultOwnerId, UserService.RootName));
+        foreach (Setting setting in await call.Process.Store.Settings.ListAsync(UserRecord.Prefix, call.Token))
+        {
+            if (UserRecord.TryParse(setting.Name, setting.Value) is { } user)
+            {
+                directory.SetAccount(Account.Of(user), user.IsDisabled);
+            }
+        }
+
+        return directory;
+    }
+
+    private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, IamDirectory iam, KeyState state) => new(
         key.AccessKey,
         key.UserId ?? UserService.RootName,
-        key.IamUserId is { } id
-            ? iam?.Keys.Iam.FindAccount(key.UserId ?? iam.Keys.Iam.Root.Id)?.FindById<IamUser>(id)?.Name ?? id
-            : null,
+        key.IamUserId is { } id ? iam.FindAccount(key.UserId ?? iam.Root.Id)?.FindById<IamUser>(id)?.Name ?? id : null,
         key.IsEnabled,
         key.CreatedAt,
         key.Note,
         use?.At,
-        use?.Service);
+        use?.Service)
+    {
+        State = state.ToWord(),
+        IsServiceAccount = key.Service is null ? null : true,
+        ExpiresAt = key.Service?.ExpiresAt,
+    };
 
     private static async Task<AdminResult<TextLine>> ConfirmAsync(
         AdminContext call, AccessKeyRequest request, string done, ValueTask<MetadataError> change)
@@ -96,7 +122,11 @@ internal static class AccessKeyHandlers
         {
             case MetadataError.None:
                 await call.ApplyAccessAsync([CredentialRecord.Prefix + request.Key]);
-                return new TextLine($"{request.Key} {done}");
+                return new TextLine(call.Process.Node.Iam is { } iam
+                    && iam.Keys.FindRecord(request.Key) is { IsEnabled: true } key
+                    && iam.StateOf(key).ToCause() is { } cause
+                        ? $"{request.Key} {done}, but still refused {cause}"
+                        : $"{request.Key} {done}");
             case MetadataError.NoSuchKey:
                 return AdminError.NotFound("there is no such access key");
             case var error:

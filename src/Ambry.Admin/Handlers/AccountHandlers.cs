@@ -1,5 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Query;
+using Ambry.Identity.Sts;
 using static Ambry.Admin.Handlers.AccessKeyHandlers;
 
 namespace Ambry.Admin.Handlers;
@@ -44,12 +46,45 @@ internal static class AccountHandlers
         return new TextLine($"{request.Id} removed");
     });
 
+    public static readonly AdminHandler Disable =
+        AdminHandler.Of(AccountApi.Disable, (call, request) => SwitchAsync(call, request.Name, disables: true));
+
+    public static readonly AdminHandler Enable =
+        AdminHandler.Of(AccountApi.Enable, (call, request) => SwitchAsync(call, request.Name, disables: false));
+
+    public static readonly AdminHandler ListDisabled = AdminHandler.Of(AccountApi.ListDisabled, async (call, _) =>
+        new DisabledIdentities(await LockoutsOf(call).ListAsync(call.Token)));
+
+    private static async Task<AdminResult<TextLine>> SwitchAsync(AdminContext call, string name, bool disables)
+    {
+        try
+        {
+            // A client that disconnects must not leave a disabled person with its sessions.
+            await LockoutsOf(call).SwitchAsync(name, disables, CancellationToken.None);
+        }
+        catch (QueryException fault)
+        {
+            return fault.Error == QueryErrors.NoSuchEntity
+                ? AdminError.NotFound(fault.Message)
+                : ToError(new ServiceResult(fault.Message, fault.Error == QueryErrors.ConcurrentModification));
+        }
+
+        await call.ApplyAccessAsync([SessionState.SettingName]);
+        return new TextLine(disables ? $"{name} disabled, with its keys, sessions and share links" : $"{name} enabled");
+    }
+
+    private static Lockouts LockoutsOf(AdminContext call) =>
+        new(call.Process.OfGateway(node => node.Iam, AccessHandlers.NoIam));
+
     private static UserService ServiceOf(AdminContext call) =>
         new(call.Process.Store.Settings, call.Process.Store, call.Process.Node.Seal, call.Process.Time);
 
     private static ListedAccount ToListed(UserHoldings account)
     {
         UserRecord user = account.User;
-        return new(user.Id, user.Name, user.Email, user.AccountId, user.CreatedAt, account.AccessKeys, account.Buckets);
+        return new(user.Id, user.Name, user.Email, user.AccountId, user.CreatedAt, account.AccessKeys, account.Buckets)
+        {
+            IsDisabled = user.IsDisabled ? true : null,
+        };
     }
 }

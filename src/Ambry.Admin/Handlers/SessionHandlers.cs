@@ -17,8 +17,11 @@ internal static class SessionHandlers
         [
             await IsKeyAsync(name, iam, call.Token) ? name : null,
             SessionArn.TryParse(name) is null ? iam.Keys.Iam.FindPrincipal(name)?.UniqueId : null,
+            WebPersons.TryParse(name) is { } person && WebPersons.HasProvider(person, iam.Keys.Iam)
+                ? WebPersons.SourceOf(person)
+                : null,
         ];
-        if (sources is [null, null])
+        if (sources is [null, null, null])
         {
             return AdminError.NotFound($"there is no account, user, role or access key '{name}'");
         }

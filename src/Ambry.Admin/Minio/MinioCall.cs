@@ -2,6 +2,7 @@ using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Api;
 using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 using Ambry.S3.Auth;
 using Ambry.S3.Minio;
@@ -73,9 +74,16 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public ValueTask<IamAccount> ReadAccountAsync() => Iam.Store.ReadAsync(Iam.Keys.Iam.Root.Id, Token);
 
-    /// <summary>Runs a transaction on the root account. It may run more than once.</summary>
-    public ValueTask<T> ChangeAsync<T>(Func<IamEdit, T> change) =>
-        Iam.Store.ChangeAsync(Iam.Keys.Iam.Root.Id, change, Token);
+    /// <summary>
+    /// Runs a transaction on the root account. It may run more than once. A caller that another gateway has just
+    /// disabled or removed is refused, because setting its own password would undo that.
+    /// </summary>
+    public ValueTask<T> ChangeAsync<T>(Func<IamEdit, T> change) => Iam.Store.ChangeAsync(
+        Iam.Keys.Iam.Root.Id,
+        edit => CallerUserId is null || edit.Before.FindById<IamUser>(CallerUserId) is { IsDisabled: not true }
+            ? change(edit)
+            : throw MinioErrors.Denied(),
+        Token);
 
     /// <summary>Runs an operation of the admin listener, which this call's authorization stands for.</summary>
     public Task<AdminResult<TResponse>> RunAsync<TRequest, TResponse>(
@@ -84,7 +92,7 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
         where TResponse : class => Dispatcher.CallAsync(
         typed,
         request,
-        AdminAccess.ToOperator(credential.AccessKey, typed.Action.Right),
+        AdminAccess.ToOperator(credential.LogName, typed.Action.Right),
         http.Connection.RemoteIpAddress,
         Token);
 

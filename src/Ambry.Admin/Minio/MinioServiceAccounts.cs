@@ -182,7 +182,7 @@ internal static class MinioServiceAccounts
     {
         accessKey = key.AccessKey,
         parentUser = NameOf(call, account, key.IamUserId),
-        accountStatus = key.IsEnabled ? "on" : "off",
+        accountStatus = call.Iam.StateOf(key) == KeyState.Enabled ? "on" : "off",
         impliedPolicy = key.Service!.Policy is null,
         policy = key.IsAbridged ? null : key.Service.Policy ?? "{}",
         name = key.Service.Name,

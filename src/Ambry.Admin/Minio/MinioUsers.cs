@@ -1,6 +1,7 @@
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Sts;
 using Ambry.Metadata;
 
 namespace Ambry.Admin.Minio;
@@ -127,6 +128,7 @@ internal static class MinioUsers
         call.Authorize(action: call["status"] == "disabled" ? "DisableUser" : null);
         bool? isDisabled = MinioEntities.ReadStatus(call["status"]);
         await call.ChangeAsync(edit => edit.Put(RequireOther(call, edit) with { IsDisabled = isDisabled }));
+        await (call.Process.Node.Access?.ApplyOwnAsync([SessionState.SettingName], call.Token) ?? default);
         return null;
     }
 

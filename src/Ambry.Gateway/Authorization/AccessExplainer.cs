@@ -53,6 +53,11 @@ public sealed class AccessExplainer
         }
 
         var ask = new Ask(question.Action, ReadResource(question.Resource));
+        if (Check(ask) is null && FindRefused(question.User) is var (principal, cause))
+        {
+            return (new(principal, ask.Action, ask.Resource.ToArn(), IsAllowed: false, cause, [], []), null);
+        }
+
         if ((who is null ? $"there is no account, user, role or access key {question.User}" : Check(ask)) is { } fault)
         {
             return (null, fault);
@@ -93,7 +98,7 @@ public sealed class AccessExplainer
         {
             token.ThrowIfCancellationRequested();
             var trace = new List<StatementResult>();
-            if (FindPrincipal(name) is { } who
+            if (FindPrincipal(name) is { } who && FindRefused(name) is null
                 && Decide(who, ask, target, FactsOf(target, resource, ask), keys, trace) is { Grant: not null } allowed)
             {
                 var policies = trace.Where(one => one.Applies && one.PolicyName != "").Select(one => one.PolicyName);
@@ -128,6 +133,9 @@ public sealed class AccessExplainer
 
     private Principal? FindPrincipal(string name) =>
         name == Principal.Anonymous.Name ? Principal.Anonymous : _directory.FindPrincipal(name);
+
+    private (string Principal, string Cause)? FindRefused(string name) =>
+        name == Principal.Anonymous.Name ? null : _directory.FindRefused(name, _time.GetUtcNow());
 
     private Facts FactsOf(AccessTarget target, string resource, Ask ask)
     {

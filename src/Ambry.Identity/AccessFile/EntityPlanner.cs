@@ -104,7 +104,7 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
         return policy with { Versions = versions, DefaultVersion = number, LastVersion = number };
     }
 
-    /// <summary>The user keeps the keys that were created for it through the API.</summary>
+    /// <summary>The user keeps the keys that were created for it through the API, and stays disabled.</summary>
     private IamUser Complete(IamUser user, DeclaredEntity declared, IamUser? stored)
     {
         string[] keys = [.. declared.Keys.Select(key => key.AccessKey).Order(StringComparer.Ordinal)];
@@ -115,6 +115,7 @@ internal sealed class EntityPlanner(IamEdit edit, string source, IamDirectory di
             GroupIds = [.. declared.Groups.Select(FindGroup).Distinct().Order(StringComparer.Ordinal)],
             AccessKeys = [.. kept.Union(keys)],
             FileKeys = keys,
+            IsDisabled = stored?.IsDisabled,
         };
     }
 

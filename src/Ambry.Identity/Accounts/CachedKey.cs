@@ -19,7 +19,9 @@ internal sealed class CachedKey(CredentialRecord record, string? secret)
 
     public CredentialRecord Record => record;
 
-    /// <summary>Null if the key is disabled, or its IAM user is gone, disabled or does not list it.</summary>
+    public bool HasSecret => secret is not null;
+
+    /// <summary>For a key that <see cref="KeyStates"/> admits. Null if its user has gone since.</summary>
     public S3Credential? Resolve(IamAccount account)
     {
         Resolution? last = _last;
@@ -34,9 +36,7 @@ internal sealed class CachedKey(CredentialRecord record, string? secret)
     private S3Credential? Open(IamAccount account, S3Credential? previous)
     {
         Principal? principal = record.IamUserId is null ? account.Owner.Principal
-            : account.FindById<IamUser>(record.IamUserId) is { IsDisabled: not true } user
-                && (record.Service is not null || user.AccessKeys.Contains(record.AccessKey))
-                ? account.PrincipalOf(user)
+            : account.FindById<IamUser>(record.IamUserId) is { } user ? account.PrincipalOf(user)
             : null;
         if (principal is not null && record.Service is { } service)
         {
@@ -48,7 +48,7 @@ internal sealed class CachedKey(CredentialRecord record, string? secret)
             };
         }
 
-        return principal is null || secret is null || !record.IsEnabled ? null
+        return principal is null || secret is null ? null
             : ReferenceEquals(previous?.Principal, principal) ? previous
             : new S3Credential(record.AccessKey, Encoding.UTF8.GetBytes(secret), principal);
     }

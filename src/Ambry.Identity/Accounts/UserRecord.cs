@@ -10,10 +10,16 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
 {
     public const string Prefix = "user/";
 
+    /// <summary>Replaces the field "name", so that an earlier release skips the account and refuses its keys.</summary>
+    private const string DisabledName = "disabled.name";
+
     public string SettingName => Prefix + Id;
 
     /// <summary>See <see cref="Access.Principal.AccountGeneration"/>.</summary>
     public int Generation { get; init; }
+
+    /// <summary>No key and no session of a disabled account signs requests.</summary>
+    public bool IsDisabled { get; init; }
 
     public byte[] ToJson()
     {
@@ -21,7 +27,7 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
         using (var json = new Utf8JsonWriter(output))
         {
             json.WriteStartObject();
-            json.WriteString("name", Name);
+            json.WriteString(IsDisabled ? DisabledName : "name", Name);
             json.WriteString("email", Email);
             json.WriteString("accountId", AccountId);
             json.WriteString("createdAt", CreatedAt);
@@ -44,15 +50,17 @@ internal sealed record UserRecord(string Id, string Name, string Email, string A
             using var json = JsonDocument.Parse(value);
             JsonElement root = json.RootElement;
             string id = settingName[Prefix.Length..];
+            bool isDisabled = root.TryGetProperty(DisabledName, out _);
             return id.Length > 0
                 ? new UserRecord(
                     id,
-                    root.GetProperty("name").GetString() ?? "",
+                    root.GetProperty(isDisabled ? DisabledName : "name").GetString() ?? "",
                     root.GetProperty("email").GetString() ?? "",
                     root.GetProperty("accountId").GetString() ?? "",
                     root.GetProperty("createdAt").GetDateTimeOffset())
                 {
                     Generation = root.TryGetProperty("generation", out JsonElement number) ? number.GetInt32() : 0,
+                    IsDisabled = isDisabled,
                 }
                 : null;
         }

@@ -19,6 +19,7 @@ internal sealed class IamDirectory : IPrincipalDirectory
 
     private readonly ConcurrentDictionary<string, AccountCache> _byId = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, AccountCache> _byNumber = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _disabled = new(StringComparer.Ordinal);
 
     public IamDirectory(Account root)
     {
@@ -88,24 +89,35 @@ internal sealed class IamDirectory : IPrincipalDirectory
             .Prepend(account.Owner.Principal.Arn!));
 
     /// <summary>Adds an account, or replaces an earlier one with its id. Its entities come with a refresh.</summary>
-    public void SetAccount(Account account)
+    public void SetAccount(Account account, bool isDisabled = false)
     {
+        if (isDisabled)
+        {
+            _disabled[account.Id] = true;
+        }
+
         if (FindAccount(account.Id)?.Owner.Scope != account.Scope)
         {
-            RemoveAccount(account.Id);
+            RemoveCache(account.Id);
             var cache = new AccountCache(account);
             _byId[account.Id] = cache;
             _byNumber.TryAdd(account.Number, cache);
+        }
+
+        if (!isDisabled)
+        {
+            _disabled.TryRemove(account.Id, out _);
         }
     }
 
     public void RemoveAccount(string id)
     {
-        if (_byId.TryRemove(id, out AccountCache? cache))
-        {
-            _byNumber.TryRemove(KeyValuePair.Create(cache.Current.Owner.Number, cache));
-        }
+        RemoveCache(id);
+        _disabled.TryRemove(id, out _);
     }
+
+    /// <summary>See <see cref="UserRecord.IsDisabled"/>.</summary>
+    public bool IsDisabled(string accountId) => _disabled.ContainsKey(accountId);
 
     /// <summary>Reads the transactions that this process has not seen.</summary>
     /// <param name="names">The changed settings below <see cref="Prefix"/>; null for all.</param>
@@ -135,5 +147,13 @@ internal sealed class IamDirectory : IPrincipalDirectory
             .ToDictionary(setting => setting.Name, setting => setting.Version, StringComparer.Ordinal);
         return _byId.Values.Where(
             cache => cache.Version != versions.GetValueOrDefault(IamCodec.HeadOf(cache.Current.Owner)));
+    }
+
+    private void RemoveCache(string id)
+    {
+        if (_byId.TryRemove(id, out AccountCache? cache))
+        {
+            _byNumber.TryRemove(KeyValuePair.Create(cache.Current.Owner.Number, cache));
+        }
     }
 }

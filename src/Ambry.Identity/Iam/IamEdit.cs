@@ -47,7 +47,7 @@ internal sealed class IamEdit(IamAccount before, string? source = null)
         }
         else
         {
-            RequireOwn(old, isExempt: IamCodec.AreEqual(WithoutKeys(old), WithoutKeys(entity)));
+            RequireOwn(old, isExempt: IamCodec.AreEqual(DeclaredPart(old), DeclaredPart(entity)));
         }
 
         IamCodec.CheckSize(entity);
@@ -69,9 +69,9 @@ internal sealed class IamEdit(IamAccount before, string? source = null)
         Set(entity.Id, null);
     }
 
-    /// <summary>The API may create and delete further keys of a user that a file manages.</summary>
-    private static IamEntity WithoutKeys(IamEntity entity) =>
-        entity is IamUser user ? user with { AccessKeys = [] } : entity;
+    /// <summary>A user that a file manages can still get further keys, and be disabled.</summary>
+    private static IamEntity DeclaredPart(IamEntity entity) =>
+        entity is IamUser user ? user with { AccessKeys = [], IsDisabled = null } : entity;
 
     private void RequireOwn(IamEntity entity, bool isExempt)
     {

@@ -10,9 +10,12 @@ namespace Ambry.Identity.Iam;
 internal sealed record IamServices(
     ISystemSettings Settings, IKeyCache Keys, SecretSeal Seal, TimeProvider Time, ILogger Audit)
 {
-    public IamStore Store { get; } = new(Settings, Keys.Iam);
+    public IamStore Store { get; } = new(Settings, Keys.Iam, Time);
 
     public CredentialService Credentials { get; } = new(Settings, Seal, Time);
+
+    public KeyState StateOf(CredentialRecord key) =>
+        KeyStates.Of(key, Keys.Iam, Keys.IsBlocked(key.AccessKey), Seal.TryOpen(key) is not null, Time.GetUtcNow());
 
     /// <summary>Finds an account as an operator names it, even one that was added a moment ago.</summary>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>

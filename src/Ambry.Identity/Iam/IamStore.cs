@@ -1,4 +1,7 @@
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
+using Ambry.Identity.Secrets;
+using Ambry.Identity.Sts;
 using Ambry.Metadata;
 
 namespace Ambry.Identity.Iam;
@@ -8,7 +11,7 @@ namespace Ambry.Identity.Iam;
 /// gateways, and are in <see cref="Directory"/> when they return. Every method throws <see cref="IOException"/> while
 /// the metadata store is unavailable. Thread safe.
 /// </summary>
-internal sealed class IamStore(ISystemSettings settings, IamDirectory directory)
+internal sealed class IamStore(ISystemSettings settings, IamDirectory directory, TimeProvider time)
 {
     public IamDirectory Directory => directory;
 
@@ -26,7 +29,29 @@ internal sealed class IamStore(ISystemSettings settings, IamDirectory directory)
     /// <summary>Runs a transaction that reads other settings, or that an access file makes.</summary>
     public ValueTask<T> ChangeAsync<T>(
         string accountId, string? source, Func<IamEdit, ValueTask<T>> change, CancellationToken token) =>
-        Require(accountId).ChangeAsync(settings, source, change, token);
+        Require(accountId).ChangeAsync(
+            settings,
+            source,
+            async edit =>
+            {
+                T result = await change(edit);
+                await RevokeSessionsAsync(edit, token);
+                return result;
+            },
+            token);
+
+    /// <summary>Precedes the commit, so that no way of enabling a user brings its old sessions back.</summary>
+    private async ValueTask RevokeSessionsAsync(IamEdit edit, CancellationToken token)
+    {
+        foreach (IamUser user in edit.Changes.Values.OfType<IamUser>())
+        {
+            if (edit.Before.FindById<IamUser>(user.Id) is { } old && old.IsDisabled != user.IsDisabled)
+            {
+                await new SessionStore(settings, SecretSeal.None)
+                    .RevokeForSwitchAsync(user.Id, user.IsDisabled == true, time.GetUtcNow(), token);
+            }
+        }
+    }
 
     private AccountCache Require(string accountId) =>
         directory.FindCache(accountId) ?? throw IamErrors.NoSuchEntity("The account does not exist.");

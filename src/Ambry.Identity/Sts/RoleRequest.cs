@@ -19,9 +19,11 @@ internal sealed class RoleRequest(QueryCall call)
 
     public string SessionName { get; } = call.Parameters.Required("RoleSessionName", 2, 64, QueryPatterns.Name);
 
-    /// <summary>The account that the ARN names; null if there is none.</summary>
+    /// <summary>The account that the ARN names; null if there is none, or if it is disabled.</summary>
     public IamAccount? FindAccount(IamDirectory directory) => IamArn.TryParse(Arn) is { } arn
-        ? directory.FindAccountByNumber(arn.Account)
+        ? directory.FindAccountByNumber(arn.Account) is { } found && !directory.IsDisabled(found.Owner.Id)
+            ? found
+            : null
         : throw new QueryException(
             QueryErrors.ValidationError, $"{Arn} is invalid: a role's ARN is arn:aws:iam::ACCOUNT:role/NAME");
 

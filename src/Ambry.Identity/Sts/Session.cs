@@ -59,6 +59,15 @@ internal sealed record Session
     /// </summary>
     public IReadOnlyDictionary<string, long> Lineage { get; init; } = new Dictionary<string, long>();
 
+    /// <summary>
+    /// True or null. It makes release 0.3.0 refuse the token, which would drop the service account's policy and expiry.
+    /// </summary>
+    public bool? OfServiceAccount { get; init; }
+
+    /// <summary>The lineage, and the person that the claims name, who joined the chain at its start.</summary>
+    public IEnumerable<KeyValuePair<string, long>> ListSources() => Lineage.Concat(
+        WebPersons.SourcesOf(this).Select(person => KeyValuePair.Create(person, Lineage.Values.Min())));
+
     /// <summary>Uses whole seconds, as the response and aws:TokenIssueTime show them.</summary>
     public static Session Start(SessionKind kind, string account, DateTimeOffset now, int seconds)
     {

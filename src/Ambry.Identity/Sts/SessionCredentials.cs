@@ -71,6 +71,9 @@ internal sealed class SessionCredentials(
 
     public Principal? FindPrincipal(string name) => keys.FindPrincipal(name);
 
+    public (string Principal, string Cause)? FindRefused(string name, DateTimeOffset now) =>
+        keys.FindRefused(name, now);
+
     public Policy? FindTrustPolicy(string roleArn) => keys.FindTrustPolicy(roleArn);
 
     public IEnumerable<string> ListPrincipals() => keys.ListPrincipals();
@@ -114,7 +117,8 @@ internal sealed class SessionCredentials(
         ReferenceEquals(known.Parent, parent) && known.StateStamp == sessionKeys.State?.Stamp
         && IsCurrent(known.Account) && (known.ProviderAccount is not { } other || IsCurrent(other));
 
-    private bool IsCurrent(AccountStamp account) => directory.FindAccount(account.Id)?.Stamp == account.Stamp;
+    private bool IsCurrent(AccountStamp account) =>
+        directory.FindAccount(account.Id)?.Stamp == account.Stamp && !directory.IsDisabled(account.Id);
 
     private async ValueTask<Cached?> OpenAsync(string accessKey, string text, CancellationToken token)
     {
@@ -140,6 +144,8 @@ internal sealed class SessionCredentials(
         var provider = session.ProviderArn is { } arn ? directory.FindByArn<OidcProvider>(arn) : null;
         if (session.ParentProof != (parent is null ? null : SessionTokens.ProofOf(parent, key))
             || session.ProviderId != provider?.Entity.Id
+            || directory.IsDisabled(session.Account)
+            || (provider is { Account.Owner.Id: var providing } && directory.IsDisabled(providing))
             || directory.FindAccount(session.Account) is not { } account
             || SessionPrincipals.Create(session, account, parent?.Principal) is not { } who)
         {

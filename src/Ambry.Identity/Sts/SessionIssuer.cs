@@ -83,7 +83,7 @@ internal sealed class SessionIssuer
     private Session Link(Session session, IamAccount account, string accessKey)
     {
         S3Credential? parent = Earlier is null ? _call.Credential : null;
-        var lineage = Earlier?.Lineage.ToDictionary() ?? [];
+        var lineage = Earlier?.ListSources().ToDictionary() ?? [];
         string?[] sources =
         [
             accessKey, account.Owner.Number, session.RoleId,

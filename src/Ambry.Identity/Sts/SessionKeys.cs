@@ -81,5 +81,6 @@ internal sealed class SessionKeys(SecretSeal seal)
                 + "'ambryctl session revoke --all'");
     }
 
-    private ISystemSettings Settings() => _settings ?? throw new IOException("The settings have not been read yet.");
+    /// <exception cref="IOException">The settings have not been read yet.</exception>
+    public ISystemSettings Settings() => _settings ?? throw new IOException("The settings have not been read yet.");
 }

@@ -17,6 +17,16 @@ internal static class SessionPrincipals
     /// <param name="parent">The owner of the parent key; null if a web identity started the chain.</param>
     public static Principal? Create(Session session, IamAccount account, Principal? parent)
     {
+        // A share link is decided exactly like a URL that its maker's key has signed.
+        if (session.Kind == SessionKind.Caller && ShareLinks.IsLink(session))
+        {
+            return parent is null ? null : parent with
+            {
+                ExpiresAt = parent.ExpiresAt < session.ExpiresAt ? parent.ExpiresAt : session.ExpiresAt,
+                ParentKey = session.ParentKey,
+            };
+        }
+
         Principal? who = session.Kind switch
         {
             SessionKind.Role => OfRole(session, account),

@@ -59,7 +59,7 @@ internal sealed record SessionState(int Generation)
     public SessionState WithSealedKey(string key, KeyRing ring, string ringKeyId) =>
         this with { Key = null, SealedKey = ring.Seal(ringKeyId, key, SettingName) };
 
-    public bool HasRevoked(Session session) => session.Lineage.Any(
+    public bool HasRevoked(Session session) => session.ListSources().Any(
         source => Revoked.TryGetValue(source.Key, out Revocation? revocation) && revocation.Serial > source.Value);
 
     public override string ToString() => $"{nameof(SessionState)} {Generation}";

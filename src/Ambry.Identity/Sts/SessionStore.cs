@@ -14,6 +14,9 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
     /// <summary>Longer than the longest session, with half a day for wrong clocks.</summary>
     private static readonly TimeSpan RevocationLife = TimeSpan.FromHours(48);
 
+    /// <summary>The same for share links, which last up to seven days.</summary>
+    private static readonly TimeSpan LinkRevocationLife = TimeSpan.FromDays(8);
+
     /// <summary>Creates the first key. A store that never issues a session has none.</summary>
     public ValueTask EnsureKeyAsync(CancellationToken token) =>
         ChangeAsync(async state => state ?? await WithNewKeyAsync(1, token), token);
@@ -24,17 +27,36 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
 
     /// <summary>Ends the existing sessions that stem from a unique id or an access key.</summary>
     public ValueTask RevokeAsync(string source, DateTimeOffset now, CancellationToken token) => ChangeAsync(
-        async stored =>
+        async stored => TryRevoke(stored ?? await WithNewKeyAsync(1, token), source, now) ?? throw Full(), token);
+
+    /// <summary>
+    /// Ends the sessions of an identity that is about to be disabled or enabled. A full list never stops the former:
+    /// sessions are refused while their identity is disabled, and enabling revokes them again.
+    /// </summary>
+    public ValueTask RevokeForSwitchAsync(string source, bool disables, DateTimeOffset now, CancellationToken token) =>
+        ChangeAsync(
+            state => new(state is null ? null : TryRevoke(state, source, now) ?? (disables ? state : throw Full())),
+            token);
+
+    /// <summary>Revokes on a user's request. Returns false if that would exceed one of the limits.</summary>
+    /// <param name="source">Replaces the entries that begin with it.</param>
+    /// <param name="limits">How many entries may begin with each prefix.</param>
+    public async ValueTask<bool> TryRevokeWithinAsync(
+        string source, (string Prefix, int CountMax)[] limits, DateTimeOffset now, CancellationToken token)
+    {
+        bool isRevoked = false;
+        await ChangeAsync(state => new(Change(state)), token);
+        return isRevoked;
+
+        SessionState? Change(SessionState? state)
         {
-            SessionState state = stored ?? await WithNewKeyAsync(1, token);
-            var revoked = state.Revoked.Where(pair => now - pair.Value.At < RevocationLife).ToDictionary();
-            revoked[source] = new Revocation(state.Serial + 1, now);
-            return state.Generation > 0 && revoked.Count <= RevocationsMax
-                ? state with { Serial = state.Serial + 1, Revoked = revoked }
-                : throw new IOException(
-                    $"the list of revocations is unreadable or has {RevocationsMax} entries; revoke all sessions");
-        },
-        token);
+            var others = state?.Revoked.Where(pair => !pair.Key.StartsWith(source, StringComparison.Ordinal));
+            var next = others is null ? null : TryRevoke(state! with { Revoked = others.ToDictionary() }, source, now);
+            isRevoked = next is not null && limits.All(limit => limit.CountMax
+                >= next.Revoked.Keys.Count(name => name.StartsWith(limit.Prefix, StringComparison.Ordinal)));
+            return isRevoked ? next : state;
+        }
+    }
 
     /// <summary>Seals the key with the ring's first key. Tokens stay valid.</summary>
     public ValueTask ResealAsync(KeyRing ring, CancellationToken token) => ChangeAsync(
@@ -46,6 +68,26 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
         await seal.FindSealingKeyAsync(settings, token) is var (ring, id)
             ? state.WithSealedKey(state.Key!, ring, id)
             : state;
+
+    /// <summary>
+    /// Null if the list is full or unreadable. Release 0.3.0 drops an entry after 48 hours, so one that may end a share
+    /// link is dated ahead. That release's own entries are not, and therefore get the longer life here.
+    /// </summary>
+    private static SessionState? TryRevoke(SessionState state, string source, DateTimeOffset now)
+    {
+        var revoked = state.Revoked.Where(pair => now - pair.Value.At < LifeOf(pair.Key)).ToDictionary();
+        revoked[source] = new Revocation(state.Serial + 1, now + LifeOf(source) - RevocationLife);
+        return state.Generation > 0 && revoked.Count <= RevocationsMax
+            ? state with { Serial = state.Serial + 1, Revoked = revoked }
+            : null;
+    }
+
+    /// <summary>A link ends with the session that made it.</summary>
+    private static TimeSpan LifeOf(string source) =>
+        SessionTokens.IsAccessKey(source) && !ShareLinks.IsAccessKey(source) ? RevocationLife : LinkRevocationLife;
+
+    private static IOException Full() =>
+        new($"the list of revocations is unreadable or has {RevocationsMax} entries; revoke all sessions");
 
     private ValueTask<SessionState> WithNewKeyAsync(int generation, CancellationToken token) =>
         CloseAsync(new SessionState(generation) { Key = KeyRing.NewKey() }, token);

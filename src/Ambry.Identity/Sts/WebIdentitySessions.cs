@@ -45,6 +45,13 @@ internal sealed class WebIdentitySessions(
             Claims = claims,
         };
         SessionIssuer issuer = await SessionIssuer.BeginAsync(call, keys, logger);
+
+        // Read after the state: a person who is disabled from now on also gets a later revocation.
+        if (await WebPersons.IsDisabledAsync(keys.Settings(), session, call.Aborted))
+        {
+            throw new QueryException(QueryErrors.AccessDenied, "This person is disabled in this store.");
+        }
+
         QueryResult result = issuer.Issue(session, account, $"{token.Subject} of {provider.Url}");
         result.Add("SubjectFromWebIdentityToken", token.Subject);
         result.Add("Provider", who.Arn);

@@ -97,6 +97,16 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     public Principal? FindPrincipal(string name) => Iam.FindPrincipal(name) ?? Find(name)?.Principal;
 
     /// <inheritdoc/>
+    public (string Principal, string Cause)? FindRefused(string name, DateTimeOffset now)
+    {
+        Principal? who = Iam.FindPrincipal(name);
+        KeyState? state = who is null
+            ? StateOf(name, now)
+            : KeyStates.OfOwner(Iam, who.Account, Iam.FindAccount(who.Account)?.FindById<IamUser>(who.UniqueId!));
+        return state?.ToCause() is { } cause ? (who?.Arn ?? name, cause) : null;
+    }
+
+    /// <inheritdoc/>
     public Policy? FindTrustPolicy(string roleArn) => Iam.FindTrustPolicy(roleArn);
 
     /// <inheritdoc/>
@@ -148,7 +158,9 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     private S3Credential? Resolve(string accessKey, out string? standIn)
     {
         standIn = null;
-        if (IsBlocked(accessKey))
+
+        // The verifier reports an expiry itself, with an error of its own.
+        if (StateOf(accessKey, DateTimeOffset.MinValue) != KeyState.Enabled)
         {
             return null;
         }
@@ -235,6 +247,13 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
 
     private string AccountOf(CredentialRecord record) => record.UserId ?? Iam.Root.Id;
 
+    /// <summary>Null for an unknown key.</summary>
+    private KeyState? StateOf(string accessKey, DateTimeOffset now) =>
+        IsConfigured(accessKey) ? IsBlocked(accessKey) ? KeyState.Blocked : KeyState.Enabled
+        : _keys.TryGetValue(accessKey, out CachedKey? key)
+            ? KeyStates.Of(key.Record, Iam, IsBlocked(accessKey), key.HasSecret, now)
+            : null;
+
     private void Take(string name, Stored? setting)
     {
         bool isTaken = name.StartsWith(UserRecord.Prefix, StringComparison.Ordinal)
@@ -256,7 +275,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         if (id != Iam.Root.Id && setting is not null && UserRecord.TryParse(setting.Name, setting.Value) is { } user)
         {
             _owners[id] = new S3Owner(user.Id, user.Name, user.AccountId) { Generation = user.Generation };
-            Iam.SetAccount(Account.Of(user));
+            Iam.SetAccount(Account.Of(user), user.IsDisabled);
             return true;
         }
 

@@ -147,14 +147,18 @@ public sealed class SessionTokenTests : SessionWorld
         (await ReadAsync(_session)).ShouldBe(Invalid);
     }
 
-    [Fact]
-    public async Task Revocations_are_dropped_once_their_sessions_have_expired()
+    /// <summary>A name that is no key of a session may also end share links.</summary>
+    [Theory]
+    [InlineData("ASIAAAAAAAAAAAAAA", 49)]
+    [InlineData("ASIA0AAAAAAAAAAAA", 337)]
+    [InlineData("", 337)]
+    public async Task Revocations_are_dropped_once_their_sessions_have_expired(string prefix, int hours)
     {
-        await Store.RevokeAsync("old", Time.GetUtcNow(), default);
-        await Store.RevokeAsync("recent", Time.GetUtcNow().AddHours(12), default);
-        await Store.RevokeAsync("new", Time.GetUtcNow().AddHours(49), default);
+        await Store.RevokeAsync($"{prefix}OLD", Time.GetUtcNow(), default);
+        await Store.RevokeAsync($"{prefix}MID", Time.GetUtcNow().AddHours(12), default);
+        await Store.RevokeAsync("new", Time.GetUtcNow().AddHours(hours), default);
 
-        (await ReadStateAsync()).Revoked.Keys.ShouldBe(["recent", "new"], ignoreOrder: true);
+        (await ReadStateAsync()).Revoked.Keys.ShouldBe([$"{prefix}MID", "new"], ignoreOrder: true);
     }
 
     [Fact]

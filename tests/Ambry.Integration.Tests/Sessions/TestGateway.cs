@@ -42,6 +42,10 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
 
     public SecretSeal Seal => seal;
 
+    public IamServices Iam { get; private set; } = null!;
+
+    public SessionKeys SessionKeys => _keys;
+
     public SettingsLine Line => settings;
 
     public string Host => new Uri(_app.Urls.Single()).Authority;
@@ -54,7 +58,7 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
         _access = new AccessFollower(_accounts, _keys, time, logs);
         Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys, _access);
         var s3 = _parts.Own(new S3Gateway(objects, Credentials, time, new RandomIdSource(), logs, options));
-        var iam = new IamServices(settings, _accounts, seal, time, logs);
+        var iam = Iam = new IamServices(settings, _accounts, seal, time, logs);
         Uses = new KeyUseWriter(iam, logs);
         var setup = new QuerySetup(iam, _keys, Credentials, _access, [.. privateOrigins], OutboundNetwork.Direct);
         QueryEndpoint query = QueryComponent.Open(_parts, s3, options, setup, logs);

@@ -112,7 +112,7 @@ internal static class CredentialCommand
             var table = new TextTable(["ACCESS KEY", "USER", "STATE", "CREATED", .. useTitles, "NOTE"]);
             foreach (ListedAccessKey key in list.Keys)
             {
-                string state = key.IsEnabled ? "enabled" : "disabled";
+                string state = key.State ?? (key.IsEnabled ? "enabled" : "disabled");
                 string user = $"{key.Account ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
                 string[] use = showsUse ? [Formats.Time(key.LastUsedAt), key.LastUsedService ?? "-"] : [];
                 table.Add([key.AccessKey, user, state, Formats.Time(key.CreatedAt), .. use, key.Note]);

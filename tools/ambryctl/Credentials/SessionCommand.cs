@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Web;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
 
@@ -9,7 +10,8 @@ internal static class SessionCommand
 {
     private static readonly Argument<string?> Name = new("name")
     {
-        Description = "An account, ACCOUNT/USER, the ARN of a user or role, or an access key, also a session's.",
+        Description = "An account, ACCOUNT/USER, the ARN of a user or role, PROVIDER#NAME, a share link, or an access "
+            + "key, also a session's.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -35,7 +37,7 @@ internal static class SessionCommand
         revoke.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            if (parsed.GetValue(Name) is { } name)
+            if (WithoutSignature(parsed.GetValue(Name)) is { } name)
             {
                 await target.PrintAsync(SessionApi.Revoke, new RevokeSessionsRequest(name), token);
                 io.Result.Set("name", name);
@@ -48,5 +50,20 @@ internal static class SessionCommand
             return 0;
         });
         return new Command("session", "Temporary credentials from STS.") { revoke };
+    }
+
+    /// <summary>Replaces a link with the key of its session, so that the link reaches no log.</summary>
+    /// <exception cref="UsageException">The link has no session.</exception>
+    private static string? WithoutSignature(string? name)
+    {
+        if (!Uri.TryCreate(name, UriKind.Absolute, out Uri? url) || url is not { Host: not "", Query: not "" })
+        {
+            return name;
+        }
+
+        var query = HttpUtility.ParseQueryString(url.Query);
+        return query["X-Amz-Security-Token"] is not null && query["X-Amz-Credential"] is { } scope
+            ? scope.Split('/')[0]
+            : throw new UsageException("This link has no session. Disable its access key, or change the secret.");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
+using Ambry.Protocol;
 
 namespace Ambry.Control.Credentials;
 
@@ -51,6 +52,11 @@ internal static class UserCommand
         command.Subcommands.Add(Add(io));
         command.Subcommands.Add(List(io));
         command.Subcommands.Add(Remove(io));
+        command.Subcommands.Add(Switch(
+            io, "disable", "Lock out: refuse all keys, and end all sessions and share links.", AccountApi.Disable));
+        command.Subcommands.Add(Switch(
+            io, "enable", "Admit again. Earlier sessions and share links stay ended.", AccountApi.Enable));
+        command.Subcommands.Add(ListDisabled(io));
         command.Subcommands.Add(CredentialCommand.Create(io, "key"));
         return command;
     }
@@ -101,6 +107,45 @@ internal static class UserCommand
             }
 
             await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            return 0;
+        });
+        return command;
+    }
+
+    private static Command Switch(
+        ControlStreams io, string verb, string description, AdminOperation<IdentityRequest, TextLine> operation)
+    {
+        var name = new Argument<string>("NAME")
+        {
+            Description = "An account, ACCOUNT/USER such as root/ann, an ARN, or PROVIDER#NAME for a person of OIDC.",
+        };
+        var command = new Command(verb, description) { name, AdminTarget.Admin, ClusterOptions.Token };
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            await target.PrintAsync(operation, new IdentityRequest(parsed.GetValue(name)!), token);
+            io.Result.Set("name", parsed.GetValue(name)!);
+            return 0;
+        });
+        return command;
+    }
+
+    private static Command ListDisabled(ControlStreams io)
+    {
+        var command = new Command("disabled", "Show the accounts, IAM users and people of OIDC that are locked out.")
+        {
+            AdminTarget.Admin, ClusterOptions.Token,
+        };
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            (DisabledIdentities all, _) = await target.CallAsync(AccountApi.ListDisabled, new NoRequest(), token);
+            io.Result.Set("names", all.Names);
+            foreach (PlainText name in all.Names)
+            {
+                await io.Output.WriteLineAsync(name.ToString());
+            }
+
             return 0;
         });
         return command;

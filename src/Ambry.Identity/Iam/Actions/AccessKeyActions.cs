@@ -18,16 +18,23 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
         table.AddAwaiting("GetAccessKeyLastUsed", GetLastUsedAsync);
     }
 
-    private static QueryResult Describe(IamUser? user, CredentialRecord key) => new()
-    {
-        { "UserName", user?.Name },
-        { "AccessKeyId", key.AccessKey },
-        { "Status", key.IsEnabled ? "Active" : "Inactive" },
-        { "CreateDate", key.CreatedAt },
-    };
-
     private static QueryException Missing(string accessKey) =>
         IamErrors.NoSuchEntity($"The Access Key with id {IamErrors.Quote(accessKey)} cannot be found.");
+
+    private QueryResult Describe(IamUser? user, CredentialRecord key)
+    {
+        KeyState state = services.StateOf(key);
+        return new QueryResult
+        {
+            { "UserName", user?.Name },
+            { "AccessKeyId", key.AccessKey },
+            { "Status", state == KeyState.Enabled ? "Active" : "Inactive" },
+            { "CreateDate", key.CreatedAt },
+
+            // Not in AWS's model, which has no other reason than the key's own status.
+            { "State", state is KeyState.Enabled or KeyState.Disabled ? null : state.ToWord() },
+        };
+    }
 
     private async ValueTask<QueryResult?> CreateAsync(IamCall call)
     {

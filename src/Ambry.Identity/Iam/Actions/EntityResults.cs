@@ -16,6 +16,9 @@ internal static class EntityResults
             { $"{entity.Kind.Title}Id", entity.Id },
             { "Arn", call.Account.ArnOf(entity) },
             { "CreateDate", entity.CreatedAt },
+
+            // Not in AWS's model, which cannot disable an identity.
+            { "IsDisabled", (entity as IamIdentity)?.IsDisabled },
         };
         if (entity is IamRole role)
         {

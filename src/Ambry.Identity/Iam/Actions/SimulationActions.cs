@@ -42,7 +42,13 @@ internal static class SimulationActions
 
         call.Authorize(identity);
         Principal principal = call.Account.PrincipalOf(identity);
-        return principal with { Arn = call.Parameters["CallerArn"] ?? principal.Arn };
+        return principal with
+        {
+            Arn = call.Parameters["CallerArn"] ?? principal.Arn,
+            Policies = identity is IamUser { IsDisabled: true }
+                ? [new NamedPolicy("the user is disabled", Policy.DenyAll)]
+                : principal.Policies,
+        };
     }
 
     private static QueryResult Simulate(IamCall call, Principal source)

@@ -11,8 +11,8 @@ internal abstract record IamIdentity : IamEntity
     public string? BoundaryId { get; init; }
 
     /// <summary>
-    /// True or null. A disabled user's keys sign nothing, and a disabled group's policies do not apply. Only MinIO's
-    /// admin API sets it.
+    /// True or null. A disabled user's keys sign nothing, and a disabled group's policies do not apply. The IAM API
+    /// does not change it.
     /// </summary>
     public bool? IsDisabled { get; init; }
 

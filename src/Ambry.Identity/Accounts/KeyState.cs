@@ -1,0 +1,25 @@
+namespace Ambry.Identity.Accounts;
+
+/// <summary>Whether an access key signs requests, and otherwise the first of its reasons in this order.</summary>
+internal enum KeyState
+{
+    Enabled,
+
+    /// <summary>The key itself is disabled.</summary>
+    Disabled,
+
+    /// <summary>Its account or user is gone, or the user does not list it.</summary>
+    OwnerDeleted,
+
+    AccountDisabled,
+
+    UserDisabled,
+
+    /// <summary>See <see cref="BlockedKeys"/>.</summary>
+    Blocked,
+
+    /// <summary>This process cannot unseal its secret.</summary>
+    Unreadable,
+
+    Expired,
+}
