@@ -8,6 +8,8 @@ export default {
     import: ["an import with fall-back", "a watcher"],
     objects: ["a long folder", "more than a page"],
     oidc: ["an administrator's role", "a person without a role"],
+    origins: ["a stored service worker", "without TLS"],
     people: ["a reader of IAM", "a user manages"],
+    sessions: ["a link is revoked", "a running trace"],
     targets: ["a watcher"],
 };

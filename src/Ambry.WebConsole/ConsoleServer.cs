@@ -23,6 +23,7 @@ internal sealed class ConsoleServer : IDisposable
     private readonly ConsoleSettings _settings;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly ILogger _audit;
     private readonly RunningRequests _running;
     private readonly Meter _meter = new(ConsoleMetrics.MeterName);
     private readonly SessionCookies _cookies;
@@ -35,6 +36,7 @@ internal sealed class ConsoleServer : IDisposable
     public ConsoleServer(ServerOptions options, AdminDispatcher dispatcher, TimeProvider time, ILoggerFactory logs)
     {
         (_settings, _time, _logger) = (options.Console, time, logs.CreateLogger("Ambry.Console"));
+        _audit = logs.CreateLogger(AuditLog.Category);
         var sessions = new SessionTable();
         _running = new RunningRequests(time);
         var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
@@ -42,7 +44,7 @@ internal sealed class ConsoleServer : IDisposable
         _oidc = _settings.Oidc is { } oidc
             ? new OidcClient(oidc, options.Identity.PrivateOrigins, options.Outbound, time)
             : null;
-        _admin = new AdminRelay(dispatcher);
+        _admin = new AdminRelay(dispatcher, time);
         _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
         _archives = new ArchiveEndpoints(time);
     }
@@ -114,6 +116,7 @@ internal sealed class ConsoleServer : IDisposable
         ("GET", "callback") => _signIn.FinishOidcAsync(call),
         _ when call.Http.Request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site" =>
             throw new ConsoleException(StatusCodes.Status403Forbidden, "Other sites cannot use the console."),
+        ("GET", "resume") => _signIn.ResumeAsync(call),
         ("GET", "session") when call.IsFromScript => _signIn.DescribeAsync(call),
         ("POST", "session") when call.IsFromScript => _signIn.SignInAsync(call),
         ("POST", "oidc") when call.IsFromScript => _signIn.BeginOidcAsync(call),
@@ -126,9 +129,8 @@ internal sealed class ConsoleServer : IDisposable
         string? token = call.IsFromScript ? request.Headers[ConsoleCall.TokenHeader].ToString()
             : (request.Method, route) is ("GET", "s3" or "archive") ? $"{request.Query[ConsoleCall.TokenParameter]}"
             : null;
-        call.Session = await _cookies.FindAsync(call) is { } session && Secrets.AreEqual(session.Token, token)
-            ? session
-            : throw new ConsoleException(StatusCodes.Status401Unauthorized, "Your session has ended. Sign in again.");
+        call.Session = await _cookies.FindAsync(call, session => Secrets.AreEqual(session.Token, token))
+            ?? throw ConsoleException.SignedOut();
 
         // The listener's reserved places are for admin tokens, and browsers would use them up.
         call.Http.Features.Set<IClientConnection>(new UnreservedConnection());
@@ -144,7 +146,8 @@ internal sealed class ConsoleServer : IDisposable
             ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
             ("POST", "allowed") => RightsEndpoints.DecideAsync(call),
             ("POST", "policy-check") => RightsEndpoints.CheckPolicyAsync(call),
-            ("POST", "share") => ShareEndpoint.CreateAsync(call, _settings),
+            ("POST", "share") => ShareEndpoint.CreateAsync(call, _settings, _audit),
+            ("DELETE", "share") => ShareEndpoint.RevokeAsync(call, _audit),
             ("POST", "archive") => _archives.PrepareAsync(call),
             ("GET", "archive") => _archives.SendAsync(call),
             _ when route.StartsWith("admin/", StringComparison.Ordinal) =>

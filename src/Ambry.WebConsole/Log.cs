@@ -1,3 +1,4 @@
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.WebConsole;
@@ -16,4 +17,11 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 8820, Level = LogLevel.Warning, Message = "A sign-in goes on without UserInfo: {Cause}")]
     public static partial void UserInfoUnused(ILogger logger, string cause);
+
+    [LoggerMessage(8830, LogLevel.Information, "{Principal} made the share link {AccessKey} until {End:u} for {Path}")]
+    public static partial void LinkCreated(
+        ILogger logger, string principal, string accessKey, DateTimeOffset end, PlainText path);
+
+    [LoggerMessage(8831, LogLevel.Information, "{Principal} revoked {Links}")]
+    public static partial void LinkRevoked(ILogger logger, string principal, string links);
 }

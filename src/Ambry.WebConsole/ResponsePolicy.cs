@@ -24,5 +24,21 @@ internal static class ResponsePolicy
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = policy == Page ? "no-cache" : "no-store";
+        if (policy == Page && DestinationOf(response.HttpContext.Request) is not null)
+        {
+            headers["Cross-Origin-Opener-Policy"] = OpenerPolicyOf($"{response.HttpContext.Request.Headers.UserAgent}");
+        }
     }
+
+    /// <summary>The use of a response. Browsers state it only over TLS and on the loopback.</summary>
+    public static string? DestinationOf(HttpRequest request) => request.Headers["Sec-Fetch-Dest"];
+
+    /// <summary>
+    /// Keeps a page that opens the console out of its window. A service worker can give that page "same-origin" too, so
+    /// Chromium from 131 on gets the stricter value. A browser that does not know that value would apply none.
+    /// </summary>
+    private static string OpenerPolicyOf(string agent) =>
+        agent.Split("Chrome/") is [_, var version] && int.TryParse(version.Split('.')[0], out int major) && major >= 131
+            ? "noopener-allow-popups"
+            : "same-origin";
 }

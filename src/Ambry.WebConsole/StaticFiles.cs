@@ -39,6 +39,20 @@ internal static class StaticFiles
         await content.CopyToAsync(response.Body, http.RequestAborted);
     }
 
+    /// <summary>Sends the page from the folder of the API, where the session's cookie arrives.</summary>
+    /// <param name="token">Null for a page that must sign in.</param>
+    public static async Task SendPageAsync(HttpContext http, string? token)
+    {
+        using var reader = new StreamReader(Source.GetManifestResourceStream(Resources["/index.html"])!);
+        string page = (await reader.ReadToEndAsync(http.RequestAborted))
+            .Replace(" href=\"", " href=\"../", StringComparison.Ordinal)
+            .Replace(" src=\"", " src=\"../", StringComparison.Ordinal)
+            .Replace("<body>", $"<body data-token=\"{token}\">", StringComparison.Ordinal);
+        ResponsePolicy.Apply(http.Response, ResponsePolicy.Page);
+        (http.Response.ContentType, http.Response.Headers.CacheControl) = (TypeOf("index.html"), "no-store");
+        await http.Response.WriteAsync(page, http.RequestAborted);
+    }
+
     private static string TypeOf(string name) => Path.GetExtension(name) switch
     {
         ".html" => "text/html; charset=utf-8",

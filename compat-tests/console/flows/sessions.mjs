@@ -1,17 +1,23 @@
 import assert from "node:assert/strict";
 import { credentials } from "../../node/checks.mjs";
-import { click, consoleUrl, enterKeys, inspect, newPage, see, settled, signIn, visit } from "../browser.mjs";
-import { createUser, iam } from "../store.mjs";
+import { click, consoleUrl, enterKeys, inspect, newPage, see, settled, signIn, submit, visit } from "../browser.mjs";
+import { allow, createBucket, createUser, iam } from "../store.mjs";
 
 export default {
-    async "the browser stores only a cookie that scripts cannot read"(page) {
+    async "the browser stores only a cookie that scripts cannot read, and the id of its session"(page) {
         await page.reload();
         await see(page, "Create bucket");
         const {
             cookies: [cookie, ...others],
             origins,
         } = await page.context().storageState({ indexedDB: true });
-        assert.deepEqual([others, origins, await page.evaluate(() => sessionStorage.length)], [[], [], 0]);
+        const stored = origins
+            .flatMap((one) => [...one.localStorage, ...(one.indexedDB ?? [])])
+            .map(({ name }) => name);
+        assert.deepEqual(
+            [others, stored, await page.evaluate(() => sessionStorage.length)],
+            [[], ["ambry-session /console/"], 0],
+        );
         assert.deepEqual(
             [cookie.httpOnly, cookie.sameSite, cookie.secure],
             [true, "Strict", consoleUrl.startsWith("https")],
@@ -43,6 +49,54 @@ export default {
         await iam.updateAccessKey({ UserName: "leaver", AccessKeyId: keys.accessKeyId, Status: "Inactive" });
         await visit(page, "buckets");
         await see(page, "Your session has ended");
+    },
+
+    async "a link is revoked by its maker, and a user is locked out and admitted again"() {
+        await createBucket("lent", { memo: "lent" });
+        const keys = await createUser("dismissed", allow("s3:*"));
+        const [user, root] = await Promise.all([signIn(keys), signIn()]);
+        const share = async () => {
+            await visit(user, "buckets/lent");
+            await click(user, "Share memo");
+            const link = await user.getByLabel("Link", { exact: true }).inputValue();
+            await click(user, "Done");
+            return link;
+        };
+        const links = [await share(), await share()];
+        const statuses = () => Promise.all(links.map(async (link) => (await fetch(link)).status));
+        const become = async (expected) => {
+            // Another gateway of a cluster may serve the links.
+            for (const limit = AbortSignal.timeout(30_000); !limit.aborted && `${await statuses()}` !== `${expected}`;);
+            assert.deepEqual(await statuses(), expected);
+        };
+        await user.locator("header .dropdown-toggle").click();
+        await click(user, "Revoke share links");
+        await submit(user, "Revoke", { "Link to revoke": links[0] });
+        await become([400, 200]);
+
+        await visit(root, "people/users/dismissed");
+        await see(root, "This user has made none");
+        await click(root, "Disable user");
+        await submit(root, "Disable");
+        await see(root, "User disabled");
+        await visit(root, "people/disabled");
+        await inspect(root, "locked-out");
+        await click(root, "Enable root/dismissed");
+        await see(root, "Nobody is locked out");
+        await become([400, 400]);
+        await visit(user, "buckets");
+        await see(user, "Your session has ended");
+    },
+
+    async "a running trace ends with its session"() {
+        const keys = await createUser("tracer", allow("ambry:TraceRequests"));
+        const page = await signIn(keys);
+        await page.evaluate(async () => {
+            const { send } = await import(new URL("js/kit/api.js", location).href);
+            (await send("GET", "admin/activity/trace")).text().catch(() => (window.isCutOff = true));
+        });
+        await iam.updateAccessKey({ UserName: "tracer", AccessKeyId: keys.accessKeyId, Status: "Inactive" });
+        await page.waitForFunction(() => window.isCutOff);
     },
 
     async "after five wrong secrets even the right one must wait"() {

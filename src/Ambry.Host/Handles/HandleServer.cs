@@ -7,6 +7,7 @@ using Ambry.Host.Connections;
 using Ambry.Metadata.Feed;
 using Ambry.Protocol;
 using Ambry.Router;
+using Ambry.WebConsole;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
@@ -97,7 +98,7 @@ internal sealed class HandleServer : IAsyncDisposable
                 changes.RecordAsync(OriginOf(change), change.Id, change.SizeBytes),
         };
         var api = new HandleApi(options, setup, time, ids, loggers.CreateLogger<HandleApi>());
-        app.Run(api.InvokeAsync);
+        app.Run(StoredPages.Confine(api.InvokeAsync));
         return new HandleServer(options, app, meter);
     }
 

@@ -3,6 +3,7 @@ using Ambry.Host.Components;
 using Ambry.Host.Connections;
 using Ambry.Host.Dev;
 using Ambry.Host.Handles;
+using Ambry.WebConsole;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -132,7 +133,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     {
         WebApplication app = HttpServers.Create(address, S3Component.ConfigureKestrel, level, tls, places, LogOutput);
         _listeners.Add(new Listener(app, limit => HttpServers.DrainAsync(app, limit)));
-        app.Run(answer);
+        app.Run(StoredPages.Confine(answer));
         return app;
     }
 

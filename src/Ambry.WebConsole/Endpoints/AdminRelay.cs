@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing.Template;
 namespace Ambry.WebConsole.Endpoints;
 
 /// <summary>Runs an admin operation for an identity whose policies allow its action. Thread safe.</summary>
-internal sealed class AdminRelay(AdminDispatcher dispatcher)
+internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
 {
     /// <summary>
     /// The changes that pages make. The others, such as exporting keys or replacing the cluster map, need a token.
@@ -17,6 +17,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
     [
         "POST /credentials", "POST /credentials/{key}/enable", "POST /credentials/{key}/disable",
         "DELETE /credentials/{key}", "POST /users", "DELETE /users/{id}", "POST /sessions/revoke",
+        "POST /users/disable", "POST /users/enable",
         "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
         "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
         "POST /buckets/{bucket}/cache-defaults", "POST /buckets/{bucket}/scan", "DELETE /buckets/{bucket}/scan",
@@ -29,6 +30,9 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         "POST /sites/peers/{name}/address", "POST /sites/peers/{name}/retry", "POST /sites/peers/{name}/give-up",
         "DELETE /sites/peers/{name}",
     ];
+
+    /// <summary>As often as the gateway authorizes its own streams again.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
     private (AdminOperation Operation, TemplateMatcher Matcher)[] Routes => field ??=
     [
@@ -48,13 +52,14 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
         AdminOperation operation = Find(request);
         string name = call.Caller.Arn ?? call.Caller.Name;
         OperatorRight right = Allows(call, operation) ? operation.Action.Right : OperatorRight.None;
-        AdminResult result = await dispatcher.RunAsync(
+        Task<AdminResult> running = dispatcher.RunAsync(
             operation,
             new HttpExchange(call.Http, operation),
             AdminAccess.ToOperator(name, right),
             call.Origin.Address,
             call.Aborted);
-        if (result.Status == AdminStatus.Denied && !call.Http.Response.HasStarted)
+        await (HttpMethods.IsGet(operation.Method) ? WatchAsync(call, operation, running) : Task.CompletedTask);
+        if ((await running).Status == AdminStatus.Denied && !call.Http.Response.HasStarted)
         {
             throw new ConsoleException(StatusCodes.Status403Forbidden, $"{name} may not do {operation.Action.Name}.");
         }
@@ -64,6 +69,36 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher)
 
     private static bool Allows(ConsoleCall call, AdminOperation operation) => OperatorRules.Allows(
         call.Caller, operation.Action, call.Keys, new AccessState(call.Backend.Options.Gateway.OwnerId));
+
+    /// <summary>Cuts a trace or a feed off once its caller has lost the session or the right.</summary>
+    private async Task WatchAsync(ConsoleCall call, AdminOperation operation, Task running)
+    {
+        do
+        {
+            await running.WaitAsync(CheckInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!running.IsCompleted && await IsStillAllowedAsync(call, operation));
+
+        if (!running.IsCompleted)
+        {
+            call.Http.Abort();
+        }
+    }
+
+    private async Task<bool> IsStillAllowedAsync(ConsoleCall call, AdminOperation operation)
+    {
+        try
+        {
+            var present = await call.Session.RefreshAsync(call.Backend, time.GetUtcNow(), CancellationToken.None);
+            call.Session = present ?? call.Session;
+            return present is not null && Allows(call, operation);
+        }
+        catch (IOException)
+        {
+            // An expired copy of the keys grants nothing.
+            return false;
+        }
+    }
 
     private AdminOperation Find(HttpRequest request)
     {

@@ -63,6 +63,9 @@ internal static class GatewayRelay
         await call.Backend.Query.InvokeAsync(call.Http);
     }
 
+    /// <summary>Whether a document of this type runs no script in its origin.</summary>
+    public static bool IsPassive(string? type) => type != "image/svg+xml" && PreviewTypes.Contains(type);
+
     public static void SaveAs(HttpResponse response, string name)
     {
         var disposition = new ContentDispositionHeaderValue("attachment");

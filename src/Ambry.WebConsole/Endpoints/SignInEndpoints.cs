@@ -30,17 +30,37 @@ internal sealed class SignInEndpoints(
     private OidcClient Oidc =>
         oidc ?? throw new ConsoleException(StatusCodes.Status404NotFound, "No OIDC provider is configured.");
 
+    /// <summary>
+    /// Any script of the origin can ask, so a caller without the token gets it only where nothing else is served. Other
+    /// pages load <see cref="ResumeAsync"/>, or sign in again if the browser does not mark its navigations.
+    /// </summary>
     public async Task DescribeAsync(ConsoleCall call)
     {
-        if (await cookies.FindAsync(call) is not { } session)
+        HttpRequest request = call.Http.Request;
+        bool HasToken(ConsoleSession one) => Secrets.AreEqual(one.Token, request.Headers[ConsoleCall.TokenHeader]);
+        ConsoleSession? session = await cookies.FindAsync(
+            call, request.Query.ContainsKey("id") ? one => SessionCookies.HasId(call, one) : HasToken);
+        bool marksNavigations = ResponsePolicy.DestinationOf(request) is not null;
+        if (session is not null && (HasToken(session) || !(marksNavigations || session.IsProxied)))
         {
-            await call.AnswerAsync(new { Provider = oidc is null ? null : new Uri(oidc.Settings.Issuer).Host });
+            call.Session = session;
+            await AnswerSessionAsync(call);
             return;
         }
 
-        call.Session = session;
-        await AnswerSessionAsync(call);
+        await call.AnswerAsync(new
+        {
+            Provider = oidc is null ? null : new Uri(oidc.Settings.Issuer).Host,
+            CanResume = session is not null && marksNavigations,
+        });
     }
+
+    /// <summary>Sends the console's page to a new tab. No script can set the header that makes it a tab.</summary>
+    public async Task ResumeAsync(ConsoleCall call) => await StaticFiles.SendPageAsync(
+        call.Http,
+        ResponsePolicy.DestinationOf(call.Http.Request) == "document"
+            ? (await cookies.FindAsync(call, one => SessionCookies.HasId(call, one)))?.Token
+            : null);
 
     public async Task SignInAsync(ConsoleCall call)
     {
@@ -56,7 +76,8 @@ internal sealed class SignInEndpoints(
                 StatusCodes.Status403Forbidden, "The access key or the secret key is wrong, disabled or expired.");
         }
 
-        await AcceptAsync(call, found, accessKey);
+        await AcceptAsync(call, found, accessKey, Secrets.Create());
+        StoredPages.MarkBrowser(call.Http);
         await AnswerSessionAsync(call);
     }
 
@@ -77,7 +98,8 @@ internal sealed class SignInEndpoints(
             _limiter.Succeed(call.Origin.Address, verifier);
             call.Http.Response.Cookies.Append(
                 SessionCookies.NameOf(call, FlowCookie), verifier, cookies.OptionsOf(call, SameSiteMode.Lax));
-            await call.AnswerAsync(new { Url = url });
+            StoredPages.MarkBrowser(call.Http);
+            await call.AnswerAsync(new { Url = url, Id = IdOf(verifier) });
         }
         catch (IOException fault)
         {
@@ -87,7 +109,7 @@ internal sealed class SignInEndpoints(
         }
     }
 
-    /// <summary>Redirects to the page, which words a failure from its code.</summary>
+    /// <summary>Sends the page with its token, or redirects to one that words the failure from its code.</summary>
     public async Task FinishOidcAsync(ConsoleCall call)
     {
         string name = SessionCookies.NameOf(call, FlowCookie);
@@ -99,8 +121,16 @@ internal sealed class SignInEndpoints(
             failure = await RedeemAsync(call, Oidc, verifier);
         }
 
+        if (failure is null && ResponsePolicy.DestinationOf(call.Http.Request) is null or "document")
+        {
+            await StaticFiles.SendPageAsync(call.Http, call.Session.Token);
+            return;
+        }
+
         call.Http.Response.Redirect(failure is null ? "../" : $"../#/?failed={failure}");
     }
+
+    private static string IdOf(string verifier) => Secrets.Hash($"id {verifier}");
 
     private static bool HaveSameSecret(S3Credential one, S3Credential other) =>
         CryptographicOperations.FixedTimeEquals(one.HashSecret([]), other.HashSecret([]));
@@ -114,7 +144,7 @@ internal sealed class SignInEndpoints(
             string code = query["code"].FirstOrDefault()
                 ?? throw new IOException($"the provider answered '{string.Concat($"{query["error"]}".Take(50))}'");
             var (id, access) = await client.RedeemAsync(code, verifier, CallbackOf(call), call.Aborted);
-            await AcceptAsync(call, await AssumeAsync(call, id, access), verifier);
+            await AcceptAsync(call, await AssumeAsync(call, id, access), verifier, IdOf(verifier));
             return null;
         }
         catch (Exception fault) when (fault is IOException or QueryException or ConsoleException)
@@ -157,10 +187,10 @@ internal sealed class SignInEndpoints(
         }
     }
 
-    private async Task AcceptAsync(ConsoleCall call, S3Credential credential, string attempt)
+    private async Task AcceptAsync(ConsoleCall call, S3Credential credential, string attempt, string id)
     {
         _limiter.Succeed(call.Origin.Address, attempt);
-        await cookies.BeginAsync(call, credential);
+        await cookies.BeginAsync(call, credential, id);
         metrics.CountSignIn("accepted");
         await call.OnSignedIn();
         call.Backend.Credentials.NoteUse(credential, "console", call.Backend.Options.Gateway.Region, call.Now);
@@ -176,6 +206,7 @@ internal sealed class SignInEndpoints(
     private Task AnswerSessionAsync(ConsoleCall call) => call.AnswerAsync(new
     {
         call.Session.Token,
+        call.Session.Id,
         call.Session.ExpiresAt,
         call.Session.Credential.AccessKey,
         call.Caller.Name,

@@ -12,7 +12,16 @@ internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset Ex
     /// Must accompany the cookie. Browsers send cookies to every port of a host, so a page that the S3 listener
     /// serves counts as the same site.
     /// </summary>
-    public string Token { get; } = Secrets.Create();
+    public string Token { get; init; } = Secrets.Create();
+
+    /// <summary>
+    /// Kept in the storage of the console's origin, which no other port can read or write. A page resumes only the
+    /// session with this id, so a cookie that another port has set or seen is of no use.
+    /// </summary>
+    public string Id { get; init; } = Secrets.Create();
+
+    /// <summary>Whether the sign-in passed a proxy, which may serve other pages in the console's origin.</summary>
+    public bool IsProxied { get; init; }
 
     /// <summary>Returns the session with the key's present rights; null if the key or the session has ended.</summary>
     /// <exception cref="IOException">The gateway's copy of the keys has expired.</exception>

@@ -14,6 +14,9 @@ internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings sett
     public static string NameOf(ConsoleCall call, string kind = "session") =>
         $"ambry-{kind}-{call.Http.Request.Host.Port ?? 0}";
 
+    public static bool HasId(ConsoleCall call, ConsoleSession session) =>
+        Secrets.AreEqual(session.Id, call.Http.Request.Query["id"]);
+
     /// <summary>Without a path, a cookie belongs to the folder of the API, wherever a proxy has put it.</summary>
     public CookieOptions OptionsOf(ConsoleCall call, SameSiteMode sites = SameSiteMode.Strict) => new()
     {
@@ -26,35 +29,52 @@ internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings sett
             ?.StartsWith("https:", StringComparison.Ordinal) ?? call.Origin.IsSecure,
     };
 
-    public async Task BeginAsync(ConsoleCall call, S3Credential credential)
+    public async Task BeginAsync(ConsoleCall call, S3Credential credential, string id)
     {
         SessionState? state = await ReadStateAsync(call.Backend.SessionKeys);
         DateTimeOffset end = call.Now + settings.SessionLife;
         end = credential.ExpiresAt < end ? credential.ExpiresAt.Value : end;
-        call.Session = new ConsoleSession(credential, end, state?.Generation ?? 0, state?.Serial ?? 0);
-        sessions.Remove(CookieOf(call));
+
+        // Other tabs keep working if one signs in again with the same key.
+        ConsoleSession? earlier = await FindAsync(
+            call, one => HasId(call, one) && one.Credential.AccessKey == credential.AccessKey);
+        call.Session = new ConsoleSession(credential, end, state?.Generation ?? 0, state?.Serial ?? 0)
+        {
+            Id = earlier?.Id ?? id,
+            Token = earlier?.Token ?? Secrets.Create(),
+            IsProxied = StoredPages.IsProxied(call.Http.Request),
+        };
+        CookiesOf(call).ForEach(sessions.Remove);
         call.Http.Response.Cookies.Append(NameOf(call), sessions.Add(call.Session, call.Now), OptionsOf(call));
     }
 
-    public async ValueTask<ConsoleSession?> FindAsync(ConsoleCall call)
+    /// <param name="isMeant">Requires the request's proof that it comes from the console's origin.</param>
+    public async ValueTask<ConsoleSession?> FindAsync(ConsoleCall call, Func<ConsoleSession, bool> isMeant)
     {
-        if (sessions.Find(CookieOf(call)) is { } known
-            && await known.RefreshAsync(call.Backend, call.Now, call.Aborted) is { } session)
+        foreach (string cookie in CookiesOf(call))
         {
-            return session;
+            if (sessions.Find(cookie) is { } known && isMeant(known))
+            {
+                if (await known.RefreshAsync(call.Backend, call.Now, call.Aborted) is { } session)
+                {
+                    return session;
+                }
+
+                sessions.Remove(cookie);
+            }
         }
 
-        sessions.Remove(CookieOf(call));
         return null;
     }
 
     public void End(ConsoleCall call)
     {
-        sessions.Remove(CookieOf(call));
+        CookiesOf(call).ForEach(sessions.Remove);
         call.Http.Response.Cookies.Delete(NameOf(call), OptionsOf(call));
     }
 
-    private static string CookieOf(ConsoleCall call) => call.Http.Request.Cookies[NameOf(call)] ?? "";
+    private static List<string> CookiesOf(ConsoleCall call) =>
+        [.. StoredPages.ReadCookies(call.Http.Request, NameOf(call) + "=")];
 
     private async Task<SessionState?> ReadStateAsync(SessionKeys keys)
     {

@@ -6,8 +6,10 @@ import { failure } from "./kit/feedback.js";
 import { empty, heading } from "./kit/layout.js";
 import { currentRoute, href } from "./kit/routes.js";
 import { cancelTasks } from "./kit/tasks.js";
+import { askToRevokeLinks } from "./objects/share.js";
+import { findSession, keepToken, refuseSharedOrigin } from "./origin.js";
 import sections from "./sections.js";
-import { refuseSharedOrigin, signInPage } from "./sign-in.js";
+import { signInPage } from "./sign-in.js";
 import { switchTheme } from "./theme.js";
 
 const app = document.getElementById("app");
@@ -33,7 +35,8 @@ async function loadPage(signal) {
 }
 
 async function showPage(isNew) {
-    if (!session.token) return;
+    if (!session.arn) return;
+    keepToken();
     visit.abort();
     const { signal } = (visit = new AbortController());
     if (isNew) closeDialogs();
@@ -61,6 +64,7 @@ async function enter(user) {
         user.name,
         [
             ["Light or dark", switchTheme, "circle-half-stroke"],
+            ["Revoke share links", askToRevokeLinks, "link-slash"],
             ["Sign out", signOut, "right-from-bracket"],
         ],
         { kind: "quiet", icon: "circle-user", title: user.arn },
@@ -88,7 +92,8 @@ async function start(message) {
     closeDialogs();
     [main, document.getElementById("notices")].forEach((part) => fill(part));
     try {
-        const user = await call("GET", "session");
+        const user = await findSession();
+        if (!user) return;
         if (user.token) return await enter(user);
         await refuseSharedOrigin();
         setSession({ ...user, operations: [] });

@@ -1,8 +1,9 @@
-import { ApiError, call, session } from "./kit/api.js";
+import { call, session } from "./kit/api.js";
 import { button, field, form, submitButton } from "./kit/controls.js";
 import { fill, h } from "./kit/dom.js";
 import { failure, note } from "./kit/feedback.js";
 import { currentRoute } from "./kit/routes.js";
+import { keepSessionId, removeStoredWorkers, sessionId } from "./origin.js";
 
 const OIDC_FAILURES = new Map([
     ["state", "This sign-in began in another browser, or has expired. Try again."],
@@ -10,26 +11,23 @@ const OIDC_FAILURES = new Map([
     ["provider", "The identity provider did not confirm the sign-in. The server's log has the cause."],
 ]);
 
-/** A stored page in the console's own origin could use its visitor's session. Only the browser sees a proxy's routes. */
-export async function refuseSharedOrigin() {
-    const options = { method: "HEAD", credentials: "omit", redirect: "manual", signal: AbortSignal.timeout(5_000) };
-    const [root] = await Promise.allSettled([fetch("/", options)]);
-    if (root.value?.headers.has("x-amz-request-id")) {
-        throw new ApiError(
-            403,
-            "S3 is served at this same host and port, so a stored web page could act as you. Give the console a host name or port of its own.",
-        );
-    }
-}
-
 export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute().query.failed)) {
     const problem = h("div", message && note("warning", message));
     const show = (fault) => fill(problem, failure(fault));
     const withKeys = ({ accessKey, secretKey }) => {
         fill(problem);
-        return call("POST", "session", { body: { accessKey: accessKey.trim(), secretKey } }).then(onSignedIn, show);
+        const request = { query: { id: sessionId() }, body: { accessKey: accessKey.trim(), secretKey } };
+        return call("POST", "session", request).then(async (user) => {
+            keepSessionId(user.id);
+            await removeStoredWorkers();
+            return onSignedIn(user);
+        }, show);
     };
-    const withProvider = () => call("POST", "oidc").then(({ url }) => location.assign(url), show);
+    const withProvider = () =>
+        call("POST", "oidc").then(({ url, id }) => {
+            keepSessionId(id);
+            location.assign(url);
+        }, show);
     document.title = "Sign in · Ambry.S3";
     return h(
         "main.sign-in",

@@ -1,4 +1,4 @@
-// Light or dark: the system's choice, until the user makes one. It is all that the console keeps in the browser.
+// Light or dark: the system's choice, until the user makes one.
 const KEY = "ambry-theme";
 const system = matchMedia("(prefers-color-scheme: dark)");
 const ofSystem = () => (system.matches ? "dark" : "light");

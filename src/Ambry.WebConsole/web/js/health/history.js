@@ -149,7 +149,7 @@ export function historyPart(initial, signal) {
             label,
             () => {
                 last = value;
-                history.replaceState(null, "", href(["health", "overview"], { last }));
+                history.replaceState(history.state, "", href(["health", "overview"], { last }));
                 mark();
                 return source.refresh();
             },

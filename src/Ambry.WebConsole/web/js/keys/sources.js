@@ -33,12 +33,12 @@ export async function keysOf(owner) {
     const keys = await listAll("ListAccessKeys", "AccessKeyMetadata", { UserName: owner.user }).catch(orNull(403, 404));
     if (!keys?.length) return keys;
     const may = await rightsOn(owner);
-    const describe = async ({ AccessKeyId, Status, CreateDate }) => {
+    const describe = async ({ AccessKeyId, Status, State, CreateDate }) => {
         const use = (await iam("GetAccessKeyLastUsed", { AccessKeyId }).catch(orNull(403, 404)))?.AccessKeyLastUsed;
         return {
             accessKey: AccessKeyId,
             iamUser: owner.user,
-            isEnabled: Status === "Active",
+            state: State ?? (Status === "Active" ? "enabled" : "disabled"),
             createdAt: CreateDate,
             isUseHidden: !use,
             lastUsedAt: use?.LastUsedDate,
@@ -68,6 +68,14 @@ export async function listStoreKeys() {
     return [...configured, ...credentials.sort((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))];
 }
 
+/** IAM does not list them. Returns null if the caller may not see them. */
+export async function serviceAccountsOf(user) {
+    if (!mayAdmin("GET /credentials")) return null;
+    const { credentials } = await admin("GET /credentials");
+    const own = credentials.filter((key) => key.isServiceAccount && key.user === "root" && key.iamUser === user);
+    return Promise.all(own.map((key) => withControls(key, [])));
+}
+
 /** Adds the controls to a key of listStoreKeys(): the operator's, or else IAM's. */
 export async function withControls(listed, owners) {
     if (listed.isConfigured) return listed;
@@ -80,6 +88,9 @@ export async function withControls(listed, owners) {
         ...(mayAdmin("DELETE /credentials/{key}") && { remove: () => admin("DELETE /credentials/{key}", { key }) }),
     };
     const byIam =
-        owner && (session.kind === "Account" ? { hasUserPage: true } : iamControls(owner, key, await rightsOn(owner)));
+        owner &&
+        (session.kind === "Account"
+            ? { hasUserPage: true }
+            : !listed.isServiceAccount && iamControls(owner, key, await rightsOn(owner)));
     return { ...listed, ...byIam, ...byAdmin };
 }

@@ -7,7 +7,7 @@ import { reload } from "../kit/routes.js";
 import { linkTo, mayIam } from "../people/iam.js";
 import { confirmStep, none } from "../people/parts.js";
 import { askForKey } from "./secret.js";
-import { createKey, keysOf } from "./sources.js";
+import { createKey, keysOf, serviceAccountsOf } from "./sources.js";
 
 const isSignedInWith = (key) => key.accessKey === session.accessKey;
 
@@ -19,7 +19,10 @@ function ownerOf({ user: account, iamUser, hasUserPage }) {
 }
 
 const stateOf = (key) => [
-    key.isEnabled ? badge("Enabled", "success") : badge("Disabled", "warning"),
+    badge(
+        key.state[0].toUpperCase() + key.state.slice(1).replace("-", " "),
+        key.state === "enabled" ? "success" : "warning",
+    ),
     " ",
     isSignedInWith(key) && badge("This session", "info"),
 ];
@@ -33,13 +36,14 @@ function controls(key) {
     const name = key.accessKey;
     const effect = [
         "Programs, sessions and share links that use this key stop working. ",
+        key.iamUser && "The user's other keys and service accounts stay valid. ",
         isSignedInWith(key) && h("strong", "You are signed in with it, and will be signed out. "),
     ];
     const disable = () => confirmStep("Disable", name, [effect, "It can be enabled again."], () => key.enable(false));
     const remove = () => confirmStep("Delete", name, [effect, "This cannot be undone."], key.remove);
     return actions(
         key.enable &&
-            (key.isEnabled
+            (key.state !== "disabled"
                 ? rowButton(`Disable ${name}`, "pause", disable)
                 : rowButton(`Enable ${name}`, "play", () => key.enable(true).then(reload))),
         key.remove && rowButton(`Delete ${name}`, "trash", remove),
@@ -50,6 +54,8 @@ export function keyTable(keys, whenEmpty, { hasOwners } = {}) {
     const keyCell = (key) => [
         hasOwners && h(".d-md-none", ownerOf(key)),
         h("code.user-select-all", userText(key.accessKey)),
+        key.isServiceAccount &&
+            h(".small", muted("Service account", key.expiresAt && `, until ${time(key.expiresAt)}`)),
         key.note && h(".small", muted(userText(key.note))),
         h(".d-md-none.small", h("div", key.lastUsedAt && "Used ", useOf(key)), stateOf(key)),
     ];
@@ -75,6 +81,16 @@ export const askToAddKey = ({ user }) =>
         ),
         () => createKey(user),
     );
+
+/** Only users of the root account can have service accounts. */
+export async function serviceAccountsCard(user) {
+    if (!session.isRootAccount) return null;
+    const keys = await serviceAccountsOf(user);
+    const content = keys
+        ? keyTable(keys, none("This user has made none."))
+        : none("This user may have some. Seeing them needs ambry:ListAccessKeys.");
+    return card("Service accounts", content, { flush: true });
+}
 
 export async function keysCard(owner) {
     const [keys, may] = await Promise.all([keysOf(owner), mayIam(owner.arn, "CreateAccessKey")]);

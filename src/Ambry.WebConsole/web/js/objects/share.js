@@ -1,8 +1,8 @@
-import { call } from "../kit/api.js";
-import { copyField, select } from "../kit/controls.js";
+import { admin, call, mayAdmin } from "../kit/api.js";
+import { check, copyField, field, select } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { note } from "../kit/feedback.js";
+import { note, notify } from "../kit/feedback.js";
 import { time } from "../kit/format.js";
 import { region } from "../kit/layout.js";
 import { nameOf } from "./paths.js";
@@ -14,6 +14,28 @@ const LIVES = [
     [604_800, "7 days"],
 ];
 
+const REVOKE = "POST /sessions/revoke";
+
+/** An operator can also revoke the links of others, and beyond a user's limit. */
+const revoke = (url) =>
+    call("DELETE", "share", { body: { url } }).catch((fault) =>
+        url && [403, 409].includes(fault.status) && mayAdmin(REVOKE)
+            ? admin(REVOKE, { of: new URL(url).searchParams.get("X-Amz-Credential").split("/")[0] })
+            : Promise.reject(fault),
+    );
+
+export function askToRevokeLinks() {
+    const onchange = ({ target }) => (target.form.elements.url.disabled = target.checked);
+    dialog(
+        "Revoke share links",
+        [
+            field("Link to revoke", "url", { type: "url", required: true }),
+            check("All links made with the key of this sign-in", "all", { onchange }),
+        ],
+        { label: "Revoke", danger: true, submit: ({ url = null }) => revoke(url).then(() => notify("Revoked.")) },
+    );
+}
+
 export function share(bucket, { key, versionId }) {
     let seconds = 86_400;
     const link = region(async () => {
@@ -22,7 +44,7 @@ export function share(bucket, { key, versionId }) {
             copyField("Link", url),
             h(
                 "p",
-                `Anyone with this link can download the object until ${time(expiresAt)}, as long as your own key can.`,
+                `Anyone with this link can download the object until ${time(expiresAt)}, as long as your own key can. The menu under your name revokes it.`,
             ),
             /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname) &&
                 note(

@@ -8,6 +8,7 @@ import { h, userText } from "../kit/dom.js";
 import { bytes, count, number, time } from "../kit/format.js";
 import { card, columns, empty, facts, heading, muted, table } from "../kit/layout.js";
 import { go, href } from "../kit/routes.js";
+import { disabledBadge, switchButton } from "./lockouts.js";
 import { paged } from "./paged.js";
 import { endSessionsItem, none } from "./parts.js";
 
@@ -60,8 +61,9 @@ function remove({ id, buckets }, all) {
 export async function accountsTab() {
     const accounts = await listAccounts();
     const isCounted = accounts.every((one) => one.usage);
-    const nameCell = ({ id, name }) => [
+    const nameCell = ({ id, name, isDisabled }) => [
         h("a.fw-semibold", { href: href(["people", "accounts", id]) }, userText(id)),
+        disabledBadge(isDisabled),
         name !== id && h(".small", muted(userText(name))),
     ];
     const definitions = [
@@ -118,8 +120,10 @@ export async function accountPage(id) {
     return [
         heading(userText(id), {
             above: [["Accounts", LIST]],
+            badges: disabledBadge(account.isDisabled),
             controls: [
                 mayAdmin("POST /credentials") && button("Add key", addKey),
+                switchButton("account", id, account.accountId, account.isDisabled),
                 menu("More", [
                     endSessionsItem(id, account.accountId),
                     mayAdmin("DELETE /users/{id}") && ["Delete account", () => remove(account, all), "trash"],

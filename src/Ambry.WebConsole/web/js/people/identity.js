@@ -1,5 +1,5 @@
 // The page of a user, group or role.
-import { keysCard } from "../keys/table.js";
+import { keysCard, serviceAccountsCard } from "../keys/table.js";
 import { iam, mayAdmin, session } from "../kit/api.js";
 import { button, field, menu } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
@@ -10,6 +10,7 @@ import { list } from "../kit/xml.js";
 import { askToDelete } from "./delete.js";
 import { EXPLAIN, explainHref } from "./explain.js";
 import { linkTo, mayIam, nameOf, pageOf, pluralOf } from "./iam.js";
+import { disabledBadge, switchButton } from "./lockouts.js";
 import { membershipCard } from "./membership.js";
 import { arnView, chooser, endSessionsItem, policyView } from "./parts.js";
 import { permissionsCard } from "./permissions.js";
@@ -83,6 +84,7 @@ function controls(identity) {
         isCaller &&
             (mayAdmin(EXPLAIN) || may.SimulatePrincipalPolicy) &&
             button("Check access", explainHref({ user: arn })),
+        kind === "User" && !isSelf && switchButton("user", name, arn, identity.entity.IsDisabled),
         menu("More", [
             isCaller &&
                 may[`Put${kind}PermissionsBoundary`] && ["Set boundary", () => editBoundary(identity), "shield-halved"],
@@ -114,15 +116,21 @@ export async function identityPage(kind, id) {
         may,
         boundary: entity.PermissionsBoundary?.PermissionsBoundaryArn,
     };
-    const [keys, ...cards] = await Promise.all([
+    const [keys, services, ...cards] = await Promise.all([
         kind === "User" && keysCard({ user: identity.name, arn }),
+        kind === "User" && serviceAccountsCard(identity.name),
         permissionsCard(identity),
         kind === "Role" ? trustCard(identity) : membershipCard(identity),
     ]);
     return [
-        heading(userText(identity.name), { above: [[pluralOf(kind), pageOf(kind)]], controls: controls(identity) }),
+        heading(userText(identity.name), {
+            above: [[pluralOf(kind), pageOf(kind)]],
+            badges: disabledBadge(entity.IsDisabled),
+            controls: controls(identity),
+        }),
         columns(cards),
         keys,
+        services,
         detailsCard(identity),
     ];
 }

@@ -5,6 +5,7 @@ import { number, time } from "../kit/format.js";
 import { badge, card, empty, muted, table } from "../kit/layout.js";
 import { askToCreate } from "./create.js";
 import { arnOf, isBuiltIn, linkTo, listEntities, mayIam, nameOf, pluralOf } from "./iam.js";
+import { disabledBadge } from "./lockouts.js";
 import { paged } from "./paged.js";
 
 const ABOUT = {
@@ -17,9 +18,10 @@ const ABOUT = {
 export async function entitiesTab(kind) {
     const [entities, may] = await Promise.all([listEntities(kind), mayIam(arnOf(kind, "new"), `Create${kind}`)]);
     const [[symbol, about], word] = [ABOUT[kind], kind.toLowerCase()];
-    const nameCell = ({ Arn, Description }) => [
+    const nameCell = ({ Arn, Description, IsDisabled }) => [
         linkTo(kind, kind === "Policy" ? Arn : nameOf(Arn)),
         isBuiltIn(Arn) && [" ", badge("Built in")],
+        disabledBadge(IsDisabled),
         Description && h(".small", muted(userText(Description))),
     ];
     const definitions = [

@@ -55,7 +55,8 @@ const REVOKE = "POST /sessions/revoke";
 /** An item for a menu; false without the right. */
 export function endSessionsItem(name, of) {
     const submit = () => admin(REVOKE, { of }).then(() => notify("The sessions have ended."));
-    const text = "Its temporary credentials and its sign-ins to the console end. Access keys stay valid.";
+    const text =
+        "Its temporary credentials, sign-ins and share links end. Access keys and service accounts stay valid.";
     const ask = () =>
         change(["End the sessions of ", userText(name)], h("p", text), { label: "End sessions", danger: true, submit });
     return mayAdmin(REVOKE) && ["End sessions", ask, "right-from-bracket"];

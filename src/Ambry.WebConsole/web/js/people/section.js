@@ -6,6 +6,7 @@ import { EXPLAIN, explainTab } from "./explain.js";
 import { arnOf, pluralOf } from "./iam.js";
 import { identityPage } from "./identity.js";
 import { entitiesTab } from "./lists.js";
+import { DISABLED, disabledTab } from "./lockouts.js";
 import { policyPage } from "./policy.js";
 
 const KINDS = ["User", "Group", "Role", "Policy"];
@@ -25,6 +26,7 @@ const TABS = [
         load: accountsTab,
         detail: accountPage,
     },
+    { path: "disabled", label: "Locked out", isOffered: () => mayAdmin(DISABLED), load: disabledTab },
     {
         path: "explain",
         label: "Why was this denied?",

@@ -1,0 +1,50 @@
+// Locks accounts, users and people of OIDC providers out, and admits them again.
+import { admin, mayAdmin } from "../kit/api.js";
+import { button, field } from "../kit/controls.js";
+import { change } from "../kit/dialogs.js";
+import { h, userText } from "../kit/dom.js";
+import { badge, card, empty, table } from "../kit/layout.js";
+import { reload } from "../kit/routes.js";
+import { paged } from "./paged.js";
+import { confirmStep } from "./parts.js";
+
+export const DISABLED = "GET /users/disabled";
+const [DISABLE, ENABLE] = ["POST /users/disable", "POST /users/enable"];
+const EFFECT =
+    "All keys and service accounts are refused until you enable it again. Sessions, sign-ins and share links end for good.";
+
+export const disabledBadge = (isDisabled) => Boolean(isDisabled) && [" ", badge("Disabled", "warning")];
+
+const enableButton = (label, name, options) =>
+    mayAdmin(ENABLE) && button(label, () => admin(ENABLE, { name }).then(reload), options);
+
+/** `name` is the one that the operations take. Returns false without the right. */
+export const switchButton = (noun, title, name, isDisabled) =>
+    isDisabled
+        ? enableButton(`Enable ${noun}`, name)
+        : mayAdmin(DISABLE) &&
+          button(`Disable ${noun}`, () => confirmStep("Disable", title, EFFECT, () => admin(DISABLE, { name })));
+
+function askForName() {
+    const help =
+        "An account, ACCOUNT/USER, or for OIDC the provider's URL, “#” and the person's sub, user name or email.";
+    change("Disable somebody", [field("Name", "name", { required: true, help }), h("p", EFFECT)], {
+        label: "Disable",
+        danger: true,
+        submit: ({ name }) => admin(DISABLE, { name: name.trim() }),
+    });
+}
+
+export async function disabledTab() {
+    const { names } = await admin(DISABLED);
+    const definitions = [
+        ["Name", userText],
+        ["", (name) => enableButton("Enable", name, { small: true, "aria-label": `Enable ${name}` }), "number"],
+    ];
+    const show = (rows) => table("Locked out", definitions, rows, empty("user-lock", "Nobody is locked out."));
+    return {
+        about: "The accounts, users and people of OIDC providers that are disabled.",
+        controls: mayAdmin(DISABLE) && button("Disable somebody", askForName),
+        content: card(null, paged("Find a name", names, String, show), { flush: true }),
+    };
+}
