@@ -39,8 +39,9 @@ public static class Listings
                 page.Text("EncodingType") == "url" ? text => WebUtility.UrlDecode(text ?? "") : text => text ?? "";
             foreach (XElement item in page.Children("Contents"))
             {
-                long size = long.Parse(item.Text("Size") ?? "0", CultureInfo.InvariantCulture);
-                yield return new ListedEntry(decode(item.Text("Key")), size, TimeOf(item, "LastModified"));
+                yield return long.TryParse(item.Text("Size") ?? "0", CultureInfo.InvariantCulture, out long size)
+                    ? new ListedEntry(decode(item.Text("Key")), size, TimeOf(item, "LastModified"))
+                    : throw Malformed("has a size that is no number");
             }
 
             foreach (XElement folder in page.Children("CommonPrefixes"))
@@ -48,10 +49,15 @@ public static class Listings
                 yield return new ListedEntry(decode(folder.Text("Prefix")), 0, Time: null);
             }
 
-            next = page.Text("IsTruncated") == "true" ? page.Text("NextContinuationToken") : null;
+            next = page.Text("IsTruncated") != "true" ? null
+                : page.Text("NextContinuationToken") is { Length: > 0 } following && following != next ? following
+                : throw Malformed("does not advance");
         }
         while (next is not null);
     }
+
+    private static S3ClientException Malformed(string fault) =>
+        new(HttpStatusCode.OK, "NotS3", $"The listing {fault}.");
 
     private static DateTimeOffset TimeOf(XElement item, string name) =>
         DateTimeOffset.TryParse(item.Text(name), CultureInfo.InvariantCulture, out var time) ? time : default;

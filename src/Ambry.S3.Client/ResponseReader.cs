@@ -11,6 +11,9 @@ internal static class ResponseReader
     /// <summary>A page of 1,000 of the longest keys, percent-encoded, has about 4 MB.</summary>
     public const int DocumentBytesMax = 16 << 20;
 
+    /// <summary>S3 uses under ten levels. XElement recurses, and a stack overflow ends the process.</summary>
+    private const int DepthMax = 32;
+
     public static async Task<byte[]> ReadAsync(HttpResponseMessage response, CancellationToken token)
     {
         await response.Content.LoadIntoBufferAsync(DocumentBytesMax, token);
@@ -45,6 +48,15 @@ internal static class ResponseReader
         try
         {
             // This reader refuses document types, and with them entities.
+            using var levels = XmlReader.Create(new MemoryStream(body));
+            while (levels.Read())
+            {
+                if (levels.Depth > DepthMax)
+                {
+                    return null;
+                }
+            }
+
             using var reader = XmlReader.Create(new MemoryStream(body));
             return XElement.Load(reader, LoadOptions.PreserveWhitespace);
         }
@@ -63,7 +75,7 @@ internal static class ResponseReader
                     ? value.ToString()
                     : null;
         }
-        catch (JsonException)
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
             return null;
         }
