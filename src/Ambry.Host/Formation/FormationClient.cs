@@ -46,11 +46,7 @@ internal sealed class FormationClient : IDisposable
                 _exchange,
                 JsonSerializer.SerializeToUtf8Bytes(request, FormationJson.Default.FormationRequest),
                 message => SendAsync(machine, message, token));
-            return JsonSerializer.Deserialize(reply, FormationJson.Default.FormationReply) ?? throw new JsonException();
-        }
-        catch (JsonException fault)
-        {
-            throw new IOException("sent a reply that this release cannot read", fault);
+            return FormationJson.ReadReply(reply);
         }
         catch (HttpRequestException fault)
         {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ambry.Node.DiskSets;
 
@@ -90,4 +91,31 @@ internal sealed record ClusterSeed(
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(FormationRequest))]
 [JsonSerializable(typeof(FormationReply))]
-internal sealed partial class FormationJson : JsonSerializerContext;
+internal sealed partial class FormationJson : JsonSerializerContext
+{
+    /// <exception cref="IOException">The message continues a sentence about the machine.</exception>
+    public static FormationReply ReadReply(byte[] json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, Default.FormationReply) is { } reply && IsComplete(reply)
+                ? reply
+                : throw new JsonException();
+        }
+        catch (JsonException fault)
+        {
+            throw new IOException("sent a reply that this release cannot read", fault);
+        }
+    }
+
+    /// <summary>The serializer admits null items in lists, and structures without their fields.</summary>
+    private static bool IsComplete(FormationReply reply)
+    {
+        object?[] parts =
+        [
+            .. reply.Empty?.Terms ?? [], .. reply.Empty?.Disks ?? [], .. reply.Seed?.Members ?? [],
+            .. (reply.Formed?.Disks ?? []).Concat(reply.Formed?.Others ?? []).Select(disk => disk?.Node.Host),
+        ];
+        return !parts.Contains(null);
+    }
+}

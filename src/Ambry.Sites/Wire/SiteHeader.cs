@@ -26,7 +26,8 @@ internal sealed record SiteHeader(
         try
         {
             var reader = new Utf8JsonReader(message[Start.Length..]);
-            return JsonSerializer.Deserialize(ref reader, SiteJson.Default.SiteHeader);
+            var header = JsonSerializer.Deserialize(ref reader, SiteJson.Default.SiteHeader);
+            return SiteMessages.IsValid(header) ? header : throw new JsonException();
         }
         catch (JsonException fault)
         {

@@ -47,7 +47,9 @@ internal sealed partial class SiteJson : JsonSerializerContext
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) ?? throw new JsonException();
+            return JsonSerializer.Deserialize(bytes, type) is { } read && SiteMessages.IsValid(read)
+                ? read
+                : throw new JsonException();
         }
         catch (JsonException fault)
         {
