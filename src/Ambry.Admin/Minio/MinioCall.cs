@@ -16,9 +16,6 @@ namespace Ambry.Admin.Minio;
 /// </summary>
 internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Credential credential, byte[] body)
 {
-    /// <summary>Like Go's, this reader takes field names in any case.</summary>
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     public required IamServices Iam { get; init; }
 
     public required ProcessView Process { get; init; }
@@ -106,11 +103,11 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(json, Json) ?? throw MinioErrors.BadBody("The body is null.");
+            return MinioJson.Read<T>(json) ?? throw MinioErrors.BadBody("The body is null.");
         }
         catch (JsonException fault)
         {
-            throw MinioErrors.BadBody($"The body is not the JSON of this call, at {fault.Path}.");
+            throw MinioErrors.BadBody($"The body is not the JSON of this call, at {fault.Path ?? "$"}.");
         }
     }
 }

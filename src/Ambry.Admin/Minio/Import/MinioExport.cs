@@ -91,10 +91,8 @@ internal sealed class MinioExport
 
         try
         {
-            byte[] json = new byte[entry.Length];
-            using Stream stream = entry.Open();
-            stream.ReadExactly(json);
-            var table = JsonSerializer.Deserialize<Dictionary<string, T>>(json, JsonSerializerOptions.Web);
+            byte[] json = Unpack(entry);
+            var table = MinioJson.Read<Dictionary<string, T>>(json);
             return table is not null && table.Values.All(value => value is not null)
                 ? new SortedDictionary<string, T>(table, StringComparer.Ordinal)
                 : throw new JsonException();
@@ -104,6 +102,23 @@ internal sealed class MinioExport
             // The parser's message may quote a secret.
             throw new InvalidDataException($"The file {name}.json in the archive is damaged.");
         }
+    }
+
+    /// <summary>Counts the bytes first, because an entry may declare any length.</summary>
+    private static byte[] Unpack(ZipArchiveEntry entry)
+    {
+        using Stream counted = entry.Open();
+        byte[] block = new byte[4096];
+        long length = 0;
+        while (length <= entry.Length && counted.Read(block) is > 0 and var count)
+        {
+            length += count;
+        }
+
+        byte[] content = length == entry.Length ? new byte[length] : throw new EndOfStreamException();
+        using Stream stream = entry.Open();
+        stream.ReadExactly(content);
+        return content;
     }
 
     internal sealed record User(string? SecretKey, string? Status)
