@@ -72,7 +72,7 @@ internal static class ReplicationReports
     private static bool LacksCopy(ObjectVersion version) => ReplicationState.Of(version) is { Exemption: null } state
         && !state.Copies.Any(copy => !copy.IsSkipped && !ReplicationStatus.IsOwed(copy, version));
 
-    private static (int Shard, byte[]? Next) Parse(string? from, int shards) => from?.Split('.') switch
+    public static (int Shard, byte[]? Next) Parse(string? from, int shards) => from?.Split('.') switch
     {
         null => (0, null),
         [var number, { Length: <= PositionLengthMax } place] when int.TryParse(number, out int shard)

@@ -47,7 +47,7 @@ internal static class TargetItemHandlers
     private static string Format(FailureCursor next) =>
         Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{next.Shard}/{next.Number}/{next.Bucket}/{next.Key}"));
 
-    private static FailureCursor Parse(string? from) => from is null ? new(0)
+    public static FailureCursor Parse(string? from) => from is null ? new(0)
         : Base64Url.IsValid(from)
             && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(from)).Split('/', 4) is [_, _, _, var key] parts
             && ushort.TryParse(parts[0], out ushort shard) && ulong.TryParse(parts[1], out ulong number)

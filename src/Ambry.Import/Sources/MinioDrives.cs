@@ -35,10 +35,24 @@ internal sealed class MinioDrives(S3Calls calls)
     public Task<bool> CanSearchAsync(string bucket, CancellationToken token) => InspectAsync(
         bucket, ".minio.sys", $"buckets/{bucket}/.metadata.bin**", zip => Named(zip, MetaFile).Any(), token);
 
+    /// <exception cref="SourceException">The archive or one of its files is damaged.</exception>
+    public static T Unpack<T>(byte[] archive, Func<ZipArchive, T> read)
+    {
+        try
+        {
+            using var zip = new ZipArchive(new MemoryStream(archive), ZipArchiveMode.Read);
+            return read(zip);
+        }
+        catch (Exception fault) when (fault is InvalidDataException or EndOfStreamException)
+        {
+            throw SourceException.Refused("MinIO describes them in an unknown format");
+        }
+    }
+
     private static IEnumerable<ZipArchiveEntry> Named(ZipArchive zip, string end) =>
         zip.Entries.Where(entry => entry.FullName.EndsWith(end, StringComparison.Ordinal));
 
-    private static List<SourceVersion> VersionsIn(ZipArchive zip, string bucket)
+    public static List<SourceVersion> VersionsIn(ZipArchive zip, string bucket)
     {
         string[] roots = [.. Named(zip, FormatFile).Select(one => $"{one.FullName[..^FormatFile.Length]}{bucket}/")];
         List<(SourceVersion Version, long Nanoseconds)> found = [];
@@ -65,16 +79,7 @@ internal sealed class MinioDrives(S3Calls calls)
             Region = "",
         };
         byte[] answer = await calls.RunOnObjectAsync(bucket, stop => ReadAsync(request, stop), token);
-        try
-        {
-            byte[] archive = MinioPayload.TryOpenInspection(answer) ?? throw new InvalidDataException();
-            await using var zip = new ZipArchive(new MemoryStream(archive), ZipArchiveMode.Read);
-            return read(zip);
-        }
-        catch (Exception fault) when (fault is InvalidDataException or EndOfStreamException)
-        {
-            throw SourceException.Refused("MinIO describes them in an unknown format");
-        }
+        return Unpack(MinioPayload.TryOpenInspection(answer) ?? [], read);
     }
 
     private async Task<byte[]> ReadAsync(ClientRequest request, CancellationToken token)
