@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.Disks;
 using Ambry.Log;
 
@@ -15,6 +16,11 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
         4,
         "Parity fragments of each coded blob, for a server with several folders. The default is 1 for three disks and "
         + "2 for more. A change applies to new data.");
+
+    public static readonly SettingsKey<IReadOnlyList<IPNetwork>> JoinFromKey = SettingsKeys.Networks(
+        "joinFrom",
+        "For a cluster from URLs: the only addresses from which a machine may "
+        + "[join](operations/peer-authentication.md#clusters-from-one-command-line).");
 
     public Func<string, FolderDevice> FindDevice { get; init; } = FolderDevice.Of;
 

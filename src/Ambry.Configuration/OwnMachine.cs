@@ -93,7 +93,7 @@ internal sealed class OwnMachine(
         };
     }
 
-    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
+    public static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
     {
         try
         {

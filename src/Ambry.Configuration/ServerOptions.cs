@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.Feed;
 using Ambry.Gateway.Scanning;
 using Ambry.Log;
@@ -28,6 +29,9 @@ internal sealed record ServerOptions
 
     /// <summary>Null unless URLs make the process a machine of a cluster. It then has a disk set.</summary>
     public LineOptions? Line { get; init; }
+
+    /// <summary>The networks from which machines may join a cluster from URLs; empty for the default rule.</summary>
+    public IReadOnlyList<IPNetwork> JoinFrom { get; init; } = [];
 
     /// <summary>Looks up the variables that hold the root keys and the key ring.</summary>
     public required Func<string, string?> Variables { get; init; }

@@ -195,6 +195,7 @@ internal static class ServerSettings
             Minio = settings.Get(ModeSettings.Minio),
             DiskSet = DiskSetOptions.Read(settings),
             Line = settings.Get(ModeSettings.Line),
+            JoinFrom = settings.Get(DiskSetOptions.JoinFromKey)!,
             Variables = settings.Get(ModeSettings.Variables)!,
             AcceptedLoss = settings.Get(ModeSettings.Loss),
             NameOf = settings.NameOf,

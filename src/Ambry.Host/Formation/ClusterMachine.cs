@@ -46,8 +46,9 @@ internal sealed record ClusterMachine(
         var exchange = new RootKeyExchange(
             KeyOf(RootCredentials.AccessKeyVariable), KeyOf(RootCredentials.SecretKeyVariable));
         var formation = new MachineFormation(line, self);
-        var route = new FormationRoute(formation, exchange, TimeProvider.System, logger);
         var neighbours = new Neighbours(options.Line, exchange, formation);
+        var gate = new SeedGate(line, options.JoinFrom, OwnMachine.ResolveAsync, neighbours.CallBackAsync);
+        var route = new FormationRoute(formation, exchange, gate, TimeProvider.System, logs);
         using var folders = new MachineFolders(options, formation, logger);
         if (await folders.FindAsync(neighbours, isOutdated, token) is not { } place)
         {
@@ -67,12 +68,16 @@ internal sealed record ClusterMachine(
     }
 
     /// <summary>Starts the work of a <see cref="RunningMachine"/>. Dispose it before the node.</summary>
-    public BackgroundLoop Run(ServerNode node) => new(
-        node.Workers.Add("machine"),
-        new RunningMachine(Options, Formation, Place, node, Logger).RunOnceAsync,
-        Interval,
-        TimeProvider.System,
-        Logger);
+    public BackgroundLoop Run(ServerNode node)
+    {
+        Route.Gate.ListMapped = () => ClusterSeeds.AllNodes(node.Maps.Live.Current.Layout).Select(one => one.MachineId);
+        return new(
+            node.Workers.Add("machine"),
+            new RunningMachine(Options, Formation, Place, node, Logger).RunOnceAsync,
+            Interval,
+            TimeProvider.System,
+            Logger);
+    }
 
     /// <summary>Follows the other machines. Dispose it before the node.</summary>
     /// <param name="reopen">Closes the node and starts again, because its folders are outdated.</param>

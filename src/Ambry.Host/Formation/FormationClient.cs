@@ -21,11 +21,13 @@ internal sealed class FormationClient : IDisposable
     private readonly RootKeyExchange _exchange;
     private readonly HttpClient _http;
 
-    public FormationClient(ClusterLine line, RootKeyExchange exchange)
+    /// <param name="isUnlisted">Whether a caller has named the machines, instead of the operator.</param>
+    public FormationClient(ClusterLine line, RootKeyExchange exchange, bool isUnlisted = false)
     {
         (_line, _exchange) = (line, exchange);
         SocketsHttpHandler handler = OutboundConnections.CreateHandler(
-            new OutboundGuard(line.Machines.Select(line.OriginOf), "the command line"), ConnectLimit);
+            new OutboundGuard(line.Machines.Select(line.OriginOf), "the command line") { IsListedByCall = isUnlisted },
+            ConnectLimit);
 
 #pragma warning disable CA5359 // The exchange authenticates and encrypts by itself, whatever the certificate names.
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;

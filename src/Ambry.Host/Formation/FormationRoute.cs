@@ -1,5 +1,9 @@
 using System.Net;
+using System.Text;
 using System.Text.Json;
+using Ambry.Admin;
+using Ambry.Configuration;
+using Ambry.Gateway.Pipeline;
 using Ambry.Host.Serving;
 using Ambry.Node.Formation;
 using Microsoft.AspNetCore.Http;
@@ -8,7 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Host.Formation;
 
 /// <summary>The path on the S3 port at which machines ask each other. Thread safe.</summary>
-internal sealed class FormationRoute
+internal sealed class FormationRoute(
+    MachineFormation formation, RootKeyExchange exchange, SeedGate gate, TimeProvider time, ILoggerFactory logs)
 {
     public const string Path = "/minio/ambry/formation/1";
 
@@ -18,17 +23,13 @@ internal sealed class FormationRoute
     /// <summary>Strangers can cause the line, so it is rare.</summary>
     private static readonly TimeSpan RefusalLogInterval = TimeSpan.FromMinutes(1);
 
-    private readonly MachineFormation _formation;
-    private readonly ExchangeServer _server;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ExchangeServer _server = new(exchange, time);
+    private readonly ILogger _logger = logs.CreateLogger("Ambry.Host.Formation");
+    private readonly AuditLog _audit = new(logs);
     private long _refusalLoggedAt;
+    private volatile AuditLine? _lastRefused;
 
-    public FormationRoute(MachineFormation formation, RootKeyExchange exchange, TimeProvider time, ILogger logger)
-    {
-        (_formation, _time, _logger) = (formation, time, logger);
-        _server = new ExchangeServer(exchange, AnswerAsync, time);
-    }
+    public SeedGate Gate => gate;
 
     public static bool Claims(HttpRequest request) =>
         request.Path.Value == Path && HttpMethods.IsPost(request.Method) && request.ContentType == ContentType;
@@ -40,12 +41,12 @@ internal sealed class FormationRoute
 
     public async Task InvokeAsync(HttpContext context)
     {
-        string source = context.Connection.RemoteIpAddress?.ToString() ?? "";
+        IPAddress? address = ClientOrigin.Of(context, []).Address;
         ExchangeMessage answer;
         try
         {
             answer = await ReadAsync(context) is { } message
-                ? await _server.AnswerAsync(source, message, context.RequestAborted)
+                ? await _server.AnswerAsync(SourceOf(address), message, plain => AnswerAsync(context, plain))
                 : new(HttpStatusCode.BadRequest, []);
         }
         catch (JsonException)
@@ -55,7 +56,7 @@ internal sealed class FormationRoute
 
         if (answer.Status == HttpStatusCode.Forbidden)
         {
-            LogRefusal(source);
+            LogRefusal($"{address}");
         }
 
         context.Response.StatusCode = (int)answer.Status;
@@ -63,6 +64,10 @@ internal sealed class FormationRoute
         context.Response.ContentLength = answer.Body.Length;
         await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted);
     }
+
+    /// <summary>One IPv6 client usually has a whole /64.</summary>
+    private static string SourceOf(IPAddress? address) =>
+        Convert.ToHexString([.. address?.GetAddressBytes().Take(8) ?? []]);
 
     /// <summary>Null for a body that is too long or cut short.</summary>
     private static async Task<byte[]?> ReadAsync(HttpContext context)
@@ -85,21 +90,53 @@ internal sealed class FormationRoute
         }
     }
 
-    private async Task<byte[]> AnswerAsync(byte[] plain, CancellationToken token)
+    private async Task<byte[]> AnswerAsync(HttpContext context, byte[] plain)
     {
-        FormationRequest request =
-            JsonSerializer.Deserialize(plain, FormationJson.Default.FormationRequest) ?? throw new JsonException();
+        // The name goes into logs and URLs.
+        if (JsonSerializer.Deserialize(plain, FormationJson.Default.FormationRequest) is not { } request
+            || LineMachine.FromName(request.Machine) is not { } caller || caller.Name != request.Machine
+            || !Uri.TryCreate($"http://{caller.Name}", UriKind.Absolute, out Uri? url)
+            || !Ascii.IsValid(caller.Host) || url.IdnHost != caller.Host)
+        {
+            throw new JsonException();
+        }
+
+        string? refusal = request.WantsSeed ? await gate.FindRefusalAsync(context, caller) : null;
+        FormationReply reply = await formation.AnswerAsync(
+            refusal is null ? request : request with { WantsSeed = false }, context.RequestAborted);
+        if (reply.Seed is not null || refusal is not null)
+        {
+            Audit(ClientOrigin.Of(context, []).Address, caller, refusal);
+        }
+
         return JsonSerializer.SerializeToUtf8Bytes(
-            await _formation.AnswerAsync(request, token), FormationJson.Default.FormationReply);
+            reply with { Refusal = refusal }, FormationJson.Default.FormationReply);
+    }
+
+    /// <summary>A refused machine asks twice a second, so its repetitions are left out for a while.</summary>
+    private void Audit(IPAddress? address, LineMachine caller, string? refusal)
+    {
+        string note = $"cluster secret and key ring for {caller.Name}" + (refusal is null ? "" : $"; {refusal}");
+        if (_lastRefused is { } last && last.Text == $"{address} {note}"
+            && time.GetElapsedTime(last.At) < RefusalLogInterval)
+        {
+            return;
+        }
+
+        _lastRefused = refusal is null ? null : new($"{address} {note}", time.GetTimestamp());
+        int status = refusal is null ? StatusCodes.Status200OK : StatusCodes.Status403Forbidden;
+        _audit.Note(AdminAccess.ToOperator("root", default), address, $"POST {Path}", status, note, isCutOff: false);
     }
 
     private void LogRefusal(string source)
     {
         long last = Volatile.Read(ref _refusalLoggedAt);
-        if ((last == 0 || _time.GetElapsedTime(last) >= RefusalLogInterval)
-            && Interlocked.CompareExchange(ref _refusalLoggedAt, _time.GetTimestamp(), last) == last)
+        if ((last == 0 || time.GetElapsedTime(last) >= RefusalLogInterval)
+            && Interlocked.CompareExchange(ref _refusalLoggedAt, time.GetTimestamp(), last) == last)
         {
             Log.OtherRootKeys(_logger, source);
         }
     }
+
+    private sealed record AuditLine(string Text, long At);
 }

@@ -19,6 +19,9 @@ internal sealed class Neighbours
     /// <summary>A hung machine delays a start by this. A later answer makes the server open anew.</summary>
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(3);
 
+    /// <summary>Outlasts a dead first name server, and ends before the caller gives up.</summary>
+    private static readonly TimeSpan CallBackPatience = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<DataNodeId, string> _hosts = new();
 
     // By machine: the mark of its last request, and the marks of both sides when it last needed no more questions.
@@ -70,6 +73,10 @@ internal sealed class Neighbours
             ? ClusterSeeds.ToStore(seed)
             : null;
 
+    /// <summary>Asks a machine that waits for an answer itself. Returns null if it is silent.</summary>
+    public Task<FormationReply?> CallBackAsync(LineMachine machine, CancellationToken token) =>
+        TryAskAsync(machine, new(_line.Self.Name, WantsSeed: false), CallBackPatience, token);
+
     private string MarkOf(SetRoster roster) => $"{_run} {roster.Disks.Sum(disk => (long)disk.Generation)}";
 
     private async Task<Neighbour[]> AskAsync(
@@ -97,7 +104,8 @@ internal sealed class Neighbours
     private async Task<FormationReply?> TryAskAsync(
         LineMachine machine, FormationRequest request, TimeSpan patience, CancellationToken token)
     {
-        using var client = new FormationClient(_line.Line with { Machines = [machine] }, _exchange);
+        bool isUnlisted = !_line.Line.Machines.Any(listed => listed.Name == machine.Name);
+        using var client = new FormationClient(_line.Line with { Machines = [machine] }, _exchange, isUnlisted);
         using var limit = new CancellationTokenSource(patience, TimeProvider.System);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         try

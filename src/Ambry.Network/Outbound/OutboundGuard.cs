@@ -63,7 +63,7 @@ public sealed class OutboundGuard(IEnumerable<string> privateOrigins, string lis
         || (IncludesSubdomains && _privateOrigins.Any(origin => origin.Split("://") is [var scheme, var server]
             && scheme == url.Scheme && OriginOf(url).EndsWith($".{server}", StringComparison.Ordinal)));
 
-    internal static bool IsPublic(IPAddress address) =>
+    public static bool IsPublic(IPAddress address) =>
         Routed.Any(range => range.Contains(Unmap(address))) && !Special.Any(range => range.Contains(Unmap(address)));
 
     /// <summary>Whether a proxy may be given a name that has no address here.</summary>

@@ -7,9 +7,7 @@ namespace Ambry.Node.Formation;
 /// sealed reply. An exchange takes one request, so a replay is refused and a wrong guess ends it. The rates bound the
 /// work and the memory that strangers can cause. Thread safe: <c>_lock</c> guards the tables.
 /// </summary>
-/// <param name="answer">Returns the reply to the request of a caller that has the root keys.</param>
-internal sealed class ExchangeServer(
-    RootKeyExchange exchange, Func<byte[], CancellationToken, Task<byte[]>> answer, TimeProvider time)
+internal sealed class ExchangeServer(RootKeyExchange exchange, TimeProvider time)
 {
     /// <summary>Requests are a few words of JSON.</summary>
     public const int MessageBytesMax = 4096;
@@ -20,11 +18,15 @@ internal sealed class ExchangeServer(
     /// <summary>Leaves room for the peers while one address floods; enough for many processes on a host.</summary>
     public const int PerAddressAndSecondMax = 50;
 
+    /// <summary>Of one address in each <see cref="Life"/>. Its further requests are refused unread.</summary>
+    public const int WrongGuessesMax = 5;
+
     /// <summary>An exchange is forgotten after one to two of these.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _begun = [];
+    private readonly Dictionary<string, int> _wrong = [];
     private Dictionary<string, ExchangeKeys> _open = [];
     private Dictionary<string, ExchangeKeys> _older = [];
     private long _secondStart = time.GetTimestamp();
@@ -32,7 +34,8 @@ internal sealed class ExchangeServer(
     private int _begunTotal;
 
     /// <param name="source">The caller's address.</param>
-    public async Task<ExchangeMessage> AnswerAsync(string source, byte[] message, CancellationToken token)
+    /// <param name="answer">Returns the reply to the request of a caller that has the root keys.</param>
+    public async Task<ExchangeMessage> AnswerAsync(string source, byte[] message, Func<byte[], Task<byte[]>> answer)
     {
         if (message.Length <= RootKeyExchange.ShareBytes)
         {
@@ -44,9 +47,25 @@ internal sealed class ExchangeServer(
             return new(HttpStatusCode.Gone, []);
         }
 
-        return keys.OpenRequest(message.AsSpan(RootKeyExchange.ShareBytes)) is { } request
-            ? new(HttpStatusCode.OK, keys.SealReply(await answer(request, token)))
+        return Open(source, keys, message.AsSpan(RootKeyExchange.ShareBytes)) is { } request
+            ? new(HttpStatusCode.OK, keys.SealReply(await answer(request)))
             : new(HttpStatusCode.Forbidden, []);
+    }
+
+    /// <summary>Opens the request under the lock, so that parallel guesses gain nothing.</summary>
+    private byte[]? Open(string source, ExchangeKeys keys, ReadOnlySpan<byte> box)
+    {
+        lock (_lock)
+        {
+            int wrong = _wrong.GetValueOrDefault(source);
+            byte[]? request = wrong < WrongGuessesMax ? keys.OpenRequest(box) : null;
+            if (request is null)
+            {
+                _wrong[source] = wrong + 1;
+            }
+
+            return request;
+        }
     }
 
     private ExchangeMessage Begin(string source, byte[] share)
@@ -107,6 +126,7 @@ internal sealed class ExchangeServer(
         TimeSpan age = time.GetElapsedTime(_openStart);
         if (age >= Life)
         {
+            _wrong.Clear();
             (_older, _open, _openStart) = (age < 2 * Life ? _open : [], [], time.GetTimestamp());
         }
     }

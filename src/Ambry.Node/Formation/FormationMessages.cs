@@ -23,6 +23,9 @@ internal sealed record FormationReply(string Machine, MachineState State)
 
     /// <summary>Only from a formed machine, on request.</summary>
     public ClusterSeed? Seed { get; init; }
+
+    /// <summary>Why the caller gets no seed.</summary>
+    public string? Refusal { get; init; }
 }
 
 internal enum MachineState

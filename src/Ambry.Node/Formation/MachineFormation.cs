@@ -136,7 +136,8 @@ internal sealed class MachineFormation(ClusterLine line, LineMachine self)
         if (given.Reply?.Seed is not { } seed)
         {
             SetEmpty(own with { Epoch = NewEpoch() });
-            return new([$"{given.Machine.Name} {given.Fault ?? "has just restarted"}"]);
+            string? cause = given.Reply?.Refusal is { } refusal ? $"refuses this machine: {refusal}" : given.Fault;
+            return new([$"{given.Machine.Name} {cause ?? "has just restarted"}"]);
         }
 
         return new([])

@@ -13,11 +13,9 @@ public sealed class RootKeyExchangeTests
     private readonly List<byte[]> _wire = [];
     private readonly ExchangeServer _server;
     private int _answered;
+    private string _source = "caller";
 
-    public RootKeyExchangeTests() => _server = new ExchangeServer(
-        new RootKeyExchange("admin", "password"),
-        (request, _) => Task.FromResult<byte[]>([.. request, .. Encoding.ASCII.GetBytes($" answer {++_answered}")]),
-        _time);
+    public RootKeyExchangeTests() => _server = new ExchangeServer(new RootKeyExchange("admin", "password"), _time);
 
     [Fact]
     public async Task The_same_keys_get_the_reply_and_nothing_travels_plain_or_twice()
@@ -90,7 +88,7 @@ public sealed class RootKeyExchangeTests
         int admitted = 0;
         for (int i = 0; i < 1000; i++)
         {
-            ExchangeMessage answer = await _server.AnswerAsync($"address {i / 100}", [], default);
+            ExchangeMessage answer = await _server.AnswerAsync($"address {i / 100}", [], ReplyAsync);
             admitted += answer.Status == HttpStatusCode.TooManyRequests ? 0 : 1;
             if (i == 99)
             {
@@ -103,12 +101,32 @@ public sealed class RootKeyExchangeTests
         (await CallAsync(Keys)).ShouldEndWith("answer 1");
     }
 
+    [Fact]
+    public async Task After_some_wrong_guesses_an_address_learns_nothing_for_a_while_and_others_go_on()
+    {
+        for (int guess = 0; guess < ExchangeServer.WrongGuessesMax; guess++)
+        {
+            await CallAsync(Keys);
+            await Should.ThrowAsync<IOException>(() => CallAsync(new("admin", $"guess {guess}")));
+        }
+
+        (await Should.ThrowAsync<IOException>(() => CallAsync(Keys))).Message.ShouldBe("has other root keys");
+        _source = "another";
+        await CallAsync(Keys);
+        _source = "caller";
+        _time.Advance(ExchangeServer.Life);
+        await CallAsync(Keys);
+    }
+
+    private Task<byte[]> ReplyAsync(byte[] request) =>
+        Task.FromResult<byte[]>([.. request, .. Encoding.ASCII.GetBytes($" answer {++_answered}")]);
+
     private async Task<string> CallAsync(RootKeyExchange keys) =>
         Encoding.ASCII.GetString(await ExchangeClient.CallAsync(keys, "question"u8.ToArray(), SendAsync));
 
     private async Task<ExchangeMessage> SendAsync(byte[] message)
     {
-        ExchangeMessage answer = await _server.AnswerAsync("caller", message, default);
+        ExchangeMessage answer = await _server.AnswerAsync(_source, message, ReplyAsync);
         _wire.AddRange([message, answer.Body]);
         return answer;
     }

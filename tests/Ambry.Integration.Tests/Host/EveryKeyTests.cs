@@ -54,6 +54,7 @@ public sealed class EveryKeyTests : IDisposable
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
           "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "scan.scanners": ["a=clamd:///run/a", "c=icap://c/av"], "handle.scanner": "b",
+          "scan.eicarRequired": ["a"], "scan.eicarExempt": ["b"], "joinFrom": ["10.0.0.0/8"],
           "vault.address": "https://other", "handle.publicUrl": "https://other", "handle.chunkTtl": "2h"
         }
         """)!;

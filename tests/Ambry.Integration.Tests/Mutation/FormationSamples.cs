@@ -57,8 +57,18 @@ internal static class FormationSamples
     private static byte[] Write(FormationReply reply) =>
         JsonSerializer.SerializeToUtf8Bytes(reply, FormationJson.Default.FormationReply);
 
-    private static FormationRoute NewRoute() =>
-        new(new(Line, Line.Machines[0]), Keys, TimeProvider.System, NullLogger.Instance);
+    private static FormationRoute NewRoute()
+    {
+        var gate = new SeedGate(Line, [], (_, _) => Task.FromResult<IPAddress[]>([]), CallBackAsync);
+        return new(new(Line, Line.Machines[0]), Keys, gate, TimeProvider.System, NullLoggerFactory.Instance);
+    }
+
+    /// <summary>Prepares the call of the name in a question, and sends nothing.</summary>
+    private static Task<FormationReply?> CallBackAsync(LineMachine machine, CancellationToken token)
+    {
+        new FormationClient(Line with { Machines = [machine] }, Keys).Dispose();
+        return Task.FromResult<FormationReply?>(null);
+    }
 
     private static async Task<bool> BeginAsync(byte[] share) =>
         (await PostAsync(NewRoute(), share)).Status == HttpStatusCode.OK;
@@ -86,6 +96,7 @@ internal static class FormationSamples
         {
             Request = { Body = new MemoryStream(message), ContentLength = message.Length },
             Response = { Body = body },
+            Connection = { RemoteIpAddress = IPAddress.Loopback },
         };
         await route.InvokeAsync(http);
         return new((HttpStatusCode)http.Response.StatusCode, body.ToArray());

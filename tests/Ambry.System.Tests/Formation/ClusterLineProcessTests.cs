@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Ambry.Configuration;
+using Ambry.Host.Formation;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Formation;
 using Ambry.SystemTests.Cluster;
@@ -64,6 +66,7 @@ public sealed class ClusterLineProcessTests : IAsyncLifetime
             ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256,
         });
 
+        await TheRootKeysAloneGetNoSeedAsync();
         await _machines[0].KillAsync();
         (await ReadAsync(2)).ShouldBe(content);
         Array.ForEach(Directory.GetDirectories(_machines[0].DataFolder), disk => Directory.Delete(disk, true));
@@ -76,6 +79,18 @@ public sealed class ClusterLineProcessTests : IAsyncLifetime
         {
             _machines.SelectMany(machine => Directory.GetDirectories(machine.DataFolder, "data?"))
                 .CountBy(disk => File.ReadAllText(Path.Combine(disk, file))).ShouldHaveSingleItem().Value.ShouldBe(6);
+        }
+    }
+
+    private async Task TheRootKeysAloneGetNoSeedAsync()
+    {
+        var line = ClusterLine.Parse([.. Enumerable.Range(0, 4).Select(i => $"{UrlOf(i)}/data")], _port);
+        using var client = new FormationClient(line, new(AmbryProcess.AccessKey, AmbryProcess.SecretKey));
+        foreach (LineMachine claimed in line.Machines)
+        {
+            (await client.AskAsync(line.Machines[1], new(claimed.Name, WantsSeed: true), default)).Seed.ShouldBeNull();
+            string audited = $"403: cluster secret and key ring for {claimed.Name}";
+            await WaitAsync(() => Task.FromResult(_machines[1].Output.ToString().Contains(audited)), 1);
         }
     }
 
