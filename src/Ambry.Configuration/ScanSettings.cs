@@ -24,6 +24,18 @@ internal static class ScanSettings
     public static readonly SettingsKey<int> ConnectionsMaxKey = SettingsKeys.Number(
         "scan.connectionsMax", 256, 1, 10_000, "The most concurrent checks of one scanner. One bucket gets half.");
 
+    public static readonly SettingsKey<IReadOnlyList<string>> EicarRequiredKey = SettingsKeys.TextList(
+        "scan.eicarRequired",
+        "names from `scan.scanners`",
+        "Scanners that are unavailable while they pass the EICAR test file, even if they have never found it.");
+
+    public static readonly SettingsKey<IReadOnlyList<string>> EicarExemptKey = SettingsKeys.TextList(
+        "scan.eicarExempt", "names from `scan.scanners`", "Scanners that are not tested with the EICAR file.");
+
+    /// <summary>Each test is a finding in the scanner's own log, which speaks against a shorter default.</summary>
+    public static readonly SettingsKey<TimeSpan> TestIntervalKey = SettingsKeys.Duration(
+        "scan.testInterval", "1m", "1s", "1d", "The time between two tests of each scanner.");
+
     public static readonly SettingsKey<string> HandleScannerKey = SettingsKeys.Text(
         "handle.scanner", null, "a name from `scan.scanners`", "Checks all uploads of the handle API.");
 
@@ -60,7 +72,23 @@ internal static class ScanSettings
             settings.AddFault(HandleScannerKey.Name, $"must be a name from {ScannersKey.Name}");
         }
 
-        return new(scanners, settings.Get(BytesMaxKey), settings.Get(TimeoutKey), settings.Get(ConnectionsMaxKey));
+        return new(scanners, settings.Get(BytesMaxKey), settings.Get(TimeoutKey), settings.Get(ConnectionsMaxKey))
+        {
+            EicarRequired = ReadNames(EicarRequiredKey, taken: []),
+            EicarExempt = ReadNames(EicarExemptKey, taken: settings.Get(EicarRequiredKey)!),
+            TestInterval = settings.Get(TestIntervalKey),
+        };
+
+        IReadOnlyList<string> ReadNames(SettingsKey<IReadOnlyList<string>> key, IReadOnlyList<string> taken)
+        {
+            foreach (string wrong in settings.Get(key)!.Except(scanners.Select(one => one.Name).Except(taken)))
+            {
+                string why = taken.Contains(wrong) ? $"also in {EicarRequiredKey.Name}" : $"not in {ScannersKey.Name}";
+                settings.AddFault(key.Name, $"{wrong} is {why}");
+            }
+
+            return settings.Get(key)!;
+        }
     }
 
     /// <summary>Null if the uploads of the handle API are not checked.</summary>

@@ -110,4 +110,7 @@ internal static partial class Log
 
     [LoggerMessage(7063, LogLevel.Information, "{RequestId} passes without a verdict of {Scanner}: {Reason}")]
     public static partial void AcceptedUnscanned(ILogger logger, string requestId, string scanner, string reason);
+
+    [LoggerMessage(7064, LogLevel.Error, "The scanner {Scanner} is broken: {Defect}")]
+    public static partial void ScannerBroken(ILogger logger, string scanner, string defect);
 }

@@ -236,6 +236,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
     {
         metrics.Count("av", ScanOutcome.Clean, isAccepted: true);
         metrics.Waited("av", TimeSpan.Zero);
+        metrics.Watch(() => [("av", false)]);
     }
 
     private static void Measure(NetworkMetrics metrics)

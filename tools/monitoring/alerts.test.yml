@@ -534,6 +534,20 @@ tests:
             exp_annotations:
               summary: "ambry has more than 10 GiB that no other site has."
 
+  - name: a scanner loses its engine
+    interval: 1m
+    input_series:
+      - series: ambry_gateway_scanner_broken{job="ambry",scanner="av"}
+        values: 0+0x9 1+0x9
+    alert_rule_test:
+      - { alertname: AmbryScannerBroken, eval_time: 5m, exp_alerts: [] }
+      - alertname: AmbryScannerBroken
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, scanner: av }
+            exp_annotations:
+              summary: "The scanner 'av' of ambry passes the EICAR test file."
+
   - name: a scanner misses one upload, and findings are no fault
     interval: 1m
     input_series:

@@ -225,6 +225,13 @@ groups:
         annotations:
           summary: "The scanner '{{ $labels.scanner }}' of {{ $labels.job }} gave no verdict on an upload."
 
+      - alert: AmbryScannerBroken
+        expr: max by (job, scanner) (ambry_gateway_scanner_broken) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The scanner '{{ $labels.scanner }}' of {{ $labels.job }} passes the EICAR test file."
+
       - alert: AmbrySiteChangesAtRisk
         expr: max by (job) (ambry_site_at_risk_age_seconds) > 900
         for: 1m

@@ -10,7 +10,7 @@ public static class ScanApi
         "GET /scanners",
         "ambry:GetScanStatus",
         OperatorRight.Read,
-        "Tests this gateway's scanners with a harmless text, and lists the buckets whose uploads are checked.");
+        "Tests this gateway's scanners with a harmless text and the EICAR file, and lists the checked buckets.");
 
     public static readonly AdminOperation<BucketScanRequest, BucketScan> Get = new(
         "GET /buckets/{bucket}/scan",
@@ -44,12 +44,14 @@ public sealed record BucketScanRule(
     string Bucket, string Scanner, bool AcceptUnavailable = false, bool AcceptTooLarge = false);
 
 /// <param name="Rule">Null if the bucket's uploads are not checked.</param>
-public sealed record BucketScan(IReadOnlyList<string> Scanners, long BytesMax, BucketScanRule? Rule = null);
+/// <param name="Defect">Null unless the rule's scanner passed the EICAR file in its last test.</param>
+public sealed record BucketScan(
+    IReadOnlyList<string> Scanners, long BytesMax, BucketScanRule? Rule = null, string? Defect = null);
 
 /// <param name="Scanners">Includes those that a bucket names and this gateway lacks.</param>
 public sealed record ScanStatus(IReadOnlyList<ScannerLine> Scanners, IReadOnlyList<BucketScanRule> Buckets);
 
-/// <param name="Fault">Null if the scanner found the text clean.</param>
+/// <param name="Fault">Null if the scanner works.</param>
 public sealed record ScannerLine(string Name, string? Fault = null);
 
 [JsonSerializable(typeof(BucketScanRequest))]

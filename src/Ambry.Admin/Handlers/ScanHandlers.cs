@@ -28,10 +28,13 @@ internal static class ScanHandlers
 
     public static readonly AdminHandler Get = AdminHandler.Of<BucketScanRequest, BucketScan>(
         ScanApi.Get,
-        async (call, request) => new BucketScan(
-            NamesOf(call),
-            ScannersOf(call).Options.BytesMax,
-            await FindRuleAsync(call, await call.RequireBucketAsync(request.Bucket))));
+        async (call, request) =>
+        {
+            Scanners scanners = ScannersOf(call);
+            BucketScanRule? rule = await FindRuleAsync(call, await call.RequireBucketAsync(request.Bucket));
+            ScannerDefect? defect = scanners.Defects.FirstOrDefault(one => one.Scanner == rule?.Scanner);
+            return new BucketScan(NamesOf(call), scanners.Options.BytesMax, rule, defect?.Text);
+        });
 
     public static readonly AdminHandler Enable = AdminHandler.Of(ScanApi.Enable, async (call, request) =>
     {

@@ -64,6 +64,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             .Take(ReplicasMax);
         IEnumerable<StatusFinding> findings = nodes.Where(_ => hasSeveral).SelectMany(
             node => ProcessRules.CheckNode(node.Status), (node, finding) => finding with { Node = node.Status.Node });
+        findings = findings.Concat(ScannerRules.FindBroken(view.Node.Scanners));
         return new ProcessReport(
             [.. Enum.GetValues<NodeRole>().Where(options.Has).Select(NameOf)],
             ReadVersion(),

@@ -4,9 +4,17 @@ using Ambry.Objects;
 
 namespace Ambry.Admin.Status;
 
-/// <summary>Finds the buckets whose scanner this gateway lacks. It connects to no scanner. Stateless.</summary>
+/// <summary>Finds the scanners that this gateway lacks, and broken ones. It connects to none. Stateless.</summary>
 internal static class ScannerRules
 {
+    public static IEnumerable<StatusFinding> FindBroken(Scanners? scanners) => (scanners?.Defects ?? []).Select(
+        defect => new StatusFinding(
+            defect.IsUsed ? StatusSummary.Attention : StatusSummary.Failing,
+            "scannerBroken",
+            $"The scanner {defect.Scanner} is broken: {defect.Text}.",
+            "Check its engine, signatures and limits, then run `ambryctl scan status`.",
+            "upload-checks.md#tests"));
+
     /// <exception cref="IOException">The metadata store does not answer.</exception>
     public static async Task<StatusFinding[]> CheckAsync(ProcessView view, CancellationToken token)
     {

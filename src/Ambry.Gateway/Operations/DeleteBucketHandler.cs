@@ -14,6 +14,13 @@ internal sealed class DeleteBucketHandler(IObjectStore store) : IOperationHandle
 
     public async Task HandleAsync(S3Call call)
     {
+        // A new bucket of this name would lack the operator's check.
+        if (call.Approved.HasSetting(BucketSettingNames.Scan) && !call.Permissions.IsRoot(call.Caller))
+        {
+            throw new S3Exception(
+                S3Errors.AccessDenied, "The bucket has an upload check. An operator must turn that off first.");
+        }
+
         var error = await store.DeleteBucketAsync(call.Bucket, call.Aborted);
         if (error == ObjectError.BucketNotEmpty
             && (await store.FindBucketAsync(call.Bucket, call.Aborted)).Value is { Versioning: not VersioningMode.Off })

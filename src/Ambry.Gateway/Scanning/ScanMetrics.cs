@@ -22,6 +22,13 @@ internal sealed class ScanMetrics(Meter meter)
         Add(0, scanner, ScanOutcome.Unavailable, isAccepted: true);
     }
 
+    public void Watch(Func<IEnumerable<(string Scanner, bool IsBroken)>> read) => meter.CreateObservableGauge(
+        "ambry.gateway.scanner.broken",
+        () => read().Select(one =>
+            new Measurement<int>(one.IsBroken ? 1 : 0, new KeyValuePair<string, object?>("scanner", one.Scanner))),
+        "{scanner}",
+        "1 while a scanner passes the EICAR test file");
+
     public void Waited(string scanner, TimeSpan wait) =>
         _wait.Record(wait.TotalSeconds, new KeyValuePair<string, object?>("scanner", scanner));
 

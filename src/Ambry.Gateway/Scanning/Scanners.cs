@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Gateway.Scanning;
@@ -7,12 +8,6 @@ namespace Ambry.Gateway.Scanning;
 /// <summary>The scanners of a process, which its S3 gateway and its handle API share. Thread safe.</summary>
 public sealed class Scanners : IDisposable
 {
-    /// <summary>Probes count like one bucket.</summary>
-    private const string Probes = "/probes";
-
-    /// <summary>Ends a probe before its admin call times out.</summary>
-    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(10);
-
     private readonly Meter _meter = new(ScanMetrics.MeterName);
     private readonly ScanServices _services;
 
@@ -20,21 +15,29 @@ public sealed class Scanners : IDisposable
     private readonly ConcurrentDictionary<string, Scanner> _byName = new();
 
     /// <param name="connect">Throws an IOException if the scanner is unreachable.</param>
+    /// <param name="findSettings">Null without a metadata store; throws an IOException until it is open.</param>
     public Scanners(
         ScanOptions options,
         Func<ScannerAddress, CancellationToken, ValueTask<Stream>> connect,
         TimeProvider time,
-        ILogger logger)
+        ILogger logger,
+        Func<ISystemSettings?> findSettings)
     {
-        _services = new ScanServices(options, connect, new ScanMetrics(_meter), time, logger);
+        _services = new ScanServices(options, connect, new ScanMetrics(_meter), time, logger, findSettings);
         foreach (ScannerAddress address in options.Scanners)
         {
             _byName[address.Name] = new Scanner(address.Name, address, _services);
             _services.Metrics.Announce(address.Name);
         }
+
+        _services.Metrics.Watch(() => options.Scanners.Select(one => (one.Name, Find(one.Name).Test!.Defect != null)));
     }
 
     public ScanOptions Options => _services.Options;
+
+    /// <summary>The results of the last tests.</summary>
+    public IEnumerable<ScannerDefect> Defects =>
+        Options.Scanners.Select(one => Find(one.Name).Test!.Defect).OfType<ScannerDefect>();
 
     /// <summary>Connects at once, so that a refusal costs no upload. The caller disposes the scan.</summary>
     public async ValueTask<ContentScan> BeginAsync(ScanRequest request, CancellationToken token)
@@ -44,26 +47,15 @@ public sealed class Scanners : IDisposable
         return scan;
     }
 
-    /// <summary>Scans a harmless text. Returns null if the scanner finds it clean, and else the fault.</summary>
-    public async Task<string?> ProbeAsync(string name, CancellationToken token)
-    {
-        Scanner scanner = Find(name);
-        var (connection, fault) = await scanner.OpenAsync(Probes, ProbeLimit, token);
-        if (connection is null)
-        {
-            return fault!.Detail;
-        }
+    /// <summary>Tests a scanner now. Returns null if it works, and else the fault.</summary>
+    public async Task<string?> ProbeAsync(string name, CancellationToken token) =>
+        Find(name).Test is { } test ? await test.RunAsync(isThorough: true, token) : Scanner.Unlisted;
 
-        try
-        {
-            ScanVerdict verdict = await connection.SendAsync("A test of the upload check.\n"u8.ToArray(), token)
-                ?? await connection.FinishAsync(token);
-            return verdict.Outcome == ScanOutcome.Clean ? null : verdict.Detail;
-        }
-        finally
-        {
-            await scanner.CloseAsync(Probes, connection);
-        }
+    /// <summary>Tests all scanners. Call it every <see cref="ScanOptions.TestInterval"/>.</summary>
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        await Task.WhenAll(Options.Scanners.Select(one => Find(one.Name).Test!.RunAsync(isThorough: false, token)));
+        return 0;
     }
 
     public void Dispose() => _meter.Dispose();

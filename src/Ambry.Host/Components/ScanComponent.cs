@@ -1,14 +1,36 @@
 using Ambry.Gateway.Scanning;
+using Ambry.Metadata;
 using Ambry.Network;
 using Ambry.Node;
+using Ambry.Node.MetadataStore;
+using Ambry.Node.Workers;
 
 namespace Ambry.Host.Components;
 
 /// <summary>Connects the upload checks to the network.</summary>
 internal static class ScanComponent
 {
-    public static Scanners Open(NodeContext node) => node.Lifetime.Own(
-        new Scanners(node.Options.Scan, ConnectAsync, node.Time, node.Logs.CreateLogger("Ambry.Gateway.Scanning")));
+    public static Scanners Open(NodeContext node, ProcessMetadata metadata)
+    {
+        ScanOptions options = node.Options.Scan;
+        Scanners scanners = node.Lifetime.Own(new Scanners(
+            options, ConnectAsync, node.Time, node.Logs.CreateLogger("Ambry.Gateway.Scanning"), FindSettings));
+        if (options.Scanners.Count > 0)
+        {
+            node.Drive("scanners", TestAsync, LoopInterval.AfterEveryRun(options.TestInterval));
+        }
+
+        return scanners;
+
+        async ValueTask<int> TestAsync(CancellationToken token)
+        {
+            await (metadata.IsNeeded ? metadata.StoreAsync(token) : Task.CompletedTask);
+            return await scanners.RunOnceAsync(token);
+        }
+
+        ISystemSettings? FindSettings() => metadata.Settings
+            ?? (metadata.IsNeeded ? throw new IOException("The metadata store is not open yet.") : null);
+    }
 
     private static ValueTask<Stream> ConnectAsync(ScannerAddress scanner, CancellationToken token) =>
         scanner.SocketPath is { } path

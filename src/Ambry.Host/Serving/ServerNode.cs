@@ -304,7 +304,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private void OpenGateway(VaultTransit? vault)
     {
         Router = CreateRouter();
-        Scanners = ScanComponent.Open(_node);
+        Scanners = ScanComponent.Open(_node, MetadataStore);
         BlobChanges = FeedComponent.OpenRecorder(_node, MetadataStore);
         if (Options.S3 is not { } s3)
         {

@@ -50,6 +50,9 @@ internal sealed class ProcessMetadata
 
     public MetadataPlace Place => _settings.Place;
 
+    /// <summary>Whether this process serves no client before the store is open.</summary>
+    public bool IsNeeded => _setup.NeedsStore && Place != MetadataPlace.None;
+
     /// <summary>Null unless this process is a Raft member. The members of a disk set belong to its nodes.</summary>
     public MetadataNode? Member => _setup.Local?.LastingMember;
 

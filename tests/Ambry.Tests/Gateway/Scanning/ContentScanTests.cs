@@ -111,7 +111,7 @@ public sealed class ContentScanTests
             new(rule, bucket, null, "id", verdict => new InvalidDataException($"{verdict.Outcome} {verdict.Detail}")),
             default);
 
-    private static async Task<string> JudgeAsync(Scanners scanners, ScanRule rule)
+    internal static async Task<string> JudgeAsync(Scanners scanners, ScanRule rule)
     {
         try
         {

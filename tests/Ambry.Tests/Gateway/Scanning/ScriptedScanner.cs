@@ -18,7 +18,8 @@ internal sealed class ScriptedScanner(Func<string, Task<string?>> answer) : Memo
         new([new("clamd", new("clamd://a.test")), new("icap", new("icap://a.test/av"))], 1000, new(0, 0, 10), 2),
         (_, _) => new(new ScriptedScanner(answer)),
         time,
-        NullLogger.Instance);
+        NullLogger.Instance,
+        () => null);
 
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)

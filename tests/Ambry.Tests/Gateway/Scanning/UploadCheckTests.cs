@@ -47,6 +47,17 @@ public sealed class UploadCheckTests : GatewayTest
         (await World.GetAsync("/bucket/key")).Status.ShouldBe(404);
     }
 
+    [Fact]
+    public async Task An_owner_cannot_shed_the_check_by_deleting_its_bucket()
+    {
+        await World.SendAsync("DELETE", "/bucket");
+        (await World.SendAsync("PUT", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(200);
+        await SetAsync(new("clamd"));
+
+        (await World.SendAsync("DELETE", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(403);
+        (await World.SendAsync("DELETE", "/bucket")).Status.ShouldBe(204);
+    }
+
     private async Task SetAsync(ScanRule? rule) =>
         (await World.Store.Objects.SetBucketSettingAsync("bucket", BucketSettingNames.Scan, rule?.Encode(), default))
             .Error.ShouldBe(ObjectError.None);

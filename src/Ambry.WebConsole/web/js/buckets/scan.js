@@ -32,13 +32,14 @@ const remove = (bucket) =>
 
 export async function scanCard({ name }) {
     if (!mayAdmin(GET)) return false;
-    const { scanners, bytesMax, rule } = await admin(GET, { bucket: name });
+    const { scanners, bytesMax, rule, defect } = await admin(GET, { bucket: name });
     const mayEdit = scanners.length > 0 && mayAdmin(SET);
     return card(
         "Upload check",
         rule
             ? facts([
                   ["Scanner", [userText(rule.scanner), !scanners.includes(rule.scanner) && " (unknown here)"]],
+                  ...(defect ? [["Last test", h("strong", `Broken: ${defect}.`)]] : []),
                   ["Without a verdict", fate(rule.acceptUnavailable)],
                   [`Above ${bytes(bytesMax)}`, fate(rule.acceptTooLarge)],
               ])

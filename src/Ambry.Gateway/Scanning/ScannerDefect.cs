@@ -1,0 +1,5 @@
+namespace Ambry.Gateway.Scanning;
+
+/// <summary>A scanner answers, but calls the EICAR test file clean.</summary>
+/// <param name="IsUsed">Whether its clean verdicts still count.</param>
+public sealed record ScannerDefect(string Scanner, string Text, bool IsUsed);
