@@ -17,7 +17,13 @@ notices() {
     grep -q "pkg:nuget/$name@" "$debian/opt/ambry/sbom.cdx.json"
     grep -q "^$name [0-9]" "$debian/opt/ambry/THIRD-PARTY-NOTICES.txt"
   done
-  grep -q "pkg:npm/plotly.js@" "$debian/opt/ambry/sbom.cdx.json"
+  for name in npm/plotly.js@ generic/curl@ \
+    "generic/openssl@$(grep -ahoP -m1 'OpenSSL \K[\d.]+(?= \d+ \w+ \d{4})' "$debian"/opt/ambry/*librdkafka.so)\""; do
+    grep -qF "pkg:$name" "$debian/opt/ambry/sbom.cdx.json"
+  done
+  for name in "NPGSQL SPECIFICALLY DISCLAIMS" "Daniel Stenberg" "SIL OPEN FONT LICENSE"; do
+    grep -q "$name" "$debian/opt/ambry/THIRD-PARTY-NOTICES.txt"
+  done
   for name in "$COMPAT_PACKAGES"/*.nupkg; do
     "$PYTHON" -m zipfile --extract "$name" "$dir/nupkg/${name##*/}"
     grep -q '<license type="expression">Apache-2.0<' "$dir/nupkg/${name##*/}"/*.nuspec

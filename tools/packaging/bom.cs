@@ -2,15 +2,21 @@
 
 // Writes sbom.cdx.json (CycloneDX) and THIRD-PARTY-NOTICES.txt into a published folder. The components come from its
 // deps.json files, so they are exactly what is shipped, the runtime included. The console embeds three libraries for
-// browsers, whose versions come from Directory.Packages.props.
+// browsers, whose versions come from Directory.Packages.props. The folder LICENSES has the text of every licence that
+// permits distribution in an Apache-2.0 product, and embedded.json, the libraries that are compiled into a package.
+// librdkafka names their versions in mklove/modules and in its changelog.
 //
-//   dotnet run --file bom.cs -- FOLDER VERSION PACKAGE-CACHE PACKAGES-PROPS
+//   dotnet run --file bom.cs -- FOLDER VERSION PACKAGE-CACHE PACKAGES-PROPS LICENSES
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 
-(string folder, string version, string cache) = (args[0], args[1], args[2]);
+(string folder, string version, string cache, string licenses) = (args[0], args[1], args[2], args[4]);
+var options = new JsonSerializerOptions(JsonSerializerDefaults.Web) { WriteIndented = true };
+var terms = Directory.GetFiles(licenses, "*.txt").ToDictionary(file => Path.GetFileName(file)[..^4], File.ReadAllText);
+var embedded = JsonSerializer.Deserialize<Dictionary<string, Package[]>>(
+    File.ReadAllText(Path.Combine(licenses, "embedded.json")), options)!;
 string VersionOf(string library) => XElement.Load(args[3]).Descendants(library + "Version").Single().Value;
 Package[] packages =
 [
@@ -21,15 +27,37 @@ Package[] packages =
         .Distinct()
         .Order(StringComparer.Ordinal)
         .Select(path => Package.Read(Path.Combine(cache, path.ToLowerInvariant()))),
-    new("bootstrap", VersionOf("Bootstrap"), "MIT", "Copyright The Bootstrap Authors", [], "npm"),
-    new("plotly.js", VersionOf("Plotly"), "MIT", "Copyright Plotly, Inc.", [], "npm"),
-    new("@fortawesome/fontawesome-free", VersionOf("FontAwesome"), Package.Font, "© Fonticons, Inc.", [], "npm"),
+    new("bootstrap", VersionOf("Bootstrap"), "MIT", "Copyright The Bootstrap Authors", "npm"),
+    new("plotly.js", VersionOf("Plotly"), "MIT", "Copyright Plotly, Inc.", "npm"),
+    new(
+        "@fortawesome/fontawesome-free",
+        VersionOf("FontAwesome"),
+        "OFL-1.1 AND MIT",
+        "Copyright Fonticons, Inc. (https://fontawesome.com), with Reserved Font Name: \"Font Awesome\"",
+        "npm"),
 ];
 
-if (packages.FirstOrDefault(package => !package.IsPermissive) is { } other)
+packages = [.. packages, .. embedded.Values.SelectMany(inner => inner)];
+string[] faults =
+[
+    .. packages.Where(one => one.ChooseLicenses(terms.ContainsKey) is null).Select(one =>
+        $"{one.Id} has no text for its licence '{one.License}'. Review it, then add the text to {licenses}."),
+    .. embedded.Keys.Except(packages.Select(one => one.Title)).Select(title =>
+        $"embedded.json describes {title}, which is not shipped. List the libraries in the shipped version."),
+];
+if (faults is not [])
 {
-    Console.Error.WriteLine($"{other.Id} has the licence '{other.License}'. Review it, then list it in bom.cs.");
+    Console.Error.WriteLine(string.Join('\n', faults));
     return 1;
+}
+
+// The SDK chooses the runtime. Microsoft's libraries are released with it, so they show whether a newer one exists.
+Version? ReleaseOf(string prefix) =>
+    packages.Where(one => one.Id.StartsWith(prefix, StringComparison.Ordinal)).Max(one => new Version(one.Version));
+if (ReleaseOf("Microsoft.NETCore.App.") is { } runtime && ReleaseOf("Microsoft.Extensions.") is { } newest
+    && runtime < newest)
+{
+    Console.Error.WriteLine($"warning: the runtime is {runtime}, but {newest} exists. Update the SDK for a release.");
 }
 
 var bom = new
@@ -40,13 +68,15 @@ var bom = new
     Metadata = new { Component = Package.Describe("application", "Ambry.S3", version, "Apache-2.0") },
     Components = packages.Select(package => package.Describe()),
 };
-var options = new JsonSerializerOptions(JsonSerializerDefaults.Web) { WriteIndented = true };
 File.WriteAllText(Path.Combine(folder, "sbom.cdx.json"), JsonSerializer.Serialize(bom, options) + "\n");
 
 var notices = new StringBuilder(
     "Ambry.S3 includes these components, each with the SPDX id of its licence (https://spdx.org/licenses).\n\n");
-notices.AppendJoin("", packages.Select(one => $"{one.Id} {one.Version}\n  {one.License}\n  {one.Copyright}\n"));
-foreach (var same in packages.SelectMany(one => one.Texts.Select(text => (one.Id, text))).GroupBy(one => one.text))
+notices.AppendJoin("", packages.Select(one => $"{one.Title}\n  {one.License}\n  {one.Copyright}\n"));
+var texts = packages.SelectMany(
+    one => one.ChooseLicenses(terms.ContainsKey)!.Select(id => $"{id}\n\n{terms[id]}").Concat(one.Texts),
+    (one, text) => (one.Id, text));
+foreach (var same in texts.GroupBy(one => one.text))
 {
     notices.Append($"\n{new string('=', 80)}\n{string.Join('\n', same.Select(one => one.Id).Distinct())}\n\n");
     notices.AppendLine(same.Key.ReplaceLineEndings("\n").Trim());
@@ -56,19 +86,14 @@ File.WriteAllText(Path.Combine(folder, "THIRD-PARTY-NOTICES.txt"), notices.ToStr
 return 0;
 
 /// <param name="License">An SPDX expression; empty if the package gives none.</param>
-/// <param name="Texts">The licence and notice files in the package.</param>
+/// <param name="Cpe">The vendor and product by which vulnerability databases know a library of no registry.</param>
 internal sealed record Package(
-    string Id, string Version, string License, string Copyright, string[] Texts, string Type = "nuget")
+    string Id, string Version, string License, string Copyright, string Type = "nuget", string? Cpe = null)
 {
-    /// <summary>The licences of a font and of its style sheet.</summary>
-    public const string Font = "OFL-1.1 AND MIT";
+    /// <summary>The licence and notice files in the package.</summary>
+    public string[] Texts { get; init; } = [];
 
-    /// <summary>The licences of librdkafka and of the OpenSSL, curl, zlib and zstd that are linked into it.</summary>
-    private const string Librdkafka = "BSD-2-Clause AND BSD-3-Clause AND MIT AND Apache-2.0 AND Zlib AND curl";
-
-    /// <summary>Licences that permit distribution in an Apache-2.0 product, given these notices.</summary>
-    public bool IsPermissive => License is "MIT" or "Apache-2.0" or "BSD-2-Clause" or "BSD-3-Clause" or Font
-        or "PostgreSQL" or "Apache-2.0 OR MPL-2.0" or Librdkafka;
+    public string Title => $"{Id} {Version}";
 
     public static Package Read(string folder)
     {
@@ -82,8 +107,11 @@ internal sealed record Package(
             Find("version")!.Value,
             (string?)Find("license")?.Attribute("type") == "expression" ? Find("license")!.Value
                 : ReviewedLicenseOf(Find("id")!.Value),
-            Find("copyright")?.Value ?? $"Copyright {Find("authors")!.Value}",
-            [.. patterns.SelectMany(name => Directory.GetFiles(folder, name, anyCase)).Select(File.ReadAllText)]);
+            Find("copyright")?.Value ?? $"Copyright {Find("authors")!.Value}")
+        {
+            Texts = [.. patterns.SelectMany(name => Directory.GetFiles(folder, name, anyCase))
+                .Order(StringComparer.Ordinal).Select(File.ReadAllText)],
+        };
     }
 
     public static JsonObject Describe(string type, string name, string version, string license) => new()
@@ -94,11 +122,20 @@ internal sealed record Package(
         ["licenses"] = new JsonArray(new JsonObject { ["expression"] = license }),
     };
 
+    /// <summary>The licences of the first alternative whose texts are all there; null if there is none.</summary>
+    public string[]? ChooseLicenses(Func<string, bool> hasText) =>
+        License.Split(" OR ").Select(choice => choice.Split(" AND ")).FirstOrDefault(ids => ids.All(hasText));
+
     public JsonObject Describe()
     {
         JsonObject component = Describe("library", Id, Version, License);
         component["purl"] = $"pkg:{Type}/{Id.Replace("@", "%40", StringComparison.Ordinal)}@{Version}";
         component["copyright"] = Copyright;
+        if (Cpe is not null)
+        {
+            component["cpe"] = $"cpe:2.3:a:{Cpe}:{Version}:*:*:*:*:*:*:*";
+        }
+
         return component;
     }
 
@@ -106,7 +143,7 @@ internal sealed record Package(
     private static string ReviewedLicenseOf(string id) => id switch
     {
         "MQTTnet" or "K4os.Compression.LZ4" => "MIT",
-        "librdkafka.redist" => Librdkafka,
+        "librdkafka.redist" => "BSD-2-Clause AND BSD-3-Clause AND MIT AND Apache-2.0 AND Zlib",
         _ => "",
     };
 }
