@@ -21,5 +21,15 @@ async function turnsOnAndOff() {
     await putMarked();
 }
 
-await run([["the console turns a check on and off", () => checkPages("scan", turnsOnAndOff)]]);
+async function showsDefect() {
+    const page = await signIn();
+    await visit(page, "buckets/icap/settings");
+    await see(card(page, "Upload check"), "Broken: it passes the EICAR test file, so it counts as unavailable.");
+}
+
+await run([
+    process.argv[2] === "broken"
+        ? ["the console shows a broken scanner", () => checkPages("scan", showsDefect)]
+        : ["the console turns a check on and off", () => checkPages("scan", turnsOnAndOff)],
+]);
 await browser.close();

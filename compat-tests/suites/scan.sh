@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC1091
-# Upload checks against real clamd and c-icap, with a signature of our own: see scan_suite.py.
+# Upload checks against real clamd and c-icap, with two signatures: see scan_suite.py.
 . "$COMPAT_HERE/lib/check.sh"
 need_boto3
 need_node console
@@ -16,6 +16,7 @@ handle_port=$COMPAT_PORT
 export SCAN_MARK=this-text-marks-a-file-for-the-upload-check
 mkdir signatures
 echo "Ambry.Mark:0:*:$(printf %s "$SCAN_MARK" | od -An -v -tx1 | tr -d ' \n')" >signatures/mark.ndb
+echo "44d88612fea8a8f36de82e1278abb02f:68:Eicar-Test-Signature" >signatures/eicar.hdb
 
 # The path of a socket is short. The limits are below the server's, so that both kinds of refusal occur.
 sockets=$(mktemp -d /tmp/scan.XXXXXX)
@@ -65,14 +66,22 @@ is_listening() {
 
 scanners=()
 trap 'kill "${scanners[@]}"; kill -CONT "${scanners[@]}"; server_stop; wait; rm -rf "$sockets"' EXIT
-clamd -c clamd.conf >clamd.log 2>&1 &
-scanners+=($!)
-is_listening "$clamd_port" || exit 1
-c-icap -N -f "$PWD/icap.conf" >>icap.log 2>&1 &
-scanners+=($!)
-is_listening "$icap_port" || exit 1
+start_clamd() {
+  clamd -c clamd.conf >>clamd.log 2>&1 &
+  scanners+=($!)
+  is_listening "$clamd_port" || exit 1
+}
+start_icap() {
+  c-icap -N -f "$PWD/icap.conf" >>icap.log 2>&1 &
+  scanners+=($!)
+  is_listening "$icap_port" || exit 1
+  # It listens before it has looked for its engine.
+  (exec 3<>"/dev/tcp/127.0.0.1/$icap_port" && printf 'OPTIONS icap://localhost/echo ICAP/1.0\r\n\r\n' >&3 && read -r -t 30 <&3)
+}
+start_clamd
+start_icap
 
-server_start "$PWD/data" --scan-bytes-max 20MiB --scan-timeout 15s \
+server_start "$PWD/data" --scan-bytes-max 20MiB --scan-timeout 15s --scan-eicar-exempt echo \
   --scanner "clamd=clamd://127.0.0.1:$clamd_port" --scanner "socket=clamd://$sockets/clamd" \
   --scanner "icap=icap://127.0.0.1:$icap_port/avscan" --scanner "echo=icap://127.0.0.1:$icap_port/echo" \
   --scanner "away=clamd://$sockets/none" --scanner "misspelt=icap://127.0.0.1:$icap_port/none" \
@@ -80,3 +89,16 @@ server_start "$PWD/data" --scan-bytes-max 20MiB --scan-timeout 15s \
 CONSOLE_URL=http://127.0.0.1:$COMPAT_ADMIN_PORT/console/ node "$COMPAT_HERE/console/scan.mjs" || exit 1
 "$PYTHON" "$COMPAT_HERE/suites/scan_suite.py" "$COMPAT_AMBRYCTL" \
   "127.0.0.1:$COMPAT_ADMIN_PORT" "http://127.0.0.1:$handle_port" "${scanners[0]}"
+
+# A boot in the wrong order leaves c-icap without its engine for good.
+server_stop
+kill "${scanners[@]}"
+wait
+scanners=()
+sed -i /AlertExceedsMax/d clamd.conf
+start_icap
+start_clamd
+server_start "$PWD/data" --scan-bytes-max 15MiB --scan-eicar-required strict --scanner "clamd=clamd://127.0.0.1:$clamd_port" \
+  --scanner={icap,new,strict}"=icap://127.0.0.1:$icap_port/avscan" || exit 1
+"$PYTHON" "$COMPAT_HERE/suites/scan_boot_suite.py" "$COMPAT_AMBRYCTL" "127.0.0.1:$COMPAT_ADMIN_PORT"
+CONSOLE_URL=http://127.0.0.1:$COMPAT_ADMIN_PORT/console/ node "$COMPAT_HERE/console/scan.mjs" broken

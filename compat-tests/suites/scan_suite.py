@@ -209,6 +209,7 @@ def ambryctl_and_the_metrics_name_the_faults():
         assert line in status.stdout, status
     assert "must be one of clamd, socket" in ctl("enable", "--bucket", OPEN, "--scanner", "other").stderr
     series = [line for line in http.request("GET", f"http://{ADMIN}/metrics").data.decode().splitlines() if 'scanner="away"' in line]
+    series.remove('ambry_gateway_scanner_broken{scanner="away"} 0')
     assert [line.startswith("ambry_gateway_scans_total{") and line.endswith(" 1") for line in series] == [True, True], series
 
 
