@@ -28,6 +28,10 @@ public interface ISiteSecrets
     /// <exception cref="SiteRefusedException">This store cannot seal the secrets of a group.</exception>
     ValueTask CheckSealingAsync(CancellationToken token) => default;
 
+    /// <summary>The shared secrets in use, by their settings. A fingerprint changes only with its secret.</summary>
+    ValueTask<IReadOnlyDictionary<string, long>> ListFingerprintsAsync(CancellationToken token) =>
+        new(new Dictionary<string, long>());
+
     /// <summary>Whether this site has the master key that a version needs, enabled or not.</summary>
     ValueTask<bool> HasKeyOfAsync(ObjectVersion version, CancellationToken token);
 

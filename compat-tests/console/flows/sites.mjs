@@ -29,7 +29,7 @@ export default {
         assert.equal(await watcher.getByRole("main").getByRole("button").count(), 0);
     },
 
-    async "an operator skips a failed version and retries it"() {
+    async "an operator skips a failed version, retries it, and withdraws an invitation"() {
         const operator = await signIn(await createUser("site-operator", allow("ambry:*")));
         const atRisk = { changes: 0, sizeBytes: 0, ageSeconds: 0, isLowerBound: false };
         const failed = [{ bucket: "photos", key: "a&b", cause: "the peer cannot read it" }];
@@ -39,9 +39,11 @@ export default {
             peers: [{ ...peer, isComparing: false, backlog: 0, lagSeconds: 0 }],
             blockedKeys: [],
             problems: [],
+            invitations: [{ name: "north", expiresAt: "2030-01-01T00:00:00Z" }],
+            removed: [{ name: "south", accessKeys: ["KNOWN"], accessKeyCount: 1, masterKeys: [], sessionKey: true }],
         };
         await operator.route(/\/sites$/, (route) => route.fulfill({ json }));
-        await operator.route(/\/sites\/peers\//, (route) => route.fulfill({ body: "done" }));
+        await operator.route(/\/sites\/(peers|invitations)\//, (route) => route.fulfill({ body: "done" }));
         const press = (place, name) => place.getByRole("button", { name }).click();
         await follow(operator, "Sites");
         await press(card(operator, "Failed versions"), "Skip");
@@ -50,5 +52,11 @@ export default {
             press(operator.getByRole("dialog"), "Skip"),
         ]);
         await Promise.all([operator.waitForRequest(/east\/retry/), press(card(operator, "Peers"), "Retry")]);
+        await see(card(operator, "Secrets to replace"), "KNOWN");
+        await press(card(operator, "Invitations"), "Withdraw");
+        await Promise.all([
+            operator.waitForRequest(/invitations\/north$/),
+            press(operator.getByRole("dialog"), "Withdraw"),
+        ]);
     },
 };

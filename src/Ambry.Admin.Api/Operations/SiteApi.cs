@@ -26,6 +26,12 @@ public static class SiteApi
         OperatorRight.Operate,
         "Returns an invitation, which gives one store all data and secrets. The first one founds the group.");
 
+    public static readonly AdminOperation<WithdrawInvitationRequest, TextLine> Withdraw = new(
+        "DELETE /sites/invitations/{name}",
+        "ambry:WithdrawSiteInvitation",
+        OperatorRight.Operate,
+        "Ends an invitation that no store has used.");
+
     public static readonly AdminOperation<JoinSiteRequest, TextLine> Join = new(
         "POST /sites/join", "ambry:JoinSite", OperatorRight.Operate, "Makes this empty store a site of a group.")
     {
@@ -110,6 +116,8 @@ public sealed record AddSiteRequest(string Name, string? OwnName = null);
 /// <param name="Unversioned">The first of the buckets in which the later of two concurrent writes wins.</param>
 public sealed record SiteInvitation(string Invitation, IReadOnlyList<string> Unversioned, int UnversionedCount);
 
+public sealed record WithdrawInvitationRequest(string Name);
+
 public sealed record JoinSiteRequest(string Invitation);
 
 /// <param name="Force">Also promotes a site that was rolled back, or whose first copy is not complete.</param>
@@ -144,6 +152,7 @@ public sealed record SiteBucket(string Name, string? WritingSite, bool PeerReads
 [JsonSerializable(typeof(SiteStatus))]
 [JsonSerializable(typeof(AddSiteRequest))]
 [JsonSerializable(typeof(SiteInvitation))]
+[JsonSerializable(typeof(WithdrawInvitationRequest))]
 [JsonSerializable(typeof(JoinSiteRequest))]
 [JsonSerializable(typeof(RemoveSiteRequest))]
 [JsonSerializable(typeof(PromoteSiteRequest))]

@@ -7,7 +7,25 @@ public sealed record SiteStatus(
     OwnSite? Site,
     IReadOnlyList<PeerSite> Peers,
     IReadOnlyList<string> BlockedKeys,
-    IReadOnlyList<StatusFinding> Problems);
+    IReadOnlyList<StatusFinding> Problems)
+{
+    /// <summary>The invitations of this site that can still admit a store.</summary>
+    public IReadOnlyList<OpenSiteInvitation>? Invitations { get; init; }
+
+    /// <summary>The sites that this one has removed, while they know a present secret.</summary>
+    public IReadOnlyList<RemovedSite>? Removed { get; init; }
+}
+
+public sealed record OpenSiteInvitation(string Name, DateTimeOffset ExpiresAt);
+
+/// <summary>The secrets that have not been replaced since a site's removal.</summary>
+/// <param name="AccessKeys">The first 1,000.</param>
+public sealed record RemovedSite(
+    string Name,
+    IReadOnlyList<string> AccessKeys,
+    int AccessKeyCount,
+    IReadOnlyList<string> MasterKeys,
+    bool SessionKey);
 
 /// <param name="NeedsPromotion">The primary was restored or removed, so no site decides buckets and users.</param>
 /// <param name="RestoredFrom">The time of the backup, while the restored site refuses writes.</param>

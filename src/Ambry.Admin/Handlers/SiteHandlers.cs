@@ -5,6 +5,8 @@ using Ambry.Admin.Jobs;
 using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Kms;
+using Ambry.Identity.Sts;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Sites;
@@ -15,6 +17,7 @@ namespace Ambry.Admin.Handlers;
 internal static class SiteHandlers
 {
     private const int UnversionedMax = 20;
+    private const int KnownKeysMax = 1000;
 
     private static readonly TimeSpan WaitDefault = TimeSpan.FromMinutes(1);
 
@@ -22,9 +25,17 @@ internal static class SiteHandlers
     {
         var now = call.Process.Time.GetUtcNow();
         string[] blocked = [.. await BlockedKeys.ListAsync(call.Process.Store.Settings, call.Token)];
-        return await sites.ReadReportAsync(call.Token) is { } report
-            ? ToStatus(report, blocked, await ScannerRules.CheckAsync(call.Process, call.Token), now)
-            : new SiteStatus(null, [], blocked, []);
+        if (await sites.ReadReportAsync(call.Token) is not { } report)
+        {
+            return new SiteStatus(null, [], blocked, []);
+        }
+
+        var invitations = await sites.Joins.ListAsync(call.Token);
+        return ToStatus(report, blocked, await ScannerRules.CheckAsync(call.Process, call.Token), now) with
+        {
+            Invitations = [.. invitations.Select(one => new OpenSiteInvitation(one.Name, one.Expires))],
+            Removed = [.. (await sites.Administration.ListKnownSecretsAsync(call.Token)).Select(ToRemoved)],
+        };
     });
 
     public static readonly AdminHandler Add = Of(SiteApi.Add, async (call, sites, request) =>
@@ -50,6 +61,11 @@ internal static class SiteHandlers
         return new SiteInvitation(invitation, [.. unversioned.Take(UnversionedMax)], unversioned.Length);
     });
 
+    public static readonly AdminHandler Withdraw = Of(SiteApi.Withdraw, async (call, sites, request) =>
+        await sites.Joins.TryWithdrawAsync(request.Name, call.Token)
+            ? new TextLine($"the invitation for {request.Name} is withdrawn")
+            : throw NotFound("this site has no open invitation of that name; 'site remove' ends a membership"));
+
     public static readonly AdminHandler Join = Of(SiteApi.Join, async (call, sites, request) =>
     {
         call.Note = $"as {await sites.Joins.JoinAsync(request.Invitation, call.Token)}";
@@ -64,8 +80,17 @@ internal static class SiteHandlers
 
     public static readonly AdminHandler Remove = Of(SiteApi.Remove, async (call, sites, request) =>
     {
+        // A former primary may still have an invitation for a name that another one has admitted.
+        if (await sites.Joins.TryWithdrawAsync(request.Name, call.Token)
+            && !(await RequireGroupAsync(call)).Peers.Any(
+                peer => peer.Name.Equals(request.Name, StringComparison.OrdinalIgnoreCase)))
+        {
+            return new TextLine($"the invitation for {request.Name} is withdrawn");
+        }
+
+        const string Secrets = "it still knows the group's secrets, which 'ambryctl site status' lists";
         string? lack = await sites.Administration.RemoveAsync(request.Name, request.Force == true, call.Token);
-        return WithWarning(call, $"the site {request.Name} is removed", lack);
+        return WithWarning(call, $"the site {request.Name} is removed; {Secrets}", lack);
     });
 
     public static readonly AdminHandler SetAddress = Of(SiteApi.SetAddress, async (call, sites, request) =>
@@ -196,6 +221,18 @@ internal static class SiteHandlers
         }
 
         return new TextLine(lack is null ? result : $"{result}; warning: {lack}");
+    }
+
+    private static RemovedSite ToRemoved(IGrouping<string, string> known)
+    {
+        string[] keys = Below(CredentialRecord.Prefix);
+        bool hasSessionKey = known.Contains(SessionState.SettingName);
+        return new(known.Key, [.. keys.Take(KnownKeysMax)], keys.Length, Below(KmsKey.Prefix), hasSessionKey);
+
+        string[] Below(string prefix) =>
+        [
+            .. known.Where(one => one.StartsWith(prefix, StringComparison.Ordinal)).Select(one => one[prefix.Length..]),
+        ];
     }
 
     private static bool IsAny(string name) => name.Equals(SiteApi.AnySite, StringComparison.OrdinalIgnoreCase);

@@ -1,4 +1,7 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Ambry.Gateway.Encryption;
 using Ambry.Identity.Accounts;
@@ -92,6 +95,28 @@ internal sealed class SiteSecrets(IMetadataStore metadata, ISystemSettings setti
         }
     }
 
+    /// <summary>The site's sealed certificate is the hash key, so that a fingerprint confirms no guess.</summary>
+    public async ValueTask<IReadOnlyDictionary<string, long>> ListFingerprintsAsync(CancellationToken token)
+    {
+        string own = await new OutboundSecrets(settings, seal).FindAsync(SiteCertificate.SecretName, token)
+            ?? throw new IOException("this site has no certificate");
+        byte[] key = SHA256.HashData(Encoding.UTF8.GetBytes(own));
+        Dictionary<string, long> found = [];
+        foreach (string prefix in (string[])[CredentialRecord.Prefix, KmsKey.Prefix, SessionState.SettingName])
+        {
+            foreach (Setting setting in await settings.ListAsync(prefix, token))
+            {
+                if (IdentifySecret(setting) is { } secret)
+                {
+                    byte[] hash = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{setting.Name} {secret}"));
+                    found[setting.Name] = BinaryPrimitives.ReadInt64LittleEndian(hash);
+                }
+            }
+        }
+
+        return found;
+    }
+
     public async ValueTask<bool> HasKeyOfAsync(ObjectVersion version, CancellationToken token)
     {
         if (TryParseEnvelope(version) is not
@@ -167,6 +192,14 @@ internal sealed class SiteSecrets(IMetadataStore metadata, ISystemSettings setti
             return null;
         }
     }
+
+    /// <summary>A master key counts by the version that encrypts new objects. One in Vault has none.</summary>
+    private string? IdentifySecret(Setting setting) =>
+        setting.Name == SessionState.SettingName ? SessionState.Parse(setting).TryOpenKey(seal.Ring)
+        : setting.Name == KmsKey.Prefix + IKeyService.DefaultKey ? seal.Ring?.FirstId
+        : IsBelow(setting.Name, KmsKey.Prefix) ? (TryParseKey(setting.Value)?.Versions is [.., var v] ? v.Id : null)
+        : CredentialRecord.TryParse(setting.Name, setting.Value) is { } record ? seal.TryOpen(record)
+        : null;
 
     private byte[]? ExportCredential(string name, ReadOnlyMemory<byte> stored) =>
         CredentialRecord.TryParse(name, stored) is { } record && seal.TryOpen(record) is { } secret

@@ -40,5 +40,7 @@ internal sealed record Invitation(string Name, string Secret, string Fingerprint
 /// <param name="UsedBy">The fingerprint of the site that took it, which may repeat its call.</param>
 internal sealed record OpenInvitation(byte[] SecretHash, DateTimeOffset Expires, string? UsedBy = null)
 {
-    public static string SettingOf(string name) => $"site/invitation/{name}";
+    public const string Prefix = "site/invitation/";
+
+    public static string SettingOf(string name) => Prefix + name;
 }

@@ -69,6 +69,7 @@ public sealed class SiteAdministration
             ? (first, true)
             : await shortfall.OfPeerAsync(peer, token);
         RefuseUnless(isForced || !isAvailable, lack);
+        await KnownSecrets.RecordAsync(_services, peer.Member, token);
         view = await _membership.ChangeAsync(group => group.With(peer.Member with { IsRemoved = true }), token);
         if (isAvailable)
         {
@@ -79,6 +80,10 @@ public sealed class SiteAdministration
 
         return lack;
     }
+
+    /// <inheritdoc cref="KnownSecrets.ListAsync"/>
+    public async ValueTask<ILookup<string, string>> ListKnownSecretsAsync(CancellationToken token) =>
+        await KnownSecrets.ListAsync(_services, (await _membership.RequireAsync(token)).Group, token);
 
     /// <summary>Gives a peer an address, at which it must prove its certificate first.</summary>
     public async ValueTask SetAddressAsync(string name, string address, CancellationToken token)

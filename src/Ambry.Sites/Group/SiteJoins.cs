@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Ambry.Metadata.Sites;
 using Ambry.Objects;
+using Ambry.Objects.Consistency;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Group;
@@ -37,6 +38,40 @@ public sealed class SiteJoins
         var open = new OpenInvitation(Invitation.HashOf(secret), _services.Time.GetUtcNow() + InvitationLife);
         await _services.ChangeAsync(OpenInvitation.SettingOf(name), SiteJson.Default.OpenInvitation, _ => open, token);
         return new Invitation(name, secret, view.Self.Fingerprint, [address]).Format();
+    }
+
+    /// <summary>The invitations of this site that can still admit a store, with their ends.</summary>
+    public async ValueTask<IReadOnlyList<(string Name, DateTimeOffset Expires)>> ListAsync(CancellationToken token)
+    {
+        var members = (await _membership.FindAsync(token))?.Group.Members ?? [];
+        return
+        [
+            .. from setting in await _services.Metadata.Settings.ListAsync(OpenInvitation.Prefix, token)
+               let open = SiteJson.Read(setting.Value.Span, SiteJson.Default.OpenInvitation)
+               where open.Expires > _services.Time.GetUtcNow() && members.All(one => one.Fingerprint != open.UsedBy)
+               select (setting.Name[OpenInvitation.Prefix.Length..], open.Expires),
+        ];
+    }
+
+    /// <summary>Returns false if no invitation of that name is open.</summary>
+    public async ValueTask<bool> TryWithdrawAsync(string name, CancellationToken token)
+    {
+        name = CheckName(name);
+        if ((await ListAsync(token)).All(open => open.Name != name))
+        {
+            return false;
+        }
+
+        string? usedBy = null;
+        await _services.ChangeAsync(OpenInvitation.SettingOf(name), SiteJson.Default.OpenInvitation, Remove, token);
+        return usedBy is null ? true : throw new SiteRefusedException(
+            "the invitation is withdrawn, but a store had begun to join with it; remove it if 'site status' lists it");
+
+        OpenInvitation? Remove(OpenInvitation? open)
+        {
+            usedBy = open?.UsedBy;
+            return null;
+        }
     }
 
     /// <summary>Makes this empty store a site of the group that invited it. Returns its name.</summary>
@@ -84,7 +119,7 @@ public sealed class SiteJoins
                 && (open.UsedBy ?? fingerprint) == fingerprint
                 ? open with { UsedBy = fingerprint }
                 : throw new SiteRefusedException(
-                    "the invitation is used, replaced or older than a day; make a new one"),
+                    "the invitation is used, replaced or older than a day, or was withdrawn; make a new one"),
             token);
         view = await _membership.ChangeAsync(
             group => group.Members.Any(one => one.Fingerprint == fingerprint) ? group : Add(group), token);

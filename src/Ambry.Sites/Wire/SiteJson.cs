@@ -30,6 +30,7 @@ namespace Ambry.Sites.Wire;
 [JsonSerializable(typeof(BucketRequest))]
 [JsonSerializable(typeof(Invitation))]
 [JsonSerializable(typeof(OpenInvitation))]
+[JsonSerializable(typeof(KnownSecrets))]
 [JsonSerializable(typeof(PeerProgress))]
 [JsonSerializable(typeof(PeerTrouble))]
 [JsonSerializable(typeof(PurgeState))]

@@ -61,6 +61,38 @@ public sealed class SiteVerbsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_invitation_is_listed_until_it_is_withdrawn_and_a_removed_site_until_its_secrets_are_replaced()
+    {
+        foreach (string line in (string[])["site remove West --yes", "site withdraw west"])
+        {
+            string invitation = await ExpectAsync(_east, "site add west", 0, "secret");
+            await ExpectAsync(_east, "site status", 0, "invitation for west");
+            await ExpectAsync(_east, line, 0, "is withdrawn");
+            await ExpectAsync(_west, $"site join {invitation}", 1, "withdrawn");
+        }
+
+        await ExpectAsync(_west, $"site join {await ExpectAsync(_east, "site add west", 0, "secret")}", 0, "joined");
+        await ExpectAsync(_east, "site withdraw west", 1, "no open invitation");
+        await ExpectAllAsync("credential create --access-key KNOWN --secret-key old-secret", "kms create one");
+        await ExpectAllAsync("session revoke --all", "site remove west --yes --force", "credential create");
+        string status = await ExpectAsync(_east, "site status", 0, "1 access key: KNOWN");
+        status.ShouldContain("kms rotate one");
+        status.ShouldContain("key of sessions");
+
+        await ExpectAllAsync("session revoke --all", "kms rotate one", "credential delete KNOWN");
+        await ExpectAllAsync("credential create --access-key KNOWN --secret-key new-secret");
+        (await ExpectAsync(_east, "site status", 0, "primary")).ShouldNotMatch("KNOWN|rotate one|sessions|invitation");
+
+        async Task ExpectAllAsync(params string[] lines)
+        {
+            foreach (string line in lines)
+            {
+                await ExpectAsync(_east, line, 0, "");
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_secondary_removes_a_setting_through_the_primary()
     {
         await ExpectAsync(_west, $"site join {await ExpectAsync(_east, "site add west", 0, "secret")}", 0, "joined");

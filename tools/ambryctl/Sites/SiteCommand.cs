@@ -107,6 +107,7 @@ internal static class SiteCommand
         CreateBucket(io),
         CreateAddress(io),
         CreateRetry(io),
+        CreateWithdraw(io),
     };
 
     private static Option<string> Valued(string name, string helpName, string description) =>
@@ -133,6 +134,12 @@ internal static class SiteCommand
         new("retry", "Try a peer's failed and skipped versions again.") { Peer },
         SiteApi.Retry,
         parsed => new(parsed.GetValue(Peer)!));
+
+    private static Command CreateWithdraw(ControlStreams io) => FeedVerbs.Printing(
+        io,
+        new("withdraw", "End an invitation that no store has used. 'site status' lists them.") { Name },
+        SiteApi.Withdraw,
+        parsed => new(parsed.GetValue(Name)!));
 
     private static Command CreateAdd(ControlStreams io) => FeedVerbs.Calling(
         io,

@@ -45,9 +45,14 @@ internal static class SiteText
             yield return "this store belongs to no group of sites; see 'ambryctl site add'";
         }
 
-        foreach (string line in status.Peers.SelectMany(LinesOf))
+        foreach (string line in status.Peers.SelectMany(LinesOf).Concat((status.Removed ?? []).SelectMany(LinesOf)))
         {
             yield return line;
+        }
+
+        foreach (OpenSiteInvitation open in status.Invitations ?? [])
+        {
+            yield return $"invitation for {open.Name}: open until {open.ExpiresAt:u}; 'site withdraw' ends it";
         }
 
         if (status.BlockedKeys.Count > 0)
@@ -60,6 +65,28 @@ internal static class SiteText
             yield return "";
             yield return finding.Problem;
             yield return $"  {finding.Remedy}";
+        }
+    }
+
+    private static IEnumerable<string> LinesOf(RemovedSite site)
+    {
+        yield return $"the removed site {site.Name} still knows:";
+        if (site.SessionKey)
+        {
+            yield return "  the key of sessions; run 'ambryctl session revoke --all'";
+        }
+
+        if (site.AccessKeyCount > 0)
+        {
+            yield return $"  the secrets of {Formats.Count(site.AccessKeyCount, "access key")}: "
+                + string.Join(", ", site.AccessKeys.Take(FailedMax))
+                + $"{(site.AccessKeyCount > FailedMax ? ", …" : "")}; replace or delete them";
+        }
+
+        foreach (string key in site.MasterKeys)
+        {
+            yield return $"  the master key {key}; "
+                + (key == "aws/s3" ? "rotate the ring key at every site" : $"run 'ambryctl kms rotate {key}'");
         }
     }
 

@@ -5,7 +5,7 @@ import { button, check, field } from "../kit/controls.js";
 import { change, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { notify } from "../kit/feedback.js";
-import { bytes, count, duration, number } from "../kit/format.js";
+import { bytes, count, duration, number, time } from "../kit/format.js";
 import { actions, badge, card, empty, facts, heading, region, table } from "../kit/layout.js";
 
 const STATUS = "GET /sites";
@@ -16,6 +16,7 @@ const REMOVE = "DELETE /sites/peers/{name}";
 const ADDRESS = "POST /sites/peers/{name}/address";
 const RETRY = "POST /sites/peers/{name}/retry";
 const GIVE_UP = "POST /sites/peers/{name}/give-up";
+const WITHDRAW = "DELETE /sites/invitations/{name}";
 const FAILED_SHOWN = 100;
 
 const offer = (route, label, action, kind) => mayAdmin(route) && button(label, action, { small: true, kind });
@@ -123,6 +124,30 @@ function failedCard({ peers }) {
     return rows.length > 0 && card("Failed versions", table("Failed versions", columns, rows), { flush: true });
 }
 
+function withdraw(name) {
+    const content = h("p", "No store can join with the invitation for ", userText(name), " any more.");
+    change("Withdraw invitation", content, { label: "Withdraw", submit: () => admin(WITHDRAW, { name }) });
+}
+
+function invitationsCard({ invitations }) {
+    const columns = [
+        ["Site", (one) => userText(one.name)],
+        ["Open until", (one) => time(one.expiresAt)],
+        mayAdmin(WITHDRAW) && ["Actions", (one) => offer(WITHDRAW, "Withdraw", () => withdraw(one.name), "warn")],
+    ];
+    return invitations?.length > 0 && card("Invitations", table("Invitations", columns, invitations), { flush: true });
+}
+
+const removedCard = ({ name, accessKeys, accessKeyCount, masterKeys, sessionKey }) =>
+    card("Secrets to replace", [
+        h("p", "The removed site ", userText(name), " still knows these secrets."),
+        facts([
+            ["Key of sessions", sessionKey && "End all sessions."],
+            ["Access keys", accessKeyCount > 0 && [number(accessKeyCount), detail(accessKeys.join(", "))]],
+            ["Master keys", masterKeys.length > 0 && userText(masterKeys.join(", "))],
+        ]),
+    ]);
+
 const addCard = (site) =>
     card("Add a site", [
         !site && h("p", "This store belongs to no group of sites."),
@@ -138,6 +163,8 @@ async function load(signal) {
     return [
         findingsCard(status.problems),
         !!status.site && [ownCard(status), peersCard(status), failedCard(status)],
+        invitationsCard(status),
+        (status.removed ?? []).map(removedCard),
         addCard(status.site),
     ];
 }
