@@ -5,5 +5,5 @@ import os
 
 from checks import IS_SHORT
 
-for part in os.environ.get("COMPAT_PARTS", "clouds inbound" if IS_SHORT else "clouds inbound brokers").replace(",", " ").split():
+for part in os.environ.get("COMPAT_PARTS", "clouds inbound rights" + ("" if IS_SHORT else " brokers")).replace(",", " ").split():
     importlib.import_module(part)

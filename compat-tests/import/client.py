@@ -1,6 +1,7 @@
 """A small S3 client. boto3 costs about 3 ms of a processor for each request, which is more than the servers need."""
 
 import base64
+import contextlib
 import hashlib
 import hmac
 import http.client
@@ -107,7 +108,7 @@ class Client:
     def send(self, method, bucket="", key="", query=None, body=b"", headers=None):
         """Header values are sent and returned as UTF-8."""
         path = quote(f"/{bucket}/{key}" if key else f"/{bucket}")
-        query = "&".join(f"{name}={quote(str(value), safe='')}" for name, value in sorted((query or {}).items()) if value is not None)
+        query = _encode(query)
         headers = {"host": self._host} | (headers or {})
         if self.keys:
             self._sign(method, path, query, body, headers)
@@ -126,6 +127,14 @@ class Client:
         self._local.used = time.monotonic()
         received = {name.lower(): value.encode("latin-1").decode(errors="replace") for name, value in response.getheaders()}
         return Response(f"{method} {self.url}{target}", response.status, received, content)
+
+    def lines(self, query):
+        """Yields the lines of an endless response of the service."""
+        query, headers = _encode(query), {"host": self._host}
+        self._sign("GET", "/", query, b"", headers)
+        with contextlib.closing(self._connect()) as connection:
+            connection.request("GET", f"/?{query}", headers=headers)
+            yield from connection.getresponse()
 
     def put_document(self, bucket, name, text, key="", version=None):
         body = text.encode()
@@ -203,6 +212,10 @@ def tags_in(response):
 def tagging(tags):
     rows = "".join(f"<Tag><Key>{name}</Key><Value>{value}</Value></Tag>" for name, value in tags.items())
     return f"<Tagging><TagSet>{rows}</TagSet></Tagging>"
+
+
+def _encode(query):
+    return "&".join(f"{name}={quote(str(value), safe='')}" for name, value in sorted((query or {}).items()) if value is not None)
 
 
 def _decoder(page):

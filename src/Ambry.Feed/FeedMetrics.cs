@@ -10,6 +10,7 @@ internal sealed class FeedMetrics
     private readonly Counter<long> _deliveries;
     private readonly Counter<long> _bytes;
     private volatile FeedSurvey? _survey;
+    private volatile int _deniedRules;
 
     public FeedMetrics(Meter meter, TimeProvider time)
     {
@@ -23,6 +24,11 @@ internal sealed class FeedMetrics
                 : Array.Empty<Measurement<long>>(),
             "By",
             "The size of the change feed of the whole store");
+        meter.CreateObservableGauge(
+            "ambry.feed.denied_rules",
+            () => (long)_deniedRules,
+            "{rule}",
+            "Replication rules that keep running although their authors may lack the rights for them");
         Gauge("ambry.feed.backlog", "{record}", "Records that a target has not passed", one => one.Backlog.Records);
         Gauge(
             "ambry.feed.lag",
@@ -49,6 +55,8 @@ internal sealed class FeedMetrics
                 unit,
                 description);
     }
+
+    public void Reviewed(int deniedRules) => _deniedRules = deniedRules;
 
     public void Publish(FeedSurvey survey) => _survey = survey;
 

@@ -4,6 +4,7 @@ using Ambry.Gateway;
 using Ambry.Gateway.InProcess;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
+using Ambry.Objects;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -33,6 +34,9 @@ internal sealed record FeedServices(
 
     /// <summary>Set once, before any worker runs: the gateway is built over the targets, which need the rest.</summary>
     public S3Gateway Gateway { get; set; } = null!;
+
+    /// <summary>Set once, before any worker runs.</summary>
+    public IPeerSites? Sites { get; set; }
 
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, GatewayOptions.OwnerId, GatewayOptions.OwnerDisplayName));

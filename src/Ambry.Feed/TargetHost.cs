@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Ambry.Feed.Delivery;
+using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
@@ -15,9 +16,18 @@ namespace Ambry.Feed;
 /// </summary>
 internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsyncDisposable
 {
+    private const int AnswersMax = 1024;
+
+    private static readonly TimeSpan AnswerLife = TimeSpan.FromSeconds(30);
+
+    // By target and destination bucket. Guarded by itself.
+    private readonly Dictionary<(string, string), (long AskedAt, Task<bool> SendsOn)> _answers = [];
+
     private volatile ImmutableDictionary<string, RunningTarget> _running = [];
 
     public FeedServices Services => services;
+
+    public RuleWatch Rules { get; } = new(services);
 
     public ChangeFeed Feed => services.Feed;
 
@@ -44,6 +54,11 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
         await services.Catalog.FindAsync(rule.Target, token) is { } definition
             ? await new TargetTest(services, definition).FindFaultAsync(source, rule, token)
             : "The target was removed.";
+
+    /// <inheritdoc/>
+    public async Task<bool> MaySendOnAsync(ReplicationRule rule, CancellationToken token) =>
+        await services.Catalog.FindAsync(rule.Target, token) is not { Type: KnownTarget.S3Type } definition
+        || await ShareQuestionAsync(definition, rule.Bucket).WaitAsync(token);
 
     /// <summary>Starts and stops targets as they are defined, and reports those that fail.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -79,5 +94,26 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
     {
         await Task.WhenAll(_running.Values.Select(target => target.DisposeAsync().AsTask()));
         _running = [];
+    }
+
+    private Task<bool> ShareQuestionAsync(TargetDefinition target, string bucket)
+    {
+        lock (_answers)
+        {
+            if (_answers.TryGetValue((target.Name, bucket), out var known)
+                && services.Time.GetElapsedTime(known.AskedAt) < AnswerLife)
+            {
+                return known.SendsOn;
+            }
+
+            if (_answers.Count >= AnswersMax)
+            {
+                _answers.Clear();
+            }
+
+            Task<bool> asking = new TargetTest(services, target).MaySendOnAsync(bucket, CancellationToken.None);
+            _answers[(target.Name, bucket)] = (services.Time.GetTimestamp(), asking);
+            return asking;
+        }
     }
 }

@@ -31,6 +31,11 @@ internal sealed class TargetTest(FeedServices services, TargetDefinition target)
             ? fault
             : "Destination bucket must exist, and the target's keys must be allowed to list it.";
 
+    /// <inheritdoc cref="ITargetDirectory.MaySendOnAsync"/>
+    public async Task<bool> MaySendOnAsync(string bucket, CancellationToken token) =>
+        await ProbeAsync((probe, stop) => probe.AskForRulesAsync(bucket, stop), token)
+            is not (true, "ReplicationConfigurationNotFoundError" or "NotImplemented");
+
     private async Task<(bool Passed, string? Text)> ProbeAsync(
         Func<DestinationProbe, CancellationToken, Task<string?>> ask, CancellationToken token)
     {

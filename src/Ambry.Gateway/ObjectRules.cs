@@ -19,6 +19,7 @@ internal sealed class ObjectRules
         GatewayOptions options,
         TimeProvider time)
     {
+        Access = buckets;
         Encryption = new ObjectEncryption(store, options);
         Changes = new SettingChanges(Encryption.Document, buckets);
         Checks = new UploadChecks(store, Encryption, options.Scanners);
@@ -35,12 +36,14 @@ internal sealed class ObjectRules
             [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
             [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts),
             [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store),
-            [BucketDocumentKind.Replication] = Replication = new ReplicationDocument(store, options.Targets),
+            [BucketDocumentKind.Replication] = Replication = new ReplicationDocument(store, options),
             [BucketDocumentKind.Tagging] = new TaggingDocument(store),
             [BucketDocumentKind.Versioning] = new VersioningDocument(store),
             [BucketDocumentKind.Website] = Website = new WebsiteDocument(store),
         }.ToFrozenDictionary();
     }
+
+    public BucketAccessCache Access { get; }
 
     public ObjectEncryption Encryption { get; }
 

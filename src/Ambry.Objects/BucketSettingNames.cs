@@ -53,6 +53,12 @@ public static class BucketSettingNames
     /// <summary>The replication rules, as S3's XML document with the version numbers at which each one began.</summary>
     public const string Replication = "replication";
 
+    /// <summary>The callers, one on each line, whose unconfirmed replicas a rule has not sent on.</summary>
+    public const string ReplicaWriters = "replica-writers";
+
+    /// <summary>Followed by the number of a site that has replication rules with an author for the bucket.</summary>
+    public const string ReplicatedAtPrefix = "replicated-at/";
+
     /// <summary>Followed by a digest of an inventory's id. The value is the XML document that S3 returns.</summary>
     public const string InventoryPrefix = "inventory/";
 

@@ -9,6 +9,9 @@ public interface IPeerSites
     /// <summary>Whether this site knows that a rollback gave it older keys and policies than the group's.</summary>
     bool HasOutdatedRights { get; }
 
+    /// <summary>Identifies this site; null outside a group.</summary>
+    (Guid Group, int Number)? Place => null;
+
     /// <summary>Whether requests for a bucket's objects consult the peers.</summary>
     bool Asks(BucketRecord bucket);
 

@@ -34,6 +34,8 @@ public sealed class SiteReads : IPeerSites
     public bool HasOutdatedRights => _membership.Known is { IsPrimary: true, IsDeciding: false } view
         && view.State.RestoredFrom <= view.Marks.LastRollback?.CopiedAt;
 
+    public (Guid Group, int Number)? Place => _membership.Known is { } view ? (view.Group.Id, view.State.Site) : null;
+
     public bool Asks(BucketRecord bucket) => _membership.Known is { Peers.Count: > 0 } view
         && (view.IsFirstCopy || !bucket.HasSetting(BucketSettingNames.LocalReads));
 

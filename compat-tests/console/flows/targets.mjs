@@ -105,6 +105,19 @@ export default {
         await removeTarget(page, Name);
     }),
 
+    async "a rule that would be refused is shown, and can be confirmed"() {
+        const operator = await signIn(await createUser("rule-operator", allow("ambry:*")));
+        const deniedRules = [{ bucket: "photos", problem: "its author <b>ann</b> no longer exists" }];
+        const target = { name: "far", type: "s3", settings: {}, arns: [], buckets: [], backlog: 0, lagSeconds: 0 };
+        const json = { targets: [{ ...target, deniedRules }], types: [] };
+        await operator.route(/api.*\/targets$/, (route) => route.fulfill({ json }));
+        await operator.route(/\/confirm$/, (route) => route.fulfill({ body: "done" }));
+        await follow(operator, "Targets");
+        await see(card(operator, "Defined targets"), "<b>ann</b>");
+        await click(operator, "Confirm rules");
+        await Promise.all([operator.waitForRequest(/photos\/replication\/confirm$/), submit(operator, "Confirm")]);
+    },
+
     async "a watcher of targets is offered no change"() {
         const watcher = await signIn(await createUser("target-watcher", allow("ambry:ListTargets")));
         await follow(watcher, "Targets");

@@ -19,6 +19,7 @@ internal sealed class ActionSet
         _isNegated = isNegated;
         NamesOperatorAction = !isNegated
             && names.Any(name => name.StartsWith(OperatorAction.Prefix, StringComparison.OrdinalIgnoreCase));
+        NamesReplication = !isNegated && names.Any(IsOfReplication);
         _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
         _s3 = new BitArray(S3Actions.All.Select(action => Names(action.Name)).ToArray());
     }
@@ -33,12 +34,18 @@ internal sealed class ActionSet
     /// <summary>Whether a pattern spells out the prefix of the admin operations.</summary>
     public bool NamesOperatorAction { get; }
 
+    /// <summary>Whether a pattern spells out one of the actions that write replicas.</summary>
+    public bool NamesReplication { get; init; }
+
     public bool Contains(S3Action action) => _s3[action.Index];
 
     public bool Matches(in Evaluation evaluation) =>
         evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action, evaluation.Budget);
 
     public long Measure() => 128 + HeapSize.Of(_patterns, pattern => pattern.Measure());
+
+    private static bool IsOfReplication(string name) =>
+        name.StartsWith("s3:Replicate", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsWellFormed(string name) =>
         name == "*"

@@ -81,10 +81,11 @@ internal static class MinioPolicyReader
             var named = new ActionSet(names, isNegated: false);
             string[] buckets = [.. resources.Union(resources.Select(BucketOf).OfType<string>())];
             var isSplit = buckets.Length > resources.Length;
-            statements.Add(Create(
-                new ActionSet(one => Covers(one) && !(isSplit && one.Scope == S3Scope.Bucket)),
-                resources,
-                resource.IsNegated));
+            var ofObjects = new ActionSet(one => Covers(one) && !(isSplit && one.Scope == S3Scope.Bucket))
+            {
+                NamesReplication = !action.IsNegated && named.NamesReplication,
+            };
+            statements.Add(Create(ofObjects, resources, resource.IsNegated));
             if (isSplit)
             {
                 var ofBuckets = new ActionSet(one => Covers(one) && one.Scope == S3Scope.Bucket);

@@ -20,23 +20,27 @@ public static partial class NamedPrefixes
         var reader = new Utf8JsonReader(System.Text.Encoding.UTF8.GetBytes(policy.Text));
         var statements = ValuesOf(JsonElement.ParseValue(ref reader), "Statement")
             .Where((_, position) => policy.Kind != PolicyKind.Resource || policy.GrantsByName(position, who)).ToList();
-        string Expand(JsonElement text) => Variable().Replace($"{text}", match => ValueOf(match.Groups[1].Value, who));
         var ofConditions =
             from statement in statements
             from condition in ValuesOf(statement, "Condition")
             from test in ValuesOf(condition, name: null)
             from prefix in ValuesOf(test, "s3:prefix")
-            select new NamedPrefix(null, LiteralStart(Expand(prefix)));
+            select new NamedPrefix(null, LiteralStart(Expand(prefix, who)));
         var resources = statements.SelectMany(statement => ValuesOf(statement, "Resource"));
-        return [.. resources.Select(arn => OfResource(Expand(arn))).Union(ofConditions)];
+        return [.. resources.Select(arn => OfResource(Expand(arn, who))).Union(ofConditions)];
     }
 
     /// <summary>A member holds one value or a list. A null name stands for all members.</summary>
-    private static IEnumerable<JsonElement> ValuesOf(JsonElement parent, string? name) =>
+    internal static IEnumerable<JsonElement> ValuesOf(JsonElement parent, string? name) =>
         parent.ValueKind != JsonValueKind.Object ? [] : parent.EnumerateObject()
             .Where(member => name is null || name.Equals(member.Name, StringComparison.OrdinalIgnoreCase))
             .Select(member => member.Value)
             .SelectMany(value => value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().ToArray() : [value]);
+
+    /// <summary>A variable without a value or a default becomes a star.</summary>
+    internal static string Expand(JsonElement text, Principal who) => Variable().Replace(
+        $"{text}",
+        match => ValueOf(match.Groups[1].Value, who) ?? (match.Value.Split('\'') is [_, var given, _] ? given : "*"));
 
     private static NamedPrefix OfResource(string arn)
     {
@@ -47,11 +51,11 @@ public static partial class NamedPrefixes
 
     private static string LiteralStart(string pattern) => pattern.Split(['*', '?'], 2)[0];
 
-    private static string ValueOf(string variable, Principal who) =>
+    private static string? ValueOf(string variable, Principal who) =>
         new Evaluation(who, "s3:ListBucket", arn: default, context: null) { Budget = new MatchBudget() }
             .Find(new ConditionKey(variable.Trim())) is { Count: 1 } value
             ? value[0]
-            : "*";
+            : null;
 
     [GeneratedRegex(@"\$\{([^},]*)[^}]*\}", RegexOptions.NonBacktracking)]
     private static partial Regex Variable();

@@ -144,6 +144,10 @@ public sealed class Policy
         return result;
     }
 
+    /// <summary>The policy without the Allows that cover the writing of replicas only by a wildcard.</summary>
+    internal Policy ForReplicas() => new(
+        Text, Kind, Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesReplication), ReadsObjectTags);
+
     /// <summary>A policy that decides the same for this caller and action on the resources of the batch.</summary>
     internal Policy Narrow(in Evaluation evaluation, ResourceBatch batch)
     {

@@ -77,9 +77,24 @@ public static class TargetApi
         "ambry:GetReplication",
         OperatorRight.Read,
         "Counts the next versions of a bucket by their replication status, and names the failed ones.");
+
+    public static readonly AdminOperation<ConfirmRulesRequest, TextLine> ConfirmRules = new(
+        "POST /buckets/{name}/replication/confirm",
+        "ambry:ConfirmReplication",
+        OperatorRight.Operate,
+        "Makes the root the author of a bucket's replication rules.")
+    {
+        Page = "delegated-work.md#stored-rules",
+    };
 }
 
 public sealed record TargetRequest(string Name);
+
+/// <param name="Name">The bucket.</param>
+/// <param name="Force">Also if it has taken replicas from keys that would then be refused.</param>
+public sealed record ConfirmRulesRequest(string Name, bool? Force = null);
+
+public sealed record DeniedRuleLine(string Bucket, string Problem);
 
 public sealed record PutTargetRequest(string Name, string Type, IReadOnlyDictionary<string, string> Settings);
 
@@ -118,6 +133,9 @@ public sealed record TargetLine(
 
     /// <summary>The dead letters, up to 1,000, or the keys with failed versions.</summary>
     public long? SetAside { get; init; }
+
+    /// <summary>The first buckets whose rules would now be refused; null for none.</summary>
+    public IReadOnlyList<DeniedRuleLine>? DeniedRules { get; init; }
 }
 
 /// <param name="Key">Needs a bucket.</param>
@@ -165,6 +183,7 @@ public sealed record ReplicationPage(
 public sealed record FailedVersion(string Key, string VersionId, string Reason);
 
 [JsonSerializable(typeof(TargetRequest))]
+[JsonSerializable(typeof(ConfirmRulesRequest))]
 [JsonSerializable(typeof(PutTargetRequest))]
 [JsonSerializable(typeof(TestTargetRequest))]
 [JsonSerializable(typeof(ReplayRequest))]

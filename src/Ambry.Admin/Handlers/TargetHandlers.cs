@@ -4,6 +4,7 @@ using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.Metadata.Feed;
+using Ambry.Objects;
 using Ambry.S3.Names;
 
 namespace Ambry.Admin.Handlers;
@@ -120,6 +121,31 @@ internal static class TargetHandlers
         async (call, request) => await call.Process.Store.FindBucketAsync(request.Name, call.Token) is { } bucket
             ? await ReplicationReports.CountAsync(FeedHandlers.HostOf(call), bucket, request.From, call.Token)
             : AdminError.NotFound("there is no such bucket"));
+
+    public static readonly AdminHandler ConfirmRules = AdminHandler.Of<ConfirmRulesRequest, TextLine>(
+        TargetApi.ConfirmRules,
+        async (call, request) =>
+        {
+            TargetHost host = FeedHandlers.HostOf(call);
+            await host.Feed.CatchUpAsync(call.Token);
+            var bucket = await call.RequireBucketAsync(request.Name);
+            if (await ReplicatedBucket.FindAsync(host.Services.Metadata, bucket, call.Token) is not { } source)
+            {
+                return AdminError.NotFound("the bucket has no replication rules");
+            }
+
+            const string Advice = "a store that replicates back needs a key whose policy names s3:Replicate*";
+            if (request.Force != true && bucket.HasSetting(BucketSettingNames.ReplicaWriters))
+            {
+                return AdminError.Conflict(
+                    $"keys with a mere s3:* have written replicas here, and would be refused: {Advice}. "
+                    + "Grant that, and repeat with --force");
+            }
+
+            await host.Rules.ConfirmAsync(source, call.Token);
+            call.Note = string.Join(", ", source.Rules.All.Select(rule => $"{rule.Target}/{rule.Bucket}").Distinct());
+            return new TextLine($"the rules for {call.Note} are confirmed; {Advice}");
+        });
 
     public static async Task<TargetDefinition> RequireAsync(AdminContext call, string name) =>
         await FeedHandlers.HostOf(call).Services.Catalog.FindAsync(name, call.Token)

@@ -23,6 +23,8 @@ internal static class TargetReports
             ? (await FeedSurvey.TakeAsync(services, token)).Readers
             : []).ToDictionary(reader => reader.Name);
         ILookup<string, string> users = await FindUsersAsync(services.Metadata, token);
+        var denied = (await host.Rules.ListAsync(token))
+            .ToLookup(doubt => doubt.Target, doubt => new DeniedRuleLine(doubt.Bucket, doubt.Problem));
         return new TargetList(
             [
                 .. from name in defined.Keys.Union(readers.Keys).Order(StringComparer.Ordinal)
@@ -42,6 +44,7 @@ internal static class TargetReports
                 {
                     Retrying = reader?.Retrying ?? 0,
                     SetAside = reader?.SetAside ?? 0,
+                    DeniedRules = denied.Contains(name) ? [.. denied[name].Take(BucketsMax)] : null,
                 },
             ],
             [

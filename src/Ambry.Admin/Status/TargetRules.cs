@@ -1,25 +1,36 @@
 using Ambry.Admin.Api;
 using Ambry.Feed;
+using Ambry.Gateway.Replication;
 
 namespace Ambry.Admin.Status;
 
-/// <summary>The findings about the items of targets, which hold for the whole store. Stateless.</summary>
+/// <summary>The findings about the items and the rules of targets, which hold for the whole store. Stateless.</summary>
 internal static class TargetRules
 {
+    private const int DoubtsMax = 20;
+
     /// <summary>Returns none without the metadata store, which has its own findings.</summary>
     public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token)
     {
         try
         {
-            return view.Node.Targets is { Feed.IsOn: true } host
-                ? [.. (await FeedSurvey.TakeAsync(host.Services, token)).Readers.SelectMany(Check)]
-                : [];
+            return view.Node.Targets is not { Feed.IsOn: true } host ? [] :
+            [
+                .. (await FeedSurvey.TakeAsync(host.Services, token)).Readers.SelectMany(Check),
+                .. (await host.Rules.ListAsync(token)).Take(DoubtsMax).Select(Describe),
+            ];
         }
         catch (IOException)
         {
             return [];
         }
     }
+
+    private static StatusFinding Describe(RuleDoubt doubt) => Findings.Attention(
+        "replicationRights",
+        char.ToUpperInvariant(doubt.Problem[0]) + doubt.Problem[1..],
+        $"It keeps running. Remove the rule, or accept it with `ambryctl replication confirm {doubt.Bucket}`.",
+        "delegated-work.md#stored-rules");
 
     private static IEnumerable<StatusFinding> Check(ReaderSurvey target)
     {

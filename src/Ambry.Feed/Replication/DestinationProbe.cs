@@ -59,6 +59,10 @@ internal sealed class DestinationProbe(FeedServices services, TargetDefinition d
             : $"The destination does not take the StorageClass {rule.StorageClass}.";
     }
 
+    /// <summary>Returns the error code of a request for a bucket's replication rules; null if it has some.</summary>
+    public async Task<string?> AskForRulesAsync(string bucket, CancellationToken token) =>
+        (await target.FindRefusalAsync(new(HttpMethod.Get, bucket) { Query = [("replication", "")] }, token))?.Code;
+
     private async Task CheckKeysAsync(CancellationToken token)
     {
         try

@@ -21,7 +21,9 @@ internal static class ReplicationWarnings
         var rules = source.Rules.All.Where(rule => rule.IsEnabled).DistinctBy(rule => (rule.Target, rule.Bucket));
         string?[][] found = await Task.WhenAll(rules.Select(rule => CheckAsync(host, source, rule, token)));
         bool isImporting = await host.Services.IsImportingAsync(source.Bucket, token);
+        var doubts = await host.Services.Gateway.InProcess.ReplicationReview.ListAsync(source.Bucket, token);
         return found.SelectMany(warnings => warnings)
+            .Concat(doubts.Select(doubt => doubt.Problem))
             .Append(isImporting ? "keys with imported versions wait for the end of the import's run" : null)
             .OfType<string>();
     }
@@ -40,13 +42,13 @@ internal static class ReplicationWarnings
         [
             host.FaultOf(rule.Target) is { } fault ? $"the target {rule.Target} fails: {fault}" : null,
             S3Target.OmitsTags(target) ? $"the target {rule.Target} has tags=off, so the copies lack tags" : null,
-            await AskDestinationAsync(services, target, rule, token),
+            await AskDestinationAsync(services, target, source.Bucket.Name, rule, token),
         ];
     }
 
     /// <summary>Keys may lack the right to ask. The ids of the copies then show whether there is versioning.</summary>
     private static async Task<string?> AskDestinationAsync(
-        FeedServices services, TargetDefinition target, ReplicationRule rule, CancellationToken token)
+        FeedServices services, TargetDefinition target, string source, ReplicationRule rule, CancellationToken token)
     {
         using var objects = new S3Target(services, target);
         var request = new ClientRequest(HttpMethod.Get, rule.Bucket) { Query = [("versioning", "")] };
@@ -54,7 +56,10 @@ internal static class ReplicationWarnings
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (asking.IsCompletedSuccessfully)
         {
-            return (await asking).Document.Text("Status") == "Enabled" ? null : OfNoVersioning(rule);
+            var (answer, document) = await asking;
+            return answer.IsOfThisStore && rule.Bucket == source
+                ? $"the destination {rule.Target}/{rule.Bucket} is the bucket itself, here or at another site"
+                : document.Text("Status") == "Enabled" ? null : OfNoVersioning(rule);
         }
 
         return asking.Exception?.InnerException is S3ClientException { Code: "NoSuchBucket" }

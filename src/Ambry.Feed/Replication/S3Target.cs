@@ -156,8 +156,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         try
         {
             var (_, client, region) = _open ??= Open(await services.Catalog.OpenAsync(definition, token));
+            string mark = ReplicationLoops.MarkOf(definition.Name, definition.Id, services.Sites?.Place?.Group);
             var headers = request.Headers.Where(header => header.Name != TagsHeader || !OmitsTags(definition))
-                .Append((ChangeOrigins.ReplicaHeader, ReplicationLoops.MarkOf(definition.Name, definition.Id)));
+                .Append((ChangeOrigins.ReplicaHeader, mark));
             return (client, request with { Headers = [.. headers], Region = region });
         }
         finally

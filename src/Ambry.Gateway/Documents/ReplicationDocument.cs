@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Access;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
@@ -12,8 +13,7 @@ using Ambry.S3.Xml;
 namespace Ambry.Gateway.Documents;
 
 /// <summary>The replication rules. Deleting them also ends the sending of versions that are pending.</summary>
-/// <param name="targets">Null refuses all rules.</param>
-internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? targets)
+internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gateway)
     : CachedDocument<ReplicationRules>(
     store, "replication", BucketSettingNames.Replication, S3Errors.ReplicationConfigurationNotFoundError)
 {
@@ -22,12 +22,17 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
     /// <summary>Each version stores its state at every destination.</summary>
     private const int DestinationsMax = 8;
 
+    public ReplicaMarks Marks => field ??= new(Store, this, gateway);
+
+    /// <inheritdoc cref="IPeerSites.Place"/>
+    public Guid? SiteGroup => gateway.Sites?.Place?.Group;
+
     private ITargetDirectory Targets =>
-        targets ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no targets.");
+        gateway.Targets ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no targets.");
 
     /// <summary>Returns null, without a look-up, if the bucket has no rules.</summary>
     public async ValueTask<ReplicationStatus?> FindStatusAsync(BucketRecord bucket, CancellationToken token) =>
-        targets is not null && await FindAsync(bucket, token) is { } rules ? new(rules, targets) : null;
+        gateway.Targets is { } targets && await FindAsync(bucket, token) is { } rules ? new(rules, targets) : null;
 
     protected override ReplicationRules Parse(ReadOnlyMemory<byte> stored) => ReplicationRules.FromStored(stored);
 
@@ -38,19 +43,13 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
     protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
     {
         var asked = Read(body, call.Ids.RequestId);
-        foreach (string prefix in asked.All.Where(rule => rule.IsEnabled).Select(rule => rule.Prefix).Distinct())
-        {
-            // The copier reads as root, and must not serve a caller that may not read.
-            call.Require("s3:GetObject", Encoding.UTF8.GetBytes($"{prefix}*"));
-            call.Require("s3:GetObjectVersion", Encoding.UTF8.GetBytes($"{prefix}*"));
-        }
-
         await Targets.Feed.CatchUpAsync(call.Aborted);
         var bucket = (await Store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
+        var former = (await FindAsync(bucket, call.Aborted))?.All ?? [];
+        await AuthorizeAsync(call, [.. asked.All.Where(rule => !former.Any(rule.Repeats))]);
         ReplicationRule.Check(
             bucket.Versioning == VersioningMode.Enabled,
             "Versioning must be 'Enabled' on the bucket to apply a replication configuration");
-        var former = (await FindAsync(bucket, call.Aborted))?.All ?? [];
         foreach (var rule in asked.All.DistinctBy(DestinationOf))
         {
             bool isNew = !former.Any(old => DestinationOf(old) == DestinationOf(rule));
@@ -58,8 +57,11 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
         }
 
         ulong[] now = await Targets.Feed.MarkAsync(call.Aborted);
-        var stored = ToBytes(asked.ToXml(
-            rule => (rule with { Start = former.FirstOrDefault(rule.Continues)?.Start ?? now }).ToStored()));
+        var stored = asked.ToStored(rule => rule with
+        {
+            Start = former.FirstOrDefault(rule.Continues)?.Start ?? now,
+            Author = former.FirstOrDefault(rule.Repeats) is { } same ? same.Author : RuleAuthor.Of(call.Caller),
+        });
         ReplicationRule.Check(
             stored.Length <= BucketSettings.MaxValueBytes, "A bucket's replication rules may take at most 256 KiB.");
         return stored;
@@ -92,6 +94,34 @@ internal sealed class ReplicationDocument(IBucketStore store, ITargetDirectory? 
             rules.DistinctBy(rule => (rule.Target, rule.Bucket)).Count() <= DestinationsMax,
             $"A bucket has at most {DestinationsMax} destinations.");
         return new ReplicationRules(role, rules, Stamp: 0);
+    }
+
+    /// <summary>Precedes the tests of the destinations, which already use the targets' keys.</summary>
+    private async ValueTask AuthorizeAsync(OperationCall call, ReplicationRule[] changed)
+    {
+        var (who, rights) = (call.Caller, ReplicationRights.Of(call, gateway));
+        if (changed.Select(rights.FindMissing).FirstOrDefault(right => right is not null) is { } missing)
+        {
+            throw new S3Exception(
+                S3Errors.AccessDenied,
+                call.Owner == call.BucketOwner ? $"User: {who.Arn ?? who.Name} lacks {missing}" : Denials.Plain);
+        }
+
+        // Accounts that share a target must not overwrite each other's copies.
+        var buckets = call.Owner == gateway.OwnerId ? [] : await Store.ListBucketsAsync(call.Aborted);
+        var wanted = changed.ToLookup(rule => (rule.Target, rule.Bucket), rule => rule.Prefix);
+        foreach (var other in buckets.Where(one => one.Owner != call.BucketOwner))
+        {
+            foreach (var rule in (await FindAsync(other, call.Aborted))?.All ?? [])
+            {
+                if (wanted[(rule.Target, rule.Bucket)].Any(rule.Overlaps)
+                    && (await Targets.FindAsync(rule.Target, call.Aborted))?.Admits(call.BucketOwner) == true)
+                {
+                    throw new S3Exception(
+                        S3Errors.AccessDenied, $"Another account replicates to these keys of {rule.Bucket}.");
+                }
+            }
+        }
     }
 
     private async ValueTask PrepareAsync(OperationCall call, ReplicationRule rule, bool tests)

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Ambry.Gateway.Pipeline;
 using Ambry.Metadata.Feed;
 
 namespace Ambry.Gateway.Events;
@@ -35,7 +36,7 @@ public static class EventNames
     /// <summary>Returns the name of a record's event if one of the patterns asks for it, and else null.</summary>
     public static string? Match(IReadOnlyList<string> patterns, FeedRecord record, bool isMinio)
     {
-        var (aws, minio) = Of(record);
+        var (aws, minio) = Of(record, ChangeOrigins.EventCauseOf(record.Origin));
         string? name = isMinio ? minio ?? aws : aws;
         return name is not null && patterns.Any(pattern => Covers(pattern, name) || Covers(pattern, aws)) ? name : null;
     }
@@ -46,7 +47,7 @@ public static class EventNames
         : pattern == name;
 
     /// <returns>MinIO's name is null where it equals that of AWS.</returns>
-    private static (string? Aws, string? Minio) Of(FeedRecord record) => (record.Kind, record.Origin.Cause) switch
+    private static (string? Aws, string? Minio) Of(FeedRecord record, ChangeCause cause) => (record.Kind, cause) switch
     {
         (_, ChangeCause.Replication or ChangeCause.DeadLetter or ChangeCause.Import or ChangeCause.Site) => default,
         (RecordKind.Added, ChangeCause.Lifecycle) =>

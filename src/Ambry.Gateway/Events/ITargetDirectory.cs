@@ -26,6 +26,9 @@ public interface ITargetDirectory
 
     /// <summary>Asks a rule's destination. Returns a sentence for the client if no version could arrive.</summary>
     Task<string?> FindFaultAsync(BucketRecord source, ReplicationRule rule, CancellationToken token);
+
+    /// <summary>False if a rule's destination is known to have no replication rules of its own.</summary>
+    Task<bool> MaySendOnAsync(ReplicationRule rule, CancellationToken token);
 }
 
 /// <summary>A target without its settings. Immutable.</summary>

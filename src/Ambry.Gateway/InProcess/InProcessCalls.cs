@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Pipeline;
 using Ambry.Protocol;
@@ -29,6 +30,8 @@ internal sealed class InProcessCalls(
     GatewayOptions options,
     TimeProvider time)
 {
+    public IPrincipalDirectory Directory => owners.Directory;
+
     /// <param name="handle">Runs once the call is authorized.</param>
     public async Task<T> RunAsync<T>(
         Requester who, CallArguments arguments, Func<InProcessCall, Task<T>> handle, CancellationToken token)

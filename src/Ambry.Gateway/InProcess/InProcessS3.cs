@@ -2,6 +2,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Operations;
+using Ambry.Gateway.Replication;
 using Ambry.Objects;
 using Ambry.S3.Conditions;
 using Ambry.S3.CrossOrigin;
@@ -34,6 +35,8 @@ public sealed class InProcessS3
     {
         (_store, _calls, _rules, _options, _time) = (store, calls, rules, options, time);
     }
+
+    public RuleReview ReplicationReview => new(_rules, _calls.Directory, _options);
 
     /// <summary>GetObject.</summary>
     public Task<OpenedObject> ReadAsync(Requester who, ReadRequest read, CancellationToken token) =>

@@ -2,6 +2,7 @@ using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
+using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Auth;
@@ -40,6 +41,8 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
 
     /// <summary>Only for a worker in this process.</summary>
     public PolicyExemption Exemption { get; init; }
+
+    public ReplicaKind Replica { get; set; }
 
     public Prefetched? Prefetched { get; set; }
 

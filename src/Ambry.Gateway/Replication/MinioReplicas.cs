@@ -119,7 +119,8 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
 
     private async Task AdmitAsync(S3Call call, string id)
     {
-        call.Require(call.Request.Method == "DELETE" ? "s3:ReplicateDelete" : "s3:ReplicateObject", call.Target.Key);
+        rules.Replication.Marks.RequireReplicator(
+            call, call.Request.Method == "DELETE" ? "s3:ReplicateDelete" : "s3:ReplicateObject");
         foreach (string name in call.Request.Headers.AsSpan().ToArray().Select(field => field.Key.ToLowerInvariant()))
         {
             if (name.StartsWith("x-minio-source-", StringComparison.Ordinal)

@@ -7,7 +7,7 @@ namespace Ambry.Gateway.Replication;
 
 /// <summary>
 /// Recognizes the requests that a store's replication sends to the store itself, whichever address leads there. They
-/// carry the random id of their target.
+/// carry the random ids of their target and of their group of sites.
 /// </summary>
 public static class ReplicationLoops
 {
@@ -17,20 +17,33 @@ public static class ReplicationLoops
     public const string Refusal = "Destination bucket cannot be the same as the source bucket.";
 
     /// <summary>The value of <see cref="ChangeOrigins.ReplicaHeader"/>.</summary>
-    public static string MarkOf(string target, Guid id) => $"{target}/{id:n}";
+    public static string MarkOf(string target, Guid id, Guid? group) => $"{target}/{id:n}/{group:n}".TrimEnd('/');
+
+    /// <summary>Refuses a request that would loop, and records in the call whether it writes a replica.</summary>
+    internal static async ValueTask CheckAsync(S3Call call, ITargetDirectory? targets, ReplicationDocument rules)
+    {
+        await RecognizeAsync(call, targets, rules);
+        call.Replica = await rules.Marks.JudgeAsync(call);
+    }
 
     /// <summary>A target can come to lead here after its rules were checked.</summary>
     /// <exception cref="S3Exception">The request would copy a bucket into itself.</exception>
-    internal static async ValueTask CheckAsync(S3Call call, ITargetDirectory? targets, ReplicationDocument rules)
+    private static async ValueTask RecognizeAsync(S3Call call, ITargetDirectory? targets, ReplicationDocument rules)
     {
-        if (call.Header(ChangeOrigins.ReplicaHeader) is not { Length: < 128 } mark || targets is null
-            || mark.Split('/') is not [var name, _] || !call.Caller.IsOfAccount)
+        if (call.Header(ChangeOrigins.ReplicaHeader) is not { Length: < 160 } mark || targets is null
+            || mark.Split('/') is not [var name, var id, .. var group] || !call.Caller.IsOfAccount)
         {
             return;
         }
 
+        // A peer site has the same buckets.
+        if (rules.SiteGroup is { } ours && group.Contains($"{ours:n}"))
+        {
+            call.Answer(Header, "true");
+        }
+
         var own = call.Target.IsObject ? targets.FindCached(name) : await targets.FindAsync(name, call.Aborted);
-        if (own is null || MarkOf(name, own.Id) != mark)
+        if (own is null || $"{own.Id:n}" != id)
         {
             return;
         }

@@ -44,9 +44,12 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     /// <summary>For each shard, the version number above which a version is newer than the rule.</summary>
     public IReadOnlyList<ulong> Start { get; init; } = [];
 
+    /// <summary>Null for a rule that an earlier release has stored.</summary>
+    public RuleAuthor? Author { get; init; }
+
     private byte[] PrefixBytes { get; init; } = [];
 
-    private IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+    internal IReadOnlyList<KeyValuePair<string, string>> Tags { get; private init; } = [];
 
     private bool SendsKms { get; init; }
 
@@ -63,6 +66,18 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     internal bool Continues(ReplicationRule former) =>
         former.IsEnabled && (Target, Bucket) == (former.Target, former.Bucket)
         && (Id == former.Id || (Prefix == former.Prefix && Tags.SequenceEqual(former.Tags)));
+
+    internal bool MaySend(ReadOnlyMemory<byte> key) => IsEnabled && key.Span.StartsWith(PrefixBytes);
+
+    internal bool Overlaps(string prefix) =>
+        Prefix.StartsWith(prefix, StringComparison.Ordinal) || prefix.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Whether the rule is a former one, perhaps disabled. Clients change ids and spelling.</summary>
+    internal bool Repeats(ReplicationRule former) => (former.IsEnabled || !IsEnabled)
+        && (Target, Bucket, Prefix) == (former.Target, former.Bucket, former.Prefix)
+        && (SendsMarkers, SendsExisting, SendsKms) == (former.SendsMarkers, former.SendsExisting, former.SendsKms)
+        && (StorageClass, KmsKeyId) == (former.StorageClass, former.KmsKeyId)
+        && Tags.Count == former.Tags.Count && Tags.All(former.Tags.Contains);
 
     internal XmlTree ToStored() =>
         Xml with { Children = [.. Xml.Children, new XmlTree(StartElement, string.Join(' ', Start), [])] };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Gateway.Documents;
@@ -18,8 +19,18 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
     {
         var xml = XmlTree.Parse(stored, Root);
         string role = xml.Require("Role").Text;
-        return new(
-            role, [.. xml.All("Rule").Select(rule => ReplicationRule.FromStored(rule, role))], Hash(stored.Span));
+        ReplicationRule[] rules = [.. xml.All("Rule").Select(rule => ReplicationRule.FromStored(rule, role))];
+        foreach (var element in xml.All("Author"))
+        {
+            var author = new RuleAuthor(element.Require("Name").Text, element.Require("Id").Text);
+            foreach (string number in element.Require("Rules").Text.Split(' '))
+            {
+                int index = int.Parse(number, CultureInfo.InvariantCulture);
+                rules[index] = rules[index] with { Author = author };
+            }
+        }
+
+        return new(role, rules, Hash(stored.Span));
     }
 
     /// <summary>The value of <see cref="RemoteCopy.Destination"/>.</summary>
@@ -45,9 +56,24 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
     /// <param name="stored">The document in which none does.</param>
     public bool TryLowerStarts(ulong limit, out ReadOnlyMemory<byte> stored)
     {
-        stored = BucketDocument.ToBytes(ToXml(
-            rule => (rule with { Start = [.. rule.Start.Select(start => Math.Min(start, limit))] }).ToStored()));
+        stored = ToStored(rule => rule with { Start = [.. rule.Start.Select(start => Math.Min(start, limit))] });
         return All.Any(rule => rule.Start.Any(start => start > limit));
+    }
+
+    /// <summary>The authors follow the rules, where earlier releases skip them.</summary>
+    public ReadOnlyMemory<byte> ToStored(Func<ReplicationRule, ReplicationRule> change)
+    {
+        var changed = this with { All = [.. All.Select(change)] };
+        var xml = changed.ToXml(rule => rule.ToStored());
+        var authors =
+            from rule in changed.All.Index()
+            where rule.Item.Author is not null
+            group rule.Index by rule.Item.Author! into own
+            select new XmlTree(
+                "Author",
+                "",
+                [new("Name", own.Key.Name, []), new("Id", own.Key.Id, []), new("Rules", string.Join(' ', own), [])]);
+        return BucketDocument.ToBytes(xml with { Children = [.. xml.Children, .. authors] });
     }
 
     internal XmlTree ToXml(Func<ReplicationRule, XmlTree> show) =>

@@ -67,6 +67,7 @@ internal static class FeedComponent
         targets.Services.Gateway = gateway;
         parts.Own(targets);
         parts.Drive("targets", targets.RunOnceAsync, TargetInterval, node.Time, node.WorkerLog);
+        parts.Drive("replication rules", targets.Rules.RunOnceAsync, TrimInterval, node.Time, node.WorkerLog);
         parts.Drive("feed", new FeedTrimmer(targets.Services).RunOnceAsync, TrimInterval, node.Time, node.WorkerLog);
     }
 

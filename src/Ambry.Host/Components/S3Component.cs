@@ -78,7 +78,7 @@ internal static class S3Component
         options = options with { WriteParquet = InventoryComponent.FindParquet() };
         var gateway = parts.Own(new S3Gateway(store, setup.Accounts, time, node.Ids, logs, options));
         imports.Gateway = gateway;
-        targets.Services.IsImportingAsync = imports.IsCopyingAsync;
+        (targets.Services.IsImportingAsync, targets.Services.Sites) = (imports.IsCopyingAsync, sites.Reads);
         FeedComponent.Drive(parts, node, targets, gateway);
         var garbageCollector = new GarbageCollector(
             metadataStore,

@@ -43,6 +43,6 @@ public static class SharedNames
     }
 
     /// <summary>Rules that name targets, the marks of imports, and holds belong to one site.</summary>
-    public static bool IsOfBucket(string setting) =>
-        setting is not (BucketSettings.Notification or "replication" or "import" or "fallback" or DeletionHold);
+    public static bool IsOfBucket(string setting) => setting is not (
+        BucketSettings.Notification or "replication" or "replica-writers" or "import" or "fallback" or DeletionHold);
 }

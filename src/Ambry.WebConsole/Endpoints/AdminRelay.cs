@@ -28,7 +28,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
         "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
         "POST /targets/{name}/resync", "POST /sites/verify", "POST /sites/repair", "POST /sites/promote",
         "POST /sites/peers/{name}/address", "POST /sites/peers/{name}/retry", "POST /sites/peers/{name}/give-up",
-        "DELETE /sites/peers/{name}",
+        "DELETE /sites/peers/{name}", "DELETE /sites/invitations/{name}", "POST /buckets/{name}/replication/confirm",
     ];
 
     /// <summary>As often as the gateway authorizes its own streams again.</summary>

@@ -13,6 +13,11 @@ internal static class ReplicationCommand
 
     private static readonly Argument<string> Target = new("TARGET") { Description = "A target of the type s3." };
 
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Even if keys with a mere s3:* have written replicas, which are then refused.",
+    };
+
     [TopLevelVerb("replication")]
     public static Command Create(ControlStreams io) => new("replication", "Follow the copying of buckets to targets.")
     {
@@ -30,6 +35,11 @@ internal static class ReplicationCommand
             new("resync", "Scan the buckets of a target now, and try their failed versions again.") { Target },
             TargetApi.Resync,
             parsed => new(parsed.GetValue(Target)!)),
+        FeedVerbs.Printing(
+            io,
+            new("confirm", "Accept a bucket's rules, whose authors may lack the rights for them.") { Bucket, Force },
+            TargetApi.ConfirmRules,
+            parsed => new(parsed.GetValue(Bucket)!, parsed.GetValue(Force) ? true : null)),
     };
 
     private static async Task<ReplicationPage> CountAsync(

@@ -114,6 +114,7 @@ internal static class TargetCommand
             (string Label, string? Text)[] details =
             [
                 ("fault", target.Fault),
+                .. (target.DeniedRules ?? []).Select(rule => ("rights", (string?)rule.Problem)),
                 ("items", target.Retrying + target.SetAside > 0
                     ? $"{target.Retrying} retrying, {target.SetAside} set aside; see 'ambryctl target items'"
                     : null),

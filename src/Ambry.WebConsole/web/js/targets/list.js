@@ -1,7 +1,7 @@
 // The targets with their lag, and the actions on one.
 import { detail } from "../health/parts.js";
 import { admin, mayAdmin } from "../kit/api.js";
-import { button, field } from "../kit/controls.js";
+import { button, check, field } from "../kit/controls.js";
 import { change, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { notify } from "../kit/feedback.js";
@@ -16,6 +16,7 @@ const TEST = "POST /targets/{name}/test";
 const REPLAY = "POST /targets/{name}/replay";
 const RESYNC = "POST /targets/{name}/resync";
 const REMOVE = "DELETE /targets/{name}";
+const CONFIRM = "POST /buckets/{name}/replication/confirm";
 const HOUR = 3_600_000;
 
 const run = async (route, name, body) => notify(userText(await admin(route, { name }, { body })));
@@ -37,6 +38,21 @@ function remove(name) {
     const submit = () => run(REMOVE, name);
     change("Remove target", [warning, typedConfirmation(name)], { label: "Remove", danger: true, submit });
 }
+
+function confirmRules(name) {
+    const content = [
+        h("p", "The root becomes the author of all replication rules of ", userText(name), "."),
+        check("Even if replicas from keys with a mere s3:* are then refused", "force"),
+    ];
+    const submit = async ({ force }) => notify(userText(await admin(CONFIRM, { name, ...(force && { force: true }) })));
+    change("Confirm rules", content, { label: "Confirm", submit });
+}
+
+const deniedRule = ({ bucket, problem }) =>
+    actions(
+        h(".text-break", userText(problem)),
+        mayAdmin(CONFIRM) && button("Confirm rules", () => confirmRules(bucket), { small: true }),
+    );
 
 function controls({ name, type, origin }) {
     const offer = (route, label, action, kind) => mayAdmin(route) && button(label, action, { small: true, kind });
@@ -68,6 +84,7 @@ const item = (target) =>
         ),
         facts([
             ["Fault", target.fault && userText(target.fault)],
+            ["Rights", !!target.deniedRules && target.deniedRules.map(deniedRule)],
             ["Retrying", target.retrying > 0 && count(target.retrying, "item")],
             ["Set aside", target.setAside > 0 && count(target.setAside, "item")],
             ["Backlog", count(target.backlog, "record")],
