@@ -22,7 +22,8 @@ internal static class S3ConditionKeys
     [
         ("ResourceAccount TlsVersion authType signatureAge signatureversion x-amz-content-sha256", "*"),
         ("DataAccessPointArn DataAccessPointAccount AccessPointNetworkOrigin", "*"),
-        ("prefix delimiter max-keys", "ListBucket ListBucketVersions"),
+        ("prefix", "ListBucket ListBucketVersions Listen*"),
+        ("delimiter max-keys", "ListBucket ListBucketVersions"),
         ("ExistingObjectTag/", "GetObject GetObjectVersion *Object*Acl *Object*Tagging Get*Attributes UpdateObject*"),
         ("versionid", "*ObjectVersion*"),
         ("if-match", "PutObject DeleteObject"),

@@ -1,6 +1,9 @@
 using System.Buffers;
+using Ambry.Access;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
+using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
@@ -12,10 +15,12 @@ namespace Ambry.Gateway.Operations;
 /// the events of the caller's account.
 /// </summary>
 internal sealed class ListenHandler(
-    S3OperationKind kind, Listeners listeners, GatewayOptions options, TimeProvider time)
+    S3OperationKind kind, Listeners listeners, BucketAccessCache buckets, GatewayOptions options, TimeProvider time)
     : IOperationHandler
 {
     private static readonly TimeSpan BlankInterval = TimeSpan.FromMilliseconds(900);
+
+    private static readonly string[] Rights = ["s3:ListenNotification", "s3:ListenBucketNotification", "s3:ListBucket"];
 
     public S3OperationKind Kind => kind;
 
@@ -102,7 +107,7 @@ internal sealed class ListenHandler(
         {
             var bucket = feed.FindBucket(ofBucket.Key);
             if (selection.IsOfBucket is not null || call.Permissions.IsRoot(call.Caller)
-                || (bucket?.Owner == call.Owner && !await listeners.IsDeniedAsync(call, bucket)))
+                || (bucket?.Owner == call.Owner && await MaySeeAsync(call, bucket)))
             {
                 lines.AddRange(
                     from record in ofBucket
@@ -118,6 +123,18 @@ internal sealed class ListenHandler(
         }
 
         return lines;
+    }
+
+    /// <summary>The right to the stream of all buckets was decided on "*", which says nothing about this one.</summary>
+    private async ValueTask<bool> MaySeeAsync(S3Call call, BucketRecord bucket)
+    {
+        var target = new AccessTarget(bucket, await buckets.FindAsync(bucket, call.Aborted), new(bucket.Name, default));
+
+        // A stream outlasts the matching budget of one request.
+        call.Keys = null;
+        var decisions = Array.ConvertAll(Rights, action => call.Permissions.Decide(call, action, target));
+        return decisions.Any(one => one.Grant is not null)
+            && !decisions.Any(one => one.IsExplicitDeny || one.Denial == Denial.BudgetExceeded);
     }
 
     /// <summary>These clients have no cursor. If the feed overtakes one, the connection is aborted.</summary>
