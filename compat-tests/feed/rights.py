@@ -213,19 +213,21 @@ def users_and_roles_of_iam_pass_a_target_like_a_role():
     assert not warnings("of-iam")
     iam.delete_role_policy(RoleName="copier", PolicyName="p")
     iam.delete_role(RoleName="copier")
-    iam.create_role(RoleName="copier", AssumeRolePolicyDocument=trust)
+    iam.create_role(RoleName="copier", AssumeRolePolicyDocument=trust.replace("bob", "robert"))
     assert "role/copier, which no longer exists" in warnings("of-iam")
 
 
 @long_check
 def an_account_cannot_overwrite_the_copies_of_another():
-    store.ctl("user", "add", "tenant", "--access-key", "tenant-key", "--secret-key", "a-password").exits(0)
+    store.ctl("user", "add", "--id", "tenant", "--name", "tenant", "--access-key", "tenant-key", "--secret-key", "a-password").exits(0)
     tenant = root.with_keys(("tenant-key", "a-password"))
     create("rented", s3=tenant)
     create("rented-copy")
     assert b"Another account" in replicate(tenant, "rented", "payroll-copy", prefix="a/").expect(403).body
     replicate(tenant, "rented", "rented-copy").expect()
     assert not warnings("rented")
+    store.ctl("user", "disable", "tenant").exits(0)
+    assert "which is disabled" in warnings("rented")
 
 
 def join(east, west):

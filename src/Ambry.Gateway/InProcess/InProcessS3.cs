@@ -36,7 +36,7 @@ public sealed class InProcessS3
         (_store, _calls, _rules, _options, _time) = (store, calls, rules, options, time);
     }
 
-    public RuleReview ReplicationReview => new(_rules, _calls.Directory, _options);
+    public RuleReview ReplicationReview => new(_rules, _calls.Directory, _options, _time);
 
     /// <summary>GetObject.</summary>
     public Task<OpenedObject> ReadAsync(Requester who, ReadRequest read, CancellationToken token) =>

@@ -14,9 +14,10 @@ public sealed class RuleReview
     private readonly ObjectRules _rules;
     private readonly IPrincipalDirectory _directory;
     private readonly GatewayOptions _options;
+    private readonly TimeProvider _time;
 
-    internal RuleReview(ObjectRules rules, IPrincipalDirectory directory, GatewayOptions options) =>
-        (_rules, _directory, _options) = (rules, directory, options);
+    internal RuleReview(ObjectRules rules, IPrincipalDirectory directory, GatewayOptions options, TimeProvider time) =>
+        (_rules, _directory, _options, _time) = (rules, directory, options, time);
 
     /// <summary>Returns at most one doubt for each target.</summary>
     /// <exception cref="IOException">A setting of the bucket cannot be read.</exception>
@@ -48,6 +49,8 @@ public sealed class RuleReview
         Found[] OfAuthor(RuleAuthor author, IEnumerable<ReplicationRule> rules) =>
             author.Name == _options.OwnerId ? []
             : author.Find(_directory) is not { } who ? All(rules, $"was set by {author.Name}, which no longer exists")
+            : _directory.FindRefused(RuleAuthor.Of(who).Name, _time.GetUtcNow()) is not null
+                ? All(rules, $"was set by {author.Name}, which is disabled")
             : RightsOf(who) is var rights && rights.MaySetRules()
                 ? Denied(rules, rights, $"was set by {author.Name}, which now")
                 : All(rules, $"was set by {author.Name}, which may no longer set it");

@@ -6,6 +6,8 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.S3.Xml;
+using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Gateway.Authorization;
 
