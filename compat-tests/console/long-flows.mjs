@@ -10,6 +10,6 @@ export default {
     oidc: ["an administrator's role", "a person without a role"],
     origins: ["a stored service worker", "without TLS"],
     people: ["a reader of IAM", "a user manages"],
-    sessions: ["a link is revoked", "a running trace"],
-    targets: ["a watcher"],
+    sessions: ["a link is revoked"],
+    targets: ["a watcher", "a stream of the feed"],
 };

@@ -129,8 +129,9 @@ internal sealed class ConsoleServer : IDisposable
         string? token = call.IsFromScript ? request.Headers[ConsoleCall.TokenHeader].ToString()
             : (request.Method, route) is ("GET", "s3" or "archive") ? $"{request.Query[ConsoleCall.TokenParameter]}"
             : null;
-        call.Session = await _cookies.FindAsync(call, session => Secrets.AreEqual(session.Token, token))
-            ?? throw ConsoleException.SignedOut();
+        bool IsMeant(ConsoleSession session) =>
+            Secrets.AreEqual(session.Token, token) || (route == "s3" && GatewayRelay.HasTicket(call, session, token));
+        call.Session = await _cookies.FindAsync(call, IsMeant) ?? throw ConsoleException.SignedOut();
 
         // The listener's reserved places are for admin tokens, and browsers would use them up.
         call.Http.Features.Set<IClientConnection>(new UnreservedConnection());

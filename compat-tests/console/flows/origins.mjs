@@ -104,15 +104,15 @@ const proxied = {
     "a stored service worker is removed, and its page cannot reach into the console's window": () =>
         withNginx("localhost", async (site) => {
             const earlier = await newPage();
-            const register = () =>
-                earlier.evaluate(async () => {
-                    const { installing } = await navigator.serviceWorker.register("served/worker.js");
+            const register = (script) =>
+                earlier.evaluate(async (url) => {
+                    const { installing } = await navigator.serviceWorker.register(url);
                     await new Promise(
                         (done) => (installing.onstatechange = () => installing.state === "activated" && done()),
                     );
-                });
+                }, script);
             await earlier.goto(`${site}/daily/page`);
-            await register();
+            await register("served/worker.js");
             const served = await newTab(earlier, `${site}/daily/served/page`);
             await see(served, "from the worker");
             await signInBeside(earlier, site);
@@ -126,7 +126,7 @@ const proxied = {
             await see(opened, "Create bucket");
             assert.equal(await served.evaluate(() => window.target.closed), true);
             assert.deepEqual(await earlier.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
-            await assert.rejects(register, /403/);
+            await assert.rejects(register("served/worker.js?again"), /403/);
             pageErrors.length = 0;
         }),
 

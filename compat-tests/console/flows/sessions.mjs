@@ -88,17 +88,6 @@ export default {
         await see(user, "Your session has ended");
     },
 
-    async "a running trace ends with its session"() {
-        const keys = await createUser("tracer", allow("ambry:TraceRequests"));
-        const page = await signIn(keys);
-        await page.evaluate(async () => {
-            const { send } = await import(new URL("js/kit/api.js", location).href);
-            (await send("GET", "admin/activity/trace")).text().catch(() => (window.isCutOff = true));
-        });
-        await iam.updateAccessKey({ UserName: "tracer", AccessKeyId: keys.accessKeyId, Status: "Inactive" });
-        await page.waitForFunction(() => window.isCutOff);
-    },
-
     async "after five wrong secrets even the right one must wait"() {
         const keys = await createUser("forgetful");
         const page = await newPage();

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { uniqueBucket } from "../../node/checks.mjs";
 import { card, click, fillIn, follow, inspect, see, signIn, submit, visit } from "../browser.mjs";
-import { allow, createBucket, createUser, HOSTILE, put, s3 } from "../store.mjs";
+import { allow, createBucket, createUser, HOSTILE, iam, put, s3 } from "../store.mjs";
 
 const SECRET = "console-target-secret";
 
@@ -123,5 +123,17 @@ export default {
         await follow(watcher, "Targets");
         await card(watcher, "Defined targets").waitFor();
         assert.equal(await watcher.getByRole("main").getByRole("button").count(), 0);
+    },
+
+    async "a stream of the feed ends with its session"() {
+        const keys = await createUser("follower", allow(["ambry:ReadFeed", "ambry:EnableFeed"]));
+        const page = await signIn(keys);
+        await page.evaluate(async () => {
+            const { send } = await import(new URL("js/kit/api.js", location).href);
+            await send("POST", "admin/feed/enable");
+            (await send("GET", "admin/feed/records")).text().catch(() => (window.isCutOff = true));
+        });
+        await iam.updateAccessKey({ UserName: "follower", AccessKeyId: keys.accessKeyId, Status: "Inactive" });
+        await page.waitForFunction(() => window.isCutOff);
     },
 };

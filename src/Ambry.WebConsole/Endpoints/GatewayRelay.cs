@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Ambry.Identity.Query;
 using Ambry.S3.Auth;
+using Ambry.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -27,6 +28,9 @@ internal static class GatewayRelay
         "image/png", "image/jpeg", "image/gif", "image/webp", "image/avif", "image/svg+xml", "video/mp4", "video/webm",
         "audio/mpeg", "audio/ogg", "audio/wav", "audio/flac", "application/pdf",
     ];
+
+    public static bool HasTicket(ConsoleCall call, ConsoleSession session, string? ticket) =>
+        !call.IsFromScript && Secrets.AreEqual(session.TicketFor($"{call.Http.Request.Query[PathParameter]}"), ticket);
 
     public static Task CallS3Async(ConsoleCall call)
     {
@@ -102,6 +106,7 @@ internal static class GatewayRelay
     {
         HttpResponse response = call.Http.Response;
         bool isContent = !call.IsFromScript && response.StatusCode < StatusCodes.Status300MultipleChoices;
+        response.Headers["X-Console-Ticket"] = call.Session.TicketFor(path);
         response.Headers["X-Stored-Cache-Control"] = response.Headers.CacheControl;
         ResponsePolicy.Apply(
             response, isContent && preview == "application/pdf" ? ResponsePolicy.Pdf : ResponsePolicy.Data);

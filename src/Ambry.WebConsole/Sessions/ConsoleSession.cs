@@ -33,6 +33,9 @@ internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset Ex
             ? this with { Credential = latest }
             : null;
 
+    /// <summary>Reads one object in place of the token. Any service worker of the origin sees a frame's URL.</summary>
+    public string TicketFor(string path) => Secrets.Hash($"{Secrets.Hash(path)} {Token}");
+
     public override string ToString() => $"{nameof(ConsoleSession)} {Credential.AccessKey}";
 
     private bool IsRevoked(SessionState? state)

@@ -39,6 +39,19 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
     }
 
     [Fact]
+    public async Task A_ticket_reads_only_its_own_path()
+    {
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        using HttpResponseMessage head = await root.SendAsync("HEAD s3?path=absent/a");
+        string ticket = root.Token = head.Headers.GetValues("X-Console-Ticket").Single();
+
+        (await root.StatusOfAsync("PUT s3?path=absent/a")).ShouldBe(401);
+        root.Token = null;
+        (await root.StatusOfAsync($"GET s3?path=absent/a&console-token={ticket}")).ShouldBe(404);
+        (await root.StatusOfAsync($"GET s3?path=absent/b&console-token={ticket}")).ShouldBe(401);
+    }
+
+    [Fact]
     public async Task Admin_operations_follow_the_policies_and_never_export_secrets()
     {
         using ConsoleClient boss = await ConsoleClient.SignInAsync(store.Ambry, "boss", "the-secret-of-boss");

@@ -36,7 +36,8 @@ export function withQuery(path, query = {}) {
 export const tokenHeader = () => ({ "X-Console-Token": session.token ?? "none" });
 
 /** A URL that the browser itself loads. */
-export const directUrl = (path, query) => withQuery(`api/${path}`, { ...query, "console-token": session.token });
+export const directUrl = (path, query, proof = session.token) =>
+    withQuery(`api/${path}`, { ...query, "console-token": proof });
 
 export async function send(method, path, { query, headers, body, signal } = {}) {
     const request = new Request(withQuery(`api/${path}`, query), {

@@ -43,4 +43,4 @@ export const putSetting = (path, name, document, { versionId, headers } = {}) =>
     });
 
 /** With a `preview` type the browser shows the object, and otherwise saves it. */
-export const objectUrl = (path, versionId, preview) => directUrl("s3", { path, versionId, preview });
+export const objectUrl = (path, versionId, preview, ticket) => directUrl("s3", { path, versionId, preview }, ticket);

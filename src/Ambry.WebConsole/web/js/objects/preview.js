@@ -50,7 +50,9 @@ async function textPreview(path, versionId, size) {
 export async function preview(path, versionId, headers, size) {
     const stored = headers.get("Content-Type")?.split(";")[0].trim().toLowerCase();
     const type = [...TYPES.values()].includes(stored) ? stored : typeOf(path);
-    const [kind, src] = [kindOf(type), objectUrl(path, versionId, type)];
+    const kind = kindOf(type);
+    // Service workers see the address of a frame, so it gets a ticket for this object in place of the token.
+    const src = objectUrl(path, versionId, type, kind === "pdf" ? headers.get("X-Console-Ticket") : undefined);
     const onerror = ({ target }) => target.replaceWith(none("The browser cannot show this file."));
     if (size === 0) return none("The object is empty.");
     if (kind === "image")
