@@ -23,9 +23,10 @@ def a_scanner_that_lost_its_engine_is_unavailable_from_the_first_upload():
 
 @check
 def a_scanner_that_never_found_the_test_file_is_used_unless_it_must_find_it():
+    """An approval that overtakes the content counts as too large."""
     for name in "new", "strict":
         s3.create_bucket(Bucket=name)
-        ctl("scan", "enable", "--bucket", name, "--scanner", name).check_returncode()
+        ctl("scan", "enable", "--bucket", name, "--scanner", name, "--accept-too-large").check_returncode()
     s3.put_object(Bucket="new", Key="key", Body=b"x")
     refused("ServiceUnavailable", s3.put_object, Bucket="strict", Key="key", Body=b"x")
 

@@ -27,7 +27,7 @@ public sealed class ContentScan : IAsyncDisposable
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> content, CancellationToken token)
     {
         _sentBytes += content.Length;
-        await SettleAsync(_verdict ?? _scanner.CheckSize(_sentBytes) ?? await _connection!.SendAsync(content, token));
+        await SettleAsync(_verdict ?? _scanner.CheckSize(_sentBytes) ?? await SendAsync(content, token));
     }
 
     /// <summary>Sends stored content, and disposes its reader. The router may reclaim its memory meanwhile.</summary>
@@ -70,6 +70,9 @@ public sealed class ContentScan : IAsyncDisposable
 
         await SettleAsync(early);
     }
+
+    private async ValueTask<ScanVerdict?> SendAsync(ReadOnlyMemory<byte> content, CancellationToken token) =>
+        await _connection!.SendAsync(content, token) is { } early ? await _scanner.ReviewAsync(early, token) : null;
 
     private async ValueTask SettleAsync(ScanVerdict? verdict)
     {

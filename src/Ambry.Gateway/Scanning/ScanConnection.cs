@@ -94,9 +94,7 @@ internal sealed class ScanConnection : IAsyncDisposable
         try
         {
             ScanVerdict verdict = await _protocol.ReadVerdictAsync(new ScanAnswer(_stream, _stop.Token));
-            return verdict.Outcome == ScanOutcome.Clean && !_isAllSent
-                ? new(ScanOutcome.TooLarge, "the scanner did not read it to its end")
-                : verdict;
+            return verdict.Outcome == ScanOutcome.Clean && !_isAllSent ? ScanVerdict.Unread : verdict;
         }
         catch (IOException fault)
         {

@@ -6,6 +6,9 @@ public sealed record ScanVerdict(ScanOutcome Outcome, string Detail = "")
 {
     private const int DetailLengthMax = 200;
 
+    /// <summary>An approval before the end of the content. c-icap gives it at once if it has no engine.</summary>
+    internal static readonly ScanVerdict Unread = new(ScanOutcome.TooLarge, "the scanner did not read it to its end");
+
     /// <summary>Printable ASCII, so that it fits into logs and error documents.</summary>
     public string Detail { get; } =
         string.Concat(Detail.Take(DetailLengthMax).Select(c => c is < ' ' or > '~' ? '?' : c));
@@ -18,4 +21,6 @@ public sealed record ScanVerdict(ScanOutcome Outcome, string Detail = "")
         ScanOutcome.Busy => "Too many uploads are being checked. Try again.",
         _ => "The scanner that checks uploads is unavailable.",
     };
+
+    internal bool IsApproval => Outcome == ScanOutcome.Clean || this == Unread;
 }

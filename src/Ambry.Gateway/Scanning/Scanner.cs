@@ -62,10 +62,14 @@ internal sealed class Scanner(string name, ScannerAddress? address, ScanServices
         long started = services.Time.GetTimestamp();
         ScanVerdict verdict = await connection.FinishAsync(token);
         services.Metrics.Waited(name, services.Time.GetElapsedTime(started));
-        return verdict.Outcome == ScanOutcome.Clean && await Test!.FindDoubtAsync(token) is { } doubt
+        return await ReviewAsync(verdict, token);
+    }
+
+    /// <summary>Voids the approval of a scanner that fails its test.</summary>
+    public async ValueTask<ScanVerdict> ReviewAsync(ScanVerdict verdict, CancellationToken token) =>
+        verdict.IsApproval && await Test!.FindDoubtAsync(token) is { } doubt
             ? new(ScanOutcome.Unavailable, doubt)
             : verdict;
-    }
 
     /// <summary>Scans test content. It takes no slot, so that clients cannot keep a test from running.</summary>
     public async Task<ScanVerdict> ProbeAsync(IEnumerable<ReadOnlyMemory<byte>> blocks)

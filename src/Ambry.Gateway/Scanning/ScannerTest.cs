@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Metadata;
-using Ambry.Metadata.Quotas;
 
 namespace Ambry.Gateway.Scanning;
 
@@ -129,19 +128,19 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
     {
         // A scanner that rejects everything has not found anything.
         ScanVerdict harmless = await scanner.ProbeAsync([TestFiles.Harmless]);
-        if (harmless.Outcome != ScanOutcome.Clean || _isExempt)
+        if (!harmless.IsApproval || _isExempt)
         {
             NoteFault();
             return harmless.Outcome == ScanOutcome.Clean ? null : harmless.Detail;
         }
 
         ScanVerdict marked = await scanner.ProbeAsync([TestFiles.Eicar]);
-        switch (marked.Outcome)
+        switch (marked)
         {
-            case ScanOutcome.Rejected:
+            case { Outcome: ScanOutcome.Rejected }:
                 (_mustFind, _state) = (true, State.Finds);
                 return null;
-            case ScanOutcome.Clean:
+            case { IsApproval: true }:
                 if (Interlocked.Exchange(ref _state, State.Passes) != State.Passes)
                 {
                     Log.ScannerBroken(services.Logger, address.Name, Defect!.Text);

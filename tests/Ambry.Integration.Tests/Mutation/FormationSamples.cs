@@ -4,7 +4,6 @@ using System.Text.Json;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Host.Formation;
-using Ambry.Integration.Tests.Sessions;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
 using Microsoft.AspNetCore.Http;

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text;
-using Ambry.Access;
 using Ambry.Import.Sources;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Integration.Tests.Mutation;

@@ -1,10 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Ambry.Access;
-using Ambry.Access.Policies;
 using Ambry.Admin.Minio;
 using Ambry.Admin.Minio.Import;
-using Ambry.Gateway.Encryption;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Ambry.Gateway.Scanning;
 using Ambry.Metadata;
-using Ambry.S3.Client;
 using Ambry.Testing.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -21,6 +20,7 @@ public sealed class ScannerTestTests : IAsyncLifetime
     private readonly InMemoryMetadataStore _store = InMemoryMetadataStore.Create(new MetadataOptions());
     private bool _hasEngine = true;
     private bool _isDown;
+    private bool _answersEarly;
     private bool _isStoreDown;
     private int _readBytesMax = int.MaxValue;
 
@@ -56,6 +56,17 @@ public sealed class ScannerTestTests : IAsyncLifetime
         await scanners.RunOnceAsync(default);
         (await UploadAsync(scanners)).ShouldBe("Clean");
         scanners.Defects.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task An_approval_before_the_end_of_the_file_fails_the_test_too()
+    {
+        using Scanners scanners = await StartAndLoseEngineAsync();
+        _answersEarly = true;
+
+        await scanners.RunOnceAsync(default);
+
+        (await ContentScanTests.JudgeAsync(scanners, new("av", AcceptTooLarge: true))).ShouldStartWith(Refused);
     }
 
     [Fact]
@@ -131,6 +142,7 @@ public sealed class ScannerTestTests : IAsyncLifetime
 
         bool finds =
             _hasEngine && sent.Length <= _readBytesMax && sent.Contains("eicar", StringComparison.OrdinalIgnoreCase);
-        return Task.FromResult(length != 0 ? null : finds ? "stream: Eicar FOUND\0" : "stream: OK\0");
+        return Task.FromResult(
+            length != 0 && !_answersEarly ? null : finds ? "stream: Eicar FOUND\0" : "stream: OK\0");
     }
 }
