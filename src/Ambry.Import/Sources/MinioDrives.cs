@@ -58,9 +58,10 @@ internal sealed class MinioDrives(S3Calls calls)
         List<(SourceVersion Version, long Nanoseconds)> found = [];
         foreach (ZipArchiveEntry entry in Named(zip, MetaFile))
         {
-            string root = Array.Find(roots, one => entry.FullName.StartsWith(one, StringComparison.Ordinal))
+            string folder = entry.FullName[..^MetaFile.Length];
+            string root = Array.Find(roots, one => folder.StartsWith(one, StringComparison.Ordinal))
                 ?? throw new InvalidDataException();
-            string name = entry.FullName[root.Length..^MetaFile.Length];
+            string name = folder[root.Length..];
             name = name.EndsWith(FolderKey, StringComparison.Ordinal) ? $"{name[..^FolderKey.Length]}/" : name;
             using Stream file = entry.Open();
             found.AddRange(XlMeta.Read(new ObjectKey(Encoding.UTF8.GetBytes(name)), file));

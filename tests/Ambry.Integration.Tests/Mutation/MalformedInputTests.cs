@@ -56,6 +56,7 @@ public sealed class MalformedInputTests
     [Theory]
     [InlineData("objects for mc", ">12<", ">1e400<")]
     [InlineData("objects for mc", "false", "true")]
+    [InlineData("path of xl.meta", "/a/", "/")]
     [InlineData("error of MinIO", "Wrong", "\\ud800")]
     public Task A_listing_is_refused(string sample, string valid, string broken) =>
         RefuseAsync(ListingSamples.Create(), sample, valid, broken);
