@@ -1,7 +1,6 @@
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 
 namespace Ambry.Feed.Replication;

@@ -1,4 +1,3 @@
-using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Operations;

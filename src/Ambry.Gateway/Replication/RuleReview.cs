@@ -1,6 +1,5 @@
 using Ambry.Access;
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 
 namespace Ambry.Gateway.Replication;
 

@@ -1,5 +1,3 @@
-using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Group;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Ambry.Metadata.Sites;
 using Ambry.Objects;
-using Ambry.Objects.Consistency;
 using Ambry.Sites.Wire;
 
 namespace Ambry.Sites.Group;
