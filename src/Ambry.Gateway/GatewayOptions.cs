@@ -105,6 +105,9 @@ public sealed record GatewayOptions
     /// <summary>Null refuses the uploads to buckets with an upload check.</summary>
     public Scanning.Scanners? Scanners { get; init; }
 
+    /// <summary>Null limits no rate.</summary>
+    public Limits.RateLimits? RateLimits { get; init; }
+
     public bool AllowsCustomerKeysWithoutTls { get; init; }
 
     /// <summary>Maximum total size of header names and values; twice AWS's 8 KB, for presigning proxies.</summary>

@@ -119,6 +119,8 @@ public sealed class S3Gateway : IDisposable
 
     public InventoryReports Inventories { get; }
 
+    public RateLimits? RateLimits => _options.RateLimits;
+
     /// <summary>
     /// Returns a verified credential with its present policies, for a response that outlives its signature. Null once
     /// the key is revoked, has expired or has another secret.
@@ -159,10 +161,12 @@ public sealed class S3Gateway : IDisposable
     }
 
     /// <summary>Returns the caller of in-process operations that act for a connected client.</summary>
-    public Requester ActFor(Access.Principal who, HttpContext client) =>
+    /// <param name="accessKey">The key that the client has signed in with, for its rate limits.</param>
+    public Requester ActFor(Access.Principal who, HttpContext client, string? accessKey = null) =>
         new(who, ClientOrigin.Of(client, _options.TrustedProxies))
         {
             FindTransportKey = new S3Call(client, RequestIds.Next(_ids), _owners, _permissions).FindTransportKey,
+            FindRates = () => CallRates.Of(_options, _metrics, who, accessKey),
         };
 
     /// <summary>Whether a request on the S3 listener is for IAM or STS.</summary>
@@ -189,6 +193,7 @@ public sealed class S3Gateway : IDisposable
             Audit = _audit,
             Recorder = _recorder,
             Website = visit,
+            Rates = visit is null ? null : CallRates.Of(_options, _metrics, Access.Principal.Anonymous, null),
             Shares = _shares,
         };
         ApplyStandardHeaders(call);
@@ -267,14 +272,12 @@ public sealed class S3Gateway : IDisposable
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);
-            if (call.Authentication.Credential is { } credential)
+            if (await AdmitAsync(call) is { } refusal)
             {
-                _credentials.NoteUse(credential, "s3", _options.Region, _time.GetUtcNow());
-                call.Http.Features.Get<IClientConnection>()?.Trust(credential.Principal);
+                await _errors.WriteAsync(call, refusal);
+                return;
             }
 
-            await _shares.AdmitAsync(call);
-            await _authorizer.CheckAsync(call);
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target, MinioReplicas.Claims(call));
             await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);
 
@@ -305,6 +308,27 @@ public sealed class S3Gateway : IDisposable
         }
 
         _audit.NoteCompleted(call);
+    }
+
+    /// <summary>Authorizes a request within its limits. A rate's refusal is not thrown: it must be cheap.</summary>
+    private async ValueTask<S3Exception?> AdmitAsync(S3Call call)
+    {
+        var credential = call.Authentication.Credential;
+        if (credential is not null)
+        {
+            _credentials.NoteUse(credential, "s3", _options.Region, _time.GetUtcNow());
+            call.Http.Features.Get<IClientConnection>()?.Trust(credential.Principal);
+        }
+
+        call.Rates = CallRates.Of(_options, _metrics, call.Caller, credential?.AccessKey);
+        if (call.Rates?.Admit(call) is { } refusal)
+        {
+            return refusal;
+        }
+
+        await _shares.AdmitAsync(call);
+        await _authorizer.CheckAsync(call);
+        return call.Rates?.WithBuckets(call).Admit(call);
     }
 
     /// <summary>Authorizes a request again while its response streams, and gives it the present policies.</summary>

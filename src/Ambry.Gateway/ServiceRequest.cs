@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Gateway.AccessLogs;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Auth;
 using Ambry.S3.Errors;
@@ -79,6 +80,12 @@ public sealed class ServiceRequest : IDisposable
         var credential = await VerifyAsync(service, body);
         if (credential is not null && !HasPlace)
         {
+            if (CallRates.Of(_options, _metrics, credential.Principal, credential.AccessKey)?.Admit() is { } refusal)
+            {
+                _call.Http.Response.Headers.RetryAfter = "1";
+                throw refusal;
+            }
+
             _call.Request = Head;
             await _call.Shares!.AdmitCallAsync(_call, credential.Principal);
         }

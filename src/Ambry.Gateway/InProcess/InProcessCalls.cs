@@ -44,6 +44,8 @@ internal sealed class InProcessCalls(
         var call = Begin(who, arguments, token);
         await authorizer.CheckAsync(call);
         UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+        call.Rates = who.FindRates?.Invoke()?.WithBuckets(call);
+        await (call.Rates?.WaitAsync(token) ?? default);
         try
         {
             var result = await handle(call);

@@ -124,11 +124,15 @@ public sealed class InProcessS3
             Headers = call.Answers,
             UserMetadata = version.UserMetadata,
             Tags = ObjectPermissions.MayReadTags(call, version) ? version.Tags : null,
-            Content = length == 0
-                ? Stream.Null
-                : new ObjectReaderStream(
-                    (await _store.OpenReadAsync(source, offset, length, call.Aborted)).Require(call), length, null),
+            Content = length == 0 ? Stream.Null : await OpenContentAsync(call, source, offset, length),
         };
+    }
+
+    private async Task<Stream> OpenContentAsync(InProcessCall call, StoredObject source, long offset, long length)
+    {
+        var opened = await _store.OpenReadAsync(source, offset, length, call.Aborted);
+        var content = new ObjectReaderStream(opened.Require(call), length, hashes: null);
+        return call.Rates?.Pace(content, isUpload: false) ?? content;
     }
 
     private async Task<WrittenVersion> PutAsync(InProcessCall call)

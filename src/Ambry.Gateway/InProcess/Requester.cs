@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Pipeline;
 
 namespace Ambry.Gateway.InProcess;
@@ -15,6 +16,9 @@ public sealed record Requester(Principal Principal, ClientOrigin Origin)
 {
     /// <summary>Gives s3:TlsVersion, aws:UserAgent and aws:Referer; null without a client.</summary>
     internal Func<string, string?>? FindTransportKey { get; init; }
+
+    /// <summary>Null without a client: workers have no rate limits.</summary>
+    internal Func<CallRates?>? FindRates { get; init; }
 
     public PolicyExemption Exemption { get; init; }
 

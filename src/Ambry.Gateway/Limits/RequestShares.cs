@@ -65,7 +65,8 @@ internal sealed class RequestShares(GatewayOptions options, GatewayMetrics metri
     {
         if (length > SmallBytes && call.Memory is null && !IsRoot(call))
         {
-            var isDirect = call.Http.Features.Get<IDirectOutput>() is not null;
+            var isDirect = call.Http.Features.Get<IDirectOutput>() is not null
+                && call.Rates?.LimitsBytes(isUpload: false) != true;
             var bytes = Math.Min(length, isDirect ? DirectDownloadBytes : BufferedDownloadBytes);
             call.Memory = await TakeAsync(_memory, call, IdOf(call), HeadBytesOf(call) + bytes);
         }

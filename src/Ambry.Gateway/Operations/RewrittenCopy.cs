@@ -31,8 +31,9 @@ internal static class RewrittenCopy
         var opened = await store.OpenReadAsync(source, 0, size, call.Aborted);
         await using var stream = new ObjectReaderStream(opened.Require(call), size, hashes);
         await stream.OfferFirstBlockAsync(call.Aborted);
+        var paced = call.Rates?.PaceCopy(stream) ?? stream;
         var request = new PutObjectRequest(
-            copy.Owner, new ObjectContent(stream, size, hashes.Digest), copy.Headers, copy.UserMetadata, copy.Condition)
+            copy.Owner, new ObjectContent(paced, size, hashes.Digest), copy.Headers, copy.UserMetadata, copy.Condition)
         {
             Tags = copy.Tags,
             Fields = copy.Fields,

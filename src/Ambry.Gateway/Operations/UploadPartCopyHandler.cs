@@ -95,7 +95,8 @@ internal sealed class UploadPartCopyHandler(IObjectStore store, TimeProvider tim
         var opened = await store.OpenReadAsync(source, range.Offset, range.Length, call.Aborted);
         await using var stream = new ObjectReaderStream(opened.Require(call), range.Length, hashes);
         await stream.OfferFirstBlockAsync(call.Aborted);
-        var content = key.EncryptPart(new ObjectContent(stream, range.Length, hashes.Digest));
+        var paced = call.Rates?.PaceCopy(stream) ?? stream;
+        var content = key.EncryptPart(new ObjectContent(paced, range.Length, hashes.Digest));
         var stored = await store.PutPartAsync(call.Path, UploadIds.Format(upload.Id), number, content, call.Aborted);
         return stored.Require(call);
     }

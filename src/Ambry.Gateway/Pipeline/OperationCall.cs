@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.InProcess;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
@@ -45,6 +46,9 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
     public ReplicaKind Replica { get; set; }
 
     public Prefetched? Prefetched { get; set; }
+
+    /// <summary>Null without rate limits, and for a worker.</summary>
+    public CallRates? Rates { get; set; }
 
     /// <summary>The version that a DeleteObject concerns, if only another site has it so far.</summary>
     public ObjectVersion? Unarrived { get; set; }

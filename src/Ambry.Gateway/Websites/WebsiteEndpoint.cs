@@ -123,6 +123,11 @@ internal sealed class WebsiteEndpoint(
     private async Task SendAsync(S3Call call, string key)
     {
         await AuthorizeAsync(call, key);
+        if (call.Rates?.WithBuckets(call).Admit(call) is { } refusal)
+        {
+            throw refusal;
+        }
+
         call.DefaultCacheControl = await rules.CacheDefaults.FindAsync(call.Approved, call.Target, call.Aborted);
         try
         {

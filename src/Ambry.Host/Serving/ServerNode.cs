@@ -8,6 +8,7 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Feed;
 using Ambry.Gateway;
+using Ambry.Gateway.Limits;
 using Ambry.Gateway.Scanning;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
@@ -53,6 +54,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     private static readonly TimeSpan ServingPoll = TimeSpan.FromMilliseconds(20);
 
+    private readonly RateLimits _rates = new(TimeProvider.System);
     private NodeContext _node;
     private IDisk? _folder;
 
@@ -281,6 +283,13 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Subscribes to the access keys and the cluster map in the metadata store's settings.</summary>
     private void FollowSettings()
     {
+        if (Options.S3 is not null)
+        {
+            // Before the keys, which the gateway waits for.
+            _node.Lifetime.Own(_rates);
+            MetadataStore.Follow(RateRule.SettingName, (settings, _, stop) => _rates.RefreshAsync(settings, stop));
+        }
+
         Secrets.Follow(MetadataStore);
         if (Options.MetadataStore.Place is MetadataPlace.Member or MetadataPlace.Client)
         {
@@ -312,7 +321,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
-        options = options with { Scanners = Scanners, RootAccessKey = Secrets.Root?.AccessKey };
+        options = options with { Scanners = Scanners, RootAccessKey = Secrets.Root?.AccessKey, RateLimits = _rates };
         var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {

@@ -21,7 +21,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
         "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
         "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
         "POST /buckets/{bucket}/cache-defaults", "POST /buckets/{bucket}/scan", "DELETE /buckets/{bucket}/scan",
-        "POST /buckets/{bucket}/inventory/run",
+        "POST /buckets/{bucket}/inventory/run", "POST /rate-limits", "DELETE /rate-limits",
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
         "POST /imports", "POST /imports/{name}/finish", "POST /feed/enable", "POST /targets/{name}",
         "POST /targets/{name}/retry", "POST /targets/{name}/skip",

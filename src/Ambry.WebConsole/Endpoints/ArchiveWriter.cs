@@ -61,7 +61,8 @@ internal sealed class ArchiveWriter(ConsoleCall call, ArchivePlan plan, TimeProv
         var read = new ReadRequest(plan.Bucket, plan.Prefix + item.Key) { VersionId = item.VersionId };
         try
         {
-            Requester who = call.Backend.S3.ActFor(session.Credential.Principal, call.Http);
+            Requester who =
+                call.Backend.S3.ActFor(session.Credential.Principal, call.Http, session.Credential.AccessKey);
             OpenedObject found = await call.Backend.S3.InProcess.ReadAsync(who, read, call.Aborted);
             Record(read with { VersionId = found.VersionId }, found.SizeBytes, error: null);
             return found;

@@ -3,16 +3,18 @@ import { heading, tabs } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
 import { filterOf } from "./filters.js";
 import { logPage } from "./log.js";
+import { RATE_LIMITS, rateLimitsPage } from "./rate-limits.js";
 import { topPage } from "./top.js";
 import { tracePage } from "./trace.js";
 
-/** The path, which is also that of the admin operation; the label; the page. */
+/** The path; the label; the page; the admin operation, unless it has the same path. */
 const TABS = [
     ["trace", "Live", tracePage],
     ["top", "Top", topPage],
     ["log", "Access log", logPage],
+    ["rate-limits", "Rate limits", rateLimitsPage, RATE_LIMITS],
 ];
-const offered = () => TABS.filter(([path]) => mayAdmin(`GET /activity/${path}`));
+const offered = () => TABS.filter(([path, , , route]) => mayAdmin(route ?? `GET /activity/${path}`));
 
 async function page({ path: [tab = offered()[0]?.[0]], query, signal }) {
     const show = TABS.find(([path]) => path === tab)?.[2];

@@ -16,7 +16,7 @@ export const setQuota = (name, limits, route = QUOTA) =>
         : admin(route.replace("POST", "DELETE"), { name });
 
 /** The size in the largest unit that keeps it exact. */
-function exactly(size) {
+export function exactly(size) {
     const units = ["", "KiB", "MiB", "GiB", "TiB"];
     const power = size > 0 ? units.findLastIndex((_, i) => size % 1024 ** i === 0) : 0;
     return `${size / 1024 ** power}${units[power]}`;
