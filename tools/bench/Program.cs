@@ -17,6 +17,6 @@ var root = new RootCommand(
     S3Command.Create(), EngineCommand.Create(), ClusterCommand.Create(), MetadataCommand.Create(), LoadCommand.Create(),
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
-    MetadataChildCommand.Create(), FeedCommand.Create(), SitesCommand.Create(),
+    MetadataChildCommand.Create(), FeedCommand.Create(), SitesCommand.Create(), RateLimitCommand.Create(),
 };
 return await root.Parse(args).InvokeAsync();
