@@ -93,6 +93,20 @@ export default {
         assert.deepEqual((await listed()) ?? [], []);
     },
 
+    async "a rate limit is added, edited and removed"(page) {
+        await visit(page, "activity/rate-limits");
+        await click(page, "Add rate limit");
+        await page.getByRole("dialog").getByLabel("Applies to").selectOption("bucket");
+        await submit(page, "Save", { Name: Bucket, "Download a second": "10MiB" });
+        await click(page, `Edit ${Bucket}`);
+        await submit(page, "Save", { "Requests a second": "750" });
+        await see(page, "750/s");
+        await inspect(page, "activity-rate-limits");
+        await click(page, `Remove ${Bucket}`);
+        await submit(page, "Remove");
+        await see(page, "There are no rate limits.");
+    },
+
     async "a user without the right is not offered the page"() {
         const page = await signIn(cleaner);
         assert.equal(await page.getByRole("link", { name: "Activity" }).count(), 0);
