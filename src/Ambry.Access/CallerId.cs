@@ -27,6 +27,8 @@ public readonly record struct CallerId(string Account, string User)
 
         var user = who.Kind == PrincipalKind.Account ? "" : who.IssuerId ?? who.UniqueId ?? who.Name;
         var id = who.StartedBy ?? new(who.AccountNumber ?? who.Account, user);
-        return id.IsRoot && (who.IsServiceAccount || who.IssuedAt is not null) ? IssuedByRoot : id;
+        return id.IsRoot && (who.IsServiceAccount || who.IssuedAt is not null || who.ParentKey is not null)
+            ? IssuedByRoot
+            : id;
     }
 }

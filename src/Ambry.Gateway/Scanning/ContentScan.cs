@@ -1,4 +1,5 @@
 using System.Buffers;
+using Ambry.Access;
 using Ambry.Gateway.Operations;
 using Ambry.Objects;
 using Ambry.Protocol;
@@ -56,7 +57,7 @@ public sealed class ContentScan : IAsyncDisposable
         if (_connection is { } open)
         {
             _connection = null;
-            await _scanner.CloseAsync(_request.Bucket, open);
+            await _scanner.CloseAsync(_request, open);
         }
     }
 
@@ -65,7 +66,7 @@ public sealed class ContentScan : IAsyncDisposable
         ScanVerdict? early = _scanner.CheckSize(_request.LengthBytes ?? 0);
         if (early is null)
         {
-            (_connection, early) = await _scanner.OpenAsync(_request.Bucket, timeout, token);
+            (_connection, early) = await _scanner.OpenAsync(_request, timeout, token);
         }
 
         await SettleAsync(early);
@@ -107,4 +108,8 @@ public sealed class ContentScan : IAsyncDisposable
 /// <param name="LengthBytes">The length of the content, as far as it is known.</param>
 /// <param name="Refuse">Makes the error of the client's protocol.</param>
 public sealed record ScanRequest(
-    ScanRule Rule, string Bucket, long? LengthBytes, string RequestId, Func<ScanVerdict, Exception> Refuse);
+    ScanRule Rule, string Bucket, long? LengthBytes, string RequestId, Func<ScanVerdict, Exception> Refuse)
+{
+    /// <summary>The clients of a bucket that have no key are one caller.</summary>
+    public CallerId Caller { get; init; } = new("", Bucket);
+}

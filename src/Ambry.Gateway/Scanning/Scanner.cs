@@ -30,14 +30,14 @@ internal sealed class Scanner(string name, ScannerAddress? address, ScanServices
 
     /// <summary>Returns either a connection for <see cref="CloseAsync"/>, or the reason why there is none.</summary>
     public async Task<(ScanConnection? Connection, ScanVerdict? Fault)> OpenAsync(
-        string bucket, TimeSpan timeout, CancellationToken token)
+        ScanRequest request, TimeSpan timeout, CancellationToken token)
     {
         if (address is null)
         {
             return (null, new(ScanOutcome.Unavailable, Unlisted));
         }
 
-        if (!_slots.TryTake(bucket))
+        if (!_slots.TryTake(request))
         {
             return (null, new(ScanOutcome.Busy, "scan.connectionsMax allows no further connection"));
         }
@@ -52,7 +52,7 @@ internal sealed class Scanner(string name, ScannerAddress? address, ScanServices
         {
             if (connection is null)
             {
-                _slots.Return(bucket);
+                _slots.Return(request);
             }
         }
     }
@@ -87,9 +87,9 @@ internal sealed class Scanner(string name, ScannerAddress? address, ScanServices
         return verdict ?? await connection!.FinishAsync(CancellationToken.None);
     }
 
-    public ValueTask CloseAsync(string bucket, ScanConnection connection)
+    public ValueTask CloseAsync(ScanRequest request, ScanConnection connection)
     {
-        _slots.Return(bucket);
+        _slots.Return(request);
         return connection.DisposeAsync();
     }
 

@@ -31,10 +31,11 @@ internal sealed class UploadChecks(IObjectStore store, ObjectEncryption encrypti
             return null;
         }
 
+        var request = new ScanRequest(rule, call.Approved.Name, lengthBytes, call.Ids.RequestId, ToException);
+        request = call.Caller.IsOfAccount ? request with { Caller = CallerId.Of(call.Caller) } : request;
         return scanners is null
             ? throw ToException(new ScanVerdict(ScanOutcome.Unavailable))
-            : await scanners.BeginAsync(
-                new(rule, call.Approved.Name, lengthBytes, call.Ids.RequestId, ToException), call.Aborted);
+            : await scanners.BeginAsync(request, call.Aborted);
     }
 
     /// <summary>Checks an object that gets another key, and returns its blob.</summary>

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Ambry.Access.Policies;
 using Ambry.Identity.Iam.Storage;
 using Ambry.Identity.Secrets;
 

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Gateway.Scanning;
 using Shouldly;
 using Xunit;
 
@@ -58,6 +59,19 @@ public sealed class FairSharesTests
         CallerId.Of(root with { IsServiceAccount = true }).IsRoot.ShouldBeFalse();
         CallerId.Of(root with { IssuedAt = DateTimeOffset.UnixEpoch, StartedBy = CallerId.Root })
             .IsRoot.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_user_with_many_buckets_leaves_scan_slots_and_the_last_is_the_roots()
+    {
+        var slots = new ScanSlots(16);
+
+        (Take(Ann, "a"), Take(Ann, "b")).ShouldBe((8, 0));
+        "cdef".Sum(name => Take(User($"{name}"), $"{name}")).ShouldBe(7);
+        Take(CallerId.Root, "a").ShouldBe(1);
+
+        int Take(CallerId who, string bucket) => Enumerable.Range(0, 20).Count(
+            _ => slots.TryTake(new(new("av"), bucket, null, "", _ => new IOException()) { Caller = who }));
     }
 
     private static CallerId User(string name) => CallerId.Root with { User = name };
