@@ -34,6 +34,7 @@ internal sealed class SessionTable
                 _sessions.Remove(_sessions
                     .GroupBy(pair => CallerOf(pair.Value).Account).MaxBy(same => same.Count())!
                     .GroupBy(pair => CallerOf(pair.Value)).MaxBy(same => (same.Count(), !same.Key.IsRoot))!
+                    .GroupBy(pair => pair.Value.Credential.AccessKey).MaxBy(same => same.Count())!
                     .MinBy(pair => pair.Value.ExpiresAt).Key);
             }
 
