@@ -36,7 +36,11 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
         await UploadBesideAsync(user);
     }
 
-    public void Dispose() => _stalled.ForEach(socket => socket.Dispose());
+    public void Dispose()
+    {
+        _stalled.ForEach(socket => socket.Dispose());
+        output.WriteLine($"after {_stalled.Count} connections:\n{string.Concat($"{store.Ambry.Output}".Take(9_000))}");
+    }
 
     private static Task EachAsync(int count, Func<int, Task> work) => Parallel.ForAsync(
         0, count, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (i, _) => await work(i));

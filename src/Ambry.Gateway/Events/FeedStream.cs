@@ -15,14 +15,19 @@ public sealed class FeedStream(ChangeFeed feed, FeedSelection selection, TimePro
     public const string LinesType = "application/x-ndjson";
     public const string EventsType = "text/event-stream";
 
+    private const int KeptBytesMax = 32 * 1024;
+
     private static readonly TimeSpan CursorInterval = TimeSpan.FromMilliseconds(900);
 
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private ArrayBufferWriter<byte> _buffer = new();
 
     /// <summary>False ends the stream at the head of the feed.</summary>
     public bool Follows { get; init; } = true;
 
     public bool SendsEvents { get; init; }
+
+    /// <summary>Waits for the memory of a large page; null for no limit.</summary>
+    public Func<Task<IDisposable>>? Reserve { get; init; }
 
     /// <summary>Is asked before each write. False ends the stream.</summary>
     public Func<ValueTask<bool>> GoesOn { get; init; } = () => new(true);
@@ -34,7 +39,7 @@ public sealed class FeedStream(ChangeFeed feed, FeedSelection selection, TimePro
         long sentAt = await SendAsync(new(ChangeRecord.CursorKind) { Cursor = $"{cursor}" });
         try
         {
-            await foreach (var batch in feed.ReadAllAsync(cursor, Follows, token))
+            await foreach (var batch in feed.ReadAllAsync(cursor, Follows, Reserve, token))
             {
                 if (!await GoesOn())
                 {
@@ -66,6 +71,8 @@ public sealed class FeedStream(ChangeFeed feed, FeedSelection selection, TimePro
             await target.WriteAsync(_buffer.WrittenMemory, token);
             await target.FlushAsync(token);
             _buffer.ResetWrittenCount();
+            _buffer = Reserve is not null && _buffer.Capacity > KeptBytesMax ? new() : _buffer;
+            json.Reset(_buffer);
             return time.GetTimestamp();
         }
     }

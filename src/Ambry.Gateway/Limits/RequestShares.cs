@@ -19,6 +19,9 @@ internal sealed class RequestShares(GatewayOptions options, GatewayMetrics metri
 
     /// <summary>A key of the greatest length, in the store's page and in the document.</summary>
     private const int ListedKeyBytes = 2 * 1024;
+
+    /// <summary>A page of the feed as records, as events, and in the socket's buffer.</summary>
+    private const int PageBytes = 4 * 1024 * 1024;
     private const int DocumentBytes = 64 * 1024;
     private const int DirectDownloadBytes = 32 * 1024;
     private const int BufferedDownloadBytes = 112 * 1024;
@@ -28,6 +31,7 @@ internal sealed class RequestShares(GatewayOptions options, GatewayMetrics metri
 
     private readonly FairShares _memory = new(options.RequestBytesMax);
     private readonly FairShares _waiting = new(options.RequestBytesMax / 4);
+    private readonly FairShares _pages = new(options.RequestBytesMax / PageBytes);
     private readonly FairShares _uploads = new(options.UploadsMax);
     private readonly FairShares _calls = new(8L * options.CallsOfCallerMax) { CallerMax = options.CallsOfCallerMax };
 
@@ -84,6 +88,10 @@ internal sealed class RequestShares(GatewayOptions options, GatewayMetrics metri
     /// <summary>Takes a place for a call of IAM, STS, MinIO's admin API or the console.</summary>
     public async ValueTask AdmitCallAsync(S3Call call, Principal who) =>
         call.Place ??= await TakeAsync(_calls, call, CallerId.Of(who), 1);
+
+    /// <summary>A stream that is behind waits its turn for each page, because it cannot be refused any more.</summary>
+    public Func<Task<IDisposable>>? FindPageReservation(S3Call call) => IsRoot(call) ? null : async () =>
+        await _pages.TakeAsync(IdOf(call), 1, call.Aborted) ?? throw new OperationCanceledException();
 
     /// <summary>Replaces the estimate of a response by its length.</summary>
     public static void NoteAnswer(S3Call call, int length) =>

@@ -62,6 +62,7 @@ internal sealed class ListenHandler(
             Follows = call.Parameter("follow") != "false",
             SendsEvents = sendsEvents,
             GoesOn = goesOn,
+            Reserve = call.Shares!.FindPageReservation(call),
         };
         await (isFeed
             ? stream.WriteAsync(response.Body, start, call.Aborted)
@@ -149,7 +150,8 @@ internal sealed class ListenHandler(
         bool pings = int.TryParse(call.Parameter("ping"), out int seconds) && seconds > 0;
         await output.FlushAsync(call.Aborted);
         long sentAt = time.GetTimestamp();
-        await foreach (var batch in feed.ReadAllAsync(start, follows: true, call.Aborted))
+        var reserve = call.Shares!.FindPageReservation(call);
+        await foreach (var batch in feed.ReadAllAsync(start, follows: true, reserve, call.Aborted))
         {
             if (!await goesOn())
             {

@@ -8,6 +8,9 @@ public static class FeedFollowing
     /// <summary>Longer than an election.</summary>
     private const int AttemptsMax = 30;
 
+    /// <summary>A page with more records needs a reservation.</summary>
+    private const int SmallPageRecords = 8;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     /// <exception cref="FeedCursorException">The feed cannot continue the cursor.</exception>
@@ -26,12 +29,22 @@ public static class FeedFollowing
     /// </param>
     /// <exception cref="FeedCursorException">The feed cannot continue the cursor.</exception>
     /// <exception cref="IOException">A shard stays unavailable.</exception>
+    public static IAsyncEnumerable<FeedBatch> ReadAllAsync(
+        this ChangeFeed feed, FeedCursor cursor, bool follows, CancellationToken token) =>
+        feed.ReadAllAsync(cursor, follows, reserve: null, token);
+
+    /// <summary>The same with one large page at a time. A batch is valid only until the next is asked for.</summary>
+    /// <param name="reserve">Waits for the memory of a large page. Null keeps a page of each shard.</param>
     public static async IAsyncEnumerable<FeedBatch> ReadAllAsync(
-        this ChangeFeed feed, FeedCursor cursor, bool follows, [EnumeratorCancellation] CancellationToken token)
+        this ChangeFeed feed,
+        FeedCursor cursor,
+        bool follows,
+        Func<Task<IDisposable>>? reserve,
+        [EnumeratorCancellation] CancellationToken token)
     {
         await RequireShardsAsync(feed, cursor, token);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-        List<Task<(int Shard, FeedPage Page)>> reads = [.. Enumerable.Range(0, feed.ShardCount).Select(NextAsync)];
+        List<Task<(int Shard, FeedPage? Page)>> reads = [.. Enumerable.Range(0, feed.ShardCount).Select(NextAsync)];
         try
         {
             while (reads.Count > 0)
@@ -40,6 +53,8 @@ public static class FeedFollowing
                 var read = reads.Find(one => one.IsCompleted) ?? await Task.WhenAny(reads);
                 reads.Remove(read);
                 var (shard, page) = await read;
+                using var reservation = page is null ? await reserve!() : null;
+                page ??= await ReadAsync(feed, shard, cursor.Positions[shard], follows, token);
                 var before = cursor;
                 cursor = page.Records is [.., var last] ? cursor.With(shard, last.Position) : cursor;
                 if (follows || cursor.Positions[shard].Sequence < page.Head.Sequence)
@@ -49,7 +64,11 @@ public static class FeedFollowing
 
                 if (page.Records.Count > 0 || (follows && shard == 0))
                 {
-                    yield return new FeedBatch(page.Records, before, cursor);
+                    List<FeedRecord> records = [.. page.Records];
+                    yield return new FeedBatch(records, before, cursor);
+
+                    // The enumerator keeps its last batch while it waits for the next reservation.
+                    records.RemoveRange(0, reservation is null ? 0 : records.Count);
                 }
             }
         }
@@ -61,8 +80,11 @@ public static class FeedFollowing
                     ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        async Task<(int Shard, FeedPage Page)> NextAsync(int shard) =>
-            (shard, await ReadAsync(feed, shard, cursor.Positions[shard], follows, stop.Token));
+        async Task<(int Shard, FeedPage? Page)> NextAsync(int shard)
+        {
+            var next = await ReadAsync(feed, shard, cursor.Positions[shard], follows, stop.Token);
+            return (shard, reserve is null || next.Records.Count <= SmallPageRecords ? next : null);
+        }
     }
 
     private static async ValueTask RequireShardsAsync(ChangeFeed feed, FeedCursor cursor, CancellationToken token)
