@@ -10,18 +10,21 @@ namespace Ambry.SystemTests;
 
 /// <summary>In the heap of a container of 256 MiB, a read-only user goes to the limits of docs/limits.md.</summary>
 [Trait("Form", "Long")]
-public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) : IClassFixture<SmallStore>, IDisposable
+public sealed class EveryLimitTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Keys = 1_000;
     private const int Connections = 1_250;
 
+    private readonly SmallStore _store = new();
     private readonly List<Socket> _stalled = [];
     private readonly byte[] _upload = TestContent.Bytes(1, 4_000_000);
 
-    private KeyClient Root => store.Root;
+    private KeyClient Root => _store.Root;
 
-    [Fact]
-    public async Task The_roots_uploads_succeed_also_after_a_restart()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_roots_uploads_succeed(bool restarts)
     {
         KeyClient user = await Root.AddReaderAsync("reader");
         await Root.SucceedAsync("PUT /pool/all-large", new byte[16 << 20]);
@@ -30,16 +33,22 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
         await EachAsync(Keys, i => user.AddServiceAccountAsync($"key-{i}", KeyClient.CostlyPolicy($"{i}")));
         (await user.SendAsync("PUT /minio/admin/v3/add-service-account", user.Seal("{}"))).Status.ShouldBe(409);
 
-        await UploadBesideAsync(user);
-        await store.Ambry.KillAsync();
-        await store.Ambry.StartAsync();
+        if (restarts)
+        {
+            await _store.Ambry.KillAsync();
+            await _store.Ambry.StartAsync();
+        }
+
         await UploadBesideAsync(user);
     }
 
-    public void Dispose()
+    public Task InitializeAsync() => _store.InitializeAsync();
+
+    public Task DisposeAsync()
     {
         _stalled.ForEach(socket => socket.Dispose());
-        output.WriteLine($"after {_stalled.Count} connections:\n{string.Concat($"{store.Ambry.Output}".Take(9_000))}");
+        output.WriteLine(string.Concat($"{_store.Ambry.Output}".Take(9_000)));
+        return _store.DisposeAsync();
     }
 
     private static Task EachAsync(int count, Func<int, Task> work) => Parallel.ForAsync(
@@ -57,16 +66,15 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
         {
             Task<RawResponse> change = user.SendAsync("PUT /minio/admin/v3/add-service-account", argon2);
             await Root.SucceedAsync($"PUT /pool/upload-{i}", _upload);
-            (await change).Status.ShouldBe(400);
+            (await change).Status.ShouldBeOneOf(400, 503);
         }
 
         (await Root.SucceedAsync("GET /pool/upload-5")).Body.SequenceEqual(_upload).ShouldBeTrue();
         await Root.SucceedAsync("GET /pool?prefix=long/");
         await (await Root.AddReaderAsync("another")).SucceedAsync("GET /pool?prefix=long/");
-        store.Ambry.Output.ToString().ShouldNotContain("OutOfMemory");
-        using var server = Process.GetProcessById(store.Ambry.ProcessId);
+        _store.Ambry.Output.ToString().ShouldNotContain("OutOfMemory");
+        using var server = Process.GetProcessById(_store.Ambry.ProcessId);
         output.WriteLine($"resident at the peak: {server.PeakWorkingSet64 >> 20} MiB");
-        Dispose();
     }
 
     /// <summary>Every key, 4,096 sessions, 1,000 sign-ins and three archives.</summary>
@@ -75,7 +83,7 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
         await EachAsync(Keys, async i =>
         {
             await (user with { AccessKey = $"key-{i}" }).SucceedAsync("GET /pool/all");
-            (await ConsoleClient.SignInAsync(store.Ambry, $"key-{i}")).Dispose();
+            (await ConsoleClient.SignInAsync(_store.Ambry, $"key-{i}")).Dispose();
         });
         string policy = $$$"""
             {"Statement":[{"Effect":"Allow","Action":"s3:*","Resource":"*","Condition":
@@ -84,7 +92,7 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
         await EachAsync(4_096, async _ => await (await user.StartSessionAsync(policy)).SucceedAsync("GET /pool/all"));
         await EachAsync(8, _ => user.SucceedAsync("GET /minio/admin/v3/list-service-accounts"));
 
-        using ConsoleClient console = await ConsoleClient.SignInAsync(store.Ambry, user.AccessKey);
+        using ConsoleClient console = await ConsoleClient.SignInAsync(_store.Ambry, user.AccessKey);
         var objects = Enumerable.Repeat(new { key = new string('k', 195) }, 10_000);
         await EachAsync(
             3, _ => console.ReadAsync("POST archive", new { name = "a", bucket = "pool", prefix = "", objects }));
@@ -126,7 +134,7 @@ public sealed class EveryLimitTests(SmallStore store, ITestOutputHelper output) 
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
         _stalled.Add(socket);
-        await socket.ConnectAsync(IPAddress.Loopback, store.Ambry.Port);
+        await socket.ConnectAsync(IPAddress.Loopback, _store.Ambry.Port);
 
         // The server may refuse a request, or never read its body.
         _ = socket.SendAsync(request);

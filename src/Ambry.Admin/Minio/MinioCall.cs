@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Api;
+using Ambry.Configuration;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
@@ -16,6 +17,9 @@ namespace Ambry.Admin.Minio;
 /// </summary>
 internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Credential credential, byte[] body)
 {
+    /// <summary>For the youngest generation and for new uploads.</summary>
+    private const long SpareBytes = 48 * 1024 * 1024;
+
     public required IamServices Iam { get; init; }
 
     public required ProcessView Process { get; init; }
@@ -95,9 +99,19 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public T Read<T>() => Parse<T>(body);
 
-    public async Task<T> OpenAsync<T>() => Parse<T>(
-        await MinioPayload.TryOpenAsync(credential, body)
-        ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key."));
+    public async Task<T> OpenAsync<T>() => !HasRoomToOpen()
+        ? throw MinioErrors.Of("SlowDown", 503, "The server lacks the memory to decrypt this call now; try again.")
+        : Parse<T>(await MinioPayload.TryOpenAsync(credential, body)
+            ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key."));
+
+    /// <summary>Argon2 takes a third of the smallest heap. Running out would fail other callers' requests.</summary>
+    private bool HasRoomToOpen()
+    {
+        long usedMax = MemoryBudget.OfProcess.HeapBytes - MinioPayload.Argon2Bytes - SpareBytes;
+        return CallerId.Of(Caller).IsRoot || !MinioPayload.NeedsArgon2(body)
+            || GC.GetTotalMemory(forceFullCollection: false) < usedMax
+            || GC.GetTotalMemory(forceFullCollection: true) < usedMax;
+    }
 
     private static T Parse<T>(byte[] json)
     {

@@ -11,6 +11,8 @@ namespace Ambry.S3.Minio;
 /// </summary>
 public static class MinioPayload
 {
+    public const int Argon2Bytes = 64 * 1024 * 1024;
+
     private const int KeyBytes = 32;
     private const int SaltBytes = 32;
     private const int NonceBytes = 8;
@@ -44,6 +46,9 @@ public static class MinioPayload
 
         return box;
     }
+
+    public static bool NeedsArgon2(byte[] box) =>
+        box.Length > SaltBytes && (Algorithm)box[SaltBytes] != Algorithm.Pbkdf2AesGcm;
 
     /// <summary>Null if the body is damaged, cut short or sealed with another secret. May take 64 MiB.</summary>
     public static async Task<byte[]?> TryOpenAsync(S3Credential credential, byte[] box)
@@ -91,7 +96,7 @@ public static class MinioPayload
         {
             Salt = box[..SaltBytes],
             Iterations = 1,
-            MemorySize = 64 * 1024,
+            MemorySize = Argon2Bytes / 1024,
             DegreeOfParallelism = 4,
         };
         return await argon2.GetBytesAsync(KeyBytes);
