@@ -8,7 +8,8 @@ namespace Ambry.Objects;
 /// at the later of the two and old ones end by the earlier, so no jump shortens a lock. A jump that lasts a day is
 /// accepted as a correction. Thread safe, guarded by <c>_gate</c>.
 /// </summary>
-internal sealed class LockClock(TimeProvider time, ILogger logger)
+/// <param name="stepMax">If given, steps up to this length are no jumps, and do not add up to one.</param>
+internal sealed class LockClock(TimeProvider time, ILogger logger, TimeSpan? stepMax = null)
 {
     /// <summary>The two clocks are read one after the other and have different resolutions.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
@@ -20,6 +21,9 @@ internal sealed class LockClock(TimeProvider time, ILogger logger)
     private readonly long _started = time.GetTimestamp();
     private DateTimeOffset _startedAt = time.GetUtcNow();
     private (TimeSpan By, TimeSpan SeenAt)? _jump;
+
+    /// <summary>Whether the wall clock has jumped forward, and that is not accepted yet.</summary>
+    public bool IsAhead() => time.GetUtcNow() - Read().Earliest > (stepMax ?? Tolerance);
 
     public LockCheck Check(bool bypassesGovernance) => new(Read().Earliest, bypassesGovernance);
 
@@ -42,13 +46,13 @@ internal sealed class LockClock(TimeProvider time, ILogger logger)
             var (wall, elapsed) = (time.GetUtcNow(), time.GetElapsedTime(_started));
             var steady = _startedAt + elapsed;
             var by = wall - steady;
-            if (by.Duration() <= Tolerance)
+            if (by.Duration() <= (stepMax ?? Tolerance))
             {
-                _jump = null;
+                (_startedAt, _jump) = (stepMax is null ? _startedAt : wall - elapsed, null);
                 return (wall, wall);
             }
 
-            if (_jump is not { } known || (known.By - by).Duration() > Tolerance)
+            if (_jump is not { } known || (known.By - by).Duration() > (stepMax ?? Tolerance))
             {
                 _jump = (by, elapsed);
                 Log.ClockJumped(logger, by);

@@ -19,6 +19,9 @@ public sealed class LifecycleWorker(LifecycleServices services)
     private readonly Guid _id = services.Ids.NextId();
     private readonly ItemRemover _remover = new(services);
 
+    // A machine that sleeps for a night also sees a jump, and rules count whole days.
+    private readonly LockClock _clock = new(services.Time, services.Logger, stepMax: TimeSpan.FromDays(1));
+
     // The buckets that are finished for today, as they were then. It saves reading their progress.
     private readonly HashSet<BucketRecord> _finished = [];
 
@@ -31,6 +34,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
     /// <summary>Runs one slice for each bucket with work. Returns the number of slices.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
+        bool isAhead = _clock.IsAhead();
         IReadOnlyList<BucketRecord> buckets;
         try
         {
@@ -41,6 +45,12 @@ public sealed class LifecycleWorker(LifecycleServices services)
         {
             // The metadata store logs its own outages.
             WorkerStatus.Fail(fault.Message);
+            return 0;
+        }
+
+        if (isAhead && buckets.Any(LifecycleServices.AppliesTo))
+        {
+            WorkerStatus.Fail("the clock has jumped ahead by over a day; rules wait for a day, or until a restart");
             return 0;
         }
 
@@ -63,6 +73,9 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
         return slices;
     }
+
+    private async ValueTask<bool> MayExpireAsync(CancellationToken token) =>
+        !_clock.IsAhead() && await services.MayExpireAsync(token);
 
     private long DayOf(DateTimeOffset time) => time.UtcTicks / services.Day.Ticks;
 
@@ -89,7 +102,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
     private async ValueTask<bool> TryRunSliceAsync(BucketRecord bucket, CancellationToken token)
     {
-        if (_aborted.Contains(bucket) && !await services.MayExpireAsync(token))
+        if (_aborted.Contains(bucket) && !await MayExpireAsync(token))
         {
             return false;
         }
@@ -109,9 +122,9 @@ public sealed class LifecycleWorker(LifecycleServices services)
             return false;
         }
 
-        if (!await services.MayExpireAsync(token))
+        if (!await MayExpireAsync(token))
         {
-            if (await services.MayAbortAsync(token))
+            if (!_clock.IsAhead() && await services.MayAbortAsync(token))
             {
                 await AbortUploadsAsync(bucket, document, token);
             }
@@ -191,7 +204,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
                     (claim, renewed) = (next, services.Time.GetTimestamp());
                 }
 
-                if (!await services.MayExpireAsync(token)
+                if (!await MayExpireAsync(token)
                     || !await _remover.RemovePageAsync(bucket, document, scan, removed, token))
                 {
                     return;

@@ -216,15 +216,4 @@ public sealed class GarbageScanWorkerTests
         await Should.ThrowAsync<IOException>(write);
         world.Objects.Metadata.Before = null;
     }
-
-    private sealed class ShiftedClock(TimeProvider time) : TimeProvider
-    {
-        public TimeSpan Shift { get; set; }
-
-        public override long TimestampFrequency => time.TimestampFrequency;
-
-        public override DateTimeOffset GetUtcNow() => time.GetUtcNow() + Shift;
-
-        public override long GetTimestamp() => time.GetTimestamp();
-    }
 }

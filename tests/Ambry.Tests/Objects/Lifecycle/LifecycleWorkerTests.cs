@@ -26,6 +26,44 @@ public sealed class LifecycleWorkerTests
         progress.Removed.ShouldBe([new(world.Time.GetUtcNow(), "r", "objects", 1, 5)]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_clock_that_leaps_ahead_removes_nothing_for_a_day(bool isCorrected)
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(30)));
+        var clock = new ShiftedClock(world.Time);
+        var worker = world.CreateWorker(time: clock);
+        await world.PutAsync("a");
+
+        clock.Shift = TimeSpan.FromDays(365);
+        await worker.RunOnceAsync(default);
+        (await world.ListAsync()).ShouldBe(["a:e"]);
+
+        clock.Shift = isCorrected ? TimeSpan.Zero : clock.Shift;
+        world.Time.Advance(TimeSpan.FromDays(1));
+        (await worker.RunOnceAsync(default)).ShouldBe(1);
+        (await world.ListAsync()).Count.ShouldBe(isCorrected ? 1 : 0);
+    }
+
+    [Fact]
+    public async Task A_machine_that_sleeps_every_night_expires_on_time()
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(2)));
+        var clock = new ShiftedClock(world.Time);
+        var worker = world.CreateWorker(time: clock);
+        await world.PutAsync("a");
+
+        for (int night = 0; night < 3; night++)
+        {
+            world.Time.Advance(TimeSpan.FromHours(8));
+            clock.Shift += TimeSpan.FromHours(16);
+            await worker.RunOnceAsync(default);
+        }
+
+        (await world.ListAsync()).ShouldBeEmpty();
+    }
+
     [Fact]
     public async Task A_locked_version_is_hidden_on_time_and_removed_after_its_lock()
     {

@@ -41,8 +41,8 @@ internal sealed class LifecycleWorld : IAsyncDisposable
         return world;
     }
 
-    public LifecycleWorker CreateWorker(int removalsPerSecond = 0) => new(
-        new LifecycleServices(Store, LifecycleDocument.RulesOf, new RandomIdSource(), Time, Log)
+    public LifecycleWorker CreateWorker(int removalsPerSecond = 0, TimeProvider? time = null) => new(
+        new LifecycleServices(Store, LifecycleDocument.RulesOf, new RandomIdSource(), time ?? Time, Log)
         {
             RemovalsPerSecond = removalsPerSecond,
             MayExpireAsync = _ => new(MayExpire()),
