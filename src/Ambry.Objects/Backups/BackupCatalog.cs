@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ambry.Protocol;
 
 namespace Ambry.Objects.Backups;
@@ -37,6 +38,14 @@ public sealed record BackupCatalog(
     /// <summary>Doubles up to the interval, because a failed backup holds space until it is compacted.</summary>
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMinutes(1);
 
+    /// <summary>The digest of the master keys that the newest backup has; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MasterKeys { get; init; }
+
+    /// <summary>The blob of the newest backup, if that was taken ahead of its time for a master key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Early { get; init; }
+
     internal static BackupCatalog Begin(DateTimeOffset bornAt, DateTimeOffset now) =>
         new(bornAt, now, [], [], null, [], [], 0, null, null);
 
@@ -53,6 +62,16 @@ public sealed record BackupCatalog(
         // A time far in the future comes from a wrong clock.
         return now - since >= (wait < interval ? wait : interval) || since - now > interval;
     }
+
+    /// <summary>
+    /// A restore finds later objects in the blobs, but not the master keys that open them. The first backup and the
+    /// retries keep their delays.
+    /// </summary>
+    internal bool Lacks(string? masterKeys) => CurrentAt is not null && Attempts == 0 && MasterKeys != masterKeys;
+
+    /// <summary>One early backup replaces another, so that a few new keys do not displace all older states.</summary>
+    internal BackupCatalog WithoutEarly(StoredBackup successor) =>
+        Backups is [.., var last] && last.Blob == Early && last != successor ? WithExpired(last) : this;
 
     internal BackupLabel NextLabel(Guid id, DateTimeOffset now) => new(
         id,
@@ -88,6 +107,7 @@ public sealed record BackupCatalog(
     {
         Backups = [.. Backups.Where(other => other.Blob != backup.Blob)],
         Digests = Backups is [.., var last] && last.Blob == backup.Blob ? [] : Digests,
+        MasterKeys = Backups is [.., var newest] && newest.Blob == backup.Blob ? null : MasterKeys,
         Expired = [.. Expired.Where(other => other.Blob != backup.Blob), backup],
     };
 }

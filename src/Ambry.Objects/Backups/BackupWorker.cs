@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using Ambry.Metadata.Sites;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -52,7 +54,9 @@ public sealed class BackupWorker
                 return 0;
             }
 
-            isDue = Publish(await _catalogs.ReadAsync(token)).IsDue(Now, _services.Interval) && !IsPausing();
+            var catalog = Publish(await _catalogs.ReadAsync(token));
+            isDue = !IsPausing()
+                && (catalog.IsDue(Now, _services.Interval) || catalog.Lacks(await DigestMasterKeysAsync(token)));
             if (isDue)
             {
                 await _lease.TryRunAsync(TakeIfDueAsync, token);
@@ -83,7 +87,7 @@ public sealed class BackupWorker
             async stop =>
             {
                 await TidyAsync(await _catalogs.ReadAsync(stop), stop);
-                taken = await WriteAsync(stop);
+                taken = await WriteAsync(isEarly: false, stop);
             },
             token);
         return taken!;
@@ -141,7 +145,9 @@ public sealed class BackupWorker
     {
         // Another process may have taken it before this one got the lease.
         var catalog = await _catalogs.ReadAsync(token);
-        if (!catalog.IsDue(Now, _services.Interval))
+        string? keys = await DigestMasterKeysAsync(token);
+        bool isEarly = !catalog.IsDue(Now, _services.Interval);
+        if (isEarly && !catalog.Lacks(keys))
         {
             return;
         }
@@ -150,12 +156,24 @@ public sealed class BackupWorker
         var comparedAt = Now;
         if (await IsUnchangedAsync(catalog, token) && await IsIntactAsync(catalog.Backups[^1], token))
         {
-            Publish(await _catalogs.ChangeAsync(now => now.WithCurrent(comparedAt), token));
+            Publish(await _catalogs.ChangeAsync(now => now.WithCurrent(comparedAt) with { MasterKeys = keys }, token));
             _services.Metrics?.Ran("unchanged");
             return;
         }
 
-        await WriteAsync(token);
+        await WriteAsync(isEarly, token);
+    }
+
+    private async ValueTask<string?> DigestMasterKeysAsync(CancellationToken token)
+    {
+        var keys = await _services.Metadata.Settings.ListAsync(SharedNames.MasterKeyPrefix, token);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var key in keys)
+        {
+            hash.AppendData(key.Value.Span);
+        }
+
+        return keys.Count == 0 ? null : Convert.ToHexStringLower(hash.GetCurrentHash());
     }
 
     private async ValueTask<BackupCatalog> TidyAsync(BackupCatalog catalog, CancellationToken token) =>
@@ -185,8 +203,11 @@ public sealed class BackupWorker
         return error == RouterError.None;
     }
 
-    private async ValueTask<StoredBackup> WriteAsync(CancellationToken token)
+    private async ValueTask<StoredBackup> WriteAsync(bool isEarly, CancellationToken token)
     {
+        // Read first, so that a key which is made during the backup causes another one.
+        string? keys = await DigestMasterKeysAsync(token);
+
         // The catalog names the backup before its first chunk exists, so no crash leaves a chunk unaccounted for.
         BackupLabel label = null!;
         var id = _services.Ids.NextId();
@@ -199,7 +220,7 @@ public sealed class BackupWorker
                 throw new IOException($"It cannot be read back: {error}.");
             }
 
-            await CommitAsync(backup, summary.ShardDigests, token);
+            await CommitAsync(backup, summary.ShardDigests, keys, isEarly, token);
             return backup;
         }
         catch (IOException fault)
@@ -209,12 +230,17 @@ public sealed class BackupWorker
         }
     }
 
-    private async ValueTask CommitAsync(StoredBackup backup, IReadOnlyList<ulong> digests, CancellationToken token)
+    private async ValueTask CommitAsync(
+        StoredBackup backup, IReadOnlyList<ulong> digests, string? keys, bool isEarly, CancellationToken token)
     {
         // A process that took over the lease may have deleted chunks of this backup since it was read back.
         var catalog = await _catalogs.ChangeAsync(
             now => now.Unfinished.Contains(backup.Label.Id) || now.Backups.Contains(backup)
-                ? now.With(backup, digests, _services.KeptMax)
+                ? (isEarly ? now.WithoutEarly(backup) : now).With(backup, digests, _services.KeptMax) with
+                {
+                    MasterKeys = keys,
+                    Early = isEarly ? backup.Blob : null,
+                }
                 : now.WithExpired(backup),
             token);
         await _cleanup.DeleteExpiredAsync(Publish(catalog), token);

@@ -31,6 +31,29 @@ public sealed class BackupWorkerTests
     }
 
     [Fact]
+    public async Task New_master_keys_are_backed_up_at_once_and_displace_only_one_older_backup()
+    {
+        await using var world = await BackupWorld.CreateAsync();
+        await world.BackUpAsync(BackupWorld.KeptMax);
+        var before = await world.FindAsync();
+
+        for (byte version = 1; version <= 4; version++)
+        {
+            await world.Store.Settings.PutAsync("kms/one", new[] { version }, null, default);
+            await world.RunAsync(Minute);
+        }
+
+        var found = await world.FindAsync();
+        found.Skip(1).ShouldBe(before.SkipLast(1));
+        await world.ChangeAsync();
+        await world.RunAsync(Minute);
+        (await world.FindAsync()).ShouldBe(found);
+        await world.ShouldHaveNoStrayChunkAsync();
+        await world.RestoreAsync(found[0]);
+        (await world.Store.Settings.FindAsync("kms/one", default)).ShouldNotBeNull().Value.ToArray().ShouldBe([4]);
+    }
+
+    [Fact]
     public async Task An_unchanged_store_gets_no_backup_and_its_age_starts_again()
     {
         await using var world = await BackupWorld.CreateAsync();
