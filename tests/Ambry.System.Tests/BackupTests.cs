@@ -30,6 +30,7 @@ public sealed class BackupTests : IDisposable
         await stop.CancelAsync();
         int beside = await writer;
         await PutAsync(client, "later", 1);
+        await Programs.ControlAsync("user", "add", "--id", "ann", "--admin", admin);
 
         (exit, said) = await RestoreAsync(ambry.DataFolder, BackupFile);
         exit.ShouldBe(1);
@@ -41,6 +42,9 @@ public sealed class BackupTests : IDisposable
         Directory.Delete(Path.Combine(ambry.DataFolder, "mapping"), recursive: true);
         (exit, said) = await RestoreAsync(ambry.DataFolder, BackupFile);
         exit.ShouldBe(0, said);
+
+        said.ShouldMatch(@"(?s)has these later changes.*/users .*ann");
+        said.ShouldNotContain("CreateBucket");
 
         await ambry.StartAsync();
         await ShouldHaveAsync(client, beside);

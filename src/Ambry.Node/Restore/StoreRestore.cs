@@ -72,6 +72,12 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         }
 
         await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
+        IDisk home = blobs.Local.OpenHome();
+        foreach (string line in await UndoneChanges.DescribeAsync(home, done.CreatedAt, Process.Time, token))
+        {
+            await print(line);
+        }
+
         return done;
 
         Task<RestoreSummary> FromBackupAsync(Stream source) => MetadataRestore.ToFolderAsync(
