@@ -25,7 +25,12 @@ public static class AccessRules
         return Find(who, ask, facts, state) is { } reason
             ? new Decision(reason == AccessReason.None ? null : new Grant(ask), reason)
             : PolicyRules.Decide(
-                who, ask, IsRoot(who, state) ? facts with { ObjectAcl = null } : facts, trace, isTraceBrief);
+                who,
+                ask,
+                IsRoot(who, state) ? facts with { ObjectAcl = null } : facts,
+                trace,
+                isTraceBrief,
+                state.RootAccount);
     }
 
     /// <summary>Decides an admin operation. Asked by its name alone, an action requires the highest right.</summary>

@@ -10,9 +10,15 @@ internal static class PolicyRules
     private const int StackLengthMax = 1200;
 
     private static readonly PolicyResult Unlimited = new(IsDenied: false, PrincipalMatch.Direct);
+    private static readonly ConditionKey Provider = new("aws:FederatedProvider");
 
     public static Decision Decide(
-        Principal who, in Ask ask, in Facts facts, List<StatementResult>? trace, bool isTraceBrief)
+        Principal who,
+        in Ask ask,
+        in Facts facts,
+        List<StatementResult>? trace,
+        bool isTraceBrief,
+        string? rootAccount = null)
     {
         var length = ask.Resource.ArnLengthMax;
         var buffer = length <= StackLengthMax ? stackalloc char[length] : new char[length];
@@ -21,13 +27,15 @@ internal static class PolicyRules
             Budget = facts.Budget ?? new MatchBudget(),
             Trace = trace,
             IsTraceBrief = isTraceBrief,
+            HasForeignClaims = who.Kind == PrincipalKind.RoleSession && who.Account != facts.Owner
+                && who.Account != rootAccount && who.Keys.Find(Provider).Count > 0,
         };
 
         // A bucket policy cannot lock the owner out of repairing it.
         var isRepair = who.Kind == PrincipalKind.Account && who.Account == facts.Owner
             && evaluation.Action is "s3:getbucketpolicy" or "s3:putbucketpolicy" or "s3:deletebucketpolicy";
         var (subject, ofResource) = (who, isRepair ? null : facts.Policy);
-        if (facts.Batch is { } batch && !evaluation.Budget.IsExceeded)
+        if (facts.Batch is { } batch && !evaluation.Budget.IsExceeded && !evaluation.HasForeignClaims)
         {
             (subject, ofResource) = batch.Narrow(evaluation, ofResource);
         }

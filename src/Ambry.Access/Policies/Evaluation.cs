@@ -36,6 +36,12 @@ internal readonly ref struct Evaluation
     /// <summary>Whether the trace receives only the statements that apply, without details.</summary>
     public bool IsTraceBrief { get; init; }
 
+    /// <summary>Whether the caller's claims come from a provider that the resource's owner has not chosen.</summary>
+    public bool HasForeignClaims { get; init; }
+
+    /// <summary>Whether the keys that name no provider, "jwt:…", are absent.</summary>
+    public bool HidesClaims { get; init; }
+
     public required MatchBudget Budget { get; init; }
 
     public ConditionValue Find(ConditionKey key) =>
@@ -55,6 +61,8 @@ internal readonly ref struct Evaluation
         "aws:tokenissuetime" => Who.IssuedAt,
         "aws:principalisawsservice" when Who.Kind == PrincipalKind.LogDelivery => "true",
         "aws:principalisawsservice" or "aws:viaawsservice" => Who.Kind == PrincipalKind.Anonymous ? null : "false",
+
+        _ when HidesClaims && key.Name.StartsWith("jwt:", StringComparison.Ordinal) => default(ConditionValue),
 
         // A client must not satisfy a condition with a header or parameter that its operation ignores.
         _ when S3Action is not null && key.Actions?.Contains(S3Action) == false => default(ConditionValue),

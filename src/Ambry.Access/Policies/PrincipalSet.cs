@@ -27,6 +27,8 @@ internal sealed class PrincipalSet
         }
     }
 
+    public bool IsEverybody => _isEverybody;
+
     /// <summary>Whether the set includes callers that no account of this store controls.</summary>
     public bool IsOpen => _isEverybody || _providers.Count > 0;
 

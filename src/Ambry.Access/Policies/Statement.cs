@@ -39,7 +39,8 @@ internal sealed class Statement
 
     /// <summary>Returns None if the statement does not apply to the request.</summary>
     public PrincipalMatch Match(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids) =>
-        evaluation.Budget.TrySpend(MatchSteps) && Actions.Matches(evaluation) && MatchesResource(evaluation)
+        MustHideClaims(evaluation) ? Match(evaluation with { HidesClaims = true }, ids)
+        : evaluation.Budget.TrySpend(MatchSteps) && Actions.Matches(evaluation) && MatchesResource(evaluation)
         && MatchPrincipal(evaluation, ids) is not PrincipalMatch.None and var match
         && FindFailed(evaluation) is null
             ? match
@@ -99,6 +100,11 @@ internal sealed class Statement
     /// <summary>Names the first element that keeps the statement from applying.</summary>
     public string Explain(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids)
     {
+        if (MustHideClaims(evaluation))
+        {
+            return Explain(evaluation with { HidesClaims = true }, ids);
+        }
+
         var match = MatchPrincipal(evaluation, ids);
         var mismatch = !Actions.Matches(evaluation) ? "action"
             : !MatchesResource(evaluation) ? "resource"
@@ -122,6 +128,10 @@ internal sealed class Statement
     /// <summary>The bytes on the heap, without the conditions.</summary>
     public long Measure() => 96 + HeapSize.Of(Sid) + Actions.Measure() + (Principals?.Measure() ?? 0)
         + HeapSize.Of(Resources ?? [], resource => resource.Measure());
+
+    /// <summary>Any account can register a provider that signs whatever claims a public Allow asks for.</summary>
+    private bool MustHideClaims(in Evaluation evaluation) =>
+        evaluation.HasForeignClaims && !evaluation.HidesClaims && !IsDeny && Principals is { IsEverybody: true };
 
     private PrincipalMatch MatchPrincipal(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids)
     {

@@ -59,6 +59,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
         Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
         Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
+        Task<string[]?> plain = TryInTimeAsync(limit => IdentityRules.FindPlainSecretsAsync(view.Node, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         var own = new NodeSummary(OwnName, NodeSummary.Up, reporter.Describe(hasDetails: false));
@@ -76,7 +77,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             findings.Insert(finding.Severity == StatusSummary.Failing ? 0 : findings.Count, finding);
         }
 
-        findings.AddRange(await ofImports ?? []);
+        findings.AddRange([.. await ofImports ?? [], .. IdentityRules.Check(view.Node.Iam?.Keys.Iam)]);
         if (metadata is null && view.Node.MetadataStore.Store is not null)
         {
             findings.Add(Findings.Attention(
@@ -99,6 +100,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         [
             network is null ? null : "Gateways without disks or metadata are checked only when you ask them directly.",
             metadata is null ? "The metadata store is not checked, because this process has no answer from it." : null,
+            .. await plain ?? [],
         ];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(

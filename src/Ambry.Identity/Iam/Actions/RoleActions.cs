@@ -1,5 +1,6 @@
 using Ambry.Access.Policies;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 
 namespace Ambry.Identity.Iam.Actions;
@@ -56,10 +57,20 @@ internal static class RoleActions
         call.Edit.Put(Bind(role, call.Account, directory));
     }
 
-    private static IamRole Bind(IamRole role, IamAccount account, IamDirectory directory) => role with
+    private static IamRole Bind(IamRole role, IamAccount account, IamDirectory directory)
     {
-        TrustedIds = TrustBinding.Bind(role.Trust, directory, arn => TrustBinding.FindId(arn, account, directory)),
-    };
+        if (PublicProviders.FindOpen(account, role) is { } provider)
+        {
+            throw IamErrors.Malformed(
+                $"The trust policy admits every customer of {provider}. Add a condition that names yours, such as one "
+                + $"on {provider}:sub.");
+        }
+
+        return role with
+        {
+            TrustedIds = TrustBinding.Bind(role.Trust, directory, arn => TrustBinding.FindId(arn, account, directory)),
+        };
+    }
 
     private static int? ReadSessionSeconds(IamCall call) =>
         call.Parameters.Integer("MaxSessionDuration", IamRole.SessionSecondsDefault, EntityRules.SessionSecondsMax);
