@@ -66,6 +66,10 @@ grows() {
   helm get hooks big | lacks big-ambry-3
   install big "${cluster[@]}" --set replicas=4
   helm get hooks big | contains big-ambry-3
+  refuses "has 4 pods" install big "${cluster[@]}"
+  has 4 '{.spec.replicas}' statefulset big-ambry
+  install big "${cluster[@]}" --set maintenance.allowFewerReplicas=true
+  has 3 '{.spec.replicas}' statefulset big-ambry
   refuses Forbidden install single "${cluster[@]}"
 }
 

@@ -20,6 +20,7 @@ podDisruptionBudget:
 maintenance:
   checkBeforeUpgrade: true # "helm upgrade" fails unless the store survives the loss of a pod
   waitSeconds: 120         # how long that check, and each pod before it stops, waits for this
+  allowFewerReplicas: false # lets an upgrade remove pods; decommission them first
 
 # HTTPS for clients. A cluster then also encrypts the traffic between its pods, with certificates of its own.
 tls:

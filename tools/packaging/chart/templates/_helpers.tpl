@@ -29,6 +29,10 @@ labels:
 {{- if and (not $isCluster) (gt (max $count .Values.drivesPerNode) 1) -}}
 {{- fail "replicas or drivesPerNode above 1 need mode distributed" -}}
 {{- end -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "ambry.name" .) | dig "spec" "replicas" 0 | int -}}
+{{- if and $isCluster (lt $count $running) (not (.Values.maintenance).allowFewerReplicas) -}}
+{{- fail (printf "The cluster has %d pods, and each has a part of the data. Set replicas=%d, or run 'ambryctl cluster decommission' for the last pods and set maintenance.allowFewerReplicas=true" $running $running) -}}
+{{- end -}}
 {{- $count -}}
 {{- end }}
 
