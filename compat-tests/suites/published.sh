@@ -99,6 +99,10 @@ warns_once() {
   same "$(grep -c '127.0.0.1 forwards requests' ambry.log)" 1
 }
 
+warns_of_any_proxy() {
+  "$(server_binary)" dev --check --trusted-proxy 0.0.0.0/0 2>&1 | contains 'warning: .*covers all addresses'
+}
+
 swapped_secret() {
   local service
   for service in s3 iam; do
@@ -120,6 +124,7 @@ check "HTTP/1.0 and a forwarding header need the token" signs_in_the_request
 check "a failed or a local sign-in leaves the listener open" stays_open
 check "a sign-in under another origin closes it" closes
 check "an unlisted proxy is logged once" warns_once
+long_check "trust in all addresses is a warning" warns_of_any_proxy
 check "a secret in the place of the key is not logged" swapped_secret
 server_stop
 server_restart --segment-size 8MiB || exit 1

@@ -81,6 +81,12 @@ internal static class S3Settings
             return null;
         }
 
+        if (settings.Get(TrustedProxies)?.Any(network => network.PrefixLength == 0) == true)
+        {
+            settings.Warnings.Add(
+                $"{settings.NameOf(TrustedProxies)} covers all addresses, so any client can claim an address and TLS.");
+        }
+
         TlsFiles? tls = settings.GetTls(Certificate, PrivateKey);
         ListenAddress listen = settings.RequireListener(Listen, tls, "where S3 clients connect");
         return new S3Options(listen, tls, ReadGateway(settings))

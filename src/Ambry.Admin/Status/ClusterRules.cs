@@ -30,6 +30,7 @@ internal static class ClusterRules
                 .Select(finding => finding with { Node = node.Name })),
             .. layout is null ? [] : CheckPartitions(nodes, layout).Concat(CheckMaintenance(layout)),
             .. metadata is null ? [] : CheckMetadata(metadata).Where(finding => !missing.Contains(finding.Node)),
+            .. CheckMemberCount(metadata, layout),
             .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()], layout),
         ];
         return [.. all.OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(CountMax)];
@@ -177,6 +178,19 @@ internal static class ClusterRules
                     "metadata.md#status");
                 yield return finding with { Node = member.Node };
             }
+        }
+    }
+
+    /// <summary>A disk set adds its replicas by itself.</summary>
+    private static IEnumerable<StatusFinding> CheckMemberCount(MetadataReport? metadata, ClusterLayout? layout)
+    {
+        if (layout?.HardwareLayout.DiskSet is null && metadata?.Shards.Any(shard => shard.Members.Count == 2) == true)
+        {
+            yield return Attention(
+                "twoMembers",
+                "The metadata store has two replicas, so the loss of either one stops it",
+                "Add a third with `ambryctl mapping add-member`.",
+                "metadata.md#grow-from-one-replica-to-three");
         }
     }
 

@@ -18,6 +18,8 @@ internal sealed record ProcessFacts(DateTimeOffset Now, NodeStatus Status)
 
     public IReadOnlyList<string> SharedDevices { get; init; } = [];
 
+    public bool KeepsAcceptingLosses { get; init; }
+
     public long UnreadableSecrets { get; init; }
 
     public DateTimeOffset? CorruptionAt { get; init; }

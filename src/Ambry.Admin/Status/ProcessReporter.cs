@@ -149,6 +149,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
             DiskSetWarnings = node.DiskSetWarnings,
+            KeepsAcceptingLosses = node.Local.KeepsAcceptingLosses,
             SharedDevices = [.. SharedDevices.Describe(node.Local.All)],
             Workers = node.Workers.ToReports(),
             Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],

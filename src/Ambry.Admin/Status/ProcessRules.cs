@@ -33,6 +33,7 @@ internal static class ProcessRules
     public static IEnumerable<StatusFinding> Check(ProcessFacts facts) =>
     [
         .. CheckCounters(facts),
+        .. CheckFlags(facts),
         .. CheckCertificates(facts),
         .. CheckNode(facts.Status),
         .. CheckJobs(facts),
@@ -138,6 +139,18 @@ internal static class ProcessRules
             $"The job '{job.Kind}' {(job.State == "found" ? "found problems" : "did not finish")}: {job.Line}",
             $"Read its result with `ambryctl mapping job {job.Id}`, remove the cause and run it again.",
             "jobs.md#jobs"));
+
+    private static IEnumerable<StatusFinding> CheckFlags(ProcessFacts facts)
+    {
+        if (facts.KeepsAcceptingLosses)
+        {
+            yield return Attention(
+                "acceptLoss",
+                "The last two starts had --accept-loss, so a missing or outdated part would not stop the next one",
+                "Remove the flag from the command line, and restart.",
+                "missing-parts.md#recover");
+        }
+    }
 
     private static IEnumerable<StatusFinding> CheckCertificates(ProcessFacts facts)
     {

@@ -37,6 +37,9 @@ internal sealed record Fence
     /// <summary>The operator accepted a loss of metadata, which the metadata store does not record yet.</summary>
     public bool IsRolledBack { get; init; }
 
+    /// <summary>The last start had the flag that accepts losses.</summary>
+    public bool IsAccepting { get; init; }
+
     /// <summary>The ring keys whose loss the operator accepted.</summary>
     public IReadOnlyList<string> LostKeys { get; init; } = [];
 
@@ -62,6 +65,7 @@ internal sealed record Fence
             LostMetadata = lines["lost-metadata"].Select(ToPosition).SingleOrDefault(),
             IsRejoining = lines.Contains("rejoining"),
             IsRolledBack = lines.Contains("rolled-back"),
+            IsAccepting = lines.Contains("accepting"),
             LostKeys = [.. lines["lost-key"].Select(words => words[1])],
             Replicas =
             [
@@ -87,6 +91,7 @@ internal sealed record Fence
         }
 
         text.Append(IsRejoining ? "rejoining\n" : "").Append(IsRolledBack ? "rolled-back\n" : "");
+        text.Append(IsAccepting ? "accepting\n" : "");
         text.AppendJoin("", LostKeys.Select(id => $"lost-key {id}\n"));
         foreach ((PartitionId partition, RecordedPosition at) in Replicas)
         {

@@ -49,6 +49,7 @@ internal sealed class NodeFence : IAsyncDisposable
         (_node, _disk, _maps, _copies, _logger) = (node, disk, maps, copies, logger);
         _written = found ?? new Fence();
         _lostKeys = _written.LostKeys;
+        KeepsAccepting = _written.IsAccepting && node.Options.AcceptedLoss != AcceptedLoss.None;
         Metadata = new MetadataCheck(node.Options, disk, found, logger);
         Content = new ContentCheck(node.Options, copies, found, logger);
     }
@@ -56,6 +57,9 @@ internal sealed class NodeFence : IAsyncDisposable
     public MetadataCheck Metadata { get; }
 
     public ContentCheck Content { get; }
+
+    /// <summary>Whether this start and the last one accepted losses, as after an edit of a service's line.</summary>
+    public bool KeepsAccepting { get; }
 
     public IReadOnlyList<string> LostKeys
     {
@@ -203,6 +207,7 @@ internal sealed class NodeFence : IAsyncDisposable
             LostMetadata = Metadata.Lost,
             IsRejoining = Metadata.IsRejoining,
             IsRolledBack = Metadata.IsRolledBack,
+            IsAccepting = _node.Options.AcceptedLoss != AcceptedLoss.None,
             LostKeys = LostKeys,
             Replicas = _storage is null ? [] : Content.Positions.All,
         };

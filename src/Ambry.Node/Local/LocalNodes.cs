@@ -95,6 +95,9 @@ internal sealed class LocalNodes
     public RestoreMark? Restored =>
         Fences.Select(fence => fence.Metadata.Restored).FirstOrDefault(mark => mark is not null);
 
+    /// <inheritdoc cref="NodeFence.KeepsAccepting"/>
+    public bool KeepsAcceptingLosses => Fences.Exists(fence => fence.KeepsAccepting);
+
     /// <inheritdoc cref="MetadataCheck.HadRecords"/>
     public bool HadRecords => Fences.Exists(fence => fence.Metadata.HadRecords);
 

@@ -43,6 +43,7 @@ public sealed class StatusRulesTests
         Check(Well with { UnreadableSecrets = 1, CorruptionAt = Now, FlushFailedAt = Now })
             .ShouldBe("failing secrets, attention corruption, attention metadataDisk");
         Check(Well with { CorruptionAt = Now.AddDays(-2), Recent = [Errors(9, 9)] }).ShouldBe("");
+        Check(Well with { KeepsAcceptingLosses = true }).ShouldBe("attention acceptLoss");
         Check(Well with { RecordsDroppedAt = Now }).ShouldBe("attention accessLog");
         Check(Well with { Recent = [Errors(10, 1000)] }).ShouldBe("");
         Check(Well with { Recent = [Errors(10, 100)] }).ShouldBe("failing serverErrors");
@@ -100,6 +101,17 @@ public sealed class StatusRulesTests
         MetadataReport metadata = new("replicated", [new("n:1", null)], [new(0, null, 1, 20_000, [new("n:1", 1)])]);
 
         KindsOf(ClusterRules.Check([], null, metadata)).ShouldBe("failing noLeader, attention metadataReplica");
+    }
+
+    [Theory]
+    [InlineData(1, "")]
+    [InlineData(2, "attention twoMembers")]
+    [InlineData(3, "")]
+    public void Two_metadata_replicas_need_attention(int count, string kinds)
+    {
+        ShardMemberReport[] members = [.. Enumerable.Range(1, count).Select(i => new ShardMemberReport($"n:{i}", 1))];
+
+        KindsOf(ClusterRules.Check([], null, new("replicated", [], [new(0, "n:1", 1, 1, members)]))).ShouldBe(kinds);
     }
 
     private static PeerReport Up(ProcessReport report) => new(PeerError.None, AdminJson.Write(report));

@@ -92,6 +92,20 @@ public sealed class StandaloneLossTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_flag_that_stays_for_a_second_start_is_noticed()
+    {
+        List<bool> noticed = [];
+        foreach (AcceptedLoss flag in (AcceptedLoss[])[AcceptedLoss.Keys, AcceptedLoss.Keys, AcceptedLoss.None])
+        {
+            await _node.StartAsync(flag);
+            noticed.Add(_node.Node.Local.KeepsAcceptingLosses);
+            await _node.StopAsync();
+        }
+
+        noticed.ShouldBe([false, true, false]);
+    }
+
+    [Fact]
     public async Task A_missing_key_ring_is_not_replaced_until_its_loss_is_accepted_and_can_still_come_back()
     {
         string ring = await File.ReadAllTextAsync(_node.PathOf("keys"));
