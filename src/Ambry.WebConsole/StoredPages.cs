@@ -47,7 +47,7 @@ internal static class StoredPages
             (headers.IfNoneMatch, headers.IfModifiedSince) = (default, default);
         }
 
-        http.Response.OnStarting(Sandbox, http.Response);
+        http.Response.OnStarting(SandboxAsync, http.Response);
         return serve(http);
     };
 
@@ -102,7 +102,7 @@ internal static class StoredPages
                 || (host.Port == http.Connection.LocalPort && kind == Rewritten && HasProxySigns(http.Request))));
     }
 
-    private static Task Sandbox(object state)
+    private static Task SandboxAsync(object state)
     {
         var response = (HttpResponse)state;
         if (GatewayRelay.IsPassive(response.ContentType))

@@ -44,7 +44,7 @@ public sealed class StrangersTokenTests : WebIdentityWorld
         IdentityRules.Check(iam).ShouldBeEmpty();
         var open = new PolicyDocument(Policy(TrustingWeb("").Replace(Provider, GitHub)));
 
-        await new IamStore(Settings, iam).ChangeAsync(
+        await Gateway.Iam.Store.ChangeAsync(
             iam.Root.Id, edit => edit.Put(edit.Account.Find<IamRole>("web")! with { Trust = open }), default);
 
         IdentityRules.Check(iam).ShouldHaveSingleItem().Problem.ShouldContain(RoleArn("web"));
