@@ -30,6 +30,7 @@ inventory   -     1     shared  inventories
 website     -     1     shared  websites, purges
 site_group  -     3     alone   sites, the change feed: two clusters
 seeds       -     4     alone   the log, the store, the router, replication between nodes, objects, sites
+mutation    -     70    alone   the parsers of sites, formation, scanners, cursors, MinIO's admin bodies, listings
 allocations -     1     alone   hot paths
 big_import  -     20    alone   the memory of imports, the index and the metadata store
 nuget       -     3     alone   the embedded, client and Aspire packages, project references
@@ -108,6 +109,8 @@ run_site_group() { suites site_group --suite sites; }
 run_clients() { suites clients; }
 
 run_console() {
+  # The flows behind nginx are in the long form, whose installation has it.
+  if is_long; then local -x PATH=$PATH:$programs/proxies/bin; fi
   suites console --suite console
   is_long || return 0
   suites "console of a cluster" --cluster --suite console
@@ -127,7 +130,7 @@ lint_scripts() {
     compat-tests/suites/published.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
       compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
-      compat-tests/suites/{inventory,scan}_suite.py compat-tests/lib
+      compat-tests/suites/{inventory,scan,scan_boot}_suite.py compat-tests/lib
 }
 
 alert_rules() { promtool check config tools/monitoring/prometheus.yml && promtool test rules tools/monitoring/alerts.test.yml; }
@@ -167,7 +170,13 @@ rejections --suite rejections; }
 
 run_mixed() { COMPAT_SUITE_SECONDS=2400 suites mixed --suite mixed; }
 
-run_events() { COMPAT_BROKERS=$programs/brokers suites events --suite events --suite targets; }
+run_events() {
+  if is_long && has_commit $RELEASE_LAST; then
+    check "events: the last release is built" build_release $RELEASE_LAST
+    local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
+  fi
+  COMPAT_BROKERS=$programs/brokers suites events --suite events --suite targets
+}
 
 run_minio() {
   if is_long; then suites minio --suite mc --suite miniogo --suite differential; else suites minio --suite mc; fi
@@ -199,6 +208,10 @@ run_seeds() {
   for scenario in objects cluster maps coded conversion sites; do
     check "seeds of $scenario" tool ambry-sim --scenario $scenario --seeds "$first-$((first + 39))"
   done
+}
+
+run_mutation() {
+  AMBRY_MUTATION_SECONDS=600 check mutation dotnet test tests/Ambry.Integration.Tests -c Release --no-build --filter MutationTests
 }
 
 run_allocations() { check allocations tool Ambry.Benchmarks allocations check tools/Ambry.Benchmarks/benchmarks.json; }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { credentials, endpoint } from "../../node/checks.mjs";
-import { consoleUrl, enterKeys, newPage, pageErrors, see, signIn } from "../browser.mjs";
+import { consoleUrl, enterKeys, isShort, newPage, pageErrors, see, signIn } from "../browser.mjs";
 import { folderWith } from "../files.mjs";
 import { allow, createBucket, createUser, policy, s3 } from "../store.mjs";
 
@@ -143,6 +143,6 @@ const proxied = {
         }),
 };
 
-const hasNginx = !spawnSync("nginx", ["-v"]).error;
-if (!hasNginx) console.log("skip nginx is not installed: see compat-tests/README.md");
+const hasNginx = !isShort && !spawnSync("nginx", ["-v"]).error;
+if (!isShort && !hasNginx) console.log("skip nginx is not installed: see compat-tests/README.md");
 export default { ...flows, ...(hasNginx && proxied) };
