@@ -186,8 +186,7 @@ internal static class ServerSettings
         var metadata = MetadataSettings.Read(settings, roles.Contains(NodeRole.Metadata));
         TlsFiles? adminTls = settings.GetTls(AdminCertificate, AdminKey);
         ListenAddress admin = settings.RequireListener(Admin, adminTls, "where health is asked for");
-        DataNodeId? node =
-            roles.Contains(NodeRole.Data) || metadata.Place == MetadataPlace.Member ? RequireNode(settings) : null;
+        DataNodeId? node = IsNode(roles, metadata.Place) ? RequireNode(settings) : null;
         S3Options? s3 = S3Settings.Read(settings);
         return new ServerOptions
         {
@@ -240,6 +239,9 @@ internal static class ServerSettings
             AddressFile = settings.GetPath(AddressFile),
         };
     }
+
+    private static bool IsNode(IReadOnlyList<NodeRole> roles, MetadataPlace place) =>
+        roles.Contains(NodeRole.Data) || place == MetadataPlace.Member;
 
     private static DataNodeId RequireNode(SettingsReader settings)
     {

@@ -130,6 +130,6 @@ internal static class RateLimitHandlers
             throw new AdminException(AdminError.Unavailable($"the metadata store did not confirm the change: {error}"));
         }
 
-        await call.Process.Node.S3!.RateLimits!.RefreshAsync(settings, call.Token);
+        call.Process.Node.S3!.RateLimits!.Take(await settings.FindAsync(RateRule.SettingName, call.Token));
     }
 }

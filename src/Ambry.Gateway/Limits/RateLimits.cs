@@ -35,10 +35,9 @@ public sealed class RateLimits(TimeProvider time) : IDisposable
     internal bool IsOn => _rules.Count > 0;
 
     /// <summary>Keeps the present rules if the stored ones are unreadable.</summary>
-    /// <exception cref="IOException">The settings cannot be read just now.</exception>
-    public async ValueTask RefreshAsync(ISystemSettings settings, CancellationToken token)
+    public void Take(Setting? stored)
     {
-        if (await settings.FindAsync(RateRule.SettingName, token) is { } stored && RateRule.TryRead(stored) is { } all)
+        if (stored is not null && RateRule.TryRead(stored) is { } all)
         {
             Apply(all, stored.Version);
         }

@@ -25,7 +25,7 @@ internal sealed class ScanMetrics(Meter meter)
     public void Watch(Func<IEnumerable<(string Scanner, bool IsBroken)>> read) => meter.CreateObservableGauge(
         "ambry.gateway.scanner.broken",
         () => read().Select(one =>
-            new Measurement<int>(one.IsBroken ? 1 : 0, new KeyValuePair<string, object?>("scanner", one.Scanner))),
+            new Measurement<long>(one.IsBroken ? 1 : 0, new KeyValuePair<string, object?>("scanner", one.Scanner))),
         "{scanner}",
         "1 while a scanner passes the EICAR test file");
 

@@ -1,4 +1,3 @@
-using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Gateway.Scanning;
@@ -147,4 +146,4 @@ internal sealed record ScanServices(
     ScanMetrics Metrics,
     TimeProvider Time,
     ILogger Logger,
-    Func<ISystemSettings?> FindSettings);
+    Func<IScannerRecords?> FindRecords);

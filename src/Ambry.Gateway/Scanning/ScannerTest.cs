@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Ambry.Metadata;
 
 namespace Ambry.Gateway.Scanning;
 
@@ -75,10 +74,9 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
             return fault;
         }
 
-        if (!_isRecorded && await TryRecallAsync(token) && services.FindSettings() is { } settings)
+        if (!_isRecorded && await TryRecallAsync(token) && services.FindRecords() is { } records)
         {
-            _isRecorded = (await settings.PutAsync(_setting, "{}"u8.ToArray(), 0, token)).Error
-                is MetadataError.None or MetadataError.PreconditionFailed;
+            _isRecorded = await records.TryAddAsync(_setting, token);
         }
 
         if (isThorough || _largeState != State.Finds)
@@ -94,8 +92,7 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
     {
         try
         {
-            if (!_isRecorded && services.FindSettings() is { } settings
-                && await settings.FindAsync(_setting, token) is not null)
+            if (!_isRecorded && services.FindRecords() is { } records && await records.HasAsync(_setting, token))
             {
                 (_mustFind, _isRecorded) = (true, true);
             }

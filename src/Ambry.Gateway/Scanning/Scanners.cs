@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Gateway.Scanning;
@@ -15,15 +14,15 @@ public sealed class Scanners : IDisposable
     private readonly ConcurrentDictionary<string, Scanner> _byName = new();
 
     /// <param name="connect">Throws an IOException if the scanner is unreachable.</param>
-    /// <param name="findSettings">Null without a metadata store; throws an IOException until it is open.</param>
+    /// <param name="findRecords">Null without a metadata store; throws an IOException until it is open.</param>
     public Scanners(
         ScanOptions options,
         Func<ScannerAddress, CancellationToken, ValueTask<Stream>> connect,
         TimeProvider time,
         ILogger logger,
-        Func<ISystemSettings?> findSettings)
+        Func<IScannerRecords?> findRecords)
     {
-        _services = new ScanServices(options, connect, new ScanMetrics(_meter), time, logger, findSettings);
+        _services = new ScanServices(options, connect, new ScanMetrics(_meter), time, logger, findRecords);
         foreach (ScannerAddress address in options.Scanners)
         {
             _byName[address.Name] = new Scanner(address.Name, address, _services);

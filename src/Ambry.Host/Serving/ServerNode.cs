@@ -287,7 +287,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         {
             // Before the keys, which the gateway waits for.
             _node.Lifetime.Own(_rates);
-            MetadataStore.Follow(RateRule.SettingName, (settings, _, stop) => _rates.RefreshAsync(settings, stop));
+            MetadataStore.Follow(
+                RateRule.SettingName,
+                async (settings, _, stop) => _rates.Take(await settings.FindAsync(RateRule.SettingName, stop)));
         }
 
         Secrets.Follow(MetadataStore);

@@ -129,7 +129,7 @@ public sealed class ScannerTestTests : IAsyncLifetime
         (_, _) => _isDown ? throw new IOException("down") : new(new ScriptedScanner(AnswerAsync)),
         new FakeTimeProvider(),
         NullLogger.Instance,
-        () => _isStoreDown ? throw new IOException() : _store.Settings);
+        () => _isStoreDown ? throw new IOException() : new Records(_store.Settings));
 
     private Task<string?> AnswerAsync(string sent)
     {
@@ -144,5 +144,14 @@ public sealed class ScannerTestTests : IAsyncLifetime
             _hasEngine && sent.Length <= _readBytesMax && sent.Contains("eicar", StringComparison.OrdinalIgnoreCase);
         return Task.FromResult(
             length != 0 && !_answersEarly ? null : finds ? "stream: Eicar FOUND\0" : "stream: OK\0");
+    }
+
+    private sealed class Records(ISystemSettings settings) : IScannerRecords
+    {
+        public async ValueTask<bool> HasAsync(string name, CancellationToken token) =>
+            await settings.FindAsync(name, token) is not null;
+
+        public async ValueTask<bool> TryAddAsync(string name, CancellationToken token) =>
+            (await settings.PutAsync(name, new byte[1], null, token)).Error == MetadataError.None;
     }
 }
