@@ -24,7 +24,7 @@ public sealed class LockoutTests(MinioStore store) : IClassFixture<MinioStore>
         (await ControlAsync($"access who {question}")).ShouldNotContain("user/gone");
         (await ControlAsync("user disabled")).ShouldContain("root/gone");
         using HttpResponseMessage listed = await root.SendAsync("POST iam", "Action=ListAccessKeys&UserName=gone");
-        (await listed.Content.ReadAsStringAsync()).ShouldContain("<Status>Inactive<");
+        (await listed.Content.ReadAsStringAsync()).ShouldContain("<State>user-disabled<");
     }
 
     [Theory]

@@ -28,10 +28,10 @@ internal sealed class AccessKeyActions(IamServices services, UserKeys keys)
         {
             { "UserName", user?.Name },
             { "AccessKeyId", key.AccessKey },
-            { "Status", state == KeyState.Enabled ? "Active" : "Inactive" },
+            { "Status", key.IsEnabled ? "Active" : "Inactive" },
             { "CreateDate", key.CreatedAt },
 
-            // Not in AWS's model, which has no other reason than the key's own status.
+            // Not in AWS's model. Status stays what UpdateAccessKey has set, because tools compare the two.
             { "State", state is KeyState.Enabled or KeyState.Disabled ? null : state.ToWord() },
         };
     }
