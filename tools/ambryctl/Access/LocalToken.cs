@@ -16,8 +16,10 @@ internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(i
     private const string ServiceFolder = "/var/lib/ambry";
     private const int FileBytesMax = 64 * 1024;
 
-    /// <summary>By the inode of the listening socket, which another process at the port would not have.</summary>
-    private readonly ConcurrentDictionary<ulong, string> _known = [];
+    /// <summary>A look takes milliseconds, and some verbs send thousands of requests.</summary>
+    private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<int, (string? Token, long At)> _byPort = [];
 
     /// <summary>Returns the user who owns every listening socket; null if there is no such user.</summary>
     internal static uint? OwnerOf(IEnumerable<TcpSocket> sockets) =>
@@ -70,7 +72,12 @@ internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(i
         }
     }
 
-    private string? Find(int port)
+    private string? Find(int port) =>
+        _byPort.TryGetValue(port, out var known) && TimeProvider.System.GetElapsedTime(known.At) < KeptFor
+            ? known.Token
+            : (_byPort[port] = (Look(port), TimeProvider.System.GetTimestamp())).Token;
+
+    private static string? Look(int port)
     {
         try
         {
@@ -80,11 +87,10 @@ internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(i
                 return null;
             }
 
-            string? token = _known.GetValueOrDefault(listeners[0].Inode) ?? FoldersOf(listeners[0])
+            return FoldersOf(listeners[0])
                 .Append(DefaultFolder)
                 .Select(folder => Read(folder, user))
                 .FirstOrDefault(found => found is not null);
-            return token is null ? null : _known[listeners[0].Inode] = token;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
