@@ -42,7 +42,7 @@ public sealed class WeakProofTests : IDisposable
 
         // The log is in order, so the line of a later event follows all warnings.
         Task later = ambry.Output.WaitForAsync("AKIASTRANGER", Limit);
-        await _http.GetAsync($"{ambry.Endpoint}/?AWSAccessKeyId=stranger&Expires=9999999999&Signature=x");
+        await _http.GetAsync($"{ambry.Endpoint}/?AWSAccessKeyId=AKIASTRANGER&Expires=9999999999&Signature=x");
         await later;
         ambry.Output.ToString().Split('\n').Where(line => line.Contains("A version 2 URL of access key ann"))
             .ShouldHaveSingleItem().ShouldContain("--old-url-life-max");
