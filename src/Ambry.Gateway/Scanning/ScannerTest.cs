@@ -154,8 +154,13 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
     private async Task SendLargeAsync()
     {
         long size = Math.Min(services.Options.BytesMax, ArchiveBytesMax);
-        bool passes = (await scanner.ProbeAsync(TestFiles.ArchiveOf(0))).Outcome == ScanOutcome.Rejected
-            && (await scanner.ProbeAsync(TestFiles.ArchiveOf(size))).Outcome == ScanOutcome.Clean;
-        _largeState = passes ? State.Passes : State.Finds;
+        ScanOutcome small = (await scanner.ProbeAsync(TestFiles.ArchiveOf(0))).Outcome;
+        bool opensArchives = small == ScanOutcome.Rejected;
+        _largeState = (opensArchives ? (await scanner.ProbeAsync(TestFiles.ArchiveOf(size))).Outcome : small) switch
+        {
+            ScanOutcome.Clean when opensArchives => State.Passes,
+            ScanOutcome.Unavailable or ScanOutcome.Interrupted => _largeState,
+            _ => State.Finds,
+        };
     }
 }
