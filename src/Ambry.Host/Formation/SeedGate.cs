@@ -1,5 +1,6 @@
 using System.Net;
 using Ambry.Configuration;
+using Ambry.Gateway;
 using Ambry.Gateway.Pipeline;
 using Ambry.Network;
 using Ambry.Node.Formation;
@@ -26,7 +27,7 @@ internal sealed class SeedGate(
     /// <summary>Returns null to admit the caller, and else the reason for both operators.</summary>
     public async Task<string?> FindRefusalAsync(HttpContext http, LineMachine caller)
     {
-        if (ClientOrigin.IsFromUnlistedProxy(http, []) || HttpProtocol.IsHttp10(http.Request.Protocol)
+        if (LocalCaller.FindForwarding(http.Request) is not null
             || ClientOrigin.Of(http, []).Address is not { } address)
         {
             return "the request came through a proxy, and machines must call each other directly";
