@@ -165,8 +165,7 @@ run_replication() {
   if is_long; then suites replication --suite replication; else suites replication --suite replication --suite rejections; fi
 }
 
-run_rejections() { COMPAT_SUITE_SECONDS=2400 suites published   0.2   1     shared  the access to the admin listener and the handle API
-rejections --suite rejections; }
+run_rejections() { COMPAT_SUITE_SECONDS=2400 suites rejections --suite rejections; }
 
 run_mixed() { COMPAT_SUITE_SECONDS=2400 suites mixed --suite mixed; }
 
