@@ -2,28 +2,23 @@
 
     differential AMBRY [MODULE[:WORD]]...
 
-A step passes if both outcomes are equal, or if it names a row of the table of differences in docs/minio.md and Ambry's
-outcome is the one that the step states. Call it in new namespaces for network, mounts and host name.
+A step passes if both outcomes are equal, or if it names a row of docs/minio.md's differences or of docs/minio-extensions.md
+and Ambry's outcome is the one that the step states. MODULE@cluster runs a module on clusters of four processes.
+Call it in new namespaces for network, mounts and host name.
 """
 import importlib
-import re
 import subprocess
 import sys
 import tempfile
 import traceback
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
+from manual import DIFFERENCES, EXTENSIONS
 from steps import Step, cases
 from stores import Program
 
 MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
-MANUAL = Path(__file__).resolve().parents[2] / "docs" / "minio.md"
-
-
-def rows_of_manual():
-    table = MANUAL.read_text(encoding="utf-8").split("## Differences")[1].split("\n## ")[0]
-    return set(re.findall(r"^\| \*\*(.+?)\*\*", table, re.MULTILINE))
+MODULES += ["flags"]
 
 
 def steps_of(case, program):
@@ -52,7 +47,20 @@ def report(name, faults):
     print(f"{'not ok' if faults else 'ok'} {name}", *faults, sep="\n    ", flush=True)
 
 
-def compare(module, word, programs, rows, used):
+def check_rows():
+    """Needs no server, because the cases declare their rows."""
+    covered = set()
+    for module in {choice.partition("@")[0] for choice in MODULES}:
+        importlib.import_module(module)
+        covered.update(row for _, case in cases(module) for row in getattr(case, "rows", ()))
+    report("every row of the table of extensions has a case", sorted(EXTENSIONS.keys() - covered))
+    report("every extension with a case has a row", sorted(covered - EXTENSIONS.keys()))
+
+
+def compare(choice, word, programs, rows, used):
+    module, _, shape = choice.partition("@")
+    for program in programs:
+        program.machines = {"": 1, "cluster": 4}[shape]
     importlib.import_module(module)
     # Starts share the default ports. In the other modules each program keeps one server.
     with ThreadPoolExecutor(1 if module == "starts" else 2) as pool:
@@ -60,12 +68,12 @@ def compare(module, word, programs, rows, used):
             if word in name:
                 theirs, ours = pool.map(steps_of, [case, case], programs)
                 used.update(step.row for step in ours)
-                report(f"{module}: {name}", list(faults_of(theirs, ours, rows)))
+                report(f"{choice}: {name}", list(faults_of(theirs, ours, rows)))
 
 
 def main(ambry, *wanted):
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    rows, used = rows_of_manual(), set()
+    rows, used = DIFFERENCES | EXTENSIONS, set()
     with tempfile.TemporaryDirectory() as scratch:
         programs = [Program("MinIO", "minio", scratch, 19100), Program("Ambry", ambry, scratch, 19200)]
         for module, _, word in (choice.partition(":") for choice in wanted or MODULES):
@@ -75,7 +83,9 @@ def main(ambry, *wanted):
                 for program in programs:
                     program.stop()
     if not wanted:
-        report("every row of the table of differences has a case", sorted(rows - used))
+        report("every row of the table of differences has a case", sorted(DIFFERENCES.keys() - used))
+    if not wanted or "flags" in wanted:
+        check_rows()
 
 
 main(*sys.argv[1:])

@@ -29,5 +29,13 @@ def case(function, name=None):
     return function
 
 
+def covers(*rows):
+    """Declares a case for these rows of docs/minio-extensions.md."""
+    def declare(function):
+        function.rows = rows
+        return case(function)
+    return declare
+
+
 def cases(module):
     return [(name, function) for owner, name, function in _cases if owner == module]

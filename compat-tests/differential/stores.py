@@ -73,10 +73,11 @@ class Program:
         self.folder = Path(scratch) / name
         self.folder.mkdir()
         self.process = None
+        self.machines, self.peers = 1, []
         self.log = self.folder / "log"
 
     def launch(self, arguments, variables, folder):
-        with open(self.log, "wb") as log:
+        with open(self.log, "ab" if self.peers else "wb") as log:
             self.process = subprocess.Popen([self.binary, *arguments], env=QUIET | {"HOME": str(folder)} | variables,
                                             cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
@@ -93,10 +94,23 @@ class Program:
         return False
 
     def stop(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-            self.process = None
+        for process in filter(None, [self.process, *self.peers]):
+            process.kill()
+            process.wait()
+        self.process, self.peers = None, []
+
+    def start(self, variables):
+        """In a cluster, `process` is the machine that clients ask, and `peers` are the others."""
+        data, ports = tempfile.mkdtemp(dir=self.folder), [self.port + 10 * number for number in range(self.machines)]
+        drives = [data]
+        if self.machines > 1:
+            drives = [f"http://127.0.0.1:{port}{data}/{port}" for port in ports]
+            # Otherwise MinIO refuses drives on the root file system.
+            variables = variables | {"MINIO_CI_CD": "on"}
+        for port in reversed(ports):
+            self.peers += [self.process] if self.process else []
+            self.launch(["server", *drives, "--address", f"127.0.0.1:{port}"], variables, self.folder)
+        assert all(self.serves(f"http://127.0.0.1:{port}") for port in ports), self.log.read_text()
 
     @property
     def url(self):
@@ -104,8 +118,7 @@ class Program:
         if not self.process:
             variables = {"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off",
                          "MINIO_KMS_SECRET_KEY": "key:" + base64.b64encode(bytes(32)).decode()}
-            self.launch(["server", tempfile.mkdtemp(dir=self.folder), "--address", f"127.0.0.1:{self.port}"], variables, self.folder)
-            assert self.serves(url), self.log.read_text()
+            self.start(variables)
         return url
 
     def write(self, name, content):
