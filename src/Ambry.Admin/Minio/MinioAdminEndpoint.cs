@@ -27,6 +27,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
     private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
         .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
         .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
+        .Concat(MinioQuotas.Operations)
         .ToFrozenDictionary(operation => operation.Route, StringComparer.Ordinal);
 
     private readonly SemaphoreSlim _changing = new(1, 1);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Api;
 using Ambry.Configuration;
+using Ambry.Feed;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
@@ -40,6 +41,10 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     public string? CallerUserId => Caller.Kind == PrincipalKind.User ? Caller.UniqueId : null;
 
     public string Host => http.Request.Host.Value ?? "";
+
+    public string Scheme => http.Request.Scheme;
+
+    public TargetHost Targets => Process.Node.Targets!;
 
     public byte[] Body => body;
 

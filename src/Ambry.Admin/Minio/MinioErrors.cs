@@ -1,3 +1,4 @@
+using Ambry.Admin.Api;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 
@@ -25,6 +26,13 @@ internal static class MinioErrors
 
     public static QueryException Of(string code, int status, string message) =>
         new(new QueryError(code, status), message);
+
+    public static QueryException NotImplemented(string message) => Of("NotImplemented", 501, message);
+
+    public static QueryException Of(AdminError error) => Of($"XMinioAdmin{error.Code}", (int)error.Code, error.Message);
+
+    public static T Require<T>(AdminResult<T> result)
+        where T : class => result.Value ?? throw Of(result.Error!);
 
     private static QueryException Missing(string code, string kind, string name) =>
         Of(code, 404, $"The {kind} '{IamErrors.Quote(name)}' does not exist.");

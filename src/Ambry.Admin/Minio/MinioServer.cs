@@ -1,134 +1,141 @@
-using System.Globalization;
 using Ambry.Admin.Api;
-using Ambry.ClusterMap.Status;
-using Ambry.Metadata;
+using Ambry.Admin.Handlers;
+using Ambry.Admin.Status;
+using Ambry.Feed;
 
 namespace Ambry.Admin.Minio;
 
-/// <summary>The server's state and the buckets' quotas, through the operations of the admin listener.</summary>
+/// <summary>The answers to `mc admin info` and `mc stat BUCKET`. The store is one pool with one erasure set.</summary>
 internal static class MinioServer
 {
     public static readonly MinioOperation[] Operations =
     [
         new("GET info", "ServerInfo", DescribeAsync),
-        new("GET get-bucket-quota", "GetBucketQuota", GetQuotaAsync),
-        new("PUT set-bucket-quota", "SetBucketQuota", SetQuotaAsync),
+        new("GET datausageinfo", "DataUsageInfo", DescribeUsageAsync),
     ];
 
-    /// <summary>The first call starts the counters. It reports no objects until they have counted all.</summary>
+    /// <summary>The drives must also be shown while the metadata store has no majority.</summary>
+    private static readonly TimeSpan ContentsLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>A single server has the name under which the client knows it.</summary>
+    public static async Task<StoreMachines> ListMachinesAsync(MinioCall call)
+    {
+        StoreMachines store = await call.Process.Monitor.Survey.ListMachinesAsync(call.Token);
+        return store.All is [var only] ? store with { All = [only with { Name = call.Host, IsLocal = true }] } : store;
+    }
+
     private static async Task<object?> DescribeAsync(MinioCall call)
     {
         call.Authorize();
-        NodeStatus node = Require(await call.RunAsync(ClusterApi.GetStatus, new NodeRequest()));
-        UsageList? usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
-        if (usage is null && (await call.RunAsync(QuotaApi.CountUsage, new NoRequest())).Status == AdminStatus.Ok)
+        Task<StoreMachines> asking = ListMachinesAsync(call);
+        var (usage, arns, error) = await ReadContentsAsync(call);
+        StoreMachines store = await asking;
+        var set = new
         {
-            usage = (await call.RunAsync(QuotaApi.GetUsage, new NoRequest())).Value;
-        }
-
-        StatusSummary status = await call.Process.Monitor.Survey.SummarizeAsync(call.Token);
-        Machine[] machines =
-            MachinesOf(status, new Machine(call.Host, (long)call.Process.Uptime.TotalSeconds, node.Disks));
-        DiskStatus[] disks = [.. machines.SelectMany(machine => machine.Disks)];
-        int online = disks.Count(IsOnline);
+            id = 0,
+            rawUsage = store.Drives.Sum(drive => drive.UsedBytes),
+            rawCapacity = store.Drives.Sum(drive => drive.TotalBytes),
+            usage = usage.Sum(bucket => bucket.Bytes),
+            objectsCount = usage.Sum(bucket => bucket.Objects),
+            versionsCount = usage.Sum(bucket => bucket.Versions),
+            deleteMarkersCount = usage.Sum(bucket => bucket.Markers),
+            healDisks = store.Drives.Count(drive => drive.IsHealing),
+        };
         return new
         {
             mode = "online",
-            buckets = new { count = (await call.Process.Store.ListBucketsAsync(call.Token)).Count },
-            objects = new { count = usage?.Buckets.Sum(bucket => bucket.Objects) ?? 0 },
-            usage = new { size = usage?.Buckets.Sum(bucket => bucket.Bytes) ?? 0 },
+            region = call.Targets.Services.GatewayOptions.Region,
+            domain = call.Targets.Services.GatewayOptions.Domains,
+            sqsARN = arns,
+            deploymentID = call.Process.Node.Local.Set?.Roster.StoreId.ToString(),
+            buckets = new { count = usage.Length, error },
+            objects = new { count = set.objectsCount, error },
+            versions = new { count = set.versionsCount, error },
+            deletemarkers = new { count = set.deleteMarkersCount, error },
+            usage = new { size = set.usage, error },
             backend = new
             {
                 backendType = "Erasure",
-                onlineDisks = online,
-                offlineDisks = disks.Length - online,
-
-                // `mc` prints it as EC:N. Here it is the number of disks that may still fail.
-                standardSCParity = Math.Max(0, status.Tolerance!.Disks),
+                onlineDisks = store.Drives.Count(drive => drive.IsOnline),
+                offlineDisks = store.Drives.Count(drive => !drive.IsOnline),
+                standardSCParity = store.Parity,
+                rrSCParity = store.Parity,
                 totalSets = new[] { 1 },
-                totalDrivesPerSet = new[] { disks.Length },
+                totalDrivesPerSet = new[] { store.Drives.Count() },
             },
-            servers = machines.Select(machine => DescribeServer(machine, machines)),
+            servers = store.All.Select(machine => Describe(call, machine, store.All)),
+            pools = new Dictionary<int, object> { [0] = new Dictionary<int, object> { [0] = set } },
         };
     }
 
-    private static bool IsOnline(DiskStatus disk) => disk.State != "failed";
-
-    /// <summary>The summary begins with a node of this process.</summary>
-    private static Machine[] MachinesOf(StatusSummary status, Machine own) =>
-    [
-        own,
-        .. status.Nodes.Where(node => node.Machine is not null && node.Machine != status.Nodes[0].Machine).GroupBy(
-            node => node.Machine!,
-            (name, nodes) => new Machine(
-                name,
-                nodes.Max(node => node.Report?.UptimeSeconds),
-                [.. nodes.SelectMany(node => node.Report?.Disks ?? [new DiskStatus(node.Name, "failed", 0, 0)])])),
-    ];
-
-    private static object DescribeServer(Machine node, Machine[] all) => new
+    private static async Task<(MinioUsage[] Usage, string[] Arns, string? Error)> ReadContentsAsync(MinioCall call)
     {
-        state = node.State,
-        endpoint = node.Name,
-        uptime = node.UptimeSeconds ?? 0,
-        version = $"Ambry.S3 {typeof(MinioServer).Assembly.GetName().Version!.ToString(3)}",
-        network = all.DistinctBy(one => one.Name).ToDictionary(one => one.Name, one => one.State),
+        using var limit = new CancellationTokenSource(ContentsLimit, call.Process.Time);
+        FeedServices feed = call.Targets.Services;
+        string[] arns = [];
+        try
+        {
+            arns = [.. (await feed.Catalog.ListAsync(limit.Token)).SelectMany(one => TargetReports.ArnsOf(feed, one))
+                .Where(arn => arn.StartsWith("arn:minio:sqs:", StringComparison.Ordinal))];
+            return (await MinioUsage.ListAsync(call, limit.Token), arns, null);
+        }
+        catch (Exception fault) when (fault is IOException or OperationCanceledException)
+        {
+            return ([], arns, "the usage is still being counted, or the metadata store does not answer");
+        }
+    }
+
+    private static string StateOf(StoreMachine machine) => machine.IsOnline ? "online" : "offline";
+
+    private static object Describe(MinioCall call, StoreMachine machine, IReadOnlyList<StoreMachine> all) => new
+    {
+        state = StateOf(machine),
+        endpoint = machine.Name,
+        uptime = machine.UptimeSeconds ?? 0,
+        version = machine.IsOnline ? $"Ambry.S3 {machine.Version}" : null,
+        network = machine.IsOnline ? all.ToDictionary(one => one.Name, StateOf) : null,
         poolNumber = 1,
         poolNumbers = new[] { 1 },
-        drives = node.Disks.Select((disk, index) => new
+        drives = machine.Drives.Select((drive, index) => new
         {
-            endpoint = disk.MountPath,
-            path = disk.MountPath,
-            state = IsOnline(disk) ? "ok" : "faulty",
-            totalspace = disk.CapacityBytes,
-            usedspace = Math.Max(0, disk.CapacityBytes - disk.FreeBytes),
-            availspace = disk.FreeBytes,
-            local = node == all[0],
-            disk_index = index + all.TakeWhile(one => one != node).Sum(one => one.Disks.Count),
+            endpoint = all is [_] ? drive.Path : $"{call.Scheme}://{machine.Name}/{drive.Path.TrimStart('/')}",
+            path = drive.Path,
+            state = drive.IsOnline ? "ok" : machine.IsOnline ? "faulty" : "offline",
+            healing = drive.IsHealing,
+            totalspace = drive.TotalBytes,
+            usedspace = drive.UsedBytes,
+            availspace = drive.FreeBytes,
+            local = machine.IsLocal,
+            pool_index = 0,
+            set_index = 0,
+            disk_index = index + all.TakeWhile(one => one != machine).Sum(one => one.Drives.Count),
         }),
     };
 
-    private static async Task<object?> GetQuotaAsync(MinioCall call)
+    private static async Task<object?> DescribeUsageAsync(MinioCall call)
     {
         call.Authorize();
-        return (await FindQuotaAsync(call)).Bytes is { } bytes
-            ? new { quota = bytes, size = bytes, quotatype = "hard" }
-            : new object();
-    }
-
-    /// <summary>A size of 0 lifts the limit. A limit on objects, which MinIO does not have, stays.</summary>
-    private static async Task<object?> SetQuotaAsync(MinioCall call)
-    {
-        call.Authorize();
-        MinioQuota wanted = call.Read<MinioQuota>();
-        if (!wanted.IsHard || wanted.Rate != 0 || wanted.Requests != 0)
+        MinioUsage[] usage = await MinioUsage.ListAsync(call, call.Token);
+        StoreCapacity space = call.Process.Monitor.Survey.ReadCapacity();
+        return new
         {
-            throw MinioErrors.Invalid("A quota is a hard limit on bytes.");
-        }
-
-        string? objects = (await FindQuotaAsync(call)).Objects?.ToString(CultureInfo.InvariantCulture);
-        string? bytes = wanted.Bytes == 0 ? null : wanted.Bytes.ToString(CultureInfo.InvariantCulture);
-        Require((bytes ?? objects) is null
-            ? await call.RunAsync(QuotaApi.RemoveForBucket, new RemoveQuotaRequest(call["bucket"]))
-            : await call.RunAsync(QuotaApi.SetForBucket, new SetQuotaRequest(call["bucket"], bytes, objects)));
-        return null;
-    }
-
-    private static async Task<Quota> FindQuotaAsync(MinioCall call)
-    {
-        ShardedMetadataStore store = call.Process.Store;
-        BucketRecord bucket = await store.FindBucketAsync(call["bucket"], call.Token)
-            ?? throw MinioErrors.NoSuchBucket(call["bucket"]);
-        return (await store.Quotas.FindLimitedAsync(bucket, call.Token))?.Quota ?? default;
-    }
-
-    private static T Require<T>(AdminResult<T> result)
-        where T : class =>
-        result.Value ?? throw MinioErrors.Of($"XMinioAdmin{result.Status}", (int)result.Status, result.Error!.Message);
-
-    /// <param name="UptimeSeconds">Null if it does not answer.</param>
-    private sealed record Machine(string Name, long? UptimeSeconds, IReadOnlyList<DiskStatus> Disks)
-    {
-        public string State => UptimeSeconds is null ? "offline" : "online";
+            capacity = space.TotalBytes,
+            usedCapacity = space.UsedBytes,
+            freeCapacity = space.TotalBytes - space.UsedBytes,
+            lastUpdate = call.Process.Time.GetUtcNow(),
+            objectsCount = usage.Sum(bucket => bucket.Objects),
+            versionsCount = usage.Sum(bucket => bucket.Versions),
+            deleteMarkersCount = usage.Sum(bucket => bucket.Markers),
+            objectsTotalSize = usage.Sum(bucket => bucket.Bytes),
+            bucketsCount = usage.Length,
+            bucketsSizes = usage.ToDictionary(bucket => bucket.Bucket, bucket => bucket.Bytes),
+            bucketsUsageInfo = usage.ToDictionary(bucket => bucket.Bucket, bucket => new
+            {
+                size = bucket.Bytes,
+                objectsCount = bucket.Objects,
+                versionsCount = bucket.Versions,
+                deleteMarkersCount = bucket.Markers,
+            }),
+        };
     }
 }

@@ -28,10 +28,15 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>A silent node keeps its last figures, so that an outage does not look like deleted data.</summary>
     private readonly ConcurrentDictionary<DataNodeId, StoreCapacity> _capacities = new();
 
+    private readonly ConcurrentDictionary<string, string> _paths = new();
     private volatile FaultTolerance? _tolerance;
+    private volatile StoreMachines? _machines;
 
     /// <summary>The result of the last survey; null before the first.</summary>
     public FaultTolerance? Tolerance => _tolerance;
+
+    /// <inheritdoc cref="Tolerance"/>
+    public StoreMachines? Machines => _machines;
 
     private string OwnName => Layout is not null && (OwnNodes.Cast<DataNodeId?>().FirstOrDefault() ?? self) is { } id
         ? id.ToString()
@@ -121,17 +126,23 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
     public async Task<Protection> ProveAsync(CancellationToken token)
     {
-        Task<ClusterCondition> asking = ReadConditionAsync(token);
+        Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
-        return await ProveAsync(view.Node.Maps.Live.Current.Layout, await asking, metadata, token);
+        ClusterCondition condition = ConditionOf(await asking);
+        NoteMachines(await asking, condition);
+        return await ProveAsync(view.Node.Maps.Live.Current.Layout, condition, metadata, token);
+    }
+
+    /// <summary>Asks the data nodes, and needs no metadata store.</summary>
+    public async Task<StoreMachines> ListMachinesAsync(CancellationToken token)
+    {
+        NodeSummary[] others = await AskAllAsync(DataNodes(), token);
+        return NoteMachines(others, ConditionOf(others));
     }
 
     /// <summary>Asks the data nodes for the state of their replicas.</summary>
-    public async Task<ClusterCondition> ReadConditionAsync(CancellationToken token)
-    {
-        NodeSummary[] others = await AskAllAsync(DataNodes(), token);
-        return ClusterConditions.Of(others, view.Node.Maps.Live.Current.Layout, reporter.ReadConditions());
-    }
+    public async Task<ClusterCondition> ReadConditionAsync(CancellationToken token) =>
+        ConditionOf(await AskAllAsync(DataNodes(), token));
 
     /// <exception cref="AdminException">The node is unknown, or sends no report.</exception>
     public async Task<ProcessReport> DescribeAsync(string? name, CancellationToken token)
@@ -225,6 +236,31 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             ClusterCondition again = ClusterConditions.Of(await asking, layout, reporter.ReadConditions());
             last = new(again.Nodes.Concat(last.Nodes.ExceptBy(behind.Select(id => $"{id}"), node => node.Node)));
         }
+    }
+
+    private ClusterCondition ConditionOf(NodeSummary[] others) =>
+        ClusterConditions.Of(others, view.Node.Maps.Live.Current.Layout, reporter.ReadConditions());
+
+    private StoreMachines NoteMachines(NodeSummary[] others, ClusterCondition condition)
+    {
+        ProcessReport report = reporter.Describe(hasDetails: false);
+        HashSet<string> own = [OwnName, .. OwnNodes.Select(id => $"{id}")];
+        var answers = own.Select(name => new NodeSummary(name, NodeSummary.Up, report)).Concat(others)
+            .Select(ShareOf).ToLookup(node => node.Name);
+        NodeSummary[] nodes = [.. DataNodes().Select(id => $"{id}").DefaultIfEmpty(OwnName)
+            .Select(name => Locate(answers[name].FirstOrDefault() ?? new(name, NodeSummary.Unreachable, null)))];
+        foreach (NodeSummary node in nodes.Where(node => node.Report?.Disks is [_]))
+        {
+            _paths[node.Name] = node.Report!.Disks[0].MountPath;
+        }
+
+        foreach (var folder in view.Node.Folders.Where(folder => folder.Node is not null))
+        {
+            own.Add($"{folder.Node}");
+            _paths[$"{folder.Node}"] = folder.Folder;
+        }
+
+        return _machines = StoreMachines.Of(nodes, own, condition, _paths, Layout?.HardwareLayout.DiskSet);
     }
 
     private IEnumerable<DataNodeId> DataNodes() => (Layout?.HardwareLayout.Datacenters ?? [])
