@@ -15,7 +15,7 @@ namespace Ambry.Gateway.Websites;
 
 /// <summary>
 /// Turns a request of the website listener into anonymous GetObject or HeadObject calls. Each key that it tries is
-/// authorized by itself, so a visitor learns nothing that the S3 listener would hide. Thread safe.
+/// authorized by itself, and a visitor learns of an absence only where the key would be public. Thread safe.
 /// </summary>
 internal sealed class WebsiteEndpoint(
     IObjectStore store,
@@ -29,12 +29,26 @@ internal sealed class WebsiteEndpoint(
     private static readonly string[] ReadHeaders =
         ["Range", "If-Range", "If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since"];
 
+    private static readonly S3Error Found = new("Found", StatusCodes.Status302Found, "Resource Found");
     private static readonly S3Authentication Anonymous = S3Authentication.Unsigned(Principal.Anonymous);
     private static readonly S3Operation Get = S3OperationTable.Find(S3OperationKind.GetObject);
     private static readonly S3Operation Head = S3OperationTable.Find(S3OperationKind.HeadObject);
     private static readonly S3Operation Preflight = S3OperationTable.Find(S3OperationKind.CorsPreflight);
 
     public async Task RunAsync(S3Call call, WebsiteVisit visit)
+    {
+        try
+        {
+            await ServeAsync(call, visit);
+        }
+        catch (S3Exception fault) when (fault.Error.Status >= 400 && HttpMethods.IsHead(call.Http.Request.Method))
+        {
+            // There is no page that could name the cause.
+            throw new S3Exception(fault.Error) { Headers = [.. fault.Headers, .. WebsiteVisit.HeadersOf(fault.Error)] };
+        }
+    }
+
+    private async Task ServeAsync(S3Call call, WebsiteVisit visit)
     {
         Read(call, visit);
         var site = await FindSiteAsync(call);
@@ -74,7 +88,13 @@ internal sealed class WebsiteEndpoint(
     private static bool IsFolder(string key) => key is "" || key.EndsWith('/');
 
     private static string QueryOf(S3Call call) =>
-        call.Request.Target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var at ? call.Request.Target[at..] : "";
+        call.Request.Target.Split('?', 2) is [_, { Length: > 0 } query] ? $"?{query}" : "";
+
+    /// <summary>
+    /// For a read that is authorized. Under a policy on tags, a 404 would distinguish missing keys from private ones.
+    /// </summary>
+    private static bool IsPublicButUnlisted(S3Call call) => call.Access.Policy is not { ReadsObjectTags: true }
+        && call.Permissions.HideAbsence(call, call.TargetFor(call.Target.Key)) is not null;
 
     private void Read(S3Call call, WebsiteVisit visit)
     {
@@ -133,6 +153,12 @@ internal sealed class WebsiteEndpoint(
         {
             await handlers.HandleAsync(call);
         }
+        catch (S3Exception fault) when (fault.Error == S3Errors.NoSuchKey && IsPublicButUnlisted(call))
+        {
+            // The fault's headers would show a delete marker.
+            call.Website!.IsUnlisted = true;
+            throw new S3Exception(S3Errors.NoSuchKey) { Extras = [new("Key", key)] };
+        }
         catch (S3Exception fault) when (Authorizer.MayReplace(fault))
         {
             await authorizer.ReplaceFaultAsync(call, fault);
@@ -140,16 +166,21 @@ internal sealed class WebsiteEndpoint(
         }
     }
 
-    /// <summary>Tries the folder redirect, the rules for errors and the error document, in this order.</summary>
+    /// <summary>Tries the redirect to a similar key, the rules for errors and the error document, in this order.</summary>
     private async Task<bool> TryRecoverAsync(S3Call call, WebsiteConfiguration site, string key, S3Error error)
     {
         var isAbsent = error.Status is StatusCodes.Status403Forbidden or StatusCodes.Status404NotFound;
-        if (isAbsent && !IsFolder(key) && await IsReadableAsync(call, $"{key}/{site.IndexSuffix}"))
+
+        // Release 0.3.0 answers 403 for such a key, so a site may rely on its rule for that status.
+        var rule = site.FindRule(key, error.Status)
+            ?? (call.Website!.IsUnlisted ? site.FindRule(key, StatusCodes.Status403Forbidden) : null);
+        if (isAbsent && await FindSimilarAsync(call, site, key) is { } similar)
         {
-            var folder = WebsiteUrls.Rooted(WebsiteUrls.EscapeKey(key));
-            WebsiteVisit.Redirect(call, StatusCodes.Status302Found, $"{folder}/{WebsiteUrls.Escape(QueryOf(call))}");
+            var path = WebsiteUrls.Rooted(WebsiteUrls.EscapeKey(similar));
+            WebsiteVisit.Redirect(call, Found.Status, path + WebsiteUrls.Escape(QueryOf(call)));
+            WebsiteVisit.NameCause(call, Found);
         }
-        else if (site.FindRule(key, error.Status) is { } rule)
+        else if (rule is not null)
         {
             Follow(call, rule, key);
         }
@@ -161,6 +192,25 @@ internal sealed class WebsiteEndpoint(
         // The object may exist a moment later.
         call.Http.Response.Headers.CacheControl = "no-store";
         return true;
+    }
+
+    /// <summary>Tries the key as a folder, and then with each plus as the space that it is at AWS.</summary>
+    private async Task<string?> FindSimilarAsync(S3Call call, WebsiteConfiguration site, string key)
+    {
+        var target = call.Request.Target.Split('?')[0].Replace("+", "%20", StringComparison.Ordinal);
+        var spaced = key.Contains('+', StringComparison.Ordinal)
+            ? S3Target.ParseWebsite(call.Request with { Target = target }, call.Website!.Domains).KeyText
+            : key;
+        string[] names = IsFolder(key) ? [spaced] : [$"{key}/", spaced, $"{spaced}/"];
+        foreach (var name in names.Except([key]))
+        {
+            if (await IsReadableAsync(call, IsFolder(name) ? name + site.IndexSuffix : name))
+            {
+                return name;
+            }
+        }
+
+        return null;
     }
 
     private async Task<bool> IsReadableAsync(S3Call call, string key)
@@ -179,15 +229,16 @@ internal sealed class WebsiteEndpoint(
 
     private async Task<bool> TrySendErrorAsync(S3Call call, string document, S3Error error)
     {
-        (call.Website!.ErrorStatus, call.ErrorCode) = (error.Status, error.Code);
+        (call.Website!.Error, call.ErrorCode) = (error, error.Code);
         call.Request = call.Request with { Headers = new S3Headers() };
         try
         {
             await SendAsync(call, document);
             return true;
         }
-        catch (S3Exception) when (!call.Http.Response.HasStarted)
+        catch (S3Exception fault) when (!call.Http.Response.HasStarted)
         {
+            call.Website.DocumentFault = fault;
             return false;
         }
     }

@@ -11,6 +11,20 @@ internal static class WebsiteErrorPage
 {
     public static Task WriteAsync(S3Call call, S3Exception fault)
     {
+        var title = $"{fault.Error.Status} {ReasonPhrases.GetReasonPhrase(fault.Error.Status)}";
+        var page = $"<html>\n<head><title>{title}</title></head>\n<body>\n<h1>{title}</h1>\n"
+            + Describe(fault, [new("RequestId", call.Ids.RequestId), new("HostId", call.Ids.HostId)])
+            + (call.Website!.DocumentFault is { } second
+                ? "<h3>An Error Occurred While Attempting to Retrieve a Custom Error Document</h3>\n"
+                    + Describe(second, [])
+                : "")
+            + "<hr/>\n</body>\n</html>\n";
+        return ResponseDocuments.WriteAsync(
+            call, fault.Error.Status, Encoding.UTF8.GetBytes(page), "text/html; charset=utf-8");
+    }
+
+    private static string Describe(S3Exception fault, KeyValuePair<string, string>[] ids)
+    {
         // The reason for a denial would distinguish a private key from a missing one.
         var isDenial = fault.Error == S3Errors.AccessDenied;
         KeyValuePair<string, string>[] facts =
@@ -18,14 +32,9 @@ internal static class WebsiteErrorPage
             new("Code", fault.Error.Code),
             new("Message", isDenial ? fault.Error.Message : fault.Message),
             .. isDenial ? [] : fault.Extras,
-            new("RequestId", call.Ids.RequestId),
-            new("HostId", call.Ids.HostId),
+            .. ids,
         ];
-        var title = $"{fault.Error.Status} {ReasonPhrases.GetReasonPhrase(fault.Error.Status)}";
         var items = string.Concat(facts.Select(fact => $"<li>{fact.Key}: {WebUtility.HtmlEncode(fact.Value)}</li>\n"));
-        var page = $"<html>\n<head><title>{title}</title></head>\n<body>\n<h1>{title}</h1>\n"
-            + $"<ul>\n{items}</ul>\n<hr/>\n</body>\n</html>\n";
-        return ResponseDocuments.WriteAsync(
-            call, fault.Error.Status, Encoding.UTF8.GetBytes(page), "text/html; charset=utf-8");
+        return $"<ul>\n{items}</ul>\n";
     }
 }

@@ -1,6 +1,7 @@
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Websites;
 using Microsoft.AspNetCore.Http;
 
@@ -13,7 +14,24 @@ internal sealed class WebsiteVisit(IReadOnlyList<string> domains)
     public IReadOnlyList<string> Domains => domains;
 
     /// <summary>Null unless the object that is read is the error document.</summary>
-    public int? ErrorStatus { get; set; }
+    public S3Error? Error { get; set; }
+
+    /// <summary>Why the error document could not be read.</summary>
+    public S3Exception? DocumentFault { get; set; }
+
+    /// <summary>Whether the key is missing, and the S3 listener would hide that.</summary>
+    public bool IsUnlisted { get; set; }
+
+    public static KeyValuePair<string, string>[] HeadersOf(S3Error error) =>
+        [new("x-amz-error-code", error.Code), new("x-amz-error-message", error.Message)];
+
+    public static void NameCause(S3Call call, S3Error error)
+    {
+        foreach (var (name, value) in HeadersOf(error))
+        {
+            call.Http.Response.Headers[name] = value;
+        }
+    }
 
     public static void Redirect(S3Call call, int status, string location)
     {
@@ -28,7 +46,7 @@ internal sealed class WebsiteVisit(IReadOnlyList<string> domains)
     /// <summary>Answers with the object's redirect, if it has one.</summary>
     public bool TryRedirect(S3Call call, StoredObject source)
     {
-        if (ErrorStatus is not null || ObjectHeaders.Find(call, source, WebsiteRedirect.HeaderName) is not { } location)
+        if (Error is not null || ObjectHeaders.Find(call, source, WebsiteRedirect.HeaderName) is not { } location)
         {
             return false;
         }
@@ -43,15 +61,16 @@ internal sealed class WebsiteVisit(IReadOnlyList<string> domains)
     public void Complete(S3Call call)
     {
         var response = call.Http.Response;
-        if (ErrorStatus is not { } status)
+        if (Error is not { } error)
         {
             AddSurrogateKeys(call);
             return;
         }
 
-        // The document's validators and lifetime do not describe the URL, whose object may exist a moment later.
-        (response.StatusCode, response.Headers.CacheControl) = (status, "no-store");
-        foreach (var name in (ReadOnlySpan<string>)["ETag", "Last-Modified", "Expires", "Accept-Ranges"])
+        // The document's date and lifetime do not describe the URL, whose object may exist a moment later.
+        (response.StatusCode, response.Headers.CacheControl) = (error.Status, "no-store");
+        NameCause(call, error);
+        foreach (var name in (ReadOnlySpan<string>)["Last-Modified", "Expires", "Accept-Ranges"])
         {
             response.Headers.Remove(name);
         }

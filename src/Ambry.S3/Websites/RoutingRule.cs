@@ -30,10 +30,14 @@ public sealed partial record RoutingRule(string Prefix, int? ErrorStatus, int St
         var rest = NewKey is not null ? WebsiteUrls.Escape(NewKey)
             : NewPrefix is not null ? WebsiteUrls.Escape(NewPrefix) + WebsiteUrls.EscapeKey(key[Prefix.Length..])
             : WebsiteUrls.EscapeKey(key);
-        var path = WebsiteUrls.Rooted(rest) + (rest.AsSpan().ContainsAny('?', '#') ? "" : WebsiteUrls.Escape(query));
+
+        // A slash that the rule puts first means the root. Any other belongs to the key.
+        var isRooted = (NewKey ?? NewPrefix) is ['/', ..] || (NewPrefix is "" && Prefix is [.., not '/']);
+        rest = (isRooted ? rest.TrimStart('/') : rest)
+            + (rest.AsSpan().ContainsAny('?', '#') ? "" : WebsiteUrls.Escape(query));
         return HostName is null && Protocol is null
-            ? path
-            : $"{Protocol ?? (isSecure ? "https" : "http")}://{HostName ?? ownHost}{path}";
+            ? WebsiteUrls.Rooted(rest)
+            : $"{Protocol ?? (isSecure ? "https" : "http")}://{HostName ?? ownHost}/{rest}";
     }
 
     internal static RoutingRule Read(XmlTree? condition, XmlTree redirect)

@@ -23,20 +23,23 @@ public sealed record WebsiteConfiguration(string? IndexSuffix, string? ErrorKey,
             all.WithOnly("HostName", "Protocol").Require("HostName");
             return root.Children.Count == 1
                 ? new(null, null, [RoutingRule.Read(condition: null, all)])
-                : throw Invalid("RedirectAllRequestsTo cannot be provided in conjunction with other Routing Rules.");
+                : throw Invalid(
+                    "RedirectAllRequestsTo cannot be provided in conjunction with other Routing Rules.",
+                    all.Name,
+                    "not null");
         }
 
         var suffix = root["IndexDocument"]?.WithOnly("Suffix").Require("Suffix").Text ?? throw Invalid(
-            "A value for IndexDocument Suffix must be provided if RedirectAllRequestsTo is empty");
+            "A value for IndexDocument Suffix must be provided if RedirectAllRequestsTo is empty", "IndexDocument");
         var errorKey = root["ErrorDocument"]?.WithOnly("Key").Require("Key").Text;
         if (!IsKey(suffix) || suffix.Contains('/', StringComparison.Ordinal))
         {
-            throw Invalid("The IndexDocument Suffix is not well formed");
+            throw Invalid("The IndexDocument Suffix is not well formed", "IndexDocument", suffix);
         }
 
         return errorKey is null || IsKey(errorKey)
             ? new(suffix, errorKey, ReadRules(root["RoutingRules"]))
-            : throw Invalid("The ErrorDocument Key is not well formed");
+            : throw Invalid("The ErrorDocument Key is not well formed", "ErrorDocument", errorKey);
     }
 
     /// <summary>Returns the first rule for the key; null if there is none.</summary>
@@ -69,5 +72,6 @@ public sealed record WebsiteConfiguration(string? IndexSuffix, string? ErrorKey,
 
     private static bool IsKey(string text) => Encoding.UTF8.GetByteCount(text) is > 0 and <= S3Target.KeyLengthMaxBytes;
 
-    private static S3Exception Invalid(string message) => new(S3Errors.InvalidArgument, message);
+    private static S3Exception Invalid(string message, string field, string value = "null") =>
+        new(S3Errors.InvalidArgument, message) { Extras = [new("ArgumentName", field), new("ArgumentValue", value)] };
 }

@@ -29,7 +29,7 @@ public sealed class BucketWebsiteTests : GatewayTest
     {
         { All, "/a%20b?c=d", "301 http://a.test/a%20b?c=d" },
         { Rule("old/", "<ReplaceKeyPrefixWith>new/</ReplaceKeyPrefixWith>"), "/old/a", "301 /new/a" },
-        { Rule("old/", "<ReplaceKeyPrefixWith>new/</ReplaceKeyPrefixWith>"), "/other", "403 " },
+        { Rule("old/", "<ReplaceKeyPrefixWith>new/</ReplaceKeyPrefixWith>"), "/other", "404 " },
         { Rule("old/", "<ReplaceKeyPrefixWith/>"), "/old//b.test", "301 /%2Fb.test" },
         { Rule("old/", "<ReplaceKeyPrefixWith/>"), "/old/%5Cb.test%0D%0AX:y", "301 /%5Cb.test%0D%0AX%3Ay" },
         { Rule("a", "<ReplaceKeyWith>b</ReplaceKeyWith><HttpRedirectCode>307</HttpRedirectCode>"), "/aa", "307 /b" },
@@ -39,6 +39,12 @@ public sealed class BucketWebsiteTests : GatewayTest
         { Index, "/dir?a=b", "302 /dir/?a=b" },
         { Index, "//b.test", "302 /%2Fb.test/" },
         { Index, "/moved", "301 /caf%C3%A9" },
+        { Rule("", "<ReplaceKeyPrefixWith>#!/</ReplaceKeyPrefixWith>", 404), "/a", "301 /#!/a" },
+        { Rule("", "<ReplaceKeyPrefixWith>#!/</ReplaceKeyPrefixWith>", 404), "/private/a", "403 " },
+        { Rule("", "<HostName>a.test</HostName><ReplaceKeyWith>/</ReplaceKeyWith>"), "/a", "301 http://a.test/" },
+        { Rule("blog", "<HostName>a.test</HostName><ReplaceKeyPrefixWith/>"), "/blog/a", "301 http://a.test/a" },
+        { Rule("blog", "<ReplaceKeyPrefixWith>/</ReplaceKeyPrefixWith>"), "/blog//b.test", "301 /b.test" },
+        { All, "//a?", "301 http://a.test//a" },
     };
 
     [Fact]
@@ -92,7 +98,9 @@ public sealed class BucketWebsiteTests : GatewayTest
         (await VisitAsync("/", unchanged)).Status.ShouldBe(304);
         (await VisitAsync("/", "Range: bytes=9-")).Status.ShouldBe(416);
         var missing = await VisitAsync("/missing", "Range: bytes=1-2");
-        (missing.ToString(), missing["Cache-Control"], missing["ETag"]).ShouldBe(("403 sorry", "no-store", null));
+        (missing.ToString(), missing["Cache-Control"]).ShouldBe(("404 sorry", "no-store"));
+        missing["ETag"].ShouldBe((await VisitAsync("/error.html"))["ETag"]);
+        (await VisitAsync("/missing", $"If-None-Match: {missing["ETag"]}")).Status.ShouldBe(404);
     }
 
     [Fact]
@@ -100,14 +108,53 @@ public sealed class BucketWebsiteTests : GatewayTest
     {
         await World.PutAsync("/bucket/private/index.html", "secret", ("x-amz-website-redirect-location", "/secret"));
         await ConfigureAsync($"{Index}<ErrorDocument><Key>private/index.html</Key></ErrorDocument>");
-        var missing = await VisitAsync("/missing");
+        (await VisitAsync("/private")).Status.ShouldBe(404);
+        var missing = await VisitAsync("/private/missing");
         missing.Status.ShouldBe(403);
 
-        foreach (var path in (string[])["/private", "/private/", "/private/index.html", "/private/missing"])
+        foreach (var path in (string[])["/private/", "/private/index.html", "/private/missing/"])
         {
             (await VisitAsync(path)).ToString().Split("RequestId")[0]
                 .ShouldBe(missing.ToString().Split("RequestId")[0]);
         }
+    }
+
+    [Fact]
+    public async Task A_failure_names_its_causes_but_no_delete_marker()
+    {
+        await SetAsync("versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+        await World.SendAsync("DELETE", "/bucket/error.html");
+        await ConfigureAsync(Index + Error);
+
+        var head = await VisitAsync("/error.html", method: "HEAD");
+
+        (head.Status, head["x-amz-error-code"], head["x-amz-delete-marker"]).ShouldBe((404, "NoSuchKey", null));
+        (await VisitAsync("/dir", method: "HEAD"))["x-amz-error-code"].ShouldBe("Found");
+        (await VisitAsync("/a")).Text.Split("Custom Error Document")[^1].ShouldContain("<li>Key: error.html</li>");
+        (await ConfigureAsync(Index.Replace('.', '/'))).Value("ArgumentName").ShouldBe("IndexDocument");
+    }
+
+    [Fact]
+    public async Task A_plus_leads_to_the_key_with_a_space_unless_it_has_its_own()
+    {
+        await World.PutAsync("/bucket/a b+c", "spaced");
+        await World.PutAsync("/bucket/private/a b", "secret");
+
+        (await VisitAsync("/a+b%2Bc?d+e"))["Location"].ShouldBe("/a%20b%2Bc?d+e");
+        (await VisitAsync("/private/a+b")).Status.ShouldBe(403);
+        await World.PutAsync("/bucket/a+b+c", "own");
+        (await VisitAsync("/a+b%2Bc")).Text.ShouldBe("own");
+    }
+
+    [Fact]
+    public async Task A_policy_on_tags_does_not_show_which_keys_exist()
+    {
+        await SetAsync("policy", """
+            {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject",
+             "Resource": "arn:aws:s3:::bucket/*", "Condition": {"Null": {"s3:ExistingObjectTag/draft": "true"}}}}
+            """);
+
+        ((await VisitAsync("/")).Status, (await VisitAsync("/missing")).Status).ShouldBe((200, 403));
     }
 
     [Fact]

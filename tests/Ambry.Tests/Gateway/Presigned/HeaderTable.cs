@@ -70,6 +70,7 @@ internal static class HeaderTable
             "Accept-Ranges", "Allow", "Content-Range", "ETag", "Last-Modified", "Location", "Server-Timing",
             "x-amz-abort-date", "x-amz-abort-rule-id", "x-amz-access-point-alias", "x-amz-bucket-arn",
             "x-amz-bucket-region", "x-amz-copy-source-version-id", "x-amz-delete-marker", "x-amz-expiration",
+            "x-amz-error-code", "x-amz-error-message",
             "x-amz-id-2", "x-amz-mp-parts-count", "x-amz-object-size", "x-amz-request-id", "x-amz-tagging-count",
             "x-amz-version-id", "x-amz-replication-status", "X-Accel-Buffering", "x-minio-origin-endpoint",
             "x-minio-replication-ready",
