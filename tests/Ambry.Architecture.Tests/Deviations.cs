@@ -121,6 +121,47 @@ internal static class Deviations
             "A space is `%20`",
             "Some clients decode `+` as a space and some do not; all decode `%20`"),
         new(
+            "`+` in a path",
+            "A space",
+            "A plus. A website redirects to the key with spaces if only that one exists. Decode an event's key "
+                + "before you put it into a URL",
+            "Clients of other stores send a plus unescaped, and stored keys must stay reachable"),
+        new(
+            "Keys in server access logs",
+            "Percent-encoded twice for most operations, by users' reports",
+            "Encoded once, so a query must decode once",
+            "AWS documents one encoding, and existing logs have it"),
+        new(
+            "`start-after` beside a continuation token",
+            "Not returned",
+            "Returned as `StartAfter`; the token decides",
+            "AWS's API reference promises it, and Ceph's s3-tests demand it"),
+        new(
+            "Deleting a missing key without versioning",
+            "DeleteObjects sends an event for it",
+            "No event",
+            "Events come from the change feed, and nothing has changed"),
+        new(
+            "Filters of notifications",
+            "Must be percent-encoded",
+            "Match both decoded and as written. Rules overlap only if their texts do",
+            "Stored rules keep their events"),
+        new(
+            "A notification rule for an unknown target",
+            "Accepted with `x-amz-skip-destination-validation`",
+            "InvalidArgument; the header skips only the test event",
+            "The feed keeps events only for a defined target"),
+        new(
+            "Replication rules without `Filter` whose prefixes overlap",
+            "InvalidRequest",
+            "Accepted; each destination gets a version once",
+            "Release 0.3.0 accepts them, and they do no harm"),
+        new(
+            "A replication destination without versioning",
+            "InvalidRequest",
+            "Accepted with [a warning](bucket-replication.md); it keeps no history",
+            "Several stores have no versioning"),
+        new(
             "NUL in keys",
             "Accepted",
             "400 without an error document",

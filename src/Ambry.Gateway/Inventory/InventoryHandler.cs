@@ -72,7 +72,7 @@ internal sealed class InventoryHandler(S3OperationKind kind, IObjectStore store,
         var asked = InventoryConfiguration.Parse(await RequestBody.ReadSmallDocumentAsync(store, call, options));
         if (asked.Id != id)
         {
-            throw InventoryConfiguration.Invalid("The parameter id must equal the document's Id.");
+            throw new S3Exception(S3Errors.IdMismatch);
         }
 
         CheckFormat(asked.Format);
@@ -85,7 +85,7 @@ internal sealed class InventoryHandler(S3OperationKind kind, IObjectStore store,
 
         var document = BucketDocument.ToBytes(asked.Xml);
         (await store.SetBucketSettingAsync(call.Bucket, setting, document, call.Aborted)).Require(call);
-        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
+        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
     }
 
     private void CheckFormat(string format)

@@ -85,7 +85,8 @@ internal sealed class QueryParameters
         [.. MemberNames(name, countMax).Select(member => new QueryParameters(_values, $"{_prefix}{member}."))];
 
     /// <summary>The list named Tags. Its keys ignore case.</summary>
-    public Dictionary<string, string> Tags()
+    /// <param name="ofDuplicate">Replaces IAM's error for a repeated key.</param>
+    public Dictionary<string, string> Tags(QueryError? ofDuplicate = null)
     {
         var tags = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (QueryParameters member in Members("Tags", TagsMax))
@@ -99,7 +100,7 @@ internal sealed class QueryParameters
             if (!tags.TryAdd(key, member.Required("Value", 0, TagValueLengthMax, QueryPatterns.Tag)))
             {
                 throw new QueryException(
-                    QueryErrors.InvalidInput,
+                    ofDuplicate ?? QueryErrors.InvalidInput,
                     "Duplicate tag keys found. Please note that Tag keys are case insensitive.");
             }
         }

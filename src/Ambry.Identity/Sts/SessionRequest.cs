@@ -27,7 +27,7 @@ internal sealed class SessionRequest
             ? PolicyDocument.Parse(text, PolicyKind.Session).Text
             : null;
         _policyArns = [.. parameters.Members("PolicyArns", PolicyArnsMax).Select(member => ReadArn(member, "arn"))];
-        _tags = tagSource.Tags();
+        _tags = tagSource.Tags(QueryErrors.InvalidParameterValue);
         _transitiveKeys = tagSource.TagKeys("TransitiveTagKeys");
         if (_transitiveKeys.FirstOrDefault(key => !_tags.ContainsKey(key)) is { } unknown)
         {

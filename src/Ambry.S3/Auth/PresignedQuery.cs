@@ -70,14 +70,9 @@ internal static class PresignedQuery
         }
 
         var secondsMax = (long)lifeMax.TotalSeconds;
-        return seconds switch
-        {
-            0 => throw Fault("X-Amz-Expires must be at least 1 second"),
-            _ when seconds > secondsMax => throw Fault(
-                "X-Amz-Expires must be less than a week (in seconds); that is, the given X-Amz-Expires must be "
-                    + $"less than {secondsMax.ToString(CultureInfo.InvariantCulture)} seconds"),
-            _ => TimeSpan.FromSeconds(seconds),
-        };
+        return seconds <= secondsMax ? TimeSpan.FromSeconds(seconds) : throw Fault(
+            "X-Amz-Expires must be less than a week (in seconds); that is, the given X-Amz-Expires must be "
+                + $"less than {secondsMax.ToString(CultureInfo.InvariantCulture)} seconds");
     }
 
     private static string Required(AuthParameters parameters, int index)

@@ -47,7 +47,7 @@ public sealed partial class SignatureVerifier
         // x-amz-date is signed as an x-amz header, and the date line stays empty.
         var amzDate = request.Headers["x-amz-date"];
         var date = (amzDate ?? request.Headers["Date"])?.Trim() ?? "";
-        if (!AmzDate.TryParseDateHeader(date, out var time))
+        if (!AmzDate.TryParseDateHeader(date, out var time) || time < DateTimeOffset.UnixEpoch)
         {
             throw AuthErrors.MissingDate();
         }

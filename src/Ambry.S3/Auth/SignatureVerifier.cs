@@ -144,7 +144,7 @@ public sealed partial class SignatureVerifier
         }
 
         // Not Time + life: the year 9999 is a valid date.
-        if (now - signed.Time > life)
+        if (life == TimeSpan.Zero || now - signed.Time > life)
         {
             throw AuthErrors.Expired(signed.Time + life, life, now);
         }

@@ -365,6 +365,8 @@ public static class S3Errors
         "NoSuchWebsiteConfiguration",
         404,
         "The specified bucket does not have a website configuration");
+    public static readonly S3Error IdMismatch =
+        new("IdMismatch", 400, "Document ID does not match the specified configuration ID.");
     public static readonly S3Error TooManyConfigurations =
         new("TooManyConfigurations", 400, "The bucket has too many configurations.");
     public static readonly S3Error NoSuchConfiguration = new(
@@ -427,7 +429,7 @@ public static class S3Errors
         InvalidBucketState, InvalidBucketAclWithObjectOwnership, InvalidBucketOwnerAWSAccountID,
         InvalidLocationConstraint, NoSuchBucket,
         OperationAborted, PermanentRedirect, Redirect, TemporaryRedirect, TooManyBuckets, QuotaExceeded,
-        InvalidRedirectLocation, InvalidTargetBucketForLogging, TooManyConfigurations,
+        InvalidRedirectLocation, InvalidTargetBucketForLogging, TooManyConfigurations, IdMismatch,
         AccessControlListNotSupported, AccessForbidden, ConditionalRequestConflict, InvalidEncryptionAlgorithmError,
         InvalidObjectState, InvalidRange, InvalidStorageClass, InvalidTag, NoSuchKey, NoSuchVersion, NotModified,
         PreconditionFailed, InvalidPart, InvalidPartOrder, InvalidPartNumber, TooManyParts, InvalidWriteOffset,

@@ -82,6 +82,8 @@ public sealed record BucketLoggingStatus(LoggingTarget? Target) : IXmlDocument
             "FULL_CONTROL" => AclPermission.FullControl,
             "READ" => AclPermission.Read,
             "WRITE" => AclPermission.Write,
+            "READ_ACP" => AclPermission.ReadAcp,
+            "WRITE_ACP" => AclPermission.WriteAcp,
             _ => throw XmlInput.Malformed(),
         };
         return name is null ? throw XmlInput.Malformed() : AclNames.ToGrant(name.Name, name.Text.Trim(), permission);
