@@ -268,7 +268,8 @@ def the_message_has_the_fields_of_aws():
     sdk.put_object(Bucket="aws", Key="filtered.txt", Body=b"")
     put = sdk.put_object(Bucket="aws", Key="a folder/é+1.jpg", Body=b"picture")
     delete = sdk.delete_object(Bucket="aws", Key="a folder/é+1.jpg")
-    expected = [("ObjectCreated:Put", put, {"size": 7, "eTag": put["ETag"].strip('"')}), ("ObjectRemoved:DeleteMarkerCreated", delete, {})]
+    expected = [("ObjectCreated:Put", put, {"size": 7, "eTag": put["ETag"].strip('"')}),
+                ("ObjectRemoved:DeleteMarkerCreated", delete, {"eTag": "d41d8cd98f00b204e9800998ecf8427e"})]
     owner, sequencers = sdk.get_bucket_acl(Bucket="aws")["Owner"]["ID"], []
     for message, (name, response, content) in zip(wait_for_message(webhook, "aws", 2), expected, strict=True):
         record, headers = message["Records"][0], response["ResponseMetadata"]["HTTPHeaders"]

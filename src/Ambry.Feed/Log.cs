@@ -17,6 +17,12 @@ internal static partial class Log
     public static partial void EventUnreceived(ILogger logger, string target, string cause);
 
     [LoggerMessage(
+        EventId = 9051,
+        Level = LogLevel.Warning,
+        Message = "The notification rules of {Bucket} name events that this store never sends: {Events}")]
+    public static partial void EventsUnsent(ILogger logger, string bucket, string events);
+
+    [LoggerMessage(
         EventId = 9002,
         Level = LogLevel.Error,
         Message = "The feed has overtaken the target {Target}: it misses the records of shard {Shard} after sequencer "

@@ -49,6 +49,15 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
         await services.Catalog.FindAsync(target.Name, token) is { } definition
         && await new TargetTest(services, definition).TakesEventAsync(bucket, token);
 
+    public void WarnOfUnsentEvents(string bucket, IEnumerable<NotificationRule> rules)
+    {
+        string names = string.Join(", ", rules.SelectMany(rule => rule.Events).Where(EventNames.IsUnsent).Distinct());
+        if (names is not "")
+        {
+            Log.EventsUnsent(services.Audit, bucket, names);
+        }
+    }
+
     /// <inheritdoc/>
     public async Task<string?> FindFaultAsync(BucketRecord source, ReplicationRule rule, CancellationToken token) =>
         await services.Catalog.FindAsync(rule.Target, token) is { } definition

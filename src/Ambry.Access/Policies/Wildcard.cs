@@ -6,7 +6,7 @@ namespace Ambry.Access.Policies;
 /// A pattern in which * matches any text and ? one UTF-16 character. Each segment takes its leftmost occurrence, so
 /// matching never backtracks. Immutable.
 /// </summary>
-internal sealed class Wildcard
+public sealed class Wildcard
 {
     private const int MatchSteps = 25;
 

@@ -136,6 +136,9 @@ public sealed record TargetLine(
 
     /// <summary>The first buckets whose rules would now be refused; null for none.</summary>
     public IReadOnlyList<DeniedRuleLine>? DeniedRules { get; init; }
+
+    /// <summary>The events that rules name and this store never sends; null for none.</summary>
+    public IReadOnlyList<string>? UnsentEvents { get; init; }
 }
 
 /// <param name="Key">Needs a bucket.</param>

@@ -22,7 +22,10 @@ internal static class TargetReports
         var readers = (await services.Feed.RefreshAsync(token)
             ? (await FeedSurvey.TakeAsync(services, token)).Readers
             : []).ToDictionary(reader => reader.Name);
-        ILookup<string, string> users = await FindUsersAsync(services.Metadata, token);
+        var rules = await ListEventRulesAsync(services.Metadata, token);
+        ILookup<string, string> users = await FindUsersAsync(services.Metadata, rules, token);
+        var unsent = rules.SelectMany(one => one.Rule.Events, (one, name) => (one.Rule.Target, Name: name))
+            .Where(use => EventNames.IsUnsent(use.Name)).Distinct().ToLookup(use => use.Target, use => use.Name);
         var denied = (await host.Rules.ListAsync(token))
             .ToLookup(doubt => doubt.Target, doubt => new DeniedRuleLine(doubt.Bucket, doubt.Problem));
         return new TargetList(
@@ -44,6 +47,7 @@ internal static class TargetReports
                 {
                     Retrying = reader?.Retrying ?? 0,
                     SetAside = reader?.SetAside ?? 0,
+                    UnsentEvents = unsent.Contains(name) ? [.. unsent[name]] : null,
                     DeniedRules = denied.Contains(name) ? [.. denied[name].Take(BucketsMax)] : null,
                 },
             ],
@@ -80,19 +84,32 @@ internal static class TargetReports
         return string.Join("; ", parts.OfType<string>());
     }
 
-    private static async Task<ILookup<string, string>> FindUsersAsync(IMetadataStore store, CancellationToken token)
+    public static async Task<List<(string Bucket, NotificationRule Rule)>> ListEventRulesAsync(
+        IMetadataStore store, CancellationToken token)
     {
-        List<(string Target, string Bucket)> uses = [];
+        List<(string, NotificationRule)> rules = [];
         foreach (BucketRecord bucket in await store.ListBucketsAsync(token))
         {
-            var events = await store.FindBucketSettingAsync(bucket, BucketSettings.Notification, token) is { } stored
-                ? NotificationRule.AllOf(stored).Where(rule => rule.End is null).Select(rule => rule.Target)
-                : [];
-            var copies =
-                (await ReplicatedBucket.FindAsync(store, bucket, token))?.Rules.All.Select(rule => rule.Target);
-            uses.AddRange(events.Union(copies ?? []).Select(target => (target, bucket.Name)));
+            if (await store.FindBucketSettingAsync(bucket, BucketSettings.Notification, token) is { } stored)
+            {
+                rules.AddRange(
+                    NotificationRule.AllOf(stored).Where(rule => rule.End is null).Select(rule => (bucket.Name, rule)));
+            }
         }
 
-        return uses.ToLookup(use => use.Target, use => use.Bucket);
+        return rules;
+    }
+
+    private static async Task<ILookup<string, string>> FindUsersAsync(
+        IMetadataStore store, List<(string Bucket, NotificationRule Rule)> events, CancellationToken token)
+    {
+        List<(string Target, string Bucket)> uses = [.. events.Select(one => (one.Rule.Target, one.Bucket))];
+        foreach (BucketRecord bucket in await store.ListBucketsAsync(token))
+        {
+            var copies = (await ReplicatedBucket.FindAsync(store, bucket, token))?.Rules.All ?? [];
+            uses.AddRange(copies.Select(rule => (rule.Target, bucket.Name)));
+        }
+
+        return uses.Distinct().ToLookup(use => use.Target, use => use.Bucket);
     }
 }

@@ -1,5 +1,7 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Handlers;
 using Ambry.Feed;
+using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
 
 namespace Ambry.Admin.Status;
@@ -18,6 +20,9 @@ internal static class TargetRules
             [
                 .. (await FeedSurvey.TakeAsync(host.Services, token)).Readers.SelectMany(Check),
                 .. (await host.Rules.ListAsync(token)).Take(DoubtsMax).Select(Describe),
+                .. (await TargetReports.ListEventRulesAsync(host.Services.Metadata, token))
+                    .Where(one => one.Rule.Events.All(EventNames.IsUnreported)).Take(DoubtsMax)
+                    .Select(one => DescribeSilent(one.Bucket, one.Rule)),
             ];
         }
         catch (IOException)
@@ -31,6 +36,12 @@ internal static class TargetRules
         char.ToUpperInvariant(doubt.Problem[0]) + doubt.Problem[1..],
         $"It keeps running. Remove the rule, or accept it with `ambryctl replication confirm {doubt.Bucket}`.",
         "delegated-work.md#stored-rules");
+
+    private static StatusFinding DescribeSilent(string bucket, NotificationRule rule) => Findings.Attention(
+        "unsentEvents",
+        $"A rule of {bucket} sends nothing to {rule.Target}: there are no events {rule.Events[0]}",
+        "Remove the rule. The access log has the reads.",
+        "targets.md#events-that-are-never-sent");
 
     private static IEnumerable<StatusFinding> Check(ReaderSurvey target)
     {

@@ -40,7 +40,7 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         HashSet<string> tested = [.. former.Where(rule => rule.End is null).Select(rule => rule.Target)];
         for (int i = 0; i < rules.Count; i++)
         {
-            var target = await RequireTargetAsync(call, rules[i].Arn);
+            var target = await RequireTargetAsync(call, rules[i]);
             if (!rules[i].IsMinio && !SkipsTests(call) && tested.Add(target.Name)
                 && !await Targets.TestAsync(target, call.BucketName, call.Aborted))
             {
@@ -48,10 +48,16 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
             }
 
             await Targets.PrepareAsync(target, call.Aborted);
-            rules[i] = rules[i] with { Target = target.Name, IsAboveMinio = former.All(one => one.IsAboveMinio) };
+            rules[i] = rules[i] with
+            {
+                Xml = rules[i].IsMinio || IsOfMinioClient(call) ? rules[i].Xml : WithAwsNames(rules[i].Xml),
+                Target = target.Name,
+                IsAboveMinio = former.All(one => one.IsAboveMinio),
+            };
         }
 
         var all = await BindAsync(rules, former, call.Aborted);
+        Targets.WarnOfUnsentEvents(call.BucketName, rules);
         return all.Count == 0
             ? (ReadOnlyMemory<byte>?)null
             : ToBytes(new XmlTree(NotificationRule.Root, "", [.. all.Select(rule => rule.ToStored())]));
@@ -92,6 +98,23 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         return rules;
     }
 
+    /// <summary>A function's alias or version selects nothing.</summary>
+    private static string? NameAtAws(string[] fromService) => fromService switch
+    {
+        ["lambda", _, _, "function", var name, .. { Length: <= 1 }] => name,
+        ["sqs" or "sns" or "lambda", _, _, var name] => name,
+        _ => null,
+    };
+
+    /// <summary>`mc event rm` finds its rule only in the spelling that it has sent.</summary>
+    private static bool IsOfMinioClient(OperationCall call) =>
+        call.Header("User-Agent")?.StartsWith("MinIO ", StringComparison.Ordinal) == true;
+
+    /// <summary>AWS returns the name of a filter rule with a capital, and tools compare it.</summary>
+    private static XmlTree WithAwsNames(XmlTree xml) => xml.Name == "Name"
+        ? xml with { Content = xml.Text.Trim() is ['p' or 'P', ..] ? "Prefix" : "Suffix" }
+        : xml with { Children = [.. xml.Children.Select(WithAwsNames)] };
+
     private static S3Exception Refuse(string arn, string reason) => new(S3Errors.InvalidArgument, Unusable)
     {
         Extras = [new("ArgumentName1", arn), new("ArgumentValue1", reason)],
@@ -106,21 +129,21 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
     }
 
     /// <summary>A target that the bucket may not use looks like one that does not exist.</summary>
-    private async ValueTask<KnownTarget> RequireTargetAsync(OperationCall call, string arn)
+    private async ValueTask<KnownTarget> RequireTargetAsync(OperationCall call, NotificationRule rule)
     {
-        var target = arn.Split(':') switch
+        var target = rule.Arn.Split(':') switch
         {
             ["arn", "minio", "sqs", _, var id, var type] =>
                 (await Targets.FindAsync($"{type}-{id}", call.Aborted) ?? await Targets.FindAsync(id, call.Aborted))
                     is { } found && found.Type == type ? found : null,
-            ["arn", "aws", "sqs" or "sns", _, _, var name] => await Targets.FindAsync(name, call.Aborted),
-            ["arn", "aws", "lambda", _, _, "function", var name] => await Targets.FindAsync(name, call.Aborted),
-            _ => throw Refuse(arn, "The ARN is not well formed."),
+            ["arn", "aws" or "aws-cn" or "aws-us-gov", .. var rest] when NameAtAws(rest) is { } name =>
+                await Targets.FindAsync(name, call.Aborted),
+            _ => throw NotificationRule.Invalid("The ARN could not be parsed", rule.Kind, rule.Arn),
         };
         return target is { Type: not (KnownTarget.S3Type or KnownTarget.PurgeType) }
             && target.Admits(call.BucketOwner)
             ? target
-            : throw Refuse(arn, "No operator has defined this target for the bucket's account.");
+            : throw Refuse(rule.Arn, "No operator has defined this target for the bucket's account.");
     }
 
     /// <summary>

@@ -13,6 +13,9 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
 {
     private const string Service = "s3.amazonaws.com";
 
+    /// <summary>The MD5 of no bytes.</summary>
+    private const string MarkerETag = "d41d8cd98f00b204e9800998ecf8427e";
+
     /// <summary>
     /// MinIO's sequencer is the time in nanoseconds, which reaches this value in 2116. A consumer that has seen those
     /// would drop lower ones.
@@ -157,6 +160,10 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
             }
 
             json.WriteString("eTag", Record.ETag);
+        }
+        else if (!IsMinio && Record.Kind == RecordKind.Added)
+        {
+            json.WriteString("eTag", MarkerETag);
         }
 
         if (IsMinio && Version is { IsDeleteMarker: false } version)

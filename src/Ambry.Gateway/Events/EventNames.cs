@@ -33,6 +33,14 @@ public static class EventNames
 
     public static bool IsKnown(string pattern, bool isMinio) => (isMinio ? AtMinio : AtAws).Contains(pattern);
 
+    /// <summary>Whether the name is of something that happens here without an event.</summary>
+    public static bool IsUnreported(string pattern) => pattern.Split(':')
+        is [_, "ObjectAccessed" or "Scanner" or "Replication", _] or [_, _, "NoOP" or "DeleteAllVersions"];
+
+    /// <summary>Whether no target ever gets an event of this name or family.</summary>
+    public static bool IsUnsent(string pattern) => IsUnreported(pattern) || pattern.Split(':') is not
+        [_, "ObjectCreated" or "ObjectRemoved" or "ObjectTagging" or "ObjectAcl" or "LifecycleExpiration", _];
+
     /// <summary>Returns the name of a record's event if one of the patterns asks for it, and else null.</summary>
     public static string? Match(IReadOnlyList<string> patterns, FeedRecord record, bool isMinio)
     {

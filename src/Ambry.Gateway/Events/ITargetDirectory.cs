@@ -24,6 +24,9 @@ public interface ITargetDirectory
     /// <summary>Sends a test event that names the bucket. Returns whether the target took it.</summary>
     Task<bool> TestAsync(KnownTarget target, string bucket, CancellationToken token);
 
+    /// <summary>Logs the events that new rules name in vain, because S3's answer has no place for a warning.</summary>
+    void WarnOfUnsentEvents(string bucket, IEnumerable<NotificationRule> rules);
+
     /// <summary>Asks a rule's destination. Returns a sentence for the client if no version could arrive.</summary>
     Task<string?> FindFaultAsync(BucketRecord source, ReplicationRule rule, CancellationToken token);
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 using Ambry.S3.Xml;
@@ -16,13 +15,15 @@ public sealed record NotificationRule(
     private const int FilterLengthMax = 1024;
     private const int IdLengthMax = 255;
 
-    private readonly byte[] _prefix = Encoding.UTF8.GetBytes(Prefix);
-    private readonly byte[] _suffix = Encoding.UTF8.GetBytes(Suffix);
+    private readonly KeyFilter _filter = new(Prefix, Suffix, IsOfMinio(Arn));
 
     public string Id => Xml.Require("Id").Text;
 
     /// <summary>The form of the ARN chooses the form of the messages.</summary>
-    public bool IsMinio => Arn.StartsWith("arn:minio:", StringComparison.Ordinal);
+    public bool IsMinio => IsOfMinio(Arn);
+
+    /// <summary>The element that has the ARN: Queue, Topic or CloudFunction.</summary>
+    internal string Kind => Xml.Name[..^"Configuration".Length];
 
     /// <summary>The name of the target; empty until the rule is stored.</summary>
     public string Target { get; init; } = "";
@@ -55,7 +56,7 @@ public sealed record NotificationRule(
     /// <summary>Returns the name of the record's event if this rule asks for it, and else null.</summary>
     public string? Match(FeedRecord record) =>
         record.IsOfVersion && Start?.Covers(record) == false && End?.Covers(record) != false
-        && record.Key.Span.StartsWith(_prefix) && record.Key.Span.EndsWith(_suffix)
+        && _filter.Matches(record.Key.Span)
             ? EventNames.Match(Events, record, IsMinio)
             : null;
 
@@ -65,11 +66,14 @@ public sealed record NotificationRule(
         string destination = xml.Name[..^"Configuration".Length];
         xml.WithOnly("Id", destination, "Event", "Filter");
         var filters = (xml["Filter"]?.WithOnly("S3Key")["S3Key"]?.WithOnly("FilterRule").Children ?? []).ToLookup(
-            filter => filter.WithOnly("Name", "Value").Require("Name").Text.Trim().ToLowerInvariant(),
-            filter => filter["Value"]?.Text ?? "");
-        Check(
-            filters.All(named => named.Key is "prefix" or "suffix"),
-            "filter rule name must be either prefix or suffix");
+            filter => filter.WithOnly("Name", "Value").Require("Name").Text.Trim(),
+            filter => filter["Value"]?.Text ?? "",
+            StringComparer.OrdinalIgnoreCase);
+        if (filters.FirstOrDefault(named => named.Key.ToLowerInvariant() is not ("prefix" or "suffix")) is { } other)
+        {
+            throw Invalid("filter rule name must be either prefix or suffix", "FilterRule.Name", other.Key);
+        }
+
         Check(
             filters.All(named => named.Count() == 1),
             "Cannot specify more than one prefix or suffix rule in a filter.");
@@ -81,11 +85,13 @@ public sealed record NotificationRule(
             filters["prefix"].FirstOrDefault(""),
             filters["suffix"].FirstOrDefault(""));
         Check(rule.Id.Length <= IdLengthMax, $"An Id has at most {IdLengthMax} characters.");
-        Check(
-            rule.Events.Count > 0 && rule.Events.All(name => EventNames.IsKnown(name, rule.IsMinio)),
-            "The event is not supported for notifications");
-        return rule;
+        return rule.Events.DefaultIfEmpty("").FirstOrDefault(name => !EventNames.IsKnown(name, rule.IsMinio)) is { } odd
+            ? throw Invalid("The event is not supported for notifications", "Event", odd)
+            : rule;
     }
+
+    internal static S3Exception Invalid(string message, string field, string value) =>
+        new(S3Errors.InvalidArgument, message) { Extras = [new("ArgumentName", field), new("ArgumentValue", value)] };
 
     internal static void Check(bool isValid, string message)
     {
@@ -119,4 +125,6 @@ public sealed record NotificationRule(
         ];
         return Xml with { Children = [.. Xml.Children, new XmlTree(Binding, "", End is null ? range[..^1] : range)] };
     }
+
+    private static bool IsOfMinio(string arn) => arn.StartsWith("arn:minio:", StringComparison.Ordinal);
 }

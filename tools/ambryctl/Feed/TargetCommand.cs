@@ -119,6 +119,7 @@ internal static class TargetCommand
                     ? $"{target.Retrying} retrying, {target.SetAside} set aside; see 'ambryctl target items'"
                     : null),
                 ("overruns", target.Overruns > 0 ? $"{target.Overruns}; the feed dropped unsent records" : null),
+                ("warning", target.UnsentEvents is { } unsent ? $"never sent: {string.Join(", ", unsent)}" : null),
                 ("settings", string.Join(' ', target.Settings.Select(pair => $"{pair.Key}={pair.Value}"))),
                 ("buckets", string.Join(", ", target.Buckets)),
                 ("ARNs", string.Join(" or ", target.Arns)),

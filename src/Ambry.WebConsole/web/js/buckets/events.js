@@ -81,7 +81,7 @@ const targetOf = ({ kind, xml }) => xml[kind].split(":").at(xml[kind].startsWith
 
 const eventsOf = ({ xml }) => [
     list(xml.Event).map((name) => h(".text-break", userText(name.replace(/^s3:/, "")))),
-    list(xml.Filter?.S3Key?.FilterRule).map(({ Name, Value }) => detail(`${Name} ${Value ?? ""}`)),
+    list(xml.Filter?.S3Key?.FilterRule).map(({ Name, Value }) => detail(`${Name.toLowerCase()} ${Value ?? ""}`)),
 ];
 
 export async function eventsCard({ name, may }) {

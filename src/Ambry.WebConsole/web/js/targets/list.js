@@ -85,6 +85,7 @@ const item = (target) =>
         facts([
             ["Fault", target.fault && userText(target.fault)],
             ["Rights", !!target.deniedRules && target.deniedRules.map(deniedRule)],
+            ["Never sent", !!target.unsentEvents && lines(target.unsentEvents)],
             ["Retrying", target.retrying > 0 && count(target.retrying, "item")],
             ["Set aside", target.setAside > 0 && count(target.setAside, "item")],
             ["Backlog", count(target.backlog, "record")],
