@@ -85,11 +85,16 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
         BucketEvent found, BucketRecord? bucket, bool isOvertaken, CancellationToken token)
     {
         FeedRecord record = found.Record;
-        if (found.IsMinio && bucket is not null && record is { Kind: not RecordKind.Removed, IsDeleteMarker: false })
+        if (found.IsMinio && EventMetadata.Of(record) is { } kept)
+        {
+            found = found with { Metadata = kept };
+        }
+        else if (found.IsMinio && bucket is not null
+            && record is { Kind: not RecordKind.Removed, IsDeleteMarker: false })
         {
             var version =
                 (await services.Metadata.FindVersionAsync(bucket, record.Key, record.Version, token)).OrAbsent();
-            found = found with { Version = version?.ReferenceId == record.ReferenceId ? version : null };
+            found = found with { Metadata = version?.ReferenceId == record.ReferenceId ? EventMetadata.Of(version) : null };
         }
 
         // Removing or changing one of several versions may leave the key as it is.

@@ -34,8 +34,8 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
     /// <inheritdoc cref="GatewayOptions.PublicUrl"/>
     public string Endpoint { get; init; } = "";
 
-    /// <summary>Gives MinIO's form the content type and the user's metadata; null if the version is gone.</summary>
-    public ObjectVersion? Version { get; init; }
+    /// <summary>For MinIO's form, from <see cref="EventMetadata"/>; null if it is unknown or withheld.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
     /// <summary>MinIO encodes the key for targets, but not for listeners.</summary>
     public bool EncodesKey { get; init; } = true;
@@ -105,8 +105,8 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
         json.WriteEndObject();
     }
 
-    private static string Capitalize(string header) =>
-        string.Join(
+    private static string SpellAsMinio(string header) =>
+        !header.StartsWith(EventMetadata.UserPrefix, StringComparison.Ordinal) ? header : string.Join(
             '-', header.Split('-').Select(word => word is "" ? "" : char.ToUpperInvariant(word[0]) + word[1..]));
 
     private void WriteRequest(Utf8JsonWriter json)
@@ -166,13 +166,10 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
             json.WriteString("eTag", MarkerETag);
         }
 
-        if (IsMinio && Version is { IsDeleteMarker: false } version)
+        if (IsMinio && Metadata is not null)
         {
-            string type = version.Headers.FirstOrDefault(header => header.Key == "Content-Type").Value ?? "";
-            json.WriteString("contentType", type);
-            var user = version.UserMetadata.Select(pair => (Capitalize($"x-amz-meta-{pair.Key}"), pair.Value));
-            var system = version.Headers.Select(header => (header.Key.ToLowerInvariant(), header.Value));
-            WritePairs(json, "userMetadata", user.Concat(system));
+            json.WriteString("contentType", Metadata.GetValueOrDefault("content-type", ""));
+            WritePairs(json, "userMetadata", Metadata.Select(pair => (SpellAsMinio(pair.Key), pair.Value)));
         }
 
         if (ChangeRecords.VersionIdOf(Record) is { } id)

@@ -5,6 +5,7 @@ using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
+using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 
@@ -15,12 +16,21 @@ namespace Ambry.Gateway.Operations;
 /// the events of the caller's account.
 /// </summary>
 internal sealed class ListenHandler(
-    S3OperationKind kind, Listeners listeners, BucketAccessCache buckets, GatewayOptions options, TimeProvider time)
-    : IOperationHandler
+    S3OperationKind kind,
+    IObjectStore store,
+    Listeners listeners,
+    BucketAccessCache buckets,
+    GatewayOptions options,
+    TimeProvider time) : IOperationHandler
 {
+    /// <summary>The events whose metadata is in memory at once.</summary>
+    private const int GroupSize = 16;
+
     private static readonly TimeSpan BlankInterval = TimeSpan.FromMilliseconds(900);
 
     private static readonly string[] Rights = ["s3:ListenNotification", "s3:ListenBucketNotification", "s3:ListBucket"];
+
+    private readonly ListenedMetadata _metadata = new(store, buckets);
 
     public S3OperationKind Kind => kind;
 
@@ -41,10 +51,10 @@ internal sealed class ListenHandler(
         string[] events =
             [.. call.Target.Query.AsSpan().ToArray().Where(one => one.Name == "events").Select(one => one.Value)];
         bool isFeed = bucket is not null && events is ["feed"];
-        NotificationRule.Check(
-            isFeed || events.All(name => EventNames.IsKnown(name, isMinio: true)
-                || name.StartsWith("s3:Replication:", StringComparison.Ordinal)),
-            "The event is not supported for notifications");
+        if (!isFeed)
+        {
+            CheckNames(events);
+        }
 
         // Earlier releases refuse the store from then on.
         bool isOperator = call.Caller.IsOfAccount && call.Owner == options.OwnerId;
@@ -69,6 +79,20 @@ internal sealed class ListenHandler(
             : WriteEventsAsync(
                 call, feed, start, page => ToEventsAsync(call, feed, selection, events, page), goesOn));
     });
+
+    /// <summary>mc asks for reads beside changes by default, so one name that has events is enough.</summary>
+    private static void CheckNames(string[] events)
+    {
+        NotificationRule.Check(
+            events.All(name => EventNames.IsKnown(name, isMinio: true)
+                || name.StartsWith("s3:Replication:", StringComparison.Ordinal)),
+            "The event is not supported for notifications");
+        if (events.All(EventNames.IsUnreported))
+        {
+            throw new S3Exception(
+                S3Errors.NotImplemented, "Only changes make events here. `ambryctl trace` shows the reads.");
+        }
+    }
 
     private static void Require(bool isAllowed, string refusal)
     {
@@ -100,17 +124,19 @@ internal sealed class ListenHandler(
         }
     }
 
-    private async Task<List<byte[]>> ToEventsAsync(
+    private async IAsyncEnumerable<BucketEvent[]> ToEventsAsync(
         S3Call call, ChangeFeed feed, FeedSelection selection, string[] events, IEnumerable<FeedRecord> page)
     {
-        List<byte[]> lines = [];
-        foreach (var ofBucket in page.Where(selection.Includes).GroupBy(record => record.Bucket))
+        var keys = new KeyFilter(selection.Prefix ?? "", selection.Suffix ?? "", isMinio: true);
+        var wanted = page.Where(record => selection.IsOfBucket?.Invoke(record) != false
+            && (!record.IsOfVersion || keys.Matches(record.Key.Span)));
+        foreach (var ofBucket in wanted.GroupBy(record => record.Bucket))
         {
             var bucket = feed.FindBucket(ofBucket.Key);
             if (selection.IsOfBucket is not null || call.Permissions.IsRoot(call.Caller)
                 || (bucket?.Owner == call.Owner && await MaySeeAsync(call, bucket)))
             {
-                lines.AddRange(
+                var found =
                     from record in ofBucket
                     let name = EventNames.Match(events, record, isMinio: true)
                     where name is not null
@@ -119,11 +145,13 @@ internal sealed class ListenHandler(
                         Owner = bucket?.Owner ?? "",
                         EncodesKey = false,
                         Endpoint = options.PublicUrl,
-                    }.ToMessage());
+                    };
+                foreach (BucketEvent[] group in found.Chunk(GroupSize))
+                {
+                    yield return bucket is null ? group : await _metadata.AddAsync(call, bucket, group);
+                }
             }
         }
-
-        return lines;
     }
 
     /// <summary>The right to the stream of all buckets was decided on "*", which says nothing about this one.</summary>
@@ -143,7 +171,7 @@ internal sealed class ListenHandler(
         S3Call call,
         ChangeFeed feed,
         FeedCursor start,
-        Func<IEnumerable<FeedRecord>, Task<List<byte[]>>> toEvents,
+        Func<IEnumerable<FeedRecord>, IAsyncEnumerable<BucketEvent[]>> toEvents,
         Func<ValueTask<bool>> goesOn)
     {
         var output = call.Http.Response.BodyWriter;
@@ -158,17 +186,21 @@ internal sealed class ListenHandler(
                 return;
             }
 
-            List<byte[]> lines = await toEvents(batch.Records);
-            foreach (byte[] line in lines)
+            await foreach (BucketEvent[] group in toEvents(batch.Records))
             {
-                output.Write(line);
-                output.Write("\n"u8);
+                foreach (BucketEvent one in group)
+                {
+                    output.Write(one.ToMessage());
+                    output.Write("\n"u8);
+                }
+
+                await output.FlushAsync(call.Aborted);
+                sentAt = time.GetTimestamp();
             }
 
-            if (lines.Count > 0
-                || time.GetElapsedTime(sentAt) >= (pings ? TimeSpan.FromSeconds(seconds) : BlankInterval))
+            if (time.GetElapsedTime(sentAt) >= (pings ? TimeSpan.FromSeconds(seconds) : BlankInterval))
             {
-                output.Write(lines.Count > 0 ? [] : pings ? "{\"Records\":null}\n"u8 : " "u8);
+                output.Write(pings ? "{\"Records\":null}\n"u8 : " "u8);
                 await output.FlushAsync(call.Aborted);
                 sentAt = time.GetTimestamp();
             }

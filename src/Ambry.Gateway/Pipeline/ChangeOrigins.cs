@@ -22,6 +22,7 @@ public static class ChangeOrigins
     {
         bool isOn = options.Targets?.Feed.IsOn == true;
         bool isReplica = call.Replica != ReplicaKind.None;
+        bool hasEvents = !isReplica && call.FoundBucket?.HasSetting(BucketSettings.Notification) == true;
         return !isOn && !isReplica ? null : new ChangeOrigin(
             isReplica ? ChangeCause.Replication : CauseOf(call),
             call.Caller.UniqueId ?? call.Caller.Name,
@@ -30,11 +31,12 @@ public static class ChangeOrigins
             call.Ids.RequestId,
             call.Ids.HostId)
         {
-            // It would lengthen every record, and only events show it.
+            // They would lengthen every record, and only events show them.
+            KeepsMetadata = hasEvents,
             UserAgent = call.Replica == ReplicaKind.Unconfirmed ? UnconfirmedAgent + CauseOf(call)
-                : !isReplica && call.FoundBucket?.HasSetting(BucketSettings.Notification) == true
-                ? string.Concat((call.Header("User-Agent") ?? "").Where(char.IsAscii).Take(UserAgentLengthMax))
-                : "",
+                : hasEvents
+                    ? string.Concat((call.Header("User-Agent") ?? "").Where(IsPlain).Take(UserAgentLengthMax))
+                    : "",
         };
     }
 
@@ -45,6 +47,9 @@ public static class ChangeOrigins
         && Enum.TryParse(origin.UserAgent.AsSpan(UnconfirmedAgent.Length), out ChangeCause cause)
             ? cause
             : origin.Cause;
+
+    /// <summary>In a record, a line feed ends the user agent.</summary>
+    private static bool IsPlain(char character) => char.IsAscii(character) && character != '\n';
 
     /// <summary>Other leaves the cause to the command.</summary>
     private static ChangeCause CauseOf(S3Call call) => call.Operation.Kind switch

@@ -15,6 +15,12 @@ public sealed record ChangeOrigin(
 
     public string UserAgent { get; init; } = "";
 
+    /// <summary>Asks for <see cref="Metadata"/>, because an event may outlive its version. Not stored.</summary>
+    public bool KeepsMetadata { get; init; }
+
+    /// <summary>See <see cref="EventMetadata"/>.</summary>
+    internal string Metadata { get; init; } = "";
+
     /// <summary>The origin of all changes that the setting async method makes from here on, until it returns.</summary>
     public static ChangeOrigin? Current
     {

@@ -68,16 +68,22 @@ internal static class FeedRecordCodec
         writer.Text(origin.Address);
         writer.Text(origin.RequestId);
 
-        // One text holds both, so that replicas of every release store the same bytes.
-        writer.Text(origin.UserAgent is "" ? origin.HostId : $"{origin.HostId} {origin.UserAgent}");
+        // One text holds all three, so that replicas of every release store the same bytes.
+        string client = origin.UserAgent is "" ? origin.HostId : $"{origin.HostId} {origin.UserAgent}";
+        writer.Text(origin.Metadata is "" ? client : $"{client}\n{origin.Metadata}");
     }
 
     public static ChangeOrigin ReadOrigin(ref RecordReader reader)
     {
         var origin = new ChangeOrigin(
             (ChangeCause)reader.Byte(), reader.Text(), reader.Text(), reader.Text(), reader.Text(), reader.Text());
-        return origin.HostId.IndexOf(' ', StringComparison.Ordinal) is >= 0 and var at && at < origin.HostId.Length - 1
-            ? origin with { HostId = origin.HostId[..at], UserAgent = origin.HostId[(at + 1)..] }
-            : origin;
+        var (client, metadata) = Cut(origin.HostId, '\n');
+        var (host, agent) = Cut(client, ' ');
+        return host == origin.HostId ? origin : origin with { HostId = host, UserAgent = agent, Metadata = metadata };
     }
+
+    private static (string First, string Second) Cut(string text, char separator) =>
+        text.IndexOf(separator, StringComparison.Ordinal) is >= 0 and var at && at < text.Length - 1
+            ? (text[..at], text[(at + 1)..])
+            : (text, "");
 }

@@ -31,6 +31,7 @@ internal sealed class FeedSwitch(TimeProvider time)
         origin = origin is null || cause is ChangeCause.Import or ChangeCause.Site ? new ChangeOrigin(cause)
             : origin.Cause == ChangeCause.Other || !IsOfObject(command) ? origin with { Cause = cause }
             : origin;
+        origin = origin.KeepsMetadata ? origin with { Metadata = EventMetadata.Encode(command) } : origin;
         return new InContextCommand(new ChangeContext(origin, time.GetUtcNow(), bucketName, isVersioned), command);
     }
 
