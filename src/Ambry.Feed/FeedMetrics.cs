@@ -9,6 +9,8 @@ internal sealed class FeedMetrics
 
     private readonly Counter<long> _deliveries;
     private readonly Counter<long> _bytes;
+    private readonly Counter<long> _purgeRequests;
+    private readonly Counter<long> _purgeNames;
     private volatile FeedSurvey? _survey;
     private volatile int _deniedRules;
 
@@ -17,6 +19,10 @@ internal sealed class FeedMetrics
         _deliveries = meter.CreateCounter<long>(
             "ambry.feed.deliveries", "{attempt}", "Attempts to send an event or a version to a target, by outcome");
         _bytes = meter.CreateCounter<long>("ambry.feed.replicated", "By", "Content that bucket replication has sent");
+        _purgeRequests = meter.CreateCounter<long>(
+            "ambry.feed.purge.requests", "{request}", "Requests to the purge API of a CDN, by outcome");
+        _purgeNames = meter.CreateCounter<long>(
+            "ambry.feed.purge.names", "{name}", "URLs, paths and keys in the requests to a CDN, by outcome");
         meter.CreateObservableGauge(
             "ambry.feed.size",
             () => _survey is { } survey
@@ -67,6 +73,13 @@ internal sealed class FeedMetrics
     public void Started(string target) => _deliveries.Add(0, Target(target), new("outcome", "rejected"));
 
     public void Replicated(string target, long bytes) => _bytes.Add(bytes, Target(target));
+
+    /// <param name="outcome">confirmed, throttled, refused or failed.</param>
+    public void Purged(string target, string outcome, int names)
+    {
+        _purgeRequests.Add(1, Target(target), new("outcome", outcome));
+        _purgeNames.Add(names, Target(target), new("outcome", outcome));
+    }
 
     private static KeyValuePair<string, object?> Target(string name) => new("target", name);
 }

@@ -10,7 +10,7 @@ internal sealed record FeedOptions
 {
     /// <summary>The types that need no client library.</summary>
     public static readonly IReadOnlyList<TargetType> BuiltInTypes =
-        [S3Target.Type, WebhookTarget.Type, PurgeTarget.Type];
+        [S3Target.Type, WebhookTarget.Type, PurgeTarget.Type, CloudflareApi.Type, FastlyApi.Type, CloudFrontApi.Type];
 
     public TimeSpan Retention { get; init; } = TimeSpan.FromDays(1);
 

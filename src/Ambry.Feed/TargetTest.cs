@@ -53,7 +53,7 @@ internal sealed class TargetTest(FeedServices services, TargetDefinition target)
         {
             byte[] body = BucketEvent.TestMessage(bucket ?? "", now, id);
             await events.SendAsync(new EventMessage($"{id:n}", EventMessage.TestName, $"{bucket}/", now, body), token);
-            return Taken;
+            return target.Cdn is null ? Taken : $"{target.Cdn} confirmed the purge of an unused name";
         }
         catch (UnreceivedException doubt) when (!(needsQueue && doubt.LacksQueue))
         {

@@ -23,5 +23,8 @@ public sealed record ClientRequest(HttpMethod Method, string Path)
     /// <summary>Overrides the client's region. MinIO's admin API wants an empty one.</summary>
     public string? Region { get; init; }
 
+    /// <summary>The service in the signature's scope.</summary>
+    public string Service { get; init; } = "s3";
+
     public ClientRequest With(string header, string value) => this with { Headers = [.. Headers, (header, value)] };
 }

@@ -35,7 +35,8 @@ internal static class RequestSigner
                 headers["x-amz-security-token"] = token;
             }
 
-            headers["authorization"] = Sign($"{request.Method}\n{path}\n{query}", headers, keys, region, fold);
+            string[] scope = [headers["x-amz-date"][..8], region, request.Service, "aws4_request"];
+            headers["authorization"] = Sign($"{request.Method}\n{path}\n{query}", headers, keys, scope, fold);
         }
 
         string url = $"{endpoint.Scheme}://{endpoint.Authority}{path}{(query.Length > 0 ? "?" : "")}{query}";
@@ -59,12 +60,11 @@ internal static class RequestSigner
     }
 
     private static string Sign(
-        string target, SortedDictionary<string, string> headers, S3Keys keys, string region, Func<string, string> fold)
+        string target, SortedDictionary<string, string> headers, S3Keys keys, string[] parts, Func<string, string> fold)
     {
         string names = string.Join(';', headers.Keys);
         string lines = string.Concat(headers.Select(header => $"{header.Key}:{fold(header.Value)}\n"));
         string canonical = $"{target}\n{lines}\n{names}\n{headers["x-amz-content-sha256"]}";
-        string[] parts = [headers["x-amz-date"][..8], region, "s3", "aws4_request"];
         string scope = string.Join('/', parts);
         string text = $"AWS4-HMAC-SHA256\n{headers["x-amz-date"]}\n{scope}\n{Hash(Encoding.UTF8.GetBytes(canonical))}";
         byte[] signature = parts.Append(text).Aggregate(

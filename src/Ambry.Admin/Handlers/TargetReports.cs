@@ -35,7 +35,7 @@ internal static class TargetReports
                    let reader = readers.GetValueOrDefault(name)
                    select new TargetLine(
                        name,
-                       target?.Type,
+                       target?.TypeName,
                        target is null ? "unknown" : target.Variables is null ? "stored" : OfVariables,
                        target?.Shown ?? new Dictionary<string, string>(),
                        target is null ? [] : ArnsOf(services, target),
@@ -71,7 +71,7 @@ internal static class TargetReports
 
     public static string DescribeRemoval(TargetLine target)
     {
-        bool isNamed = target.Buckets.Count > 0 && target.Type != KnownTarget.PurgeType;
+        bool isNamed = target.Buckets.Count > 0 && !target.Settings.ContainsKey(CachedSite.Buckets.Name);
         bool isS3 = target.Type == KnownTarget.S3Type;
         string?[] parts =
         [

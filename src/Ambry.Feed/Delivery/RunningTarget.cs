@@ -25,9 +25,10 @@ internal sealed class RunningTarget : IAsyncDisposable
         Known = definition.ToKnown(services.GatewayOptions.OwnerId);
         Attempts = DeliverySettings.AttemptsOf(definition);
 
-        // The clients of brokers gather concurrent messages into batches, while HTTP needs a connection for each.
+        // Brokers and CDNs take concurrent messages in batches, while plain HTTP needs a connection for each.
         bool isHttp = FeedOptions.BuiltInTypes.Any(type => type.Name == definition.Type);
-        Limits = new AttemptLimits(isHttp ? 32 : 128, services.Time);
+        int promptMax = definition.Cdn is not null ? AttemptLimits.InFlightMax : isHttp ? 32 : 128;
+        Limits = new AttemptLimits(promptMax, services.Time);
         Retries = new TargetRetries(services, definition.Name, Limits);
         services.Metrics.Started(definition.Name);
         _events = new EventConnection(services, definition);

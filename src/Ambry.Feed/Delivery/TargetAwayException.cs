@@ -1,6 +1,6 @@
 namespace Ambry.Feed.Delivery;
 
-/// <summary>No connection to the target came about, so the failure does not concern an item.</summary>
+/// <summary>The target cannot be reached or asks for a pause, so the failure does not concern an item.</summary>
 internal sealed class TargetAwayException(Exception cause) : IOException(TargetRetries.Describe(cause))
 {
     /// <summary>A handler reports its connect limit as a cancellation around a timeout.</summary>

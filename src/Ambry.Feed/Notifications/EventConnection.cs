@@ -1,4 +1,5 @@
 using Ambry.Feed.Delivery;
+using Ambry.Feed.Purging;
 using Ambry.Feed.Targets;
 
 namespace Ambry.Feed.Notifications;
@@ -12,7 +13,10 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
     private static readonly TimeSpan OpenLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(2);
 
-    private readonly TimeSpan _sendLimit = DeliverySettings.TimeoutOf(definition);
+    // A CDN's client limits each request, because a purge may wait longer for its turn.
+    private readonly TimeSpan _sendLimit =
+        definition.Cdn is null ? DeliverySettings.TimeoutOf(definition) : Timeout.InfiniteTimeSpan;
+
     private readonly Lock _gate = new();
     private Task<IEventTarget>? _open;
 
@@ -51,10 +55,12 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
     private async Task<IEventTarget> OpenAsync()
     {
         using var limit = new CancellationTokenSource(OpenLimit, services.Time);
-        TargetType type = services.TypeOf(definition.Type);
+        TargetType type = services.TypeOf(definition.TypeName);
         TargetSettings settings = await services.Catalog.OpenAsync(definition, limit.Token);
         await TargetAddresses.CheckAsync(settings.Check(type), limit.Token);
-        return new UnreceivedEvents(await type.OpenAsync!(settings, limit.Token), services, definition.Name);
+        return type.CreateCdn is { } create
+            ? new CdnTarget(services, definition, settings, create(settings))
+            : new UnreceivedEvents(await type.OpenAsync!(settings, limit.Token), services, definition.Name);
     }
 
     /// <summary>Closes the connection unless another call has. One that hangs is left to close by itself.</summary>

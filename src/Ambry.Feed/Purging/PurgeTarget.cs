@@ -1,6 +1,7 @@
 using System.Net;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
+using Ambry.S3.Client;
 using Ambry.S3.Names;
 using Ambry.S3.Websites;
 
@@ -13,7 +14,7 @@ internal sealed class PurgeTarget : IEventTarget
         KnownTarget.PurgeType,
         [
             new("endpoint", "The cache that gets the PURGE requests, as a URL without a path.") { IsRequired = true },
-            new(Buckets, "The buckets whose changes are purged, separated by commas, or `*`.") { IsRequired = true },
+            CachedSite.Buckets,
             new("by", "`url`, the default, or `key` for the header Surrogate-Key."),
             new("hosts", "The host names of the site, separated by commas. By default `{bucket}`, the bucket's name."),
             new("auth_token", "A bearer token, or with a blank the whole Authorization header.") { IsSecret = true },
@@ -26,25 +27,17 @@ internal sealed class PurgeTarget : IEventTarget
         OpenAsync = (settings, _) => Task.FromResult<IEventTarget>(new PurgeTarget(settings)),
     };
 
-    private const string Buckets = "buckets";
-    private const string Placeholder = "{bucket}";
-    private const int HostsMax = 16;
     private const int ConnectionsMax = 256;
-
-    /// <summary>Dot segments and escapes are part of the URL under which the cache keeps an object.</summary>
-    private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     private readonly HttpClient _http;
     private readonly string _origin;
-    private readonly string[] _hosts;
-    private readonly bool _isByKey;
+    private readonly CachedSite _site;
     private readonly string? _authorization;
 
     private PurgeTarget(TargetSettings settings)
     {
         Uri endpoint = settings.Url("endpoint", "https", "http");
-        (_origin, _hosts) = (endpoint.GetLeftPart(UriPartial.Authority), HostsOf(settings));
-        _isByKey = settings.Choice("by", "url", "key") == "key";
+        (_origin, _site) = (endpoint.GetLeftPart(UriPartial.Authority), new CachedSite(settings));
         _authorization = settings["auth_token"] is { } token ? token.Contains(' ') ? token : $"Bearer {token}" : null;
         _http = new HttpClient(TargetAddresses.CreateHandler(endpoint, settings, ConnectionsMax))
         {
@@ -55,30 +48,34 @@ internal sealed class PurgeTarget : IEventTarget
     public bool Reconnects => true;
 
     /// <summary>The names of the buckets of a purge target, or "*".</summary>
-    public static string[] BucketsOf(TargetDefinition target) => Split(target.Shown.GetValueOrDefault(Buckets));
+    public static string[] BucketsOf(TargetDefinition target) =>
+        CachedSite.Split(target.Shown.GetValueOrDefault(CachedSite.Buckets.Name));
 
     public static bool Covers(TargetDefinition target, string bucket) =>
         BucketsOf(target).Any(name => name == "*" || name == bucket);
 
     public async Task SendAsync(EventMessage message, CancellationToken token)
     {
-        int slash = message.Key.IndexOf('/', StringComparison.Ordinal);
-        string bucket = slash > 0 ? message.Key[..slash] : "ambry-test";
-        string key = message.IsTest ? $"ambry-test-{message.Id}" : message.Key[(slash + 1)..];
-        bool isProven = true;
-        foreach (string host in _hosts)
+        var (bucket, key) = _site.ObjectOf(message);
+        if (message.IsTest && _site.IsByKey)
         {
-            foreach (string path in _isByKey ? ["/"] : PathsOf(key, message.IndexSuffix))
+            await RequireOtherThanFastlyAsync(bucket, key, token);
+        }
+
+        bool isProven = true;
+        foreach (string site in _site.HostsOf(bucket))
+        {
+            foreach (string path in PathsOf(bucket, key, message.IndexSuffix))
             {
-                string site = host.Replace(Placeholder, bucket, StringComparison.Ordinal);
                 int status = await PurgeAsync(site, path, WebsiteUrls.SurrogateKeyOf(bucket, key), token);
 
                 // A cache that refuses one URL or host has not cached it either, and it must not stop the others.
                 bool isUnserved = !message.IsTest && status switch
                 {
                     421 => true,
-                    400 or 414 => !_isByKey,
-                    403 => !_isByKey && IsConfirmed(await PurgeAsync(site, $"/ambry-test-{message.Id}", "", token)),
+                    400 or 414 => !_site.IsByKey,
+                    403 => !_site.IsByKey
+                        && IsConfirmed(await PurgeAsync(site, $"/ambry-test-{message.Id}", "", token)),
                     _ => false,
                 };
                 if (!IsConfirmed(status) && !isUnserved)
@@ -102,41 +99,15 @@ internal sealed class PurgeTarget : IEventTarget
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>The key's own path and its folder's, each as SDKs and as browsers escape it.</summary>
-    private static IEnumerable<string> PathsOf(string key, string? index)
-    {
-        bool isIndex = index is not null && (key == index || key.EndsWith($"/{index}", StringComparison.Ordinal));
-        string[] names = isIndex ? [key, key[..^index!.Length]] : [key];
-
-        // Some caches read a final asterisk as a wildcard.
-        return names.Select(WebsiteUrls.EscapeKey)
-            .Union(names.Where(name => !name.EndsWith('*')).Select(WebsiteUrls.EscapeKeyAsBrowser))
-            .Select(path => $"/{path}");
-    }
-
-    private static string[] Split(string? list) => list?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-
-    private static string[] HostsOf(TargetSettings settings) => Split(settings["hosts"] ?? Placeholder);
-
-    private static bool IsHost(string pattern)
-    {
-        using var probe = new HttpRequestMessage();
-        string host = pattern.Replace(Placeholder, "bucket", StringComparison.Ordinal);
-        return !host.AsSpan().ContainsAnyExceptInRange('!', '~')
-            && probe.Headers.TryAddWithoutValidation("Host", host) && probe.Headers.Host == host;
-    }
+    /// <summary>Some caches read a final asterisk as a wildcard.</summary>
+    private IEnumerable<string> PathsOf(string bucket, string key, string? index) =>
+        _site.IsByKey ? ["/"] : _site.PathsOf(bucket, key, index).Where(path => !path.EndsWith('*'));
 
     private static DnsEndPoint[] Check(TargetSettings settings)
     {
         Uri url = settings.Url("endpoint", "https", "http");
-        bool isOfSeveral = settings.Choice("by", "url", "key") == "url" && Split(settings[Buckets]) is not [not "*"];
+        _ = new CachedSite(settings);
         string? fault = url is not { PathAndQuery: "/", UserInfo: "" } ? "endpoint must have no path and no user"
-            : !Split(settings[Buckets]).All(name => name == "*" || BucketName.IsWellFormed(name))
-                ? $"{Buckets} must be names of buckets, or *"
-            : HostsOf(settings) is var hosts && (hosts.Length > HostsMax || !hosts.All(IsHost))
-                ? $"hosts must be at most {HostsMax} host names, each perhaps with a port"
-            : isOfSeveral && !hosts.All(host => host.Contains(Placeholder, StringComparison.Ordinal))
-                ? $"with several buckets, each host needs {Placeholder}, or one bucket could purge another's pages"
             : settings["auth_token"].AsSpan().ContainsAnyExceptInRange(' ', '~')
                 ? "auth_token must be one line of ASCII"
             : null;
@@ -166,6 +137,17 @@ internal sealed class PurgeTarget : IEventTarget
                 $"it answered {(int)purge.StatusCode} also for a page that was just fetched, so it purges nothing");
     }
 
+    /// <summary>Fastly ignores the header, and confirms a purge of the home page.</summary>
+    private async Task RequireOtherThanFastlyAsync(string bucket, string key, CancellationToken token)
+    {
+        using var response =
+            await SendAsync(_site.HostsOf(bucket).First(), "/", WebsiteUrls.SurrogateKeyOf(bucket, key), token);
+        if (FastlyApi.ConfirmsUrl(await ResponseReader.ReadAsync(response, token)))
+        {
+            throw new IOException("it answers like Fastly, which takes keys only at its API; use the type fastly");
+        }
+    }
+
     private async Task<int> PurgeAsync(string host, string path, string surrogateKey, CancellationToken token)
     {
         using var response = await SendAsync(host, path, surrogateKey, token);
@@ -175,10 +157,11 @@ internal sealed class PurgeTarget : IEventTarget
     private async Task<HttpResponseMessage> SendAsync(
         string host, string path, string surrogateKey, CancellationToken token)
     {
-        using var request = new HttpRequestMessage(new HttpMethod("PURGE"), new Uri(_origin + path, Verbatim));
+        var url = new Uri(_origin + path, CachedSite.Verbatim);
+        using var request = new HttpRequestMessage(new HttpMethod("PURGE"), url);
         request.Headers.Host = host;
         request.Headers.Add("User-Agent", "Ambry.S3");
-        _ = _isByKey && request.Headers.TryAddWithoutValidation(WebsiteUrls.SurrogateKeyHeader, surrogateKey);
+        _ = _site.IsByKey && request.Headers.TryAddWithoutValidation(WebsiteUrls.SurrogateKeyHeader, surrogateKey);
         _ = _authorization is not null && request.Headers.TryAddWithoutValidation("Authorization", _authorization);
         return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
     }

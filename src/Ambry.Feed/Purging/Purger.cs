@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Notifications;
 using Ambry.Feed.Targets;
@@ -20,16 +21,21 @@ internal sealed class Purger(FeedServices services, RunningTarget target, EventR
     private static readonly ParsedSettings<WebsiteConfiguration> Websites =
         new(BucketSettingNames.Website, WebsiteConfiguration.Parse);
 
+    private readonly byte[] _prefix =
+        Encoding.UTF8.GetBytes(target.Definition.Shown.GetValueOrDefault("key_prefix", ""));
+
     /// <summary>A rejected purge of a dead letter would make the next letter.</summary>
     public ValueTask<IReadOnlyList<TargetItem>> SelectAsync(IReadOnlyList<FeedRecord> page, CancellationToken token) =>
         new([
             .. from record in page
             where (record.IsOfVersion || record.Kind == RecordKind.Tombstone) && IsCovered(NameOf(record))
-                && record.Origin.Cause != ChangeCause.DeadLetter
-            select new EventItem(services, route, record, NameOf(record), (_, stop) => ToMessageAsync(record, stop)),
+                && record.Origin.Cause != ChangeCause.DeadLetter && record.Key.Span.StartsWith(_prefix)
+            let readAt = services.Time.GetTimestamp()
+            select new EventItem(
+                services, route, record, NameOf(record), (_, stop) => ToMessageAsync(record, readAt, stop)),
         ]);
 
-    private async ValueTask<EventMessage> ToMessageAsync(FeedRecord record, CancellationToken token)
+    private async ValueTask<EventMessage> ToMessageAsync(FeedRecord record, long readAt, CancellationToken token)
     {
         WebsiteConfiguration? site = services.Feed.FindBucket(record.Bucket) is { } bucket
             ? await Websites.FindAsync(services.Metadata, bucket, token)
@@ -38,6 +44,7 @@ internal sealed class Purger(FeedServices services, RunningTarget target, EventR
         return new EventMessage(id, "purge", $"{NameOf(record)}/{record.Key}", record.Time, Body: default)
         {
             IndexSuffix = site?.IndexSuffix ?? UsualIndex,
+            ReadAt = readAt,
         };
     }
 

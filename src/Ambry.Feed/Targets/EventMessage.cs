@@ -19,4 +19,7 @@ public sealed record EventMessage(string Id, string Name, string Key, DateTimeOf
 
     /// <summary>For a purge, which has no body: the name of the bucket's index documents.</summary>
     public string? IndexSuffix { get; init; }
+
+    /// <summary>For a purge: this process's timestamp from after the change; null if it is unknown.</summary>
+    public long? ReadAt { get; init; }
 }

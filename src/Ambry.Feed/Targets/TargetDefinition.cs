@@ -15,6 +15,17 @@ internal sealed partial record TargetDefinition(
     /// <summary>Differs after each change, so that gateways notice a new secret.</summary>
     public Guid Revision { get; init; }
 
+    /// <summary>
+    /// The type of a CDN's target, which is stored as a purge target. An earlier release then fails at its settings and
+    /// keeps the backlog, whereas it would pass over the records of an unknown type.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cdn { get; init; }
+
+    /// <summary>The type that the operator has named.</summary>
+    [JsonIgnore]
+    public string TypeName => Cdn ?? Type;
+
     /// <summary>All settings of a target that this process's variables define; null for a stored one.</summary>
     [JsonIgnore]
     public TargetSettings? Variables { get; init; }
@@ -26,8 +37,12 @@ internal sealed partial record TargetDefinition(
         var shown = type.AllSettings.Where(setting => settings[setting.Name] is not null)
             .ToDictionary(
                 setting => setting.Name, setting => setting.IsSecret ? Hidden : Show(settings[setting.Name]!));
+        var target = new TargetDefinition(name, type.IsPurge ? KnownTarget.PurgeType : type.Name, Guid.Empty, shown)
+        {
+            Cdn = type.CreateCdn is null ? null : type.Name,
+        };
         return IsName(name)
-            ? DeliverySettings.Check(new TargetDefinition(name, type.Name, Guid.Empty, shown))
+            ? DeliverySettings.Check(target)
             : throw new FormatException("a target's name has 1 to 80 letters, digits, '-' and '_'");
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Feed.Purging;
 using Ambry.Gateway.Events;
 
 namespace Ambry.Feed.Targets;
@@ -12,11 +13,14 @@ namespace Ambry.Feed.Targets;
 public sealed record TargetType(
     string Name, IReadOnlyList<TargetSetting> Settings, Func<TargetSettings, IEnumerable<DnsEndPoint>> Check)
 {
-    /// <summary>Connects with checked settings; null for the type that takes no events.</summary>
+    /// <summary>Connects with checked settings; null for a type that takes no events.</summary>
     public Func<TargetSettings, CancellationToken, Task<IEventTarget>>? OpenAsync { get; init; }
 
     /// <summary>Whether the target names its buckets, instead of their rules naming it.</summary>
-    public bool IsPurge => Name == KnownTarget.PurgeType;
+    public bool IsPurge => Name == KnownTarget.PurgeType || CreateCdn is not null;
+
+    /// <summary>For a CDN with a purge API, instead of <see cref="OpenAsync"/>.</summary>
+    internal Func<TargetSettings, CdnApi>? CreateCdn { get; init; }
 
     /// <summary>With the settings that several types share.</summary>
     public IEnumerable<TargetSetting> AllSettings =>
@@ -26,7 +30,7 @@ public sealed record TargetType(
         ? [new(TargetSettings.Accounts, "The accounts whose buckets may use the target, or `*`. By default `root`.")]
         : [new(TargetSettings.Accounts, "The accounts whose buckets may use the target. By default `*`, for all.")];
 
-    private TargetSetting[] EventSettings => OpenAsync is null ? [] :
+    private TargetSetting[] EventSettings => OpenAsync is null && !IsPurge ? [] :
     [
         new(
             TargetSettings.DeadLetterBucket,

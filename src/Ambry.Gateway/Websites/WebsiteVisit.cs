@@ -40,8 +40,13 @@ internal sealed class WebsiteVisit(IReadOnlyList<string> domains)
         response.ContentLength = status == StatusCodes.Status304NotModified ? null : 0;
     }
 
-    public static void AddSurrogateKeys(S3Call call) => call.Http.Response.Headers[WebsiteUrls.SurrogateKeyHeader] =
-        $"{WebsiteUrls.SurrogateKeyOf(call.BucketName, call.Target.KeyText)} bucket/{call.BucketName}";
+    /// <summary>Cloudflare reads them from a header of its own.</summary>
+    public static void AddSurrogateKeys(S3Call call)
+    {
+        var key = WebsiteUrls.SurrogateKeyOf(call.BucketName, call.Target.KeyText);
+        call.Http.Response.Headers[WebsiteUrls.SurrogateKeyHeader] = $"{key} bucket/{call.BucketName}";
+        call.Http.Response.Headers["Cache-Tag"] = $"{key},bucket/{call.BucketName}";
+    }
 
     /// <summary>Answers with the object's redirect, if it has one.</summary>
     public bool TryRedirect(S3Call call, StoredObject source)

@@ -5,7 +5,7 @@ namespace Ambry.Objects.Consistency;
 /// a time.
 /// </summary>
 /// <param name="perSecond">0 for no limit.</param>
-internal sealed class RateLimit(TimeProvider time, double perSecond)
+public sealed class RateLimit(TimeProvider time, double perSecond)
 {
     /// <summary>Shorter waits are too imprecise.</summary>
     private static readonly TimeSpan WaitMin = TimeSpan.FromMilliseconds(20);

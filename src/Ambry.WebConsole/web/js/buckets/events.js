@@ -22,7 +22,8 @@ const EVENTS = [
 /** An operator chooses among the targets that fit; other users type a name. */
 export async function targetField(fits) {
     const known = mayAdmin(LIST) && (await admin(LIST).catch(orNull(404, 503)));
-    const names = known ? known.targets.filter(({ type }) => type && fits(type)).map(({ name }) => name) : [];
+    const isNamed = ({ type, arns }) => arns.length > 0 && fits(type);
+    const names = known ? known.targets.filter(isNamed).map(({ name }) => name) : [];
     return names.length > 0
         ? select("Target", "target", names)
         : field("Target", "target", { required: true, help: "The name of a target that an operator has defined." });
@@ -55,7 +56,7 @@ function toRule({ target, prefix, suffix }, events) {
 
 async function add(bucket) {
     const fields = [
-        await targetField((type) => type !== S3 && type !== "purge"),
+        await targetField((type) => type !== S3),
         h(
             "fieldset",
             h("legend.form-label.fs-6.float-none", "Events"),

@@ -54,10 +54,11 @@ const deniedRule = ({ bucket, problem }) =>
         mayAdmin(CONFIRM) && button("Confirm rules", () => confirmRules(bucket), { small: true }),
     );
 
-function controls({ name, type, origin }) {
+function controls({ name, type, origin, settings }) {
+    const test = settings.buckets ? "Send test purge" : "Send test event";
     const offer = (route, label, action, kind) => mayAdmin(route) && button(label, action, { small: true, kind });
     return actions(
-        !!type && offer(TEST, type === S3 ? "Test keys" : "Send test event", () => run(TEST, name, {})),
+        !!type && offer(TEST, type === S3 ? "Test keys" : test, () => run(TEST, name, {})),
         !!type && type !== S3 && offer(REPLAY, "Replay", () => replay(name)),
         type === S3 && offer(RESYNC, "Resync", () => run(RESYNC, name)),
         !!type && offer(ITEMS, "Failed items", href(["targets", name, "items"])),

@@ -18,7 +18,7 @@ function page({ path, signal }) {
     if (path.length > 0) return null;
     return [
         heading("Targets", {
-            about: "The servers that receive the events and the replicas of buckets.",
+            about: "The servers that receive the events, the purges and the replicas of buckets.",
             controls:
                 mayAdmin(LIST) && mayAdmin(PUT) && button("Add target", addTarget, { kind: "primary", icon: "plus" }),
         }),

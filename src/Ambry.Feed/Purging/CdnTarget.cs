@@ -1,0 +1,172 @@
+using Ambry.Feed.Delivery;
+using Ambry.Feed.Targets;
+using Ambry.Objects.Consistency;
+using Ambry.Protocol;
+
+namespace Ambry.Feed.Purging;
+
+/// <summary>
+/// Gathers concurrent purges into batches, which one task sends within the API's rate. A purge completes once all its
+/// names are confirmed. The callers' limits bound the queue. Thread safe; guarded by <c>_gate</c>.
+/// </summary>
+internal sealed class CdnTarget(FeedServices services, TargetDefinition target, TargetSettings settings, CdnApi api)
+    : IEventTarget
+{
+    /// <summary>Forgetting a name only costs a further purge.</summary>
+    private const int RememberedMax = 1024;
+
+    /// <summary>Lets the other changes of a burst join the first batch.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(50);
+
+    private readonly CdnClient _client = new(services, target, settings, api);
+    private readonly RateLimit _rate = new(services.Time, api.RatePerMinute / 60.0);
+    private readonly Backoff _pauses = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1), services.Ids);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _gate = new();
+
+    // A name leaves before its request begins, because that request cannot cover a later change.
+    private readonly OrderedDictionary<string, TaskCompletionSource<Exception?>> _waiting = [];
+
+    // When the last confirmed request for a name began.
+    private readonly Dictionary<string, long> _purgedAt = [];
+
+    private (long At, TimeSpan Pause, Exception? Fault) _throttled;
+    private int _throttlings;
+    private Task? _sending;
+
+    public bool Reconnects => true;
+
+    public async Task SendAsync(EventMessage message, CancellationToken token)
+    {
+        var (bucket, key) = api.Site.ObjectOf(message);
+        var (names, gap) = api.NamesOf(bucket, key, message.IndexSuffix);
+        Task<Exception?>[] answers;
+        lock (_gate)
+        {
+            answers = [.. names.Select(name => EnqueueLocked(name, message.ReadAt))];
+            _sending ??= Task.Run(SendAllAsync, CancellationToken.None);
+        }
+
+        Exception? fault = (await Task.WhenAll(answers).WaitAsync(token)).OfType<Exception>()
+            .MinBy(one => one is RejectedException);
+        if (fault is not null || gap is not null)
+        {
+            throw fault ?? new RejectedException(gap!);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await (_sending ?? Task.CompletedTask);
+        _client.Dispose();
+        _stop.Dispose();
+    }
+
+    /// <summary>One purge covers all earlier changes, so a key that changes often builds no backlog.</summary>
+    private Task<Exception?> EnqueueLocked(string name, long? readAt)
+    {
+        if (_purgedAt.TryGetValue(name, out long began) && began > readAt)
+        {
+            return Task.FromResult<Exception?>(null);
+        }
+
+        _waiting.TryAdd(name, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        return _waiting[name].Task;
+    }
+
+    private async Task SendAllAsync()
+    {
+        await Task.Delay(Linger, services.Time, CancellationToken.None);
+        while (TakeBatch() is [_, ..] batch)
+        {
+            try
+            {
+                await SendBatchAsync(batch, _stop.Token);
+            }
+            catch (Exception fault)
+            {
+                // The callers log it.
+                Complete(batch, fault);
+            }
+        }
+    }
+
+    /// <summary>An empty batch ends the sending task.</summary>
+    private Entry[] TakeBatch()
+    {
+        lock (_gate)
+        {
+            var all = _waiting.Select(one => new Entry(one.Key, one.Value));
+            Entry[] batch = _waiting.Count > 0 && api.GoesAlone(_waiting.GetAt(0).Key)
+                ? [.. all.Take(1)]
+                : [.. all.Where(one => !api.GoesAlone(one.Name)).Take(api.BatchMax)];
+            Array.ForEach(batch, one => _waiting.Remove(one.Name));
+            _sending = batch is [] ? null : _sending;
+            return batch;
+        }
+    }
+
+    /// <summary>An API refuses a whole batch for one name, so halving finds that name.</summary>
+    private async Task SendBatchAsync(Entry[] batch, CancellationToken token)
+    {
+        if (_throttled.Fault is { } throttled && services.Time.GetElapsedTime(_throttled.At) < _throttled.Pause)
+        {
+            Complete(batch, throttled);
+            return;
+        }
+
+        long began = services.Time.GetTimestamp();
+        var (answer, pause) = await _client.SendAsync([.. batch.Select(one => one.Name)], token);
+        bool splits = answer.Outcome == PurgeOutcome.Refused && batch.Length > 1;
+        if (answer.Outcome == PurgeOutcome.Confirmed)
+        {
+            Confirm(batch, began);
+        }
+        else if (!splits)
+        {
+            Complete(batch, answer.Outcome switch
+            {
+                PurgeOutcome.Throttled => Pause(answer.Detail, pause),
+                PurgeOutcome.Refused => new RejectedException(answer.Detail),
+                _ => new IOException(answer.Detail),
+            });
+        }
+
+        await _rate.SpendAsync(api.CostOf(batch.Length), token);
+        foreach (Entry[] half in splits ? batch.Chunk((batch.Length + 1) / 2) : [])
+        {
+            await SendBatchAsync(half, token);
+        }
+    }
+
+    private void Confirm(Entry[] batch, long began)
+    {
+        lock (_gate)
+        {
+            if (_purgedAt.Count >= RememberedMax)
+            {
+                _purgedAt.Clear();
+            }
+
+            Array.ForEach(batch, one => _purgedAt[one.Name] = began);
+        }
+
+        _throttlings = 0;
+        Complete(batch, fault: null);
+    }
+
+    /// <summary>Returns a fault that the target's status shows, and that counts against no item.</summary>
+    private TargetAwayException Pause(string cause, TimeSpan asked)
+    {
+        TimeSpan pause = asked > TimeSpan.Zero ? asked : _pauses.After(++_throttlings);
+        var fault = new TargetAwayException(new IOException($"throttled for {pause.TotalSeconds:0} s; {cause}"));
+        _throttled = (services.Time.GetTimestamp(), pause, fault);
+        return fault;
+    }
+
+    private static void Complete(Entry[] batch, Exception? fault) =>
+        Array.ForEach(batch, one => one.Answer.TrySetResult(fault));
+
+    private sealed record Entry(string Name, TaskCompletionSource<Exception?> Answer);
+}
