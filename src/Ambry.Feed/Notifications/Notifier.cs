@@ -94,7 +94,8 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
         {
             var version =
                 (await services.Metadata.FindVersionAsync(bucket, record.Key, record.Version, token)).OrAbsent();
-            found = found with { Metadata = version?.ReferenceId == record.ReferenceId ? EventMetadata.Of(version) : null };
+            bool isSame = version?.ReferenceId == record.ReferenceId;
+            found = found with { Metadata = isSame ? EventMetadata.Of(version!) : null };
         }
 
         // Removing or changing one of several versions may leave the key as it is.

@@ -2,7 +2,6 @@ using System.Net;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
 using Ambry.S3.Client;
-using Ambry.S3.Names;
 using Ambry.S3.Websites;
 
 namespace Ambry.Feed.Purging;

@@ -90,6 +90,13 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         NotificationRule.Check(
             rules.DistinctBy(rule => rule.Id).Count() == rules.Count, "Each configuration needs an Id of its own.");
 
+        // `mc event add --ignore-existing` sends its rule again, and `mc event rm` would remove only one of them.
+        rules =
+        [
+            .. rules.Where((rule, i) => !rule.IsMinio || xml.Children[i]["Id"] is { Text.Length: > 0 }
+                || !rules.Take(i).Any(earlier => earlier.Arn == rule.Arn && earlier.HasEffectOf(rule))),
+        ];
+
         // MinIO lets several targets have the same event.
         NotificationRule[] strict = [.. rules.Where(rule => !rule.IsMinio)];
         NotificationRule.Check(

@@ -15,6 +15,9 @@ public static class ChangeOrigins
     /// <summary>Followed by the cause that the write would have without its mark.</summary>
     private const string UnconfirmedAgent = "Unconfirmed replica: ";
 
+    /// <summary>`mc mirror --active-active` would send back a change that it cannot recognize as its own.</summary>
+    private const string MirrorAgent = "mc-mirror";
+
     private const int UserAgentLengthMax = 256;
 
     /// <summary>Returns null if nothing would use the origin.</summary>
@@ -22,7 +25,8 @@ public static class ChangeOrigins
     {
         bool isOn = options.Targets?.Feed.IsOn == true;
         bool isReplica = call.Replica != ReplicaKind.None;
-        bool hasEvents = !isReplica && call.FoundBucket?.HasSetting(BucketSettings.Notification) == true;
+        bool hasEvents = isOn && !isReplica && (call.FoundBucket?.HasSetting(BucketSettings.Notification) == true
+            || call.Header("User-Agent")?.Contains(MirrorAgent, StringComparison.Ordinal) == true);
         return !isOn && !isReplica ? null : new ChangeOrigin(
             isReplica ? ChangeCause.Replication : CauseOf(call),
             call.Caller.UniqueId ?? call.Caller.Name,

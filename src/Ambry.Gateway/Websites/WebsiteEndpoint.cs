@@ -166,7 +166,7 @@ internal sealed class WebsiteEndpoint(
         }
     }
 
-    /// <summary>Tries the redirect to a similar key, the rules for errors and the error document, in this order.</summary>
+    /// <summary>Tries a similar key, the rules for errors and the error document, in this order.</summary>
     private async Task<bool> TryRecoverAsync(S3Call call, WebsiteConfiguration site, string key, S3Error error)
     {
         var isAbsent = error.Status is StatusCodes.Status403Forbidden or StatusCodes.Status404NotFound;
