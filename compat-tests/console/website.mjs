@@ -88,6 +88,38 @@ function checksOf(by, Bucket, host, ...settings) {
     ];
 }
 
+/** Routes by the path, which it first takes back from a fragment. */
+const ROUTER = `
+    if (location.hash.startsWith("#!/")) history.replaceState(null, "", location.hash.slice(2));
+    const show = () => (document.querySelector("h1").textContent = "at " + decodeURI(location.pathname));
+    document.querySelector("button").onclick = () => show(history.pushState(null, "", "/orders/7/"));
+    onpopstate = show;
+    show();`;
+
+/** The policy is that of AWS's tutorial: everybody may read, and nobody may list. */
+async function runsApplication(Bucket, configuration, status) {
+    const site = `http://${Bucket}.web.test:${VARNISH_PORT}`;
+    const shows = (path) => page.getByRole("heading", { name: `at ${path}`, exact: true }).waitFor();
+    await publish(Bucket);
+    await write(Bucket, "index.html", "loading", '<button>Order</button><script type="module" src="/app.js"></script>');
+    await s3.putObject({ Bucket, Key: "app.js", Body: ROUTER, ContentType: "text/javascript" });
+    const WebsiteConfiguration = { IndexDocument: { Suffix: "index.html" }, ...configuration };
+    await s3.putBucketWebsite({ Bucket, WebsiteConfiguration });
+
+    assert.equal((await page.goto(`${site}/users/zoé b`)).status(), status);
+    await shows("/users/zoé b");
+    await page.getByRole("button").click();
+    assert.equal((await page.reload()).status(), status);
+    await shows("/orders/7/");
+    assert.equal((await page.goto(site)).status(), 200);
+    await shows("/");
+}
+
+const TO_FRAGMENT = {
+    Condition: { HttpErrorCodeReturnedEquals: "404" },
+    Redirect: { HostName: `by-rule.web.test:${VARNISH_PORT}`, ReplaceKeyPrefixWith: "#!/" },
+};
+
 async function purgesBucket() {
     const headers = { "Surrogate-Key": "bucket/www.key.test" };
     assert.equal((await fetch(`http://127.0.0.1:${VARNISH_PORT}/`, { method: "PURGE", headers })).status, 200);
@@ -118,11 +150,34 @@ async function editsInConsole() {
     assert.equal((await s3.getBucketWebsite({ Bucket: "by-url" })).ErrorDocument.Key, "404.html");
 }
 
+/** Varnish stands for a server that is not Cloudflare's API. */
+async function addsCdnInConsole() {
+    const own = await signIn();
+    await visit(own, "targets");
+    await click(own, "Add target");
+    const settings = { buckets: "unused", zone_id: "1", api_token: "hidden-token", hosts: "a.test" };
+    await submit(own, "Save", { Name: "cdn", Type: "cloudflare", endpoint: cache.split("=")[1], ...settings });
+    const row = card(own, "Defined targets").getByRole("listitem").filter({ hasText: "cloudflare" });
+    await see(row, "api_token = (secret)");
+    await see(row, "Send test purge");
+    await see(row, "endpoint = http://127.0.0.1");
+    assert.throws(() => ctl("target", "test", "cdn"), /no confirmation/);
+}
+
 await run([
     ...checksOf("url", "by-url", "by-url.web.test", `hosts={bucket}.web.test:${VARNISH_PORT}`),
     ...checksOf("key", "www.key.test", "www.key.test"),
     ["a bucket's key purges that bucket alone", purgesBucket],
+    [
+        "a single-page application gets its deep links as the error document",
+        () => runsApplication("by-error", { ErrorDocument: { Key: "index.html" } }, 404),
+    ],
+    [
+        "a single-page application gets its deep links by a routing rule",
+        () => runsApplication("by-rule", { RoutingRules: [TO_FRAGMENT] }, 200),
+    ],
     ["bad settings are refused", refusesSettings],
     ["the console edits the website and its cache defaults", () => checkPages("website", editsInConsole)],
+    ["the console adds a CDN's target", () => checkPages("cdn", addsCdnInConsole)],
 ]);
 await browser.close();

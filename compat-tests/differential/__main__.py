@@ -18,6 +18,7 @@ from steps import Step, cases
 from stores import Program
 
 MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
+MODULES += ["events", "events@cluster"]
 MODULES += ["flags"]
 
 

@@ -5,5 +5,7 @@ import os
 
 from checks import IS_SHORT
 
-for part in os.environ.get("COMPAT_PARTS", "clouds inbound rights" + ("" if IS_SHORT else " brokers")).replace(",", " ").split():
+PARTS = "clouds inbound rights cdns" + ("" if IS_SHORT else " brokers")
+
+for part in os.environ.get("COMPAT_PARTS", PARTS).replace(",", " ").split():
     importlib.import_module(part)

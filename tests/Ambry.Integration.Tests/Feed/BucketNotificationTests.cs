@@ -132,6 +132,54 @@ public sealed class BucketNotificationTests(FeedStores stores) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_filter_matches_as_written_and_as_its_maker_reads_it()
+    {
+        await ConfigureAsync(
+            Rule($"arn:aws:lambda:us-east-1:0:function:{_bucket}:live", "my+year%3D1/", Created)
+                .Replace(">Prefix<", ">PREFIX<")
+            + Rule($"arn:minio:sqs::{_bucket}:webhook", "u/*/in+", Created, "s3:ObjectAccessed:*"));
+        string[] matching = ["my year=1/a", "my+year%3D1/a", "u/7/in+"];
+
+        await Task.WhenAll(PutAsync("my year=2/a"), PutAsync("u/7/in "));
+        await Task.WhenAll(matching.Select(PutAsync));
+
+        await _hook.WaitAsync(hook => hook.Records.Count >= matching.Length);
+        _hook.Events.Select(one => System.Net.WebUtility.UrlDecode(one.Split(' ')[1]))
+            .ShouldBe(matching, ignoreOrder: true);
+        (await S3.GetBucketNotificationAsync(_bucket)).QueueConfigurations[0].Filter.S3KeyFilter.FilterRules[0].Name
+            .ShouldBe("Prefix");
+        (await ControlAsync(0, "target", "list")).ShouldContain("never sent: s3:ObjectAccessed:*");
+    }
+
+    [Fact]
+    public async Task A_refusal_names_its_field_and_the_status_a_rule_without_events()
+    {
+        (await TryConfigureAsync(Rule("queue", "", Created))).Element("ArgumentName").ShouldBe("Queue");
+        (await TryConfigureAsync(Rule(Arn, "", Created).Replace(">Prefix<", ">Infix<"))).Element("ArgumentValue")
+            .ShouldBe("Infix");
+
+        await ConfigureAsync(Rule($"arn:minio:sqs::{_bucket}:webhook", "", "s3:ObjectAccessed:*"));
+
+        (await ControlAsync(1, "status")).ShouldContain($"A rule of {_bucket} sends nothing");
+        await ConfigureAsync("");
+    }
+
+    [Fact]
+    public async Task An_event_has_the_metadata_of_a_version_that_is_gone()
+    {
+        await ConfigureAsync(Rule($"arn:minio:sqs::{_bucket}:webhook", "", Created));
+        _hook.Status = _ => 503;
+        await PutAsync("a");
+        await S3.PutObjectAsync(new() { BucketName = _bucket, Key = "a", Metadata = { ["job"] = "7 \"b\"" } });
+        await S3.DeleteObjectAsync(_bucket, "a");
+
+        _hook.Status = _ => 200;
+
+        await _hook.WaitAsync(hook => hook.Records.Count >= 2);
+        $"{_hook.Records[1]["s3"]!["object"]!["userMetadata"]?["X-Amz-Meta-Job"]}".ShouldBe("7 \"b\"");
+    }
+
+    [Fact]
     public async Task A_redirect_is_followed_only_within_the_origin()
     {
         await using EventReceiver other = await EventReceiver.StartAsync();

@@ -59,6 +59,7 @@ public sealed class ListenTests(FeedStores stores)
 
         JsonNode record = JsonNode.Parse((await stream.ReadLineAsync(limit.Token))!)!["Records"]![0]!;
         $"{record["eventName"]} {record["s3"]!["object"]!["key"]}".ShouldBe("s3:ObjectCreated:Put dir/a b.jpg");
+        record["s3"]!["object"]!["userMetadata"].ShouldBeNull("the listener may not read the object");
         await Store.S3.DeleteBucketPolicyAsync(bucket);
         (await stream.ReadToEndAsync(limit.Token)).Trim().ShouldBeEmpty();
     }

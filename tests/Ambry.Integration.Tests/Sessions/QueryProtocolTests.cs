@@ -86,6 +86,10 @@ public sealed class QueryProtocolTests : SessionWorld
             (Federate + "ann&PolicyArns.member.2.arn=x", "400 ValidationError", "without gaps"),
             (Federate + "ann&Policy=%7B", "400 MalformedPolicyDocument", ""),
             (Federate + "ann&Tags.member.1.Key=aws:a&Tags.member.1.Value=", "400 InvalidInput", "reserved"),
+            (
+                Federate + "ann&Tags.member.1.Key=a&Tags.member.1.Value=&Tags.member.2.Key=A&Tags.member.2.Value=",
+                "400 InvalidParameterValue",
+                "Duplicate"),
         ];
         foreach ((string body, string outcome, string message) in cases)
         {

@@ -13,7 +13,8 @@ public sealed class BucketLoggingTests : AccessTest
     private const int BufferBytes = 32 * 1024;
 
     private const string Grants = "<TargetGrants><Grant><Grantee><ID>stranger</ID></Grantee>"
-        + "<Permission>READ</Permission></Grant></TargetGrants>";
+        + "<Permission>READ</Permission></Grant><Grant><Grantee><ID>stranger</ID></Grantee>"
+        + "<Permission>READ_ACP</Permission></Grant></TargetGrants>";
 
     private readonly RecordQueue _records = new();
 
@@ -111,6 +112,7 @@ public sealed class BucketLoggingTests : AccessTest
 
         await ExpectAsync("200", Owner, read);
         await ExpectAsync("200", Other, read);
+        await ExpectAsync("200", Other, $"{read}?acl");
         await ExpectAsync(Denied, Anonymous, read);
     }
 

@@ -52,7 +52,7 @@ public sealed class InventoryTests : AccessTest
     [InlineData("CSV", "ORC", "501 NotImplemented")]
     [InlineData("CSV", "Parquet", "501 NotImplemented")]
     [InlineData("Daily", "Hourly", "400 MalformedXML")]
-    [InlineData("<Id>1", "<Id>2", Invalid)]
+    [InlineData("<Id>1", "<Id>2", "400 IdMismatch")]
     [InlineData("arn:aws:s3:::", "", Invalid)]
     [InlineData("reports", "missing", Invalid)]
     [InlineData("reports", "foreign", Invalid)]

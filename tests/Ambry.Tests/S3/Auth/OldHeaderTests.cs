@@ -54,6 +54,7 @@ public class OldHeaderTests
         _world.Refuse(AuthWorld.With(request, "x-amz-meta-a", "2"), "SignatureDoesNotMatch", 403);
         _world.Refuse(AuthWorld.With(request, "x-amz-meta-b", "2"), "SignatureDoesNotMatch", 403);
         _world.Refuse(AuthWorld.With(request, "x-amz-date", null), "RequestTimeTooSkewed", 403);
+        _world.Refuse(AuthWorld.With(request, "x-amz-date", "Sun, 01 Jan 1950 00:00:00 GMT"), "AccessDenied", 403);
         _world.Refuse(request with { Target = "/b/k?acl" }, "SignatureDoesNotMatch", 403);
     }
 

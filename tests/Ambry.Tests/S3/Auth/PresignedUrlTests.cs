@@ -27,6 +27,10 @@ public class PresignedUrlTests
     }
 
     [Fact]
+    public void A_url_without_a_life_has_expired() =>
+        _world.Refuse(_world.Signer.Presign("GET", "/key", 0), "AccessDenied", 403).Message.ShouldContain("expired");
+
+    [Fact]
     public void An_expired_url_says_when()
     {
         var request = _world.Signer.Presign("GET", "/key", 60);
@@ -39,7 +43,6 @@ public class PresignedUrlTests
 
     [Theory]
     [InlineData(-1, false)]
-    [InlineData(0, false)]
     [InlineData(1, true)]
     [InlineData(604_800, true)]
     [InlineData(604_801, false)]
