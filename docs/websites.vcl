@@ -36,6 +36,7 @@ sub vcl_recv {
 
 sub vcl_deliver {
     unset resp.http.Surrogate-Key;
+    unset resp.http.Cache-Tag;
     if (obj.hits > 0) {
         set resp.http.X-Cache = "hit";
     } else {
