@@ -151,7 +151,8 @@ def other_events_are_refused_or_warned_of(s3):
     start(s3, "mb s3/reads", f"event add s3/reads {ARN} --event get")
     yield s3.mc(f"event add s3/reads {ARN} --event replica").differs(row, "InvalidArgument")
     for kind in ("get", "replica", "scanner"):
-        yield Step(f"mc watch --events {kind}", s3.run(["mc", "watch", "--events", kind, "s3/reads"], seconds=3)[1]).differs(row, "Only")
+        _, text = s3.run(["mc", "watch", "--events", kind, "s3/reads"], seconds=3)
+        yield Step(f"mc watch --events {kind}", text).differs(row, "not supported")
     yield Step("the warning", str(re.findall("rules of reads .*", s3.log.read_text()))).differs(row, "never sends: s3:ObjectAccessed:*")
 
 
