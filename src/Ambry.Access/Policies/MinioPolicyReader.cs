@@ -18,7 +18,7 @@ internal static class MinioPolicyReader
         ["Sid", "Effect", "Principal", "Action", "NotAction", "Resource", "NotResource", "Condition"];
 
     /// <summary>Valid in a policy, although no request here asks for them.</summary>
-    private static readonly FrozenSet<string> OwnActions = S3Actions.Split(
+    public static readonly FrozenSet<string> OwnActions = S3Actions.Split(
         "s3:",
         "DeleteBucketCors ForceDeleteBucket HeadBucket PutObjectFanOut "
             + "ResetBucketReplicationState").ToFrozenSet();
@@ -37,7 +37,8 @@ internal static class MinioPolicyReader
 
             var syntax = new PolicySyntax(PolicyKind.Identity, hasVariables: true);
             JsonElement[] items = fields.TryGetValue("Statement", out var list) ? PolicyJson.Items(list, "") : [];
-            Statement[] statements = [.. items.SelectMany(item => ReadStatement(item, syntax))];
+            Statement[] statements =
+                [.. PolicyJson.ReadStatements(items, item => ReadStatement(item, syntax)).SelectMany(parts => parts)];
             return new Policy(text, PolicyKind.Identity, statements, syntax.ReadsObjectTags) { IsMinio = true };
         });
     }

@@ -64,6 +64,25 @@ internal static class PolicyJson
         : element.GetArrayLength() > 0 ? [.. element.EnumerateArray()]
         : throw new MalformedPolicyException("Policy has a field that cannot be empty", name);
 
+    /// <summary>Reads each statement. A fault ends with the statement's number and its Sid.</summary>
+    public static T[] ReadStatements<T>(JsonElement[] items, Func<JsonElement, T> read) =>
+    [
+        .. items.Select((item, index) =>
+        {
+            try
+            {
+                return read(item);
+            }
+            catch (MalformedPolicyException fault)
+            {
+                string message = $"{fault.Message}, in statement {index + 1}";
+                throw item.ValueKind == JsonValueKind.Object && item.TryGetProperty("Sid", out var id) && $"{id}" != ""
+                    ? new MalformedPolicyException($"{message} with the Sid", $"{id}")
+                    : new MalformedPolicyException(message);
+            }
+        }),
+    ];
+
     public static string[] Strings(JsonElement element, string name) =>
         Array.ConvertAll(Items(element, name), item => Text(item, name));
 

@@ -5,7 +5,7 @@ namespace Ambry.Access.Policies;
 /// <summary>Checks the grammar of a policy and compiles it.</summary>
 internal static class PolicyReader
 {
-    private static readonly string[] StatementFields =
+    public static readonly string[] StatementFields =
         ["Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition"];
 
     /// <param name="bucket">The bucket that every statement must fit; null to skip that check.</param>
@@ -37,7 +37,9 @@ internal static class PolicyReader
 
         var syntax = new PolicySyntax(kind, hasVariables: version == "2012-10-17");
         var items = PolicyJson.Items(Choose(fields, "Statement", isWanted: true).Value, "Statement");
-        var statements = Array.ConvertAll(items, item => ReadStatement(item, syntax, bucket));
+        var statements = bucket is null
+            ? Array.ConvertAll(items, item => ReadStatement(item, syntax, bucket))
+            : PolicyJson.ReadStatements(items, item => ReadStatement(item, syntax, bucket));
         var sids = new HashSet<string>();
         return Array.Find(statements, statement => statement.Sid is { Length: > 0 } sid && !sids.Add(sid)) is { } twice
             ? throw new MalformedPolicyException("Statement IDs (SID) in a single policy must be unique", twice.Sid!)

@@ -11,7 +11,7 @@ using Ambry.S3.Payload;
 
 namespace Ambry.Gateway.Documents;
 
-/// <summary>The bucket policy. Its text is returned as it was sent, because tools compare it.</summary>
+/// <summary>The bucket policy. A text that AWS takes is returned as it was sent, because tools compare it.</summary>
 internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
     : BucketDocument(store, "policy", BucketSettingNames.Policy, S3Errors.NoSuchBucketPolicy)
 {
@@ -69,7 +69,21 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
             : base.ReadAsync(call, rules, options);
 
     protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(
-        OperationCall call, ReadOnlyMemory<byte> body) => await AdmitAsync(call, call.TargetFor(key: default), body);
+        OperationCall call, ReadOnlyMemory<byte> body)
+    {
+        if (call.Permissions.IsLenient && Utf8.IsValid(body.Span))
+        {
+            // MinIO's console makes a bucket private with a policy without statements.
+            if (MinioBucketPolicy.Respell(Encoding.UTF8.GetString(body.Span), call.BucketName) is not { } respelt)
+            {
+                return null;
+            }
+
+            body = Encoding.UTF8.GetBytes(respelt);
+        }
+
+        return await AdmitAsync(call, call.TargetFor(key: default), body);
+    }
 
     protected override ReadOnlyMemory<byte> Show(
         OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>

@@ -1,8 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Ambry.Access.Policies;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.Encryption;
+using Ambry.Import.Sources;
 using Ambry.S3.Client;
 
 namespace Ambry.Import.Setup;
@@ -28,6 +30,15 @@ internal static class SettingRewrites
     /// <summary>The master key that stands for a source's key. One with a name that is invalid here has none.</summary>
     public static string KeyNameOf(string? keyId) =>
         KeyNames.Parse(string.IsNullOrEmpty(keyId) ? null : keyId) ?? IKeyService.DefaultKey;
+
+    /// <summary>Adds the policy of a MinIO's bucket in AWS's spelling, unless it has no statements.</summary>
+    public static void AddMinioPolicy(SourceSettings settings, string policy)
+    {
+        if (MinioBucketPolicy.Respell(policy, settings.Bucket.Name) is { } respelt)
+        {
+            settings.Documents.Add((BucketDocumentKind.Policy, AdaptMinioPolicy(respelt, settings.Notes)));
+        }
+    }
 
     /// <summary>At MinIO a bucket policy decides only unsigned requests. Here its Deny would bind every user.</summary>
     public static string AdaptMinioPolicy(string policy, List<string> notes)

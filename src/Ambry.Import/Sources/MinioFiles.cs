@@ -51,8 +51,7 @@ internal sealed class MinioFiles(PlainFolder folder)
         if (_isThere && Read($"{path}/policy.json") is { } policy)
         {
             settings.Unknown.Remove(BucketDocumentKind.Policy);
-            settings.Documents.Add(
-                (BucketDocumentKind.Policy, SettingRewrites.AdaptMinioPolicy(policy, settings.Notes)));
+            SettingRewrites.AddMinioPolicy(settings, policy);
         }
         else if (_isThere)
         {

@@ -50,8 +50,14 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
         if (await ReadAsync("policy", isNeeded: true, token) is { } body
             && Encoding.UTF8.GetString(body).Trim() is ['{', ..] policy)
         {
-            string adapted = isMinio ? SettingRewrites.AdaptMinioPolicy(policy, _found.Notes) : policy;
-            _found.Documents.Add((BucketDocumentKind.Policy, adapted));
+            if (isMinio)
+            {
+                SettingRewrites.AddMinioPolicy(_found, policy);
+            }
+            else
+            {
+                _found.Documents.Add((BucketDocumentKind.Policy, policy));
+            }
         }
 
         await NoteLeftOutAsync(token);

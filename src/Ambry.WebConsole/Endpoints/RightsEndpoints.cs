@@ -48,6 +48,11 @@ internal static class RightsEndpoints
     public static async Task CheckPolicyAsync(ConsoleCall call)
     {
         (string text, string kind, string bucket) = await call.ReadAsync<Draft>(4 * Policy.TextLengthMax);
+        if (kind == "bucket" && call.Backend.Options.Gateway.IsLenient)
+        {
+            text = MinioBucketPolicy.Respell(text, bucket) ?? text;
+        }
+
         Policy? policy;
         string? error;
         _ = kind switch
