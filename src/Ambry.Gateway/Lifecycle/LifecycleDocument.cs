@@ -24,7 +24,8 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
     {
         try
         {
-            return [.. FromStored(stored).Xml.Children.Select(LifecycleRuleReader.Read)];
+            var rules = FromStored(stored).Xml.Children;
+            return [.. rules.Select(rule => LifecycleRuleReader.Read(rule, isLenient: true))];
         }
         catch (S3Exception fault)
         {
@@ -52,9 +53,12 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
 
         XmlTree[] rules =
             [.. xml.Children.Select((rule, index) => rule.WithDefault("ID", $"{uniqueText}-{index + 1}"))];
-        if (rules.Select(LifecycleRuleReader.Read).DistinctBy(rule => rule.Id).Count() < rules.Length)
+        HashSet<string> ids = [];
+        foreach (var (index, sent) in xml.Children.Index())
         {
-            throw new S3Exception(S3Errors.InvalidArgument, "Each rule needs an ID of its own.");
+            sent.ReadRule(index, _ => ids.Add(LifecycleRuleReader.Read(rules[index], isLenient).Id)
+                ? sent
+                : throw new S3Exception(S3Errors.InvalidArgument, "Each rule needs an ID of its own."));
         }
 
         return rules.DistinctBy(rule => rule["Filter"] is null).Count() == 1
@@ -65,9 +69,11 @@ public sealed record LifecycleDocument(XmlTree Xml, string MinimumSize)
     internal static LifecycleDocument FromStored(ReadOnlyMemory<byte> stored)
     {
         var xml = XmlTree.Parse(stored, Root);
-        return new(xml with { Children = [.. xml.All("Rule")] }, xml.Require(MinimumSizeElement).Text);
+        return new(xml with { Children = MinioLifecycle.FromStored(xml) }, xml.Require(MinimumSizeElement).Text);
     }
 
-    internal ReadOnlyMemory<byte> ToStored() => BucketDocument.ToBytes(
-        Xml with { Children = [.. Xml.Children, new XmlTree(MinimumSizeElement, MinimumSize, [])] });
+    internal ReadOnlyMemory<byte> ToStored() => BucketDocument.ToBytes(Xml with
+    {
+        Children = [.. MinioLifecycle.ToStored(Xml.Children), new XmlTree(MinimumSizeElement, MinimumSize, [])],
+    });
 }

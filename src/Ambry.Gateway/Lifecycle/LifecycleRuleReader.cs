@@ -17,22 +17,23 @@ internal static class LifecycleRuleReader
     private const string Larger = "ObjectSizeGreaterThan";
     private const string Smaller = "ObjectSizeLessThan";
     private const string Markers = "ExpiredObjectDeleteMarker";
-    private const string Noncurrent = "NoncurrentVersionExpiration";
-    private const string Kept = "NewerNoncurrentVersions";
+    public const string Noncurrent = "NoncurrentVersionExpiration";
+    public const string Kept = "NewerNoncurrentVersions";
     private const string Abort = "AbortIncompleteMultipartUpload";
     private const int IdLengthMax = 255;
     private const int KeptMax = 100;
 
     private static readonly string[] DateFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd"];
 
+    /// <param name="isLenient">Whether a number of noncurrent versions may stand without days.</param>
     /// <exception cref="S3Exception">The rule is invalid or needs a feature that is not implemented.</exception>
-    public static LifecycleRule Read(XmlTree xml)
+    public static LifecycleRule Read(XmlTree xml, bool isLenient)
     {
         RefuseUnimplemented(xml);
         xml.WithOnly("ID", "Status", "Filter", "Prefix", "Expiration", Noncurrent, Abort);
         string status = xml.Require("Status").Text.Trim();
         Check(status is "Enabled" or "Disabled", S3Errors.MalformedXML, "Status must be Enabled or Disabled.");
-        var rule = ReadActions(xml, ReadFilter(xml, new LifecycleRule(xml.Require("ID").Text)));
+        var rule = ReadActions(xml, ReadFilter(xml, new LifecycleRule(xml.Require("ID").Text)), isLenient);
         Check(rule.Id.Length <= IdLengthMax, S3Errors.InvalidArgument, $"An ID has at most {IdLengthMax} characters.");
         Check(
             (xml["Expiration"] ?? xml[Noncurrent] ?? xml[Abort]) is not null,
@@ -49,14 +50,11 @@ internal static class LifecycleRuleReader
 
     private static void RefuseUnimplemented(XmlTree xml)
     {
-        Check(
-            !xml.Children.Any(child => child.Name is "Transition" or "NoncurrentVersionTransition"),
-            S3Errors.NotImplemented,
-            "This store has one storage tier. Remove the transitions from the rule.");
-        Check(
-            (xml["DelMarkerExpiration"] ?? xml["Expiration"]?["ExpiredObjectAllVersions"]) is null,
-            S3Errors.NotImplemented,
-            $"MinIO's DelMarkerExpiration and ExpiredObjectAllVersions are not implemented. Use {Noncurrent}.");
+        var move = xml.Children.FirstOrDefault(child => child.Name is "Transition" or "NoncurrentVersionTransition");
+        Check(move is null, S3Errors.NotImplemented, $"This store has one storage tier. Remove the {move?.Name}.");
+        var own = xml["DelMarkerExpiration"] ?? xml["AllVersionsExpiration"]
+            ?? xml["Expiration"]?["ExpiredObjectAllVersions"];
+        Check(own is null, S3Errors.NotImplemented, $"MinIO's {own?.Name} is not implemented. Use {Noncurrent}.");
     }
 
     private static LifecycleRule ReadFilter(XmlTree xml, LifecycleRule rule)
@@ -79,7 +77,7 @@ internal static class LifecycleRuleReader
         return rule;
     }
 
-    private static LifecycleRule ReadActions(XmlTree xml, LifecycleRule rule)
+    private static LifecycleRule ReadActions(XmlTree xml, LifecycleRule rule, bool isLenient)
     {
         var expiration = xml["Expiration"]?.WithOnly("Date", "Days", Markers);
         var noncurrent = xml[Noncurrent]?.WithOnly("NoncurrentDays", Kept);
@@ -88,7 +86,9 @@ internal static class LifecycleRuleReader
             Days = ReadDays(expiration?["Days"]),
             Date = expiration?["Date"] is { } date ? ReadDate(date.Text) : null,
             RemovesLoneMarkers = expiration?[Markers] is { } flag && ReadFlag(flag.Text),
-            NoncurrentDays = ReadDays(noncurrent?.Require("NoncurrentDays")),
+            NoncurrentDays = isLenient && MinioLifecycle.CountsOnly(xml)
+                ? 0
+                : ReadDays(noncurrent?.Require("NoncurrentDays")),
             NoncurrentKept = (int)(ReadNumber(noncurrent?[Kept], 1, KeptMax) ?? 0),
             UploadDays = ReadDays(xml[Abort]?.WithOnly("DaysAfterInitiation").Require("DaysAfterInitiation")),
         };

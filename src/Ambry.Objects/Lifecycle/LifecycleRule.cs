@@ -25,7 +25,7 @@ public sealed record LifecycleRule(string Id)
     /// <summary>Whether a delete marker is removed as soon as it is its key's only version.</summary>
     public bool RemovesLoneMarkers { get; init; }
 
-    /// <summary>Counts from the creation of a version's successor.</summary>
+    /// <summary>Counts from the creation of a version's successor. With 0, a surplus version is due at once.</summary>
     public int? NoncurrentDays { get; init; }
 
     /// <summary>The number of newest noncurrent versions that stay at any age; up to 100.</summary>

@@ -32,6 +32,7 @@ public sealed class LifecycleSchedule(IEnumerable<LifecycleRule> rules, TimeSpan
         ExpiryKind kind, ReadOnlySpan<byte> key, ObjectVersion version, DateTimeOffset since, long newerNoncurrent)
     {
         Due? earliest = null;
+        bool isCounted = false;
         foreach (var rule in _rules)
         {
             if (rule.Matches(key, version))
@@ -39,10 +40,13 @@ public sealed class LifecycleSchedule(IEnumerable<LifecycleRule> rules, TimeSpan
                 earliest = Earlier(earliest, rule, kind switch
                 {
                     ExpiryKind.Noncurrent when newerNoncurrent < rule.NoncurrentKept => null,
+                    // As at MinIO, a number without days yields to the number of an earlier rule.
+                    ExpiryKind.Noncurrent when rule.NoncurrentDays == 0 => isCounted ? null : since,
                     ExpiryKind.Noncurrent => After(since, rule.NoncurrentDays),
                     ExpiryKind.LoneMarker when rule.RemovesLoneMarkers => since,
                     _ => rule.Date ?? After(since, rule.Days),
                 });
+                isCounted |= rule.NoncurrentKept > 0;
             }
         }
 

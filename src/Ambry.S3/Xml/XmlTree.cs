@@ -11,15 +11,16 @@ namespace Ambry.S3.Xml;
 public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree> Children) : IXmlDocument
 {
     private const int DepthMax = 8;
+    private const int QuoteLengthMax = 80;
 
-    public string Text => Children.Count == 0 ? Content : throw XmlInput.Malformed();
+    public string Text => Children.Count == 0 ? Content : throw Malformed($"{Name} takes only text");
 
     /// <summary>The only child of that name; null if there is none.</summary>
     public XmlTree? this[string name] => All(name).Take(2).ToList() switch
     {
         [] => null,
         [var only] => only,
-        _ => throw XmlInput.Malformed(),
+        _ => throw Malformed($"{Name} has more than one {name}"),
     };
 
     /// <exception cref="S3Exception">MalformedXML.</exception>
@@ -27,13 +28,32 @@ public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree>
 
     public IEnumerable<XmlTree> All(string name) => Children.Where(child => child.Name == name);
 
-    public XmlTree Require(string name) => this[name] ?? throw XmlInput.Malformed();
+    public XmlTree Require(string name) => this[name] ?? throw Malformed($"{Name} needs {name}");
 
     /// <summary>Returns this element if it has no text and no children of other names.</summary>
     public XmlTree WithOnly(params string[] names) =>
-        string.IsNullOrWhiteSpace(Content) && Children.All(child => names.Contains(child.Name))
-            ? this
-            : throw XmlInput.Malformed();
+        Children.FirstOrDefault(child => !names.Contains(child.Name)) is { } other
+            ? throw Malformed($"{Name} does not take {Quote(other.Name)}")
+            : string.IsNullOrWhiteSpace(Content) ? this : throw Malformed($"{Name} takes no text");
+
+    /// <summary>Reads this element as one of several rules. A refusal then names its number and its id.</summary>
+    public T ReadRule<T>(int index, Func<XmlTree, T> read)
+    {
+        try
+        {
+            return read(this);
+        }
+        catch (S3Exception fault)
+        {
+            string? id = Children.FirstOrDefault(child => child.Name is "ID" or "Id")?.Content;
+            string rule = id is null or "" ? $"rule {index + 1}" : $"rule {index + 1}, '{Quote(id)}'";
+            throw new S3Exception(fault.Error, $"{fault.Message.TrimEnd('.')} ({rule}).")
+            {
+                Extras = fault.Extras,
+                Headers = fault.Headers,
+            };
+        }
+    }
 
     /// <summary>Returns this element with a first child of that name, unless it has one with a text.</summary>
     public XmlTree WithDefault(string name, string text) => this[name] is { Text.Length: > 0 }
@@ -45,6 +65,12 @@ public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree>
         output.OpenDocument(Name);
         WriteRest(output);
     }
+
+    private static S3Exception Malformed(string cause) =>
+        new(S3Errors.MalformedXML, $"{S3Errors.MalformedXML.Message.TrimEnd('.')}: {cause}.");
+
+    private static string Quote(string text) =>
+        string.Concat(text.EnumerateRunes().Where(rune => !Rune.IsControl(rune)).Take(QuoteLengthMax));
 
     private static XmlTree Read(XmlReader reader)
     {

@@ -34,7 +34,7 @@ const effectsOf = ({ Expiration: current, NoncurrentVersionExpiration: old, Abor
         current?.Days && `Objects after ${count(current.Days, "day")}`,
         current?.Date && `Objects from ${current.Date.slice(0, 10)}`,
         old &&
-            `Old versions after ${count(old.NoncurrentDays ?? 0, "day")}${old.NewerNoncurrentVersions ? `, except the newest ${old.NewerNoncurrentVersions}` : ""}`,
+            `Old versions${old.NoncurrentDays ? ` after ${count(old.NoncurrentDays, "day")}` : ""}${old.NewerNoncurrentVersions ? `, except the newest ${old.NewerNoncurrentVersions}` : ""}`,
         current?.ExpiredObjectDeleteMarker === "true" && "Delete markers without versions",
         upload && `Unfinished uploads after ${count(upload.DaysAfterInitiation, "day")}`,
     );
