@@ -48,6 +48,7 @@ internal sealed class MinioSetup(
         await ReadUrlsAsync(token);
         ReadOrigins(withKeys);
         ReadBrowser();
+        ReadEncryption();
         await ReadConsoleAsync(token);
         var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);
         settings.SetDefault(ModeSettings.Targets, targets.Read(variables, settings.Warnings));
@@ -149,6 +150,17 @@ internal sealed class MinioSetup(
             {
                 Warn($"{name} has no effect: a region has only letters, digits, '.', '-' and '_'.");
             }
+        }
+    }
+
+    private void ReadEncryption()
+    {
+        const string Variable = "MINIO_KMS_AUTO_ENCRYPTION";
+        if (variables.Find(Variable) is { } value)
+        {
+            bool isOn = !UnsupportedVariables.IsOff(value);
+            settings.Set(S3Settings.AutoEncryption, isOn, SettingsOrigin.Variable(Variable));
+            Warn(isOn && settings.Has("handle") ? $"{Variable} has no effect on the blobs of the handle API." : null);
         }
     }
 

@@ -63,6 +63,9 @@ internal static class S3Settings
     public static readonly SettingsKey<bool> CustomerKeysWithoutTls = SettingsKeys.Switch(
         "s3.customerKeysWithoutTls", false, "Accept SSE-C keys over plain HTTP, where the network can read them.");
 
+    public static readonly SettingsKey<bool> AutoEncryption = SettingsKeys.Switch(
+        "s3.autoEncryption", false, "Encrypts every new object: with SSE-S3, unless its request or bucket chooses.");
+
     public static readonly SettingsKey<string> Certificate = SettingsKeys.Text(
         "s3Tls.certificate",
         null,
@@ -120,6 +123,7 @@ internal static class S3Settings
         CallsOfCallerMax = MemoryBudget.OfProcess.Scale(new GatewayOptions().CallsOfCallerMax),
         LifecycleDay = settings.Get(LifecycleDay),
         AllowsCustomerKeysWithoutTls = settings.Get(CustomerKeysWithoutTls),
+        EncryptsAll = settings.Get(AutoEncryption),
         AllowsRegionDiscovery = settings.Mode == ServerMode.Minio,
         IsLenient = settings.Mode == ServerMode.Minio,
         ExplainsDefaultKey = settings.Mode == ServerMode.Minio

@@ -25,13 +25,6 @@ internal static partial class UnsupportedVariables
     /// <exception cref="StartupException">A variable asks for a protection that would be missing.</exception>
     public static IReadOnlyList<string> Explain(MinioVariables variables, MinioTargets targets)
     {
-        if (variables.Find("MINIO_KMS_AUTO_ENCRYPTION") is { } encrypts && !IsOff(encrypts))
-        {
-            throw new StartupException(
-                "MINIO_KMS_AUTO_ENCRYPTION is not supported, so objects would be stored unencrypted. Remove it and "
-                + "run 'mc encrypt set sse-s3' on each bucket.");
-        }
-
         if (variables.Find("MINIO_API_ROOT_ACCESS") is { } root && IsOff(root))
         {
             throw new StartupException(

@@ -110,6 +110,9 @@ public sealed record GatewayOptions
 
     public bool AllowsCustomerKeysWithoutTls { get; init; }
 
+    /// <summary>Whether new content gets SSE-S3 unless its request or its bucket names an encryption.</summary>
+    public bool EncryptsAll { get; init; }
+
     /// <summary>Maximum total size of header names and values; twice AWS's 8 KB, for presigning proxies.</summary>
     public int HeaderBytesMax { get; init; } = 16 * 1024;
 

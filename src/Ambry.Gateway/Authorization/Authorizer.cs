@@ -191,9 +191,10 @@ internal sealed class Authorizer(
     /// <summary>Reads the inputs of the attributes that the request would store without naming them.</summary>
     private async ValueTask<AccessTarget> AddAttributesAsync(OperationCall call, AccessTarget target)
     {
-        if (call.Operation.Method is "PUT" or "POST" && encryption.IsSet(target.Bucket!))
+        if (call.Operation.Method is "PUT" or "POST" && (options.EncryptsAll || encryption.IsSet(target.Bucket!)))
         {
-            call.Permissions.KeysOf(call).DefaultEncryption = await encryption.FindAsync(target.Bucket!, call.Aborted);
+            call.Permissions.KeysOf(call).DefaultEncryption =
+                await encryption.FindEffectiveAsync(target.Bucket!, call.Aborted);
         }
 
         return call.Operation switch

@@ -16,7 +16,7 @@ namespace Ambry.Gateway.Encryption;
 internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions options)
 {
     /// <summary>The descriptor of the buckets' default encryption.</summary>
-    public EncryptionDocument Document => field ??= new EncryptionDocument(store, this);
+    public EncryptionDocument Document => field ??= new EncryptionDocument(store, this, options.EncryptsAll);
 
     private IKeyService Keys => options.Keys
         ?? throw new S3Exception(S3Errors.NotImplemented, "This gateway has no key service.");
@@ -62,6 +62,14 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     {
         var headers = EncryptionHeaders.Read(call, options);
         Envelope? envelope = CheckSame(call, headers, fields);
+        if (envelope is null && options.EncryptsAll)
+        {
+            throw new S3Exception(
+                S3Errors.InvalidRequest,
+                "This server encrypts all new content, and the object or upload is older and unencrypted. Copy the "
+                + "object onto itself, or begin the upload again.");
+        }
+
         if (headers.Customer is not null)
         {
             await FindConfigurationAsync(call, headers);
@@ -228,7 +236,7 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
     private async ValueTask<EncryptionConfiguration?> FindConfigurationAsync(
         OperationCall call, EncryptionHeaders headers)
     {
-        EncryptionConfiguration? configuration = await Document.FindAsync(call.Approved, call.Aborted);
+        EncryptionConfiguration? configuration = await Document.FindEffectiveAsync(call.Approved, call.Aborted);
         return headers.Customer is not null && configuration?.BlockedType == "SSE-C"
             ? throw new S3Exception(S3Errors.AccessDenied, "This bucket blocks uploads with customer-provided keys.")
             : configuration;

@@ -135,9 +135,9 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
                 Tags = opened.Labels.Tags ?? [],
                 Fields = canLock ? opened.Labels.Lock.AddTo([]) : [],
             };
-            return await FindEnvelopeAsync(opened.Headers, token) is { } envelope
-                ? await services.Keys.EncryptAsync(request, envelope, token)
-                : request;
+            Envelope? envelope = await FindEnvelopeAsync(opened.Headers, token)
+                ?? (services.Options.EncryptsAll ? ImportKeys.ToEnvelope("AES256", null, false) : null);
+            return envelope is null ? request : await services.Keys.EncryptAsync(request, envelope, token);
         }
         catch (S3Exception refusal)
         {

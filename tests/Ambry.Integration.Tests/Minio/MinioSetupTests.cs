@@ -99,7 +99,6 @@ public sealed class MinioSetupTests : IDisposable
     [InlineData("AMBRY_SECRET_KEY", "another-password", "differ")]
     [InlineData("MINIO_SERVER_URL", "https://example.com/s3", "without a path")]
     [InlineData("MINIO_ADDRESS", "9000", "MINIO_ADDRESS: '9000' is not HOST:PORT")]
-    [InlineData("MINIO_KMS_AUTO_ENCRYPTION", "on", "stored unencrypted")]
     [InlineData("MINIO_API_ROOT_ACCESS", "OFF", "the root keys would work")]
     public async Task An_unusable_variable_stops_the_start(string name, string value, string cause)
     {
