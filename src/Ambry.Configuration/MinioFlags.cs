@@ -98,6 +98,11 @@ internal static class MinioFlags
     public static string? FindGiven(CommandResult result) =>
         Array.Find(All, flag => result.GetResult(flag) is { Implicit: false })?.Name;
 
+    /// <summary>Whether the command line has all words of the text, as when a unit passes $MINIO_OPTS.</summary>
+    public static bool AreGiven(string text, ParseResult parsed) =>
+        !Normalize(["server", .. text.Split()], "server").SelectMany(WordsOf)
+            .Except(parsed.Tokens.SelectMany(token => WordsOf(token.Value))).Any();
+
     /// <summary>One line for each given flag that has no effect.</summary>
     public static IEnumerable<string> FindUnsupported(ParseResult parsed) => Unsupported
         .Where(row => parsed.GetResult(row.Flag) is { Implicit: false })
@@ -107,6 +112,9 @@ internal static class MinioFlags
         key == S3Settings.Listen ? Address.Name
         : key == ServerSettings.Admin ? ConsoleAddress.Name
         : key.Flag;
+
+    private static string[] WordsOf(string text) =>
+        text.Split(['=', ' ', '"', '\''], StringSplitOptions.RemoveEmptyEntries);
 
     private static IEnumerable<string> NamesOf(Option flag) => flag.Aliases.Append(flag.Name);
 

@@ -43,6 +43,28 @@ internal static class MinioFolder
         }
     }
 
+    /// <summary>
+    /// Only a shell removes comments and quotes, and expands variables. Their words would become disks, which cannot be
+    /// undone. A folder that exists passes, so that a store with such a name still opens.
+    /// </summary>
+    /// <param name="source">Names the list in the message.</param>
+    public static void RefuseStrayWords(string[] drives, string source)
+    {
+        if (Array.Find(drives, word => IsStray(word) && !Exists(word)) is { } stray)
+        {
+            throw new StartupException(
+                $"{source}: '{stray}' looks like a comment, a quote, a variable or a flag, and would become a data "
+                + "folder. A comment needs a line of its own. If it is meant as a folder, create it first.");
+        }
+
+        static bool IsStray(string word) => word is ['#' or ';' or '"' or '\'' or '$', ..] or ['-', '-', ..]
+            || word.Contains("\t#", StringComparison.Ordinal);
+
+        static bool Exists(string word) => word.Contains("...", StringComparison.Ordinal)
+            ? Ellipsis.Expand(word).Any(Directory.Exists)
+            : Directory.Exists(word);
+    }
+
     public static string ToFullPath(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
 
     private static void Check(string folder)

@@ -52,6 +52,8 @@ internal sealed class MinioSetup(
         await ReadConsoleAsync(token);
         var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);
         settings.SetDefault(ModeSettings.Targets, targets.Read(variables, settings.Warnings));
+        bool isPassed = variables.Find("MINIO_OPTS") is not { } flags || MinioFlags.AreGiven(flags, parsed);
+        Warn(isPassed ? null : "MINIO_OPTS has no effect: only the flags on the command line count.");
         settings.Warnings.AddRange(variables.Warnings);
         settings.Warnings.AddRange(MinioFlags.FindUnsupported(parsed));
         settings.Warnings.AddRange(UnsupportedVariables.Explain(variables, targets));
@@ -70,7 +72,8 @@ internal sealed class MinioSetup(
         }
         else if (listed.Length > 0)
         {
-            await ReadDrivesAsync(listed, SettingsOrigin.Variable(VolumesVariable));
+            string name = variables.Find(VolumesVariable) is null ? "MINIO_ENDPOINTS" : VolumesVariable;
+            await ReadDrivesAsync(listed, SettingsOrigin.Variable(name));
         }
 
         return settings.IsGiven(ServerSettings.DataDir.Name) ? settings.GetPath(ServerSettings.DataDir) : null;
@@ -78,6 +81,7 @@ internal sealed class MinioSetup(
 
     private async Task ReadDrivesAsync(string[] drives, SettingsOrigin origin)
     {
+        MinioFolder.RefuseStrayWords(drives, variables.Locate(origin.Name));
         if (Array.Exists(drives, ClusterLine.IsUrl))
         {
             _urls = (drives, origin);

@@ -21,8 +21,9 @@ internal sealed class MinioVariables
 
     private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly HashSet<string> _known = [];
+    private readonly Dictionary<string, int> _lines = [];
 
-    /// <summary>One line for each named file that is missing or empty.</summary>
+    /// <summary>One line for each named file that is missing or empty, and for each doubtful comment.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>The names that were looked up, set or not.</summary>
@@ -56,9 +57,16 @@ internal sealed class MinioVariables
         return names.Select(name => _values.GetValueOrDefault(name)).FirstOrDefault(value => value is not null);
     }
 
-    /// <summary>The entries of a list that commas, semicolons or white space separate.</summary>
+    /// <summary>The entries of a list that commas, semicolons or white space separate, up to a comment.</summary>
     public string[] FindList(string name) =>
-        Find(name)?.Split([',', ';', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
+    [
+        .. (Find(name) ?? "").Split([',', ';', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .TakeWhile(word => !IsComment(word)),
+    ];
+
+    /// <summary>The name for a message, with its line if it comes from the file.</summary>
+    public string Locate(string name) =>
+        _lines.TryGetValue(name, out int line) ? $"{name} in line {line} of {FileVariable}" : name;
 
     /// <summary>The content of the file that NAME_FILE names; if that is missing or empty, the value of NAME.</summary>
     /// <exception cref="StartupException">The file is unreadable, or holds several lines.</exception>
@@ -113,6 +121,8 @@ internal sealed class MinioVariables
         }
     }
 
+    private static bool IsComment(string word) => word.StartsWith('#');
+
     private static string Unquote(string value) =>
         value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value;
 
@@ -129,6 +139,11 @@ internal sealed class MinioVariables
             }
 
             Set(name, Unquote(value));
+            _lines[name] = index + 1;
+            if (_values.ContainsKey(name) && Unquote(value) == value && value.Split().Skip(1).Any(IsComment))
+            {
+                Warnings.Add($"{Locate(name)} has a '#' in its value. A comment needs a line of its own.");
+            }
         }
     }
 

@@ -18,7 +18,6 @@ internal static partial class UnsupportedVariables
         ("MINIO_STORAGE_CLASS_", "there is one storage class, whose parity needs several folders"),
         ("MINIO_AUDIT_", "the log goes to standard output"),
         ("MINIO_LOGGER_", "the log goes to standard output"),
-        ("MINIO_OPTS", "only the flags on the command line count"),
     ];
 
     /// <summary>Call after all supported variables were looked up.</summary>
@@ -42,8 +41,9 @@ internal static partial class UnsupportedVariables
         ];
     }
 
-    public static bool IsOff(string value) =>
-        value.ToLowerInvariant() is "off" or "false" or "no" or "0" or "disabled";
+    /// <summary>Files of variables leave quotes and comments in a value, and "off" must not turn into "on".</summary>
+    public static bool IsOff(string value) => value.Split('#')[0].Trim().Trim('"', '\'').ToLowerInvariant()
+        is "off" or "false" or "no" or "0" or "disabled";
 
     private static string ReasonFor(string name, IReadOnlySet<string> known, MinioTargets targets) =>
         (name.StartsWith(MinioTargets.Prefix, StringComparison.Ordinal) ? targets.ReasonFor(name) : null)
