@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ambry.Access;
 using Ambry.Gateway.InProcess;
@@ -16,6 +17,8 @@ namespace Ambry.Gateway.Inventory;
 internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord source, InventoryConfiguration inventory)
 {
     private const string Service = "s3.amazonaws.com";
+
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     public List<ReportFile> Stored { get; } = [];
 
@@ -59,11 +62,15 @@ internal sealed class InventoryFiles(InventoryDelivery delivery, BucketRecord so
             Encoding.UTF8.GetBytes(links),
             token);
         string stem = $"{Folder}/{Time("yyyy-MM-dd'T'HH-mm'Z'")}/manifest";
-        byte[] manifest = Encoding.UTF8.GetBytes(ToManifest(startedAt).ToJsonString());
+        byte[] manifest = Encoding.UTF8.GetBytes(Format(ToManifest(startedAt)));
         await PutAsync($"{stem}.json", "application/json", manifest, token);
         await PutAsync($"{stem}.checksum", "text/plain", Encoding.UTF8.GetBytes(Md5Of(manifest)), token);
         return $"{stem}.json";
     }
+
+    /// <summary>Some readers search AWS's lines, which have one field each and blanks around the colon.</summary>
+    private static string Format(JsonObject manifest) => string.Join(
+        '\n', manifest.ToJsonString(Indented).Split('\n').Select(line => string.Join(" :", line.Split(':', 2))));
 
     private static string Md5Of(byte[] content) => Convert.ToHexStringLower(MD5.HashData(content));
 
