@@ -18,15 +18,21 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
     private const string Bearer = "Bearer ";
 
     private readonly RolloutProbes _probes = new(process);
+    private readonly ConsoleRedirect _console = new(options, process);
 
     private string? Reason => process.Readiness.Reason;
 
     public static bool Claims(HttpRequest request) =>
-        request.Path.StartsWithSegments("/minio", StringComparison.Ordinal);
+        request.Path.StartsWithSegments("/minio", StringComparison.Ordinal) || ConsoleRedirect.Claims(request);
 
     public Task InvokeAsync(HttpContext context, RequestDelegate gateway)
     {
         HttpRequest request = context.Request;
+        if (ConsoleRedirect.Claims(request))
+        {
+            return _console.InvokeAsync(context, gateway);
+        }
+
         bool isOwn = request.Path.StartsWithSegments("/minio", StringComparison.Ordinal, out PathString rest)
             && !MinioOptions.NamesBucket(request.Host.Host, options.S3!.Gateway.Domains);
         if (isOwn && rest.Value?.StartsWith("/admin/v", StringComparison.Ordinal) == true)
