@@ -41,6 +41,10 @@ public static class Listings
             {
                 yield return long.TryParse(item.Text("Size") ?? "0", CultureInfo.InvariantCulture, out long size)
                     ? new ListedEntry(decode(item.Text("Key")), size, TimeOf(item, "LastModified"))
+                    {
+                        ETag = item.Text("ETag")?.Trim('"'),
+                        StorageClass = item.Text("StorageClass"),
+                    }
                     : throw Malformed("has a size that is no number");
             }
 
@@ -65,4 +69,9 @@ public static class Listings
 
 /// <summary>A bucket, an object or a common prefix.</summary>
 /// <param name="Time">Null for a common prefix.</param>
-public sealed record ListedEntry(string Name, long SizeBytes, DateTimeOffset? Time);
+public sealed record ListedEntry(string Name, long SizeBytes, DateTimeOffset? Time)
+{
+    public string? ETag { get; init; }
+
+    public string? StorageClass { get; init; }
+}

@@ -25,6 +25,9 @@ public sealed class S3Client(HttpClient http, Uri endpoint, S3Keys? keys, TimePr
 
     public S3Keys? Keys => keys;
 
+    /// <summary>The region that the server has last asked for.</summary>
+    public string Region => _region;
+
     /// <summary>Returns a successful response before its body is read. The caller disposes it.</summary>
     public async Task<HttpResponseMessage> OpenAsync(ClientRequest request, CancellationToken token)
     {

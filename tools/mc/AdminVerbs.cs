@@ -45,14 +45,16 @@ internal static class AdminVerbs
     {
         byte[] body = Seal(run, new { secretKey = run.Arguments[2], status = "enabled" });
         await SendAsync(run, "PUT add-user", body, ("accessKey", run.Arguments[1]));
-        run.Print($"Added user `{run.Arguments[1]}` successfully.");
+        run.Report(
+            new { accessKey = run.Arguments[1], secretKey = run.Arguments[2], userStatus = "enabled" },
+            $"Added user `{run.Arguments[1]}` successfully.");
     }
 
     private static async Task ChangeAsync(Invocation run, string route, string done)
     {
         string? status = done == "Removed" ? null : done.ToLowerInvariant();
         await SendAsync(run, route, [], ("accessKey", run.Arguments[1]), ("status", status));
-        run.Print($"{done} user `{run.Arguments[1]}` successfully.");
+        run.Report(new { accessKey = run.Arguments[1] }, $"{done} user `{run.Arguments[1]}` successfully.");
     }
 
     private static async Task ListUsersAsync(Invocation run)
@@ -60,17 +62,37 @@ internal static class AdminVerbs
         JsonElement users = await OpenAsync(run, await SendAsync(run, "GET list-users", []));
         foreach (JsonProperty user in users.EnumerateObject())
         {
-            run.Print($"{Text(user.Value, "status"),-10} {user.Name,-21} {Text(user.Value, "policyName")}");
+            run.Report(
+                OfUser(user.Name, user.Value),
+                $"{Text(user.Value, "status"),-10} {user.Name,-21} {Text(user.Value, "policyName")}");
         }
     }
 
     private static async Task ShowUserAsync(Invocation run)
     {
         var user = JsonElement.Parse(await SendAsync(run, "GET user-info", [], ("accessKey", run.Arguments[1])));
-        run.Print($"AccessKey: {run.Arguments[1]}");
-        run.Print($"Status: {Text(user, "status")}");
-        run.Print($"PolicyName: {Text(user, "policyName")}");
+        run.Report(
+            OfUser(run.Arguments[1], user),
+            $"AccessKey: {run.Arguments[1]}",
+            $"Status: {Text(user, "status")}",
+            $"PolicyName: {Text(user, "policyName")}");
     }
+
+    private static object OfUser(string accessKey, JsonElement user) => new
+    {
+        accessKey,
+        policyName = Text(user, "policyName") is { Length: > 0 } names ? names : null,
+        userStatus = Text(user, "status"),
+        memberOf = user.TryGetProperty("memberOf", out JsonElement groups)
+            && groups.Deserialize<string[]>() is { Length: > 0 } all ? all.Select(name => new { name }) : null,
+    };
+
+    private static object OfPolicy(string policy, JsonElement? shown = null) => new
+    {
+        policy,
+        policyInfo = shown ?? JsonElement.Parse("""{"PolicyName":"","Policy":null}"""),
+        isGroup = false,
+    };
 
     private static async Task AddKeyAsync(Invocation run)
     {
@@ -88,8 +110,11 @@ internal static class AdminVerbs
         };
         JsonElement keys = (await OpenAsync(run, await SendAsync(run, "PUT add-service-account", Seal(run, wanted))))
             .GetProperty("credentials");
-        run.Print($"Access Key: {Text(keys, "accessKey")}");
-        run.Print($"Secret Key: {Text(keys, "secretKey")}");
+        (string accessKey, string secretKey) = (Text(keys, "accessKey"), Text(keys, "secretKey"));
+        run.Report(
+            new { accessKey, secretKey, accountStatus = "enabled", expiration = Text(keys, "expiration") },
+            $"Access Key: {accessKey}",
+            $"Secret Key: {secretKey}");
     }
 
     private static DateTimeOffset ParseTime(string text) =>
@@ -102,13 +127,13 @@ internal static class AdminVerbs
     {
         byte[] policy = Encoding.UTF8.GetBytes(await File.ReadAllTextAsync(run.Arguments[2]));
         await SendAsync(run, "PUT add-canned-policy", policy, ("name", run.Arguments[1]));
-        run.Print($"Created policy `{run.Arguments[1]}` successfully.");
+        run.Report(OfPolicy(run.Arguments[1]), $"Created policy `{run.Arguments[1]}` successfully.");
     }
 
     private static async Task RemovePolicyAsync(Invocation run)
     {
         await SendAsync(run, "DELETE remove-canned-policy", [], ("name", run.Arguments[1]));
-        run.Print($"Removed policy `{run.Arguments[1]}` successfully.");
+        run.Report(OfPolicy(run.Arguments[1]), $"Removed policy `{run.Arguments[1]}` successfully.");
     }
 
     private static async Task ListPoliciesAsync(Invocation run)
@@ -116,12 +141,16 @@ internal static class AdminVerbs
         var policies = JsonElement.Parse(await SendAsync(run, "GET list-canned-policies", []));
         foreach (JsonProperty policy in policies.EnumerateObject())
         {
-            run.Print(policy.Name);
+            run.Report(OfPolicy(policy.Name), policy.Name);
         }
     }
 
-    private static async Task ShowPolicyAsync(Invocation run) => run.Print(JsonSerializer.Serialize(JsonElement.Parse(
-        await SendAsync(run, "GET info-canned-policy", [], ("name", run.Arguments[1]), ("v", "2")))));
+    private static async Task ShowPolicyAsync(Invocation run)
+    {
+        var shown = JsonElement.Parse(
+            await SendAsync(run, "GET info-canned-policy", [], ("name", run.Arguments[1]), ("v", "2")));
+        run.Report(OfPolicy(run.Arguments[1], shown), JsonSerializer.Serialize(shown));
+    }
 
     /// <summary>A script that runs at every start repeats the change, so that is no error.</summary>
     private static async Task AttachAsync(Invocation run, string verb)
@@ -130,14 +159,17 @@ internal static class AdminVerbs
             (run.Value("user") ?? Named(run, "user="), run.Value("group") ?? Named(run, "group="));
         string[] policies =
             [.. run.Arguments.Skip(1).Except([$"user={user}", $"group={group}"]).SelectMany(list => list.Split(','))];
+        object fields = verb == "attach"
+            ? new { policiesAttached = policies, user, group }
+            : new { policiesDetached = policies, user, group };
         try
         {
             await SendAsync(run, $"POST idp/builtin/policy/{verb}", Seal(run, new { policies, user, group }));
-            run.Print($"Policies {verb}ed for `{user ?? group}`: {string.Join(' ', policies)}");
+            run.Report(fields, $"Policies {verb}ed for `{user ?? group}`: {string.Join(' ', policies)}");
         }
         catch (S3ClientException refusal) when (refusal.Code == "XMinioAdminPolicyChangeAlreadyApplied")
         {
-            run.Print($"The policies of `{user ?? group}` need no change.");
+            run.Report(fields, $"The policies of `{user ?? group}` need no change.");
         }
     }
 
@@ -152,7 +184,7 @@ internal static class AdminVerbs
             ("policyName", run.Arguments[1]),
             ("userOrGroup", name),
             ("isGroup", group is null ? "false" : "true"));
-        run.Print($"Policy `{run.Arguments[1]}` is set on `{name}`");
+        run.Report(OfPolicy(run.Arguments[1]), $"Policy `{run.Arguments[1]}` is set on `{name}`");
     }
 
     /// <summary>The older verbs name a user or a group in their last argument.</summary>
@@ -162,27 +194,32 @@ internal static class AdminVerbs
     private static string Text(JsonElement parent, string name) =>
         parent.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
 
-    private static Task<byte[]> SendAsync(Invocation run, string route, byte[] body, params (string, string?)[] query)
+    public static Task<byte[]> SendAsync(Invocation run, string route, byte[] body, params (string, string?)[] query) =>
+        run.Server(run.Arguments[0]).S3.SendAsync(RequestOf(route, body, query), default);
+
+    public static ClientRequest RequestOf(string route, byte[] body, params (string, string?)[] query)
     {
         string[] parts = route.Split(' ');
-        var request = new ClientRequest(new HttpMethod(parts[0]), $"minio/admin/v3/{parts[1]}")
+        return new ClientRequest(new HttpMethod(parts[0]), $"minio/admin/v3/{parts[1]}")
         {
             Query = query,
             Headers = body.Length == 0 ? [] : [("content-type", "application/octet-stream")],
             Body = body,
             Region = "",
         };
-        return run.Server(run.Arguments[0]).S3.SendAsync(request, default);
     }
 
-    private static S3Credential CredentialOf(Invocation run) => run.Server(run.Arguments[0]).S3.Keys is { } keys
+    public static S3Credential CredentialOf(Invocation run) => run.Server(run.Arguments[0]).S3.Keys is { } keys
         ? new S3Credential(keys.AccessKey, Encoding.UTF8.GetBytes(keys.SecretKey), "", "")
         : throw new CommandException($"The alias '{run.Arguments[0]}' has no keys. Give them with 'mc alias set'.");
 
     private static byte[] Seal(Invocation run, object value) =>
         MinioPayload.Seal(CredentialOf(run), JsonSerializer.SerializeToUtf8Bytes(value, WithoutNulls));
 
-    private static async Task<JsonElement> OpenAsync(Invocation run, byte[] box) => JsonElement.Parse(
+    private static async Task<JsonElement> OpenAsync(Invocation run, byte[] box) =>
+        JsonElement.Parse(await UnsealAsync(run, box));
+
+    public static async Task<byte[]> UnsealAsync(Invocation run, byte[] box) =>
         await MinioPayload.TryOpenAsync(CredentialOf(run), box)
-        ?? throw new CommandException("The response is not encrypted with the alias's secret key."));
+        ?? throw new CommandException("The response is not encrypted with the alias's secret key.");
 }

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Text.Json;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
@@ -14,9 +13,10 @@ internal static class AliasVerbs
             Flags = "api= path= lookup=",
         },
         new("alias remove,alias rm,config host remove,config host rm", "ALIAS", RemoveAsync),
+        new("alias list,alias ls,config host list,config host ls", "[ALIAS]", ListAsync),
 
         // "maintenance" has no effect. Health checks that pass it to this image must stay healthy.
-        new("ready", "[ALIAS]", WaitAsync) { Flags = "cluster-read json maintenance" },
+        new("ready", "[ALIAS]", WaitAsync) { Flags = "cluster-read maintenance" },
     ];
 
     private static readonly TimeSpan ReadyPause = TimeSpan.FromMilliseconds(250);
@@ -43,17 +43,53 @@ internal static class AliasVerbs
         }
         catch (S3ClientException refusal) when (refusal.Code == "AccessDenied")
         {
-            run.Print($"`{name}` may not list the buckets.");
+            run.Report(null, $"`{name}` may not list the buckets.");
         }
 
         run.Aliases.Set(name, alias);
-        run.Print($"Added `{name}` successfully.");
+        run.Report(FieldsOf(name, alias, src: null), $"Added `{name}` successfully.");
     }
+
+    private static Task ListAsync(Invocation run)
+    {
+        foreach (string name in run.Arguments is [var one] ? [one.TrimEnd('/')] : run.Aliases.ListNames())
+        {
+            Alias alias = run.Aliases.Find(name) ?? throw new CommandException($"No such alias `{name}` found.");
+            if (run.Aliases.FindConfigured(name) is null)
+            {
+                // A script that lists its aliases must not print the root password, which it has never named.
+                alias = alias with { Keys = null };
+            }
+
+            run.Report(
+                FieldsOf(name, alias, run.Aliases.SourceOf(name)),
+                name,
+                $"  URL       : {alias.Url.GetLeftPart(UriPartial.Authority)}",
+                $"  AccessKey : {alias.Keys?.AccessKey}",
+                $"  SecretKey : {alias.Keys?.SecretKey}",
+                "  API       : s3v4",
+                "  Path      : auto",
+                $"  Src       : {run.Aliases.SourceOf(name)}");
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private static object FieldsOf(string name, Alias alias, string? src) => new
+    {
+        alias = name,
+        URL = alias.Url.GetLeftPart(UriPartial.Authority),
+        accessKey = alias.Keys?.AccessKey,
+        secretKey = alias.Keys?.SecretKey,
+        api = "s3v4",
+        path = "auto",
+        src,
+    };
 
     private static Task RemoveAsync(Invocation run)
     {
         run.Aliases.Set(run.Arguments[0], null);
-        run.Print($"Removed `{run.Arguments[0]}` successfully.");
+        run.Report(new { alias = run.Arguments[0], URL = "" }, $"Removed `{run.Arguments[0]}` successfully.");
         return Task.CompletedTask;
     }
 
@@ -65,7 +101,12 @@ internal static class AliasVerbs
     {
         string name = run.Arguments.FirstOrDefault(Aliases.Local).TrimEnd('/');
         Alias alias = run.Aliases.FindConfigured(name) ?? run.Aliases.FindLocal() with { Keys = null };
-        bool waits = alias.Keys is not null && name != Aliases.Local;
+        await WaitAsync(run, name, alias, waits: alias.Keys is not null && name != Aliases.Local);
+        run.Report(new { alias = name, healthy = true }, $"The cluster '{name}' is ready");
+    }
+
+    public static async Task WaitAsync(Invocation run, string name, Alias alias, bool waits)
+    {
         (run.Patience, run.IsInsecure) = (TimeSpan.Zero, true);
         S3Client s3 = run.Connect(alias with { Keys = null });
         string path = run.Has("cluster-read") ? "minio/health/cluster/read" : "minio/health/cluster";
@@ -74,9 +115,6 @@ internal static class AliasVerbs
             try
             {
                 await s3.SendAsync(new ClientRequest(HttpMethod.Get, path), default);
-                run.Print(run.Has("json")
-                    ? JsonSerializer.Serialize(new { status = "success", alias = name, healthy = true })
-                    : $"The cluster '{name}' is ready");
                 return;
             }
             catch (Exception fault) when (
@@ -84,7 +122,7 @@ internal static class AliasVerbs
             {
                 if (fault.Message != last)
                 {
-                    run.Print($"The cluster '{name}' is not ready: {last = fault.Message}");
+                    run.Report(null, $"The cluster '{name}' is not ready: {last = fault.Message}");
                 }
 
                 await Task.Delay(ReadyPause);

@@ -14,6 +14,7 @@ internal sealed class Aliases(string? folder, Func<string, string?> variable)
     public const string Local = "local";
 
     private const string FileName = "config.json";
+    private const string HostPrefix = "MC_HOST_";
 
     /// <summary>The image's user cannot write to its home, and a container's root may be read-only.</summary>
     private readonly string[] _folders = (folder ?? variable("MC_CONFIG_DIR")) is { Length: > 0 } chosen
@@ -36,9 +37,18 @@ internal sealed class Aliases(string? folder, Func<string, string?> variable)
 
     public Alias? Find(string name) => FindConfigured(name) ?? (name == Local ? FindLocal() : null);
 
+    public IEnumerable<string> ListNames() => Environment.GetEnvironmentVariables().Keys.Cast<string>()
+        .Where(key => key.StartsWith(HostPrefix, StringComparison.Ordinal) && variable(key) is { Length: > 0 })
+        .Select(key => key[HostPrefix.Length..])
+        .Union((Read()["aliases"] as JsonObject ?? []).Select(alias => alias.Key).Append(Local))
+        .Order(StringComparer.Ordinal);
+
+    public string SourceOf(string name) =>
+        variable(HostPrefix + name) is null or "" && Read()["aliases"]?[name] is not null ? FindFile()! : "env";
+
     public Alias? FindConfigured(string name)
     {
-        if (variable($"MC_HOST_{name}") is { Length: > 0 } text)
+        if (variable(HostPrefix + name) is { Length: > 0 } text)
         {
             return ParseVariable(text);
         }
@@ -108,7 +118,9 @@ internal sealed class Aliases(string? folder, Func<string, string?> variable)
     }
 
     /// <summary>The fallback has a file only if the home's could not be changed, so it is the newer one.</summary>
-    private JsonObject Read() => _folders.Select(one => Path.Combine(one, FileName)).LastOrDefault(File.Exists) switch
+    private string? FindFile() => _folders.Select(one => Path.Combine(one, FileName)).LastOrDefault(File.Exists);
+
+    private JsonObject Read() => FindFile() switch
     {
         null => new JsonObject { ["version"] = "10" },
         var file => JsonNode.Parse(File.ReadAllText(file)) is JsonObject config

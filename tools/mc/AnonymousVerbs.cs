@@ -28,18 +28,28 @@ internal static class AnonymousVerbs
                 ? target.OfBucket(HttpMethod.Put, "policy") with { Body = Encoding.UTF8.GetBytes(json) }
                 : target.OfBucket(HttpMethod.Delete, "policy"),
             default);
-        run.Print($"Access permission for `{text}` is set to `{policy.Level}`");
+        run.Report(
+            new { operation = "set", bucket = text, permission = policy.Level },
+            $"Access permission for `{text}` is set to `{policy.Level}`");
     }
 
-    private static async Task ShowAsync(Invocation run) => run.Print(
-        $"Access permission for `{run.Arguments[0]}` is `{(await ReadAsync(run.Bucket(run.Arguments[0]))).Level}`");
+    private static async Task ShowAsync(Invocation run)
+    {
+        AnonymousPolicy policy = await ReadAsync(run.Bucket(run.Arguments[0]));
+        JsonElement? anonymous = policy.ToJson() is { } json ? JsonElement.Parse(json) : null;
+        run.Report(
+            new { operation = "get", bucket = run.Arguments[0], permission = policy.Level, anonymous },
+            $"Access permission for `{run.Arguments[0]}` is `{policy.Level}`");
+    }
 
     private static async Task ReplaceAsync(Invocation run)
     {
         Target target = run.Bucket(run.Arguments[1]);
         byte[] body = Encoding.UTF8.GetBytes(await File.ReadAllTextAsync(run.Arguments[0]));
         await target.S3.SendAsync(target.OfBucket(HttpMethod.Put, "policy") with { Body = body }, default);
-        run.Print($"Access permission for `{target}` is set from `{run.Arguments[0]}`");
+        run.Report(
+            new { operation = "set-json", bucket = run.Arguments[1], permission = run.Arguments[0] },
+            $"Access permission for `{target}` is set from `{run.Arguments[0]}`");
     }
 
     private static async Task<AnonymousPolicy> ReadAsync(Target target)

@@ -1,20 +1,19 @@
+using System.Net;
 using System.Text;
 using System.Xml.Linq;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
 
-/// <summary>Creates buckets and sets their versioning.</summary>
+/// <summary>Creates and removes buckets, and sets their versioning.</summary>
 internal static class BucketVerbs
 {
     public static readonly Verb[] All =
     [
         new("mb", "TARGET...", CreateAsync) { Flags = "ignore-existing|p region= with-lock|l with-versioning" },
-        new("version enable", "ALIAS/BUCKET", run => SetVersioningAsync(run, run.Bucket(run.Arguments[0]), "Enabled")),
-        new(
-            "version suspend",
-            "ALIAS/BUCKET",
-            run => SetVersioningAsync(run, run.Bucket(run.Arguments[0]), "Suspended")),
+        new("rb", "ALIAS/BUCKET...", RemoveAsync) { Flags = "force" },
+        new("version enable", "ALIAS/BUCKET", run => SetVersioningAsync(run, "enable", "Enabled")),
+        new("version suspend", "ALIAS/BUCKET", run => SetVersioningAsync(run, "suspend", "Suspended")),
         new("version info", "ALIAS/BUCKET", ShowVersioningAsync),
     ];
 
@@ -24,7 +23,9 @@ internal static class BucketVerbs
         string[] local = [.. run.Arguments.Where(run.IsLocal)];
         foreach (string folder in local)
         {
-            run.Print($"Created the local folder `{Directory.CreateDirectory(folder).FullName}`.");
+            run.Report(
+                new { bucket = folder, region = "" },
+                $"Created the local folder `{Directory.CreateDirectory(folder).FullName}`.");
         }
 
         foreach (Target target in run.Arguments.Except(local).Select(run.Bucket))
@@ -36,15 +37,16 @@ internal static class BucketVerbs
                     ? ToXml("CreateBucketConfiguration", "LocationConstraint", region)
                     : default,
             };
+            var fields = new { bucket = $"{target}", region = "" };
             try
             {
                 await target.S3.SendAsync(request, default);
-                run.Print($"Bucket created successfully `{target}`.");
+                run.Report(fields, $"Bucket created successfully `{target}`.");
             }
             catch (S3ClientException refusal) when (
                 refusal.Code == "BucketAlreadyOwnedByYou" && (run.Has("ignore-existing") || target.Key.Length > 0))
             {
-                run.Print($"The bucket of `{target}` exists already.");
+                run.Report(fields, $"The bucket of `{target}` exists already.");
             }
 
             if (target.Key.TrimEnd('/') is { Length: > 0 } folder)
@@ -54,24 +56,78 @@ internal static class BucketVerbs
 
             if (run.Has("with-versioning"))
             {
-                await SetVersioningAsync(run, target, "Enabled");
+                await SetVersioningAsync(target, "Enabled");
+                run.Report(null, $"{target} versioning is enabled");
             }
         }
     }
 
-    private static async Task SetVersioningAsync(Invocation run, Target target, string status)
+    private static async Task RemoveAsync(Invocation run)
     {
-        byte[] body = ToXml("VersioningConfiguration", "Status", status);
-        await target.S3.SendAsync(target.OfBucket(HttpMethod.Put, "versioning") with { Body = body }, default);
-        run.Print($"{target} versioning is {status.ToLowerInvariant()}");
+        Target[] targets = [.. run.Arguments.Select(run.Bucket)];
+        if (Array.Find(targets, target => target.Key.Length > 0) is { } folder)
+        {
+            throw new CommandException($"`{folder}` is no bucket. Remove a folder with 'mc rm --recursive --force'.");
+        }
+
+        foreach (Target target in targets)
+        {
+            try
+            {
+                await (run.Has("force") ? EmptyAsync(target) : Task.CompletedTask);
+                await target.S3.SendAsync(target.OfBucket(HttpMethod.Delete), default);
+                run.Report(new { bucket = $"{target}" }, $"Removed `{target}` successfully.");
+            }
+            catch (S3ClientException refusal) when (refusal.Code == "NoSuchBucket" && run.Has("force"))
+            {
+                run.Report(null, $"`{target}` does not exist.");
+            }
+        }
     }
+
+    /// <summary>Removes the first page of versions until it is the last. A refused deletion ends the command.</summary>
+    private static async Task EmptyAsync(Target target)
+    {
+        var list = target.OfBucket(HttpMethod.Get) with { Query = [("versions", ""), ("encoding-type", "url")] };
+        XElement page;
+        do
+        {
+            page = await target.S3.ReadDocumentAsync(list, default);
+            bool isEncoded = page.Text("EncodingType") == "url";
+            await Parallel.ForEachAsync(
+                page.Children("Version").Concat(page.Children("DeleteMarker")),
+                async (version, token) =>
+                {
+                    string? key = isEncoded ? WebUtility.UrlDecode(version.Text("Key")) : version.Text("Key");
+                    var delete = new ClientRequest(HttpMethod.Delete, $"{target.Bucket}/{key}");
+                    await target.S3.SendAsync(
+                        delete with { Query = [("versionId", version.Text("VersionId"))] }, token);
+                });
+        }
+        while (page.Text("IsTruncated") == "true");
+    }
+
+    private static async Task SetVersioningAsync(Invocation run, string verb, string status)
+    {
+        Target target = run.Bucket(run.Arguments[0]);
+        await SetVersioningAsync(target, status);
+        run.Report(OfVersioning(target, verb, ""), $"{target} versioning is {status.ToLowerInvariant()}");
+    }
+
+    private static Task SetVersioningAsync(Target target, string status) =>
+        target.PutAsync("versioning", new XElement("VersioningConfiguration", new XElement("Status", status)));
+
+    private static object OfVersioning(Target target, string verb, string status) =>
+        new { Op = verb, url = $"{target}", versioning = new { status, MFADelete = "" } };
 
     private static async Task ShowVersioningAsync(Invocation run)
     {
         Target target = run.Bucket(run.Arguments[0]);
         XElement document = await target.S3.ReadDocumentAsync(target.OfBucket(HttpMethod.Get, "versioning"), default);
         string? status = document.Elements().FirstOrDefault(one => one.Name.LocalName == "Status")?.Value;
-        run.Print(status is null ? $"{target} is un-versioned" : $"{target} versioning is {status.ToLowerInvariant()}");
+        run.Report(
+            OfVersioning(target, "info", status ?? ""),
+            status is null ? $"{target} is un-versioned" : $"{target} versioning is {status.ToLowerInvariant()}");
     }
 
     private static byte[] ToXml(string root, string name, string value) =>

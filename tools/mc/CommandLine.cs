@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json;
+using System.Xml;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
@@ -11,41 +12,44 @@ namespace Ambry.Mc;
 internal static class CommandLine
 {
     private const string GlobalFlags =
-        "quiet|q insecure no-color disable-pager|dp debug config-dir|C= help|h version|v";
+        "quiet|q json insecure no-color disable-pager|dp debug config-dir|C= help|h version|v";
 
     private static readonly Verb[] Verbs =
     [
         .. AliasVerbs.All, .. BucketVerbs.All, .. AnonymousVerbs.All, .. ObjectVerbs.All, .. CopyVerb.All,
-        .. AdminVerbs.All,
+        .. MirrorVerb.All, .. ShareVerbs.All, .. EventVerbs.All, .. LifecycleVerbs.All, .. AdminVerbs.All,
+        .. ServerVerbs.All,
     ];
 
     public static async Task<int> RunAsync(string[] words, Terminal terminal)
     {
+        var output = new Output(terminal, IsJson: false);
         try
         {
-            await DispatchAsync(words, terminal);
+            // The verb's own flags follow it, so this pass needs only the global ones.
+            (List<string> plain, ILookup<string, string> flags) = Parse(words, GlobalFlags, isStrict: false);
+            output = new(terminal, Invocation.IsOn(flags["json"].LastOrDefault() ?? terminal.Variable("MC_JSON")));
+            await DispatchAsync(words, plain, flags.Contains("help"), output);
             return 0;
         }
         catch (Exception fault) when (fault is CommandException or S3ClientException or HttpRequestException
-            or SocketException or IOException or UnauthorizedAccessException or JsonException or TaskCanceledException)
+            or SocketException or IOException or UnauthorizedAccessException or JsonException or TaskCanceledException
+            or XmlException)
         {
-            string code = fault is S3ClientException refusal ? $" ({refusal.Code})" : "";
-            await terminal.Error.WriteLineAsync($"mc: <ERROR> {Invocation.Printable(fault.Message)}{code}");
+            output.Fail(fault, isFatal: true);
             return 1;
         }
     }
 
-    private static async Task DispatchAsync(string[] words, Terminal terminal)
+    private static async Task DispatchAsync(string[] words, List<string> plain, bool wantsHelp, Output output)
     {
-        // The verb's own flags follow it, so this pass needs only the global ones.
-        (List<string> plain, Dictionary<string, string> flags) = Parse(words, GlobalFlags, isStrict: false);
         (Verb? verb, int length) = Verbs
             .SelectMany(one => one.Names.Split(',').Select(name => (Verb: one, Words: name.Split(' '))))
             .Where(one => plain.Take(one.Words.Length).SequenceEqual(one.Words))
             .Select(one => (one.Verb, one.Words.Length)).OrderByDescending(one => one.Length).FirstOrDefault();
-        if (flags.ContainsKey("help") || plain.Count == 0)
+        if (wantsHelp || plain.Count == 0)
         {
-            await terminal.Output.WriteLineAsync(
+            await output.Terminal.Output.WriteLineAsync(
                 $"mc of Ambry.S3 {typeof(Verb).Assembly.GetName().Version!.ToString(3)}: a part of MinIO's client.\n"
                 + string.Join('\n', (verb is null ? Verbs : [verb]).Select(one => $"  {UsageOf(one)}")));
             return;
@@ -57,8 +61,8 @@ internal static class CommandLine
             throw new CommandException($"'mc {name}' is missing in this mc. 'mc --help' lists what it has.");
         }
 
-        (plain, flags) = Parse(words, $"{GlobalFlags} {verb.Flags}", isStrict: true);
-        using var invocation = new Invocation(plain[length..], flags, terminal);
+        (plain, ILookup<string, string> flags) = Parse(words, $"{GlobalFlags} {verb.Flags}", isStrict: true);
+        using var invocation = new Invocation(plain[length..], flags, output);
         await (verb.Takes(plain.Count - length)
             ? verb.Run(invocation)
             : throw new CommandException($"Usage: {UsageOf(verb)}"));
@@ -71,10 +75,10 @@ internal static class CommandLine
         verb.Flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(flag => $" [--{flag.TrimEnd('=').Split('|')[0]}{(flag.EndsWith('=') ? " VALUE" : "")}]"));
 
-    private static (List<string> Plain, Dictionary<string, string> Flags) Parse(
+    private static (List<string> Plain, ILookup<string, string> Flags) Parse(
         string[] words, string known, bool isStrict)
     {
-        (List<string> plain, Dictionary<string, string> flags) = ([], []);
+        (List<string> plain, List<(string Name, string Value)> flags) = ([], []);
         for (int i = 0; i < words.Length; i++)
         {
             if (words[i] == "--")
@@ -96,7 +100,7 @@ internal static class CommandLine
                     : !flag.EndsWith('=') ? "true"
                     : ++i < words.Length ? words[i]
                     : throw new CommandException($"The flag --{given[0]} needs a value.");
-                flags[flag.TrimEnd('=').Split('|')[0]] = value;
+                flags.Add((flag.TrimEnd('=').Split('|')[0], value));
             }
             else if (isStrict)
             {
@@ -104,6 +108,6 @@ internal static class CommandLine
             }
         }
 
-        return (plain, flags);
+        return (plain, flags.ToLookup(flag => flag.Name, flag => flag.Value));
     }
 }

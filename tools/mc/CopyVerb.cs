@@ -24,6 +24,7 @@ internal static class CopyVerb
 
         bool isFolder = sources.Count > 1 || target.EndsWith('/')
             || (remote is null ? Directory.Exists(target) : run.Bucket(target).Key.Length == 0);
+        var tally = new CopyTally(run, isMirror: false);
         foreach (string source in sources)
         {
             await foreach ((string from, string? below) in ExpandAsync(run, source))
@@ -35,10 +36,11 @@ internal static class CopyVerb
                 }
 
                 string to = name is null ? target : $"{target.TrimEnd('/')}/{name}";
-                await CopyAsync(run, from, to, isUpload: remote is not null);
-                run.Print($"`{from}` -> `{to}`");
+                tally.Add(from, to, await CopyAsync(run, from, to, isUpload: remote is not null));
             }
         }
+
+        tally.Finish();
     }
 
     /// <summary>Each file or object of a source, with its name below the target; null for the source itself.</summary>
@@ -75,22 +77,24 @@ internal static class CopyVerb
         }
     }
 
-    private static async Task CopyAsync(Invocation run, string from, string to, bool isUpload)
+    /// <summary>Returns the size; 0 if the source does not have one.</summary>
+    public static async Task<long> CopyAsync(Invocation run, string from, string to, bool isUpload)
     {
         if (run.FindTarget(from) is not { } source)
         {
             await using FileStream file = File.OpenRead(from);
             string type = Types.TryGetContentType(from, out string? known) ? known : "application/octet-stream";
             await UploadAsync(run.Bucket(to), file, file.CanSeek ? file.Length : 0, [("content-type", type)]);
-            return;
+            return file.CanSeek ? file.Length : 0;
         }
 
         using HttpResponseMessage response = await source.S3.OpenAsync(source.OfObject(HttpMethod.Get), default);
         await using Stream content = await response.Content.ReadAsStreamAsync();
+        long size = response.Content.Headers.ContentLength ?? 0;
         if (!isUpload)
         {
             await DownloadAsync(content, Path.GetFullPath(to));
-            return;
+            return size;
         }
 
         (string, string)[] headers =
@@ -99,7 +103,8 @@ internal static class CopyVerb
                 .Select(header => (Name: header.Key.ToLowerInvariant(), Value: header.Value.ToString()))
                 .Where(header => IsCopied(header.Name)),
         ];
-        await UploadAsync(run.Bucket(to), content, response.Content.Headers.ContentLength ?? 0, headers);
+        await UploadAsync(run.Bucket(to), content, size, headers);
+        return size;
     }
 
     private static bool IsCopied(string header) => header.StartsWith("x-amz-meta-", StringComparison.Ordinal)

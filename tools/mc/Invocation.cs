@@ -1,11 +1,13 @@
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using System.Xml.Linq;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
 
 /// <summary>One run of a verb: its arguments, its output and its connections. Not thread safe.</summary>
-internal sealed class Invocation(List<string> arguments, Dictionary<string, string> flags, Terminal terminal)
-    : IDisposable
+internal sealed class Invocation(List<string> arguments, ILookup<string, string> flags, Output output) : IDisposable
 {
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(100);
 
@@ -14,23 +16,27 @@ internal sealed class Invocation(List<string> arguments, Dictionary<string, stri
 
     public List<string> Arguments => arguments;
 
-    public Aliases Aliases => field ??= new Aliases(Value("config-dir"), terminal.Variable);
+    public Aliases Aliases => field ??= new Aliases(Value("config-dir"), output.Terminal.Variable);
 
     /// <summary>How long a connection is tried. An init service usually starts together with its store.</summary>
     public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether certificates are left unchecked.</summary>
     public bool IsInsecure { get; set; } =
-        flags.GetValueOrDefault("insecure") == "true" || terminal.Variable("MC_INSECURE") is "true" or "1" or "on";
+        IsOn(flags["insecure"].LastOrDefault()) || IsOn(output.Terminal.Variable("MC_INSECURE"));
 
-    /// <summary>Names and a server's messages must not control the terminal.</summary>
-    public static string Printable(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
+    public Output Output => output;
 
-    public string? Value(string flag) => flags.GetValueOrDefault(flag);
+    public static bool IsOn(string? value) => value?.ToLowerInvariant() is "true" or "t" or "1" or "on";
 
-    public bool Has(string flag) => Value(flag) is not (null or "false");
+    public string? Value(string flag) => flags[flag].LastOrDefault();
 
-    public void Print(string line) => terminal.Output.WriteLine(Printable(line));
+    public IEnumerable<string> Values(string flag) => flags[flag];
+
+    public bool Has(string flag) => Value(flag)?.ToLowerInvariant() is not (null or "false" or "f" or "0");
+
+    /// <inheritdoc cref="Output.Report"/>
+    public void Report(object? fields, params IEnumerable<string> lines) => output.Report(fields, lines);
 
     /// <summary>Null if the text does not begin with an alias.</summary>
     public Target? FindTarget(string text)
@@ -89,7 +95,7 @@ internal sealed class Invocation(List<string> arguments, Dictionary<string, stri
             {
                 socket.Dispose();
                 string note = $"mc: waiting for {context.DnsEndPoint.Host}:{context.DnsEndPoint.Port}: {fault.Message}";
-                await (isFirst ? terminal.Error.WriteLineAsync(note) : Task.Delay(ConnectPause, token));
+                await (isFirst ? output.Terminal.Error.WriteLineAsync(note) : Task.Delay(ConnectPause, token));
             }
         }
     }
@@ -99,6 +105,15 @@ internal sealed class Invocation(List<string> arguments, Dictionary<string, stri
 internal sealed record Target(S3Client S3, string Alias, string Bucket, string Key)
 {
     public override string ToString() => $"{Alias}/{Bucket}/{Key}".TrimEnd('/');
+
+    public string Url => $"{S3.Endpoint.GetLeftPart(UriPartial.Authority)}/{Bucket}{(Bucket == "" ? "" : "/")}{Key}";
+
+    public Task PutAsync(string name, XElement document)
+    {
+        byte[] body = Encoding.UTF8.GetBytes(document.ToString(SaveOptions.DisableFormatting));
+        ClientRequest request = OfBucket(HttpMethod.Put, name) with { Body = body };
+        return S3.SendAsync(request.With("content-md5", Convert.ToBase64String(MD5.HashData(body))), default);
+    }
 
     public ClientRequest OfObject(HttpMethod method) => new(method, $"{Bucket}/{Key}");
 

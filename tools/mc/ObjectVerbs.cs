@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
@@ -20,6 +21,9 @@ internal static class ObjectVerbs
         target.S3.ListObjectsAsync(target.Bucket, target.Key, delimiter: null, default).Where(
             entry => entry.Name == target.Key || entry.Name.StartsWith(FolderOf(target), StringComparison.Ordinal));
 
+    public static string? HeaderOf(HttpResponseMessage response, string name) =>
+        response.Headers.TryGetValues(name, out var values) ? values.First() : null;
+
     private static async Task ListAsync(Invocation run)
     {
         run.Arguments.FindAll(run.IsLocal).ForEach(path => ListLocal(run, path));
@@ -33,7 +37,7 @@ internal static class ObjectVerbs
 
             foreach (ListedEntry bucket in await target.S3.ListBucketsAsync(default))
             {
-                Print(run, bucket, $"{bucket.Name}/");
+                Print(run, target.Url, bucket, $"{bucket.Name}/");
                 if (run.Has("recursive"))
                 {
                     await ListBucketAsync(run, target with { Bucket = bucket.Name }, $"{bucket.Name}/");
@@ -53,7 +57,8 @@ internal static class ObjectVerbs
             string name = Path.GetRelativePath(folder, found.FullName) + (found is DirectoryInfo ? "/" : "");
             if (name.StartsWith(start, StringComparison.Ordinal))
             {
-                Print(run, new ListedEntry(name, (found as FileInfo)?.Length ?? 0, found.LastWriteTimeUtc), name);
+                var entry = new ListedEntry(name, (found as FileInfo)?.Length ?? 0, found.LastWriteTimeUtc);
+                Print(run, Path.GetFullPath(folder), entry, name);
             }
         }
     }
@@ -65,17 +70,31 @@ internal static class ObjectVerbs
         bool isFolder = folder == target.Key || await target.S3.ListObjectsAsync(target.Bucket, folder, "/", default)
             .AnyAsync();
         string prefix = isFolder ? folder : target.Key;
+        string url = (target with { Key = prefix }).Url;
         string? delimiter = run.Has("recursive") ? null : "/";
         await foreach (ListedEntry entry in target.S3.ListObjectsAsync(target.Bucket, prefix, delimiter, default))
         {
-            Print(run, entry, shownAs + entry.Name[(prefix.LastIndexOf('/') + 1)..]);
+            Print(run, url, entry, shownAs + entry.Name[(prefix.LastIndexOf('/') + 1)..]);
         }
     }
 
-    private static void Print(Invocation run, ListedEntry entry, string name) => run.Print(string.Create(
-        CultureInfo.InvariantCulture,
-        $"[{(entry.Time ?? TimeProvider.System.GetUtcNow()).UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC] "
-        + $"{entry.SizeBytes,6}B {(name.Length == 0 ? "/" : name)}"));
+    private static void Print(Invocation run, string url, ListedEntry entry, string name)
+    {
+        var fields = new
+        {
+            type = name is "" or [.., '/'] ? "folder" : "file",
+            lastModified = (entry.Time ?? TimeProvider.System.GetUtcNow()).UtcDateTime,
+            size = entry.SizeBytes,
+            key = name.Length == 0 ? "/" : name,
+            etag = entry.ETag ?? "",
+            url,
+            versionOrdinal = 1,
+            storageClass = entry.StorageClass,
+        };
+        run.Report(fields, string.Create(
+            CultureInfo.InvariantCulture,
+            $"[{fields.lastModified:yyyy-MM-dd HH:mm:ss} UTC] {fields.size,6}B {fields.key}"));
+    }
 
     private static async Task RemoveAsync(Invocation run)
     {
@@ -101,11 +120,14 @@ internal static class ObjectVerbs
         }
     }
 
-    private static async Task RequireAsync(Target target)
+    /// <summary>Returns the id of the object's version, if it has one.</summary>
+    public static async Task<string?> RequireAsync(Target target, string? version = null)
     {
         try
         {
-            await target.S3.SendAsync(target.OfObject(HttpMethod.Head), default);
+            using HttpResponseMessage response = await target.S3.OpenAsync(
+                target.OfObject(HttpMethod.Head) with { Query = [("versionId", version)] }, default);
+            return HeaderOf(response, "x-amz-version-id");
         }
         catch (S3ClientException refusal) when (refusal.Code == "NotFound")
         {
@@ -115,7 +137,15 @@ internal static class ObjectVerbs
 
     private static async Task RemoveAsync(Invocation run, Target target)
     {
-        await target.S3.SendAsync(target.OfObject(HttpMethod.Delete), default);
-        run.Print($"Removed `{target}`.");
+        using HttpResponseMessage response = await target.S3.OpenAsync(target.OfObject(HttpMethod.Delete), default);
+        var fields = new JsonObject
+        {
+            ["key"] = $"{target}",
+            ["deleteMarker"] = HeaderOf(response, "x-amz-delete-marker") == "true",
+            ["versionID"] = HeaderOf(response, "x-amz-version-id") ?? "",
+            ["modTime"] = null,
+            ["dryRun"] = false,
+        };
+        run.Report(fields, $"Removed `{target}`.");
     }
 }

@@ -16,7 +16,10 @@ internal sealed record Verb(string Names, string Usage, Func<Invocation, Task> R
 }
 
 /// <summary>The surroundings of one run.</summary>
-internal sealed record Terminal(TextWriter Output, TextWriter Error, Func<string, string?> Variable);
+internal sealed record Terminal(TextWriter Output, TextWriter Error, Func<string, string?> Variable)
+{
+    public TextReader Input { get; init; } = TextReader.Null;
+}
 
 /// <summary>Ends the command with this message and the exit code 1.</summary>
 internal sealed class CommandException(string message) : Exception(message);

@@ -6,7 +6,12 @@ namespace Ambry.Integration.Tests.Minio;
 public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
 {
     [Theory]
-    [InlineData("mirror a b", "'mc mirror' is missing")]
+    [InlineData("diff a b", "'mc diff' is missing")]
+    [InlineData("mirror --watch ~ s3/any", "The flag --watch is missing")]
+    [InlineData("mirror --remove s3/any/sub s3/any", "not contain the source")]
+    [InlineData("rb --force s3/any/folder", "is no bucket")]
+    [InlineData("share download --expire 8d s3/any/key", "--expire must be")]
+    [InlineData("--json ls s3/none", "\"Code\":\"NoSuchBucket\"")]
     [InlineData("admin user sts info s3 key", "'mc admin user sts' is missing")]
     [InlineData("rm --older-than 1d -r --force s3/any", "The flag --older-than is missing")]
     [InlineData("mb", "Usage: mc mb TARGET")]
