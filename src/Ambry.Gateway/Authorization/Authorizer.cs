@@ -132,12 +132,15 @@ internal sealed class Authorizer(
 
     /// <summary>
     /// Returns the AccessDenied that replaces a 404 for a caller that may not list the bucket. As at MinIO, a user with
-    /// one of its policies gets the 404 of a key that it may read.
+    /// one of its policies gets the 404 of a key that it may read. So does a visitor in MinIO's place, unless tags or
+    /// ACLs could keep an object of that key private.
     /// </summary>
     private static S3Exception? HideAbsence(OperationCall call, S3Exception fault) =>
         fault.Error != S3Errors.NoSuchKey && fault.Error != S3Errors.NoSuchVersion ? null
         : call.Caller.HasMinioPolicy && !HasSource(call) && call.Request.Method is "GET" or "HEAD"
             && call.Approved.Owner == call.Caller.Account ? null
+        : call is { Permissions.IsLenient: true, Caller.Kind: PrincipalKind.Anonymous, Request.Method: "GET" or "HEAD" }
+            && !call.Access.DependsOnObject(call.Caller) ? null
         : HasSource(call) ? call.Permissions.HideAbsence(call, call.Source.Target)
         : call.Operation.Kind == S3OperationKind.RenameObject ? call.Permissions.HideAbsence(
             call, call.TargetFor(RenameSource.ParseKey(call.Header(RenameSource.HeaderName), call.BucketName)))
