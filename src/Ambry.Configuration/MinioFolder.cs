@@ -7,7 +7,7 @@ internal static class MinioFolder
     private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(2);
 
     private const string HowToMove =
-        "Start Ambry on an empty folder beside MinIO and copy each bucket with 'mc mirror'; see docs/minio.md.";
+        "Start Ambry on an empty folder beside MinIO and move the data with 'ambryctl import'; see docs/minio.md.";
 
     /// <summary>Expands the ranges. Returns one folder, or at least three.</summary>
     /// <exception cref="StartupException">The list or one of its folders is not usable.</exception>

@@ -243,7 +243,7 @@ public sealed class MinioSetupTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_folder, ".minio.sys"));
 
-        (await RefusalAsync(_folder)).ShouldMatch("holds MinIO's data.*mc mirror");
+        (await RefusalAsync(_folder)).ShouldMatch("holds MinIO's data.*ambryctl import");
         Directory.GetFileSystemEntries(_folder).Length.ShouldBe(1);
     }
 
