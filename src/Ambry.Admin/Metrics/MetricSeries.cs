@@ -101,7 +101,7 @@ internal sealed class MetricSeries(KeyValuePair<string, object?>[] tags, bool ha
         text.Append(before == '{' ? "" : "}").Append(' ').Append(value).Append('\n');
     }
 
-    private static string Escape(object? value) => (value?.ToString() ?? "")
+    public static string Escape(object? value) => (value?.ToString() ?? "")
         .Replace("\\", "\\\\", StringComparison.Ordinal)
         .Replace("\"", "\\\"", StringComparison.Ordinal)
         .Replace("\n", "\\n", StringComparison.Ordinal);

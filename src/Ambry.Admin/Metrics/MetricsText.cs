@@ -54,7 +54,7 @@ internal sealed class MetricsText : IDisposable
     /// <inheritdoc cref="AuditMetrics.Watch"/>
     public void WatchAudit(Func<AuditResult?> latest, TimeProvider time) => AuditMetrics.Watch(_process, latest, time);
 
-    /// <summary>Returns the series of an instrument that is not observable, by its Prometheus name.</summary>
+    /// <summary>Returns the series by their Prometheus name; those of the last scrape if they are observed.</summary>
     public IReadOnlyList<MetricSeries> SeriesOf(string name)
     {
         lock (_gate)

@@ -28,6 +28,19 @@ public sealed record LinuxProcess(int Id, int ParentId, string Name, uint User)
 
     public string[] ReadArguments() => TryRead($"/proc/{Id}/cmdline")?.Split('\0') ?? [];
 
+    /// <summary>This process's counters of I/O by the kernel's names, such as "rchar"; empty elsewhere.</summary>
+    public static Dictionary<string, long> ReadOwnIo() => (TryRead("/proc/self/io") ?? "").Split('\n')
+        .Select(line => line.Split(':'))
+        .Where(fields => fields.Length == 2)
+        .ToDictionary(fields => fields[0], fields => long.Parse(fields[1], CultureInfo.InvariantCulture));
+
+    /// <summary>How many files this process may open; null on another system.</summary>
+    public static long? FindOwnFileLimit() => (TryRead("/proc/self/limits") ?? "").Split('\n')
+        .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        .Max(words => words is ["Max", "open", "files", var soft, ..] && long.TryParse(soft, out long limit)
+            ? limit
+            : (long?)null);
+
     /// <summary>Returns the paths of its open files and the <see cref="NameOf"/> its sockets; null if denied.</summary>
     public List<string>? ListOpenFiles()
     {

@@ -15,6 +15,7 @@ internal sealed class TrafficMetrics
 
     private readonly Scope _buckets;
     private readonly Scope _accounts;
+    private readonly Counts _all = new();
 
     public TrafficMetrics(Meter meter, int namesMax, TimeProvider time)
     {
@@ -35,11 +36,14 @@ internal sealed class TrafficMetrics
             () => Observe().Select(row => new Measurement<long>(row.Counts.BytesOut, row.Tags)),
             "By",
             "Response bodies from a bucket, or to an account");
+        meter.CreateObservableCounter("ambry.gateway.received", () => _all.BytesIn, "By", "Bodies of all S3 requests");
+        meter.CreateObservableCounter("ambry.gateway.sent", () => _all.BytesOut, "By", "Bodies of all S3 responses");
     }
 
     public void Add(string? bucket, string? account, int status, long bytesIn, long bytesOut)
     {
         var outcome = status < 400 ? 0 : status < 500 ? 1 : 2;
+        _all.Add(outcome, bytesIn, bytesOut);
         _buckets.Find(bucket)?.Add(outcome, bytesIn, bytesOut);
         _accounts.Find(account)?.Add(outcome, bytesIn, bytesOut);
     }

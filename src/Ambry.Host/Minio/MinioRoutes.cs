@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Admin;
 using Ambry.Admin.Api;
+using Ambry.Admin.Metrics;
 using Ambry.Admin.Minio;
 using Ambry.Admin.Status;
 using Ambry.Configuration;
@@ -19,6 +20,8 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 
     private readonly RolloutProbes _probes = new(process);
     private readonly ConsoleRedirect _console = new(options, process);
+    private readonly MinioMetrics _metrics =
+        new(process, options.Line?.Self.Name ?? options.S3!.Listen.ClientUrl.Split("//")[1]);
 
     private string? Reason => process.Readiness.Reason;
 
@@ -87,7 +90,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
             // A full disk must not take the only server out of a load balancer: deletions make room.
             "/health/ready" or "/health/cluster/read" => AnswerHealthAsync(context, Reason ?? node.Fault),
             "/health/cluster" => AnswerHealthAsync(context, Reason ?? node.Fault ?? node.WriteFault),
-            _ => IsMetrics(path) ? AnswerMetricsAsync(context) : null,
+            _ => IsMetrics(path) ? AnswerMetricsAsync(context, path) : null,
         };
     }
 
@@ -105,7 +108,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
     private async Task AnswerSyncedAsync(HttpContext context) => await AnswerHealthAsync(
         context, Reason ?? node.Fault ?? (await _probes.HasCaughtUpAsync() ? null : "catching up"));
 
-    private Task AnswerMetricsAsync(HttpContext context)
+    private async Task AnswerMetricsAsync(HttpContext context, string path)
     {
         string shown = context.Request.Headers.Authorization.ToString();
         RootCredentials root = node.Secrets.Accounts!.RootKeys;
@@ -114,12 +117,13 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
                 && MetricsToken.IsValid(shown[Bearer.Length..], root, TimeProvider.System.GetUtcNow()));
         if (!isAllowed)
         {
-            return AdminServer.WriteAsync(
+            await AdminServer.WriteAsync(
                 context, StatusCodes.Status403Forbidden, "send the token of 'mc admin prometheus generate'");
+            return;
         }
 
-        byte[] text = Encoding.UTF8.GetBytes(process.Metrics.Render());
-        return HttpExchange.SendAsync(
+        byte[] text = Encoding.UTF8.GetBytes(await _metrics.RenderAsync(path, context.RequestAborted));
+        await HttpExchange.SendAsync(
             context, HealthApi.Metrics.ContentType, Download.Of(text), context.RequestAborted);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class UsageMetrics
 
     public void Publish(UsageReport? report) => _lines = [.. Top(report?.Buckets ?? []), .. Top(report?.Owners ?? [])];
 
-    private static IEnumerable<UsageLine> Top(IEnumerable<UsageLine> lines) =>
+    public static IEnumerable<UsageLine> Top(IEnumerable<UsageLine> lines) =>
         lines.OrderByDescending(line => (line.Quota != default, line.Used.Bytes)).Take(LinesMax);
 
     private IEnumerable<Measurement<long>> Measure(Func<UsageLine, long?> value) => _lines
