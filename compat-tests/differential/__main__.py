@@ -19,6 +19,7 @@ from stores import Program
 
 MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MODULES += ["events", "events@cluster"]
+MODULES += ["metrics"]
 MODULES += ["flags"]
 
 

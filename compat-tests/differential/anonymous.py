@@ -5,14 +5,14 @@ from steps import Step, case
 from stores import outcome_of
 
 
-def unsigned_use(s3, bucket, reads_a_prefix):
+def unsigned_use(s3, bucket):
     s3.send("PUT", f"/{bucket}/dir/key", body="text")
     for method, path in [("HEAD", ""), ("GET", "?location="), ("GET", "?list-type=2"), ("GET", "?list-type=2&prefix=dir"),
                          ("GET", "?uploads="), ("GET", "?policy="), ("HEAD", "/dir/key"), ("GET", "/dir/key"),
                          ("GET", "/dir/key?tagging="), ("PUT", "/dir/new"), ("PUT", "/outside"), ("DELETE", "/dir/new"), ("DELETE", "")]:
         yield s3.request(method, f"/{bucket}{path}", None)
-    missing = s3.request("GET", f"/{bucket}/dir/missing", None)
-    yield missing.differs("Public prefixes", "403") if reads_a_prefix else missing
+    yield s3.request("GET", f"/{bucket}/dir/missing", None)
+    yield s3.request("GET", f"/{bucket}/missing", None)
     yield s3.request("PUT", f"/{bucket}/dir/copy", None, headers={"x-amz-copy-source": f"/{bucket}/dir/key"})
     status, headers, _ = s3.send("GET", f"/{bucket}/dir/key?response-content-disposition=attachment", None)
     yield Step("a download link", f"{status} {headers['Content-Disposition']}")
@@ -32,7 +32,7 @@ def add(level, prefix):
         bucket = f"{level}{len(prefix)}"
         s3.prepare(f"mb s3/{bucket}", f"anonymous set {level} s3/{bucket}{prefix}")
         yield s3.mc(f"anonymous get s3/{bucket}{prefix}").gives("ok")
-        yield from unsigned_use(s3, bucket, prefix and level in ("download", "public"))
+        yield from unsigned_use(s3, bucket)
 
     case(run, f"{level} on a {'prefix' if prefix else 'bucket'}")
 

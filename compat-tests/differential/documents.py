@@ -2,7 +2,8 @@
 import json
 import re
 
-from steps import Step, case
+from starts import eventually
+from steps import Step, case, covers
 from stores import allow, policy
 
 EVERYBODY = {"AWS": ["*"]}
@@ -10,7 +11,9 @@ EVERYBODY = {"AWS": ["*"]}
 
 @case
 def bucket_policies(s3):
-    s3.prepare("mb s3/site")
+    s3.prepare("mb s3/site s3/site2")
+    s3.send("PUT", "/site2/page", body="text")
+    s3.send("PUT", "/site/other", body="text")
     s3.send("PUT", "/site/page", body="text")
     read = allow("s3:GetObject", "site/*", Principal=EVERYBODY)
     lower_case = {"version": "2012-10-17", "statement": [{key.lower(): value for key, value in read.items()}]}
@@ -30,23 +33,38 @@ def bucket_policies(s3):
         "every bucket": policy(allow("s3:GetObject", "*", Principal="*")),
         "id and same sid": {"ID": "mine"} | policy(read | {"Sid": "a"}, allow("s3:PutObject", "site/in/*", Principal="*", Sid="a")),
         "lower case": lower_case,
+        "a pattern of buckets": policy(allow("s3:GetObject", "si*/pa*", Principal={"aws": "*"})),
+        "empty fields": {"ID": ""} | policy(read | {"Sid": None}),
+        "no statements": policy(),
     }.items():
-        yield Step(name, s3.request("PUT", "/site?policy=", body=json.dumps(document)).outcome).differs("Bucket policies", "Malformed")
+        yield Step(name, s3.request("PUT", "/site?policy=", body=json.dumps(document)).outcome).gives("ok")
+        for method, path in [("GET", "/site/page"), ("GET", "/site/other"), ("PUT", "/site/page"), ("GET", "/site2/page")]:
+            yield Step(f"{name}, then {method} {path}", s3.request(method, path, None).outcome)
+    for cause, statement in {
+        "Condtion, in statement 2": read | {"Condtion": {"Bool": {"aws:SecureTransport": "true"}}},
+        "s3:HeadBucket, in statement 2 with the Sid: no": allow("s3:HeadBucket", "site", Principal="*", Effect="Deny", Sid="no"),
+    }.items():
+        yield Step(cause, s3.send("PUT", "/site?policy=", body=json.dumps(policy(read, statement)))[2]).differs("Bucket policies", cause)
     s3.send("PUT", "/site?policy=", body=json.dumps(policy(read, allow("s3:ListBucket", "site", Principal="*", Effect="Deny"))))
     yield s3.request("GET", "/site?list-type=2").differs("Bucket policies", "403")
 
 
-@case
+@covers("Rules of `mc`", "Loose forms")
 def lifecycle_rules(s3):
     s3.prepare("mb --with-versioning s3/rules s3/copy")
     for flags in ["--expire-days 30", "--expire-days 7 --prefix logs/ --tags a=b", "--expire-days 1 --size-gt 1MiB --size-lt 1GiB",
-                  "--noncurrent-expire-days 3 --noncurrent-expire-newer 2", "--expire-delete-marker"]:
+                  "--noncurrent-expire-days 3 --noncurrent-expire-newer 2", "--expire-delete-marker", "--noncurrent-expire-newer 2"]:
         yield s3.mc(f"ilm rule add {flags} s3/rules", len).gives("ok")
     exported = s3.run(["mc", "ilm", "rule", "export", "s3/rules"])[1]
     yield Step("export", re.sub(r'"ID": ?"\w+"|\s|,?"updatedAt".*', "", exported)).gives("logs/")
     yield s3.mc("ilm rule import s3/copy", stdin=exported).gives("ok")
-    yield s3.mc("ilm rule add --expire-days 1 --expire-all-object-versions s3/rules", len).differs("Lifecycle", "NotImplemented")
-    yield s3.mc("ilm rule add --noncurrent-expire-newer 2 s3/rules", len).differs("Lifecycle", "fails")
+    first = json.loads(exported)["Rules"][0]["ID"]
+    for flags in ["--disable", "--enable --expire-days 2 --prefix a/ --tags c=d", "--size-gt 1KiB --size-lt 2KiB",
+                  "--noncurrent-expire-newer 4", "--noncurrent-expire-days 5"]:
+        s3.prepare(f"ilm rule edit --id {first} {flags} s3/rules")
+        yield Step(flags, s3.mc("ilm rule ls s3/rules", lambda rows: rows[0]["config"]["Rules"][0] | {"ID": ""}).outcome).gives("Days")
+    s3.prepare(f"ilm rule rm --id {first} s3/rules")
+    yield s3.mc("ilm rule ls s3/rules", lambda rows: len(rows[0]["config"]["Rules"])).gives("ok 5")
     days = "<Status>Enabled</Status><Expiration><Days>9</Days></Expiration>"
     for name, rules in {
         "neither filter nor prefix": f"<Rule>{days}</Rule>",
@@ -55,6 +73,9 @@ def lifecycle_rules(s3):
         "an empty prefix and a filter": f"<Rule><Prefix></Prefix><Filter><Prefix>b/</Prefix></Filter>{days}</Rule>",
         "a prefix and a filter": f"<Rule><Prefix>a/</Prefix><Filter><Prefix>b/</Prefix></Filter>{days}</Rule>",
         "the time of the last change": f"<Rule><Filter/>{days}</Rule><ExpiryUpdatedAt>2025-01-01T00:00:00Z</ExpiryUpdatedAt>",
+        "a number beside a prefix": f"<Rule><Prefix>a/</Prefix>{days}{noncurrent('NewerNoncurrentVersions', 1)}</Rule>",
+        "the older name of the number": f"<Rule><Filter/>{days}{noncurrent('MaxNoncurrentVersions', 1)}</Rule>",
+        "not all versions": f"<Rule>{days.replace('</Days>', '</Days><ExpiredObjectAllVersions>false</ExpiredObjectAllVersions>')}</Rule>",
         "no action": "<Rule><Filter/><Status>Enabled</Status></Rule>",
     }.items():
         s3.send("DELETE", "/copy?lifecycle=")
@@ -62,6 +83,43 @@ def lifecycle_rules(s3):
         yield Step(name, s3.request("PUT", "/copy?lifecycle=", body=body).outcome).roughly()
         expiring = [key for key in "abc" if s3.send("PUT", f"/copy/{key}/1", body="text")[1]["x-amz-expiration"]]
         yield Step(f"{name}: the folders that expire", str(expiring))
+
+
+def noncurrent(name, number):
+    return f"<NoncurrentVersionExpiration><{name}>{number}</{name}></NoncurrentVersionExpiration>"
+
+
+@covers("Number of versions")
+def a_number_of_versions_without_days(s3):
+    def kept():
+        return re.findall(r"<Key>(.*?)</Key>.*?<Size>(\d)<", s3.send("GET", "/counted?versions=")[2])
+
+    s3.prepare("mb --with-versioning s3/counted")
+    if s3.name == "MinIO":
+        s3.prepare("admin config set s3 scanner speed=fastest")
+    for size in range(1, 6):
+        for key in ("many", "one"):
+            s3.send("PUT", f"/counted/{key}", body="x" * size)
+    s3.prepare("ilm rule add --prefix many --noncurrent-expire-newer 3 s3/counted", "ilm rule add --noncurrent-expire-newer 1 s3/counted")
+    eventually(lambda: len(kept()) <= 6)
+    yield Step("the versions that stay", " ".join(map("".join, kept()))).gives("many5 many4 many3 many2 one5 one4")
+    yield s3.mc("ilm rule add --noncurrent-expire-newer 101 s3/counted", len).differs("Number of versions", "InvalidArgument")
+
+
+@covers("All versions", "Tiers")
+def lifecycle_actions_that_are_refused(s3):
+    s3.prepare("mb --with-versioning s3/refused")
+    s3.send("PUT", "/refused/key", body="text")
+    yield s3.mc("ilm rule add --expire-days 1 --expire-all-object-versions s3/refused", len).differs("All versions", "NotImplemented")
+    yield s3.mc("ilm rule add --size-gt 1 --expire-delete-marker s3/refused", len).differs("Rules of `mc`", "InvalidRequest")
+    for name in ["DelMarkerExpiration", "AllVersionsExpiration"]:
+        body = f"<LifecycleConfiguration><Rule><ID>a</ID><Status>Enabled</Status><{name}><Days>1</Days></{name}></Rule>"
+        text = s3.send("PUT", "/refused?lifecycle=", body=f"{body}</LifecycleConfiguration>")[2]
+        yield Step(name, text).differs("All versions", f"{name} is not implemented. Use NoncurrentVersionExpiration (rule 1, ")
+    for line in ["rule add --transition-days 1 --transition-tier COLD s3/refused", "restore --days 1 s3/refused/key",
+                 "rule add --noncurrent-transition-days 1 --noncurrent-transition-tier COLD s3/refused"]:
+        yield s3.mc(f"ilm {line}").roughly().gives("refused")
+    yield s3.mc("ilm tier list s3").differs("Tiers", "fails")
 
 
 @case

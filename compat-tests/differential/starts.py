@@ -1,5 +1,6 @@
 """Command lines and environments. Each case starts the program in an empty folder, and stores an object."""
 import base64
+import json
 import re
 import shlex
 import shutil
@@ -10,8 +11,10 @@ import time
 from contextlib import contextmanager
 from pathlib import Path
 
+import boto3
+from botocore.client import Config
 from steps import Step, case
-from stores import ROOT, outcome_of, send
+from stores import ROOT, allow, outcome_of, policy, send
 
 KEYS = f"MINIO_ROOT_USER={ROOT[0]} MINIO_ROOT_PASSWORD={ROOT[1]}"
 OLDER = ("olderuser", "the-older-password")
@@ -128,7 +131,8 @@ start("a folder with files", before="mkdir -p data/old; touch data/old/file", ro
 start("two drives", "server data{1...2}", f"{KEYS} MINIO_CI_CD=1", row="Drives", gives="exits")
 start("a small disk", before="mkdir data; mount -t tmpfs -o size=300m none data", row="Drives", gives="exits")
 start("half a certificate", before=CERTIFICATE.format(".minio/certs") + "; rm .minio/certs/private.key", row="Protections", gives="exits")
-start("automatic encryption", variables=f"{KEYS} {KMS} MINIO_KMS_AUTO_ENCRYPTION=on", row="Protections", gives="exits")
+start("a comment after the folder", "server", f"{KEYS} MINIO_CI_CD=1 MINIO_CONFIG_ENV_FILE=env", gives="exits",
+      before="echo 'MINIO_VOLUMES=data # big disk' >env")
 start("no root access", variables=f"{KEYS} MINIO_API_ROOT_ACCESS=off", row="Protections", gives="exits")
 start("one interface", "server data --interface lo", row="Protections", gives="exits")
 start("a file of MinIO's settings", "server --config minio.yaml", row="Configuration file", gives="exits",
@@ -152,6 +156,57 @@ def a_folder_made_while_it_runs(program):
         yield Step("can be removed", str(send(f"{PLAIN}/late", "DELETE", ROOT)[0])).gives("204")
         yield Step("with its folder", str(eventually(lambda: not late.exists()))).gives("True")
         yield Step("and stays away", str(send(f"{PLAIN}/late", "HEAD", ROOT)[0])).gives("404")
+
+
+@case
+def automatic_encryption(program):
+    def write(method, path, **how):
+        status, headers, text = send(f"{PLAIN}/sealed{path}", method, ROOT, **how)
+        assert status < 300, text
+        return headers, text
+
+    secret = "nobody finds this on the disk"
+    with started(program, "server data", f"{KEYS} {KMS} MINIO_KMS_AUTO_ENCRYPTION=on", "") as folder:
+        assert program.serves(PLAIN), program.log.read_text()
+        write("PUT", "")
+        write("PUT", "?policy=", body=json.dumps(policy(allow("s3:GetObject s3:PutObject", "sealed/*", Principal="*"))))
+        kind = write("PUT", "/put", body=secret)[0]["x-amz-server-side-encryption"]
+        yield Step("the kind", str(kind)).differs("Protections", "AES256")
+        send(f"{PLAIN}/sealed/unsigned", "PUT", body=secret)
+        write("PUT", "/copy", headers={"x-amz-copy-source": "/sealed/put"})
+        upload = "/parts?uploadId=" + re.search("<UploadId>(.*?)<", write("POST", "/parts?uploads=")[1])[1]
+        part = f"<PartNumber>1</PartNumber><ETag>{write('PUT', f'{upload}&partNumber=1', body=secret)[0]['ETag']}</ETag>"
+        write("POST", upload, body=f"<CompleteMultipartUpload><Part>{part}</Part></CompleteMultipartUpload>")
+        form = boto3.client("s3", "us-east-1", endpoint_url=PLAIN, aws_access_key_id=ROOT[0], aws_secret_access_key=ROOT[1],
+                            config=Config(signature_version="s3v4")).generate_presigned_post("sealed", "form")
+        fields = [f"-F{name}={value}" for name, value in form["fields"].items()]
+        subprocess.run(["curl", "-sf", "--noproxy", "*", *fields, "-Ffile=@-", form["url"]], input=secret, text=True, check=True)
+        for key in ["put", "unsigned", "copy", "parts", "form"]:
+            _, headers, text = send(f"{PLAIN}/sealed/{key}")
+            yield Step(key, f"{'x-amz-server-side-encryption' in headers} {text}").gives(f"True {secret}")
+        found = subprocess.run(["grep", "-rlF", secret, "data"], cwd=folder, capture_output=True, text=True)
+        yield Step("files with the plaintext", str(found.stdout.split())).gives("[]")
+
+
+@case
+def a_browser_at_the_s3_port(program):
+    def visit(path, keys=None, **headers):
+        status, answer, _ = send(PLAIN + path, keys=keys, headers={"User-Agent": "Mozilla/5.0"} | headers)
+        return Step(f"{path} {headers}", f"{status} {answer.get('Location', '').removesuffix('console/').rstrip('/')}")
+
+    with started(program, "server data --console-address :9090", f"{KEYS} MINIO_DOMAIN=s3.test", ""):
+        assert program.serves(PLAIN)
+        for path in ["/", "/minio", "/minio/login", "/index.html"]:
+            yield visit(path).gives("307 http://127.0.0.1:9090")
+        yield visit("/", Host="store.test:9000").gives("307 http://store.test:9090")
+        yield visit("/", Host="[::1]:9000").gives("307 http://[::1]:9090")
+        yield visit("/", Host="site.s3.test:9000").gives("403")
+        yield visit("/", ROOT).gives("200")
+        yield visit("/", **{"User-Agent": "curl/8"}).gives("403")
+    for variable, outcome in [("MINIO_BROWSER_REDIRECT_URL=http://ui.test/a/", "307 http://ui.test/a"), ("MINIO_BROWSER=off", "403")]:
+        with started(program, "server data", f"{KEYS} {variable}", ""):
+            assert program.serves(PLAIN)
+            yield visit("/").gives(outcome)
 
 
 def eventually(holds):

@@ -192,6 +192,19 @@ def a_fallback_serves_hidden_keys_and_takes_keys_that_MinIO_cannot_have():
 
 
 @long_check
+def a_policy_in_minios_spelling_arrives_and_automatic_encryption_covers_the_objects():
+    make_bucket(old, "spelt")
+    put(old, "spelt", "key", b"text")
+    read = {"Sid": "a", "Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::*"}
+    document = {"ID": "mine", "Version": "2012-10-17", "Statement": [read, read | {"Action": ["s3:ListBucket", "s3:HeadBucket"]}]}
+    assert old.send("PUT", "spelt", query={"policy": ""}, body=json.dumps(document).encode()).status == 204
+    sealing = Ambry("--auto-encryption", name="sealing").start()
+    sealing.import_bucket(minio, "spelt").succeeds()
+    answer = sealing.s3.with_keys(None).send("GET", "spelt", "key")
+    assert (answer.body, answer.headers["x-amz-server-side-encryption"]) == (b"text", "AES256")
+
+
+@long_check
 def a_refused_rule_is_named_in_the_plan_and_a_forced_finish_sets_the_quota():
     make_bucket(old, "kept", "Enabled")
     _, refused = (mc(minio, f"ilm rule add s3/kept --noncurrent-expire-newer {count}")[0]["id"] for count in (5, 500))
