@@ -69,6 +69,30 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
     }
 
     [Fact]
+    public async Task A_mirror_removes_nothing_behind_a_link_and_a_forced_removal_takes_all_versions()
+    {
+        await store.SucceedAsync("mb --with-versioning s3/seed ~/copy", "cp ~/access.yaml s3/seed/a//b");
+        await store.SucceedAsync("cp s3/seed/a//b ~/outside/kept", "cp s3/seed/a//b ~/copy/extra");
+        Directory.CreateSymbolicLink(store.PathOf("copy/link"), store.PathOf("outside"));
+
+        await store.SucceedAsync("mirror s3/seed ~/copy", "mirror --remove s3/seed ~/copy");
+
+        ((string[])["copy/a/b", "outside/kept", "copy/extra"]).Select(store.PathOf).Select(File.Exists)
+            .ShouldBe([true, true, false]);
+        await store.SucceedAsync("rm s3/seed/a//b", "rb --force s3/seed");
+        await store.FailAsync("ls s3/seed", "NoSuchBucket");
+    }
+
+    [Fact]
+    public async Task A_link_is_signed_for_the_region_of_the_server()
+    {
+        string text = await store.SucceedAsync("mb s3/open", "cp ~/access.yaml s3/open/a+ü", "share download s3/open");
+
+        using var http = new HttpClient();
+        (await http.GetStringAsync(text.Split("Share: ")[1].Trim())).ShouldContain("users:");
+    }
+
+    [Fact]
     public async Task A_key_cannot_lead_a_download_out_of_its_folder()
     {
         await store.SucceedAsync("mb s3/dots", "cp ~/access.yaml s3/dots/in/../../escaped");

@@ -94,6 +94,60 @@ public sealed class MinioSetupTests : IDisposable
     }
 
     [Theory]
+    [InlineData("/data # big disk")]
+    [InlineData("/data\t#big")]
+    [InlineData("\"/data{1...4}\" # four")]
+    [InlineData("$DISK/data")]
+    [InlineData("/data --console-address :9001")]
+    public async Task The_words_of_a_shell_do_not_become_folders(string value)
+    {
+        _environment["MINIO_CONFIG_ENV_FILE"] = Write("env", $"# the disk\nMINIO_VOLUMES={value}\n");
+
+        (await RefusalAsync()).ShouldStartWith("MINIO_VOLUMES in line 2 of MINIO_CONFIG_ENV_FILE");
+        (await RefusalAsync(_folder, "#", "big", "disk")).ShouldContain("'#' looks like a comment");
+    }
+
+    [Fact]
+    public async Task A_comment_adds_no_origin_and_turns_nothing_on_but_stays_in_a_password()
+    {
+        _environment["MINIO_CONFIG_ENV_FILE"] = Write("env", """
+            MINIO_API_CORS_ALLOW_ORIGIN=https://app.example # never *
+            MINIO_BROWSER="off" # for now
+            MINIO_ROOT_PASSWORD=a-long-enough #password
+            """);
+
+        ServerOptions options = await ReadAsync(_folder);
+
+        options.S3!.Gateway.Cors.AllowedOrigins.ShouldBe(["https://app.example"]);
+        options.Console.IsEnabled.ShouldBeFalse();
+        options.Variables(RootCredentials.SecretKeyVariable).ShouldBe("a-long-enough #password");
+        _warnings[2].ShouldStartWith("MINIO_ROOT_PASSWORD in line 3");
+    }
+
+    [Theory]
+    [InlineData("--console-address :9001 -quiet", 0)]
+    [InlineData("--console-address=\":9001\"", 0)]
+    [InlineData("--console-address :9002", 1)]
+    public async Task Minio_opts_is_named_only_if_the_command_line_lacks_its_words(string flags, int warnings)
+    {
+        _environment["MINIO_OPTS"] = flags;
+
+        await ReadAsync("--console-address", ":9001", "--quiet", _folder);
+
+        _warnings.Count(line => line.Contains("MINIO_OPTS")).ShouldBe(warnings);
+    }
+
+    [Theory]
+    [InlineData("on", true)]
+    [InlineData("off", false)]
+    public async Task Automatic_encryption_follows_minios_variable(string value, bool isOn)
+    {
+        _environment["MINIO_KMS_AUTO_ENCRYPTION"] = value;
+
+        (await ReadAsync(_folder)).S3!.Gateway.EncryptsAll.ShouldBe(isOn);
+    }
+
+    [Theory]
     [InlineData("MINIO_ROOT_PASSWORD", "short", "at least 8")]
     [InlineData("MINIO_ROOT_USER", "", "set both")]
     [InlineData("AMBRY_SECRET_KEY", "another-password", "differ")]

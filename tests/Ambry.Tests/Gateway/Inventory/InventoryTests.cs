@@ -271,6 +271,7 @@ public sealed class InventoryTests : AccessTest
     private async Task<List<string>> ReadReportAsync()
     {
         var manifest = await ExpectAsync("200", Owner, $"GET /reports/{(await StateAsync()).Report!.Manifest}");
+        manifest.Text.ShouldContain("\n  \"fileSchema\" : \"Bucket, Key");
         var texts = new List<string>();
         foreach (var file in JsonNode.Parse(manifest.Text)!["files"]!.AsArray())
         {
