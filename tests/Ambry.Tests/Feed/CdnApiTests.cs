@@ -2,6 +2,8 @@ using System.Text;
 using Ambry.Feed;
 using Ambry.Feed.Purging;
 using Ambry.Feed.Targets;
+using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Feed;
 
