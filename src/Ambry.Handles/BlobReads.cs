@@ -76,7 +76,10 @@ internal sealed class BlobReads(IBlobRouter router, BlobLookup lookup, BlobHeade
 
         // Blobs have no ETags, so only a date can match If-Range.
         bool isSame = IfRange.Permits(request.IfRange.ToString(), "\0", blob.BlobMetadata.CreatedAt);
-        var range = RangeHeader.Parse(isSame ? request.Range.ToString() : null, size);
+
+        // Content-Range cannot describe an empty range, so such a blob is sent whole.
+        bool isResolved = size == 0 && bool.TryParse(request[HandleHeaders.ResolveEmptyRange], out bool isOn) && isOn;
+        var range = RangeHeader.Parse(isSame && !isResolved ? request.Range.ToString() : null, size);
         return range.Kind != ByteRangeKind.Unsatisfiable
             ? range
             : throw new HandleException(HandleFault.RangeNotSatisfiable, "The blob has no such bytes.")

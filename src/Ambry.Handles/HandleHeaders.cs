@@ -19,6 +19,7 @@ internal static class HandleHeaders
     public const string TargetAccount = Prefix + "target-account-name";
     public const string TargetContainer = Prefix + "target-container-name";
     public const string GetOption = Prefix + "get-option";
+    public const string ResolveEmptyRange = Prefix + "resolve-range-on-empty-blob";
     public const string ChunkUpload = Prefix + "chunk-upload";
     public const string Session = Prefix + "session";
 

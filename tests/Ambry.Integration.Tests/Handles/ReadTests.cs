@@ -43,6 +43,17 @@ public sealed class ReadTests : HandleTest
     }
 
     [Theory]
+    [InlineData(0, "true", 200)]
+    [InlineData(0, "false", 416)]
+    [InlineData(1, "true", 416)]
+    public async Task A_range_of_an_empty_blob_is_resolved_on_request(int size, string asked, int status)
+    {
+        string path = await World.StoreAsync(HandleWorld.Bytes(size));
+        var answer = await World.GetAsync(path, ("Range", "bytes=1-9"), ("x-ambry-resolve-range-on-empty-blob", asked));
+        answer.Status.ShouldBe(status);
+    }
+
+    [Theory]
     [InlineData("lines=1-2")]
     [InlineData("bytes=2-1")]
     public async Task A_range_that_is_none_is_ignored(string range)
