@@ -20,7 +20,7 @@ from stores import Program
 MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MODULES += ["events", "events@cluster"]
 MODULES += ["metrics"]
-MODULES += ["flags"]
+MODULES += ["flags", "options", "extensions", "extensions@cluster"]
 
 
 def steps_of(case, program):

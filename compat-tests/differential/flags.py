@@ -5,6 +5,7 @@ import tempfile
 from functools import cache
 
 from manual import EXTENSIONS
+from options import LINES
 from steps import Step, case
 from stores import QUIET
 from verbs import OF_DRIVES, OF_THE_VENDOR, lines
@@ -15,7 +16,6 @@ CLIENT_SIDE = """
     cp --older-than --newer-than --max-workers
     du --depth --recursive
     find --exec --ignore --name --newer-than --older-than --path --print --regex --larger --smaller --maxdepth
-    head --lines
     ls --summarize
     mirror --dry-run --exclude --exclude-bucket --older-than --newer-than --monitoring-address --retry --summary
     mirror --skip-errors --max-workers
@@ -33,7 +33,7 @@ CLIENT_SIDE = """
     replicate list --status
 """
 
-# These send only what Amazon S3 defines.
+# These send only what Amazon S3 defines, like those in the lines that options.py runs.
 PLAIN_S3 = """
 """
 
@@ -62,7 +62,7 @@ def flags_below(verb=""):
 
 @case
 def no_flag_is_left_out(_):
-    declared = [*lines(CLIENT_SIDE), *lines(PLAIN_S3), *re.findall(r"`mc (.+?)`", " ".join(EXTENSIONS.values()))]
+    declared = [*lines(CLIENT_SIDE), *lines(PLAIN_S3), *LINES, *re.findall(r"`mc (.+?)`", " ".join(EXTENSIONS.values()))]
     whole = tuple(line.removesuffix("…") for line in declared if line.endswith(" …"))
     for verb, flags in flags_below().items():
         named = {word for line in declared if line.startswith(f"{verb} ") for word in line.split()}

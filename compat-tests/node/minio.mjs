@@ -134,6 +134,18 @@ async function versionsAndTags() {
   }
 }
 
+async function extensions() {
+  const own = `${bucket}-x`;
+  await minio.makeBucket(own, region);
+  await minio.putObject(own, "dir/a", "a", 1, { "X-Amz-Meta-Job": "nightly" });
+  await minio.setObjectTagging(own, "dir/a", { keep: "yes" });
+  const [entry] = await items(minio.extensions.listObjectsV2WithMetadata(own, "", true));
+  assert.deepEqual([entry.metadata?.["X-Amz-Meta-Job"], entry.tags], ["nightly", { keep: "yes" }]);
+  await refusedWith("NotImplemented", minio.setBucketVersioning(own, { Status: "Enabled", ExcludedPrefixes: [{ Prefix: "a" }] }));
+  await minio.removeObject(own, "dir/", { forceDelete: true });
+  await minio.removeBucket(own);
+}
+
 await run([
   ["make a bucket", makeBucket],
   ["put and get, in one piece and in parts", smallAndLarge],
@@ -145,4 +157,5 @@ await run([
   ["delete many, then the bucket", removeAll],
   ["a form with a policy", postPolicy],
   ["versions and tags", versionsAndTags],
+  ["MinIO's extensions work or are refused", extensions],
 ]);

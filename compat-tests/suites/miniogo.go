@@ -1,9 +1,11 @@
 // The S3 calls of a kopia repository with retention, made through kopia's S3 library. This is not kopia itself.
+// The last check uses MinIO's extensions.
 package main
 
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -131,6 +133,34 @@ func remove() {
 	succeed(s3.RemoveBucket(ctx, bucket))
 }
 
+func useExtensions() {
+	succeed(s3.MakeBucket(ctx, bucket, minio.MakeBucketOptions{}))
+	var text []byte
+	for i := 0; i < 300000; i++ {
+		text = fmt.Appendf(text, "line %d\n", i*i%9973)
+	}
+	noise := make([]byte, 3<<20)
+	must(rand.Read(noise))
+	files := map[string][]byte{"dir/text": text, "dir/noise": noise, "dir/repeated": content, "dir/short": content[:5000], "empty": nil}
+	for _, isCompressed := range []bool{false, true} {
+		objects := make(chan minio.SnowballObject, len(files))
+		for key, body := range files {
+			objects <- minio.SnowballObject{Key: key, Size: int64(len(body)), ModTime: time.Now(), Content: bytes.NewReader(body)}
+		}
+		close(objects)
+		succeed(s3.PutObjectsSnowball(ctx, bucket, minio.SnowballOptions{InMemory: true, Compress: isCompressed}, objects))
+		for key, body := range files {
+			require(bytes.Equal(must(get(key, minio.GetObjectOptions{})), body), "expected the file", key)
+		}
+		succeed(s3.RemoveObject(ctx, bucket, "dir", minio.RemoveObjectOptions{ForceDelete: true}))
+		require(len(versions("")) == 1, "expected one object", versions(""))
+	}
+	dated := minio.PutObjectOptions{Internal: minio.AdvancedPutOptions{SourceMTime: time.Unix(1e9, 0)}}
+	_, err := s3.PutObject(ctx, bucket, "dated", bytes.NewReader(nil), 0, dated)
+	refused("NotImplemented", err)
+	succeed(s3.RemoveBucketWithOptions(ctx, bucket, minio.RemoveBucketOptions{ForceDelete: true}))
+}
+
 func main() {
 	endpoint := must(url.Parse(os.Getenv("AWS_ENDPOINT_URL")))
 	s3 = must(minio.New(endpoint.Host, &minio.Options{Creds: credentials.NewEnvAWS(), Secure: endpoint.Scheme == "https"}))
@@ -140,6 +170,7 @@ func main() {
 	check("reads a deleted blob as of an earlier time", readAsOfEarlier)
 	check("locks an encrypted blob", lockAndEncrypt)
 	check("removes everything with the bypass", remove)
+	check("unpacks archives, and deletes by force", useExtensions)
 	if failed {
 		os.Exit(1)
 	}

@@ -6,6 +6,7 @@ using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Inventory;
 using Ambry.Gateway.Limits;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Replication;
@@ -51,6 +52,7 @@ public sealed class S3Gateway : IDisposable
     private readonly FormAuthentication _forms;
     private readonly Authorizer _authorizer;
     private readonly OperationHandlers _handlers;
+    private readonly MinioExtensions _extensions;
     private readonly ErrorResponses _errors;
     private readonly AccessRecorder _recorder;
     private readonly WebsiteEndpoint _website;
@@ -92,6 +94,7 @@ public sealed class S3Gateway : IDisposable
         _handlers = new(store, blocks, rules, new(IsStillAllowedAsync, buckets, time), options, time);
         _website = new WebsiteEndpoint(store, rules, _authorizer, _handlers, _cors, options);
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
+        _extensions = new(store, rules, call => new(call, calls, RefreshAsync, options), options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
         Inventories = new(store, rules, buckets, new(InProcess, _owners, ids, options), _metrics);
@@ -272,6 +275,7 @@ public sealed class S3Gateway : IDisposable
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);
+            ZipHandler.Retarget(call);
             if (await AdmitAsync(call) is { } refusal)
             {
                 await _errors.WriteAsync(call, refusal);
@@ -279,6 +283,7 @@ public sealed class S3Gateway : IDisposable
             }
 
             UnsupportedHeaders.Check(call.Operation, call.Request, call.Target, MinioReplicas.Claims(call));
+            MinioRequests.Check(call);
             await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);
 
             // Read before the handler runs, so that a completed write cannot fail for the sake of a header.
@@ -299,7 +304,7 @@ public sealed class S3Gateway : IDisposable
         call.AuthorizedAt = _time.GetTimestamp();
         try
         {
-            await _handlers.HandleAsync(call);
+            await _extensions.HandleAsync(call, _handlers);
         }
         catch (S3Exception fault) when (Authorizer.MayReplace(fault))
         {

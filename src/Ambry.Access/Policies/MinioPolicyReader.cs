@@ -20,7 +20,7 @@ internal static class MinioPolicyReader
     /// <summary>Valid in a policy, although no request here asks for them.</summary>
     public static readonly FrozenSet<string> OwnActions = S3Actions.Split(
         "s3:",
-        "DeleteBucketCors ForceDeleteBucket HeadBucket PutObjectFanOut "
+        "DeleteBucketCors HeadBucket PutObjectFanOut "
             + "ResetBucketReplicationState").ToFrozenSet();
 
     /// <exception cref="MalformedPolicyException">The document is invalid.</exception>

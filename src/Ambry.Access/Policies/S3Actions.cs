@@ -34,7 +34,7 @@ internal static class S3Actions
         GetBucketPolicyStatus ListBucket ListBucketMultipartUploads ListBucketVersions ListTagsForResource
         PauseReplication TagResource UntagResource UpdateBucketMetadataAnnotationTableConfiguration
         UpdateBucketMetadataInventoryTableConfiguration UpdateBucketMetadataJournalTableConfiguration
-        ListenBucketNotification
+        ListenBucketNotification ForceDeleteBucket
         """;
 
     private const string OfObject = """

@@ -74,6 +74,26 @@ internal sealed class AccessRecorder(
         }
     }
 
+    /// <summary>Records one object that a forced deletion removed, or that an archive's upload wrote.</summary>
+    public void NoteItem(S3Call call, OperationCall item, string? versionId, S3Error? error)
+    {
+        int status = error?.Status ?? (call.IsUpload ? 200 : 204);
+        var category = Classify(call.IsUpload ? CategoryOf(call) : AccessCategory.Deletions, true, status);
+        if (IsWanted(category, call.FoundBucket))
+        {
+            var record = Describe(call, status, TimeSpan.Zero) with
+            {
+                Operation = item.OperationName,
+                Error = error?.Code,
+                Key = item.Target.KeyText,
+                VersionId = versionId,
+                IsItem = true,
+                BytesIn = 0,
+            };
+            Publish(category, record, call.FoundBucket, call);
+        }
+    }
+
     public void NoteExpired(BucketRecord bucket, DueItem item)
     {
         if (IsWanted(AccessCategory.Lifecycle, bucket))

@@ -79,7 +79,7 @@ internal static class BucketLogLine
     private static string NameOperation(AccessRecord record, S3Call? call) => call?.Operation switch
     {
         null => record.Operation == "DeleteObject" ? "S3.EXPIRE.OBJECT" : "S3.DELETE.UPLOAD",
-        _ when record.IsItem => "BATCH.DELETE.OBJECT",
+        _ when record.IsItem && !call.IsUpload => "BATCH.DELETE.OBJECT",
         var row when call.Website is not null => $"WEBSITE.{row.Method}.OBJECT",
         var row => $"REST.{(row.Header is null ? row.Method : "COPY")}.{NameResource(row)}",
     };

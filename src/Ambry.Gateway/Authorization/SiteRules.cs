@@ -90,6 +90,11 @@ internal readonly struct SiteRules(IPeerSites? sites)
         return needed.Count > 0;
     }
 
+    /// <summary>Waits until a listing has the bucket's first copy, and the newest version of the call's key.</summary>
+    public async ValueTask PrepareListingAsync(OperationCall call) => RequireArrival(!Asks(call.Approved)
+        || (await sites!.WaitForCopyAsync(call.Approved, ArrivalLimit, call.Aborted)
+            && await FetchAsync(call.TargetFor(call.Target.Key), ArrivalLimit, call.Aborted) is null));
+
     /// <summary>Returns the version that a deletion concerns, if it has not arrived in time.</summary>
     public async ValueTask<ObjectVersion?> FetchForDeletionAsync(
         AccessTarget target, bool hasCondition, CancellationToken token) =>
@@ -100,7 +105,7 @@ internal readonly struct SiteRules(IPeerSites? sites)
     /// <summary>Deletes an object here, and the version that would otherwise arrive later and stay.</summary>
     /// <param name="unarrived">From <see cref="FetchForDeletionAsync"/>.</param>
     public async ValueTask<Outcome<StoredObject>> DeleteAsync(
-        IObjectStore store, S3Call call, ObjectPath path, DeleteObjectRequest request, ObjectVersion? unarrived)
+        IObjectStore store, OperationCall call, ObjectPath path, DeleteObjectRequest request, ObjectVersion? unarrived)
     {
         if (unarrived is null)
         {

@@ -36,14 +36,7 @@ internal sealed class InProcessCalls(
     public async Task<T> RunAsync<T>(
         Requester who, CallArguments arguments, Func<InProcessCall, Task<T>> handle, CancellationToken token)
     {
-        if (who.Principal.ExpiresAt <= time.GetUtcNow())
-        {
-            throw new S3Exception(S3Errors.ExpiredToken);
-        }
-
-        var call = Begin(who, arguments, token);
-        await authorizer.CheckAsync(call);
-        UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+        var call = await AuthorizeAsync(who, arguments, token);
         call.Rates = who.FindRates?.Invoke()?.WithBuckets(call);
         await (call.Rates?.WaitAsync(token) ?? default);
         try
@@ -57,6 +50,19 @@ internal sealed class InProcessCalls(
             await authorizer.ReplaceFaultAsync(call, fault);
             throw;
         }
+    }
+
+    public async Task<InProcessCall> AuthorizeAsync(Requester who, CallArguments arguments, CancellationToken token)
+    {
+        if (who.Principal.ExpiresAt <= time.GetUtcNow())
+        {
+            throw new S3Exception(S3Errors.ExpiredToken);
+        }
+
+        var call = Begin(who, arguments, token);
+        await authorizer.CheckAsync(call);
+        UnsupportedHeaders.Check(call.Operation, call.Request, call.Target);
+        return call;
     }
 
     private static string TargetOf(S3Operation operation, CallArguments arguments)
@@ -88,7 +94,7 @@ internal sealed class InProcessCalls(
             Request = request,
             Target = target,
             Operation = operation,
-            Authentication = S3Authentication.Unsigned(who.Principal),
+            Authentication = who.Signature ?? S3Authentication.Unsigned(who.Principal),
             Audit = audit,
             Exemption = who.Exemption,
         };

@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Gateway.Limits;
 using Ambry.Gateway.Pipeline;
+using Ambry.S3.Auth;
 
 namespace Ambry.Gateway.InProcess;
 
@@ -19,6 +20,9 @@ public sealed record Requester(Principal Principal, ClientOrigin Origin)
 
     /// <summary>Null without a client: workers have no rate limits.</summary>
     internal Func<CallRates?>? FindRates { get; init; }
+
+    /// <summary>Gives s3:authType and the other keys of a signature; null if nothing was signed.</summary>
+    internal S3Authentication? Signature { get; init; }
 
     public PolicyExemption Exemption { get; init; }
 

@@ -76,6 +76,17 @@ internal sealed class RequestShares(GatewayOptions options, GatewayMetrics metri
         }
     }
 
+    /// <summary>Enlarges the reservation of a request that works on many objects or unpacks one.</summary>
+    public async ValueTask AdmitWorkAsync(S3Call call, long bytes)
+    {
+        if (!IsRoot(call))
+        {
+            // Requests that waited with their first reservations would block each other.
+            call.Memory?.Dispose();
+            call.Memory = await TakeAsync(_memory, call, IdOf(call), HeadBytesOf(call) + AnswerBytesOf(call) + bytes);
+        }
+    }
+
     /// <summary>Reserves for a body that is read before its signature can be checked.</summary>
     public async ValueTask AdmitBodyAsync(S3Call call, int lengthMax)
     {

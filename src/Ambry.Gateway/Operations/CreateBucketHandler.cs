@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -54,6 +55,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
             }
         }
 
+        bool mayExist = MinioRequests.IsOn(call, MinioRequests.ForceCreate) || options.Region == OldestRegion;
         var request = new CreateBucketRequest(call.BucketName, call.Owner, options.Region) { Settings = settings };
         var created = await store.CreateBucketAsync(request, call.Aborted);
         if (created is { Error: ObjectError.BucketExists, Value: { } existing } && existing.Owner != call.Owner)
@@ -62,7 +64,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
         }
 
         // Additional requested settings are not applied to an existing bucket.
-        var isThereAsAsked = created.Error == ObjectError.BucketExists && options.Region == OldestRegion
+        var isThereAsAsked = created.Error == ObjectError.BucketExists && mayExist
             && await HasSettingsAsync(call, created.Value, settings);
         if (!isThereAsAsked)
         {

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -29,16 +30,25 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
         };
         var listing = (await store.ListVersionsAsync(call.Bucket, request, call.Aborted)).Require(call);
         query.CheckKeyMarker();
-        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, ToDocument(call, query, listing));
+        var entries = listing.Items.Select(item => new DetailedItem(item, Details: null));
+        if (ListedDetails.AreAsked(call))
+        {
+            (entries, int covered) = await new ListedDetails(store, call).ReadAsync(listing.Items);
+            bool isTruncated = listing.IsTruncated || covered < listing.Items.Count;
+            listing = listing with { Items = [.. listing.Items.Take(covered)], IsTruncated = isTruncated };
+        }
+
+        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, ToDocument(call, query, listing, entries));
     }
 
-    private static ListVersionsDocument ToDocument(S3Call call, ListVersionsQuery query, VersionListPage listing)
+    private static ListVersionsDocument ToDocument(
+        S3Call call, ListVersionsQuery query, VersionListPage listing, IEnumerable<DetailedItem> entries)
     {
         // An empty page has no next marker: the client would loop forever.
         var next = listing.IsTruncated && listing.Items.Count > 0 ? listing.Items[^1] : default(VersionListItem?);
         var owner = call.Owners.Show(call.BucketOwner);
-        var versions = listing.Items.Where(item => item.Version is not null)
-            .Select(item => Show(item, item.Version!, ObjectAcls.ShowOwner(call, item.Version!, owner)));
+        var versions = entries.Where(entry => entry.Item.Version is not null)
+            .Select(entry => Show(entry, entry.Item.Version!, ObjectAcls.ShowOwner(call, entry.Item.Version!, owner)));
         return new ListVersionsDocument(
             call.BucketName,
             query.Prefix,
@@ -55,13 +65,13 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
     }
 
     /// <summary>A version that is still at the source of an import has no reference, and no place here.</summary>
-    private static string MarkerOf(ObjectVersion version) =>
+    public static string MarkerOf(ObjectVersion version) =>
         version.ReferenceId == Guid.Empty ? VersionIds.Format(version) : VersionIds.FormatMarker(version);
 
-    private static XmlVersion Show(VersionListItem item, ObjectVersion version, XmlOwner owner) => new(
-        item.Key,
+    private static XmlVersion Show(DetailedItem entry, ObjectVersion version, XmlOwner owner) => new(
+        entry.Item.Key,
         VersionIds.Format(version),
-        item.IsLatest,
+        entry.Item.IsLatest,
         version.LastModified,
         version.IsDeleteMarker ? null : version.ETag,
         version.SizeBytes,
@@ -70,5 +80,6 @@ internal sealed class ListObjectVersionsHandler(IObjectStore store) : IOperation
         owner)
     {
         StorageClass = StoredClass.Of(version.Headers),
+        Details = entry.Details,
     };
 }

@@ -16,7 +16,11 @@ internal sealed class ListObjectsV2Handler(IObjectStore store) : IOperationHandl
     public async Task HandleAsync(S3Call call)
     {
         var query = ListObjectsQuery.ParseV2(call.Target.Query);
-        var page = await ListingPage.ReadAsync(store, call, query);
+        await AnswerAsync(call, query, await ListingPage.ReadAsync(store, call, query));
+    }
+
+    public static Task AnswerAsync(S3Call call, ListObjectsQuery query, ListingPage page)
+    {
         var document = new ListObjectsV2Document(
             call.BucketName,
             query.Prefix,
@@ -29,6 +33,6 @@ internal sealed class ListObjectsV2Handler(IObjectStore store) : IOperationHandl
             page.Contents,
             page.CommonPrefixes);
         call.Http.Response.Headers["x-amz-bucket-region"] = call.Approved.Region;
-        await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, document);
+        return ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, document);
     }
 }

@@ -1,3 +1,4 @@
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -19,23 +20,35 @@ internal sealed record ListingPage(
     {
         var request = new ListQuery(query.Prefix, query.Delimiter, query.After, query.MaxKeys);
         var listing = (await store.ListObjectsAsync(call.Bucket, request, call.Aborted)).Require(call);
-        var objects = listing.Items;
+        var (items, covered) = (listing.Items, listing.Items.Count);
+        XmlDetails[]? details = null;
+        if (ListedDetails.AreAsked(call))
+        {
+            (var entries, covered) = await new ListedDetails(store, call)
+                .ReadAsync(items.Select(item => new VersionListItem(item.Key, item.Version, IsLatest: true)));
+            items = [.. entries.Select(entry => new ListItem(entry.Item.Key, entry.Item.Version))];
+            details = [.. entries.Select(entry => entry.Details).OfType<XmlDetails>()];
+        }
+
+        var objects = items;
         IReadOnlyList<ReadOnlyMemory<byte>> prefixes = [];
         if (!query.Delimiter.IsEmpty)
         {
-            objects = [.. listing.Items.Where(item => !item.IsCommonPrefix)];
-            prefixes = [.. listing.Items.Where(item => item.IsCommonPrefix).Select(item => item.Key)];
+            objects = [.. items.Where(item => !item.IsCommonPrefix)];
+            prefixes = [.. items.Where(item => item.IsCommonPrefix).Select(item => item.Key)];
         }
 
-        var contents = new Objects(call, objects, query.FetchOwner ? call.Owners.Show(call.BucketOwner) : null);
-        var last = listing.Items.Count > 0 ? listing.Items[^1].Key : default;
+        var owner = query.FetchOwner ? call.Owners.Show(call.BucketOwner) : null;
+        var last = covered > 0 ? listing.Items[covered - 1].Key : default;
 
-        // An empty page is never truncated: the client would loop forever.
-        return new ListingPage(contents, prefixes, last, listing.IsTruncated && listing.Items.Count > 0);
+        // A page that covers nothing is never truncated: the client would loop forever.
+        bool isTruncated = covered > 0 && (listing.IsTruncated || covered < listing.Items.Count);
+        return new ListingPage(new Objects(call, objects, owner, details), prefixes, last, isTruncated);
     }
 
     /// <param name="bucketOwner">Null if owners are not shown.</param>
-    private sealed class Objects(S3Call call, IReadOnlyList<ListItem> items, XmlOwner? bucketOwner) : IXmlObjects
+    private sealed class Objects(
+        S3Call call, IReadOnlyList<ListItem> items, XmlOwner? bucketOwner, XmlDetails[]? details) : IXmlObjects
     {
         public int Count { get; } = items.Count;
 
@@ -54,6 +67,7 @@ internal sealed record ListingPage(
                     ChecksumAlgorithm = fields.ChecksumAlgorithm,
                     IsChecksumComposite = fields.IsChecksumComposite,
                     StorageClass = StoredClass.Of(fields),
+                    Details = details?[index],
                     Owner = bucketOwner is not null && call.Access.HasAcls
                         ? ObjectAcls.ShowOwner(call, item.Version!, bucketOwner)
                         : bucketOwner,

@@ -151,7 +151,7 @@ internal static class ObjectHeaders
         return false;
     }
 
-    private static void ApplyOverrides(S3Call call)
+    public static void ApplyOverrides(S3Call call)
     {
         foreach (var (parameter, header) in Overrides)
         {

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Minio;
 using Ambry.S3.Auth;
 using Ambry.S3.Conditions;
 using Ambry.S3.Errors;
@@ -19,6 +20,7 @@ internal sealed class FormAuthentication(SignatureVerifier verifier, RefusedProo
     {
         var http = call.Http.Request;
         var (form, file) = await FormReader.ReadAsync(http.ContentType, http.Body, call.Aborted);
+        MinioRequests.Check(form);
         call.Target = call.Target.WithKey(form.ReadKey());
         try
         {

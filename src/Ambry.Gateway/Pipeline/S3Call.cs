@@ -56,6 +56,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     public bool IsClientGone { get; set; }
 
+    /// <summary>The file that a read asks for in the ZIP archive that is its target; null for the object.</summary>
+    public byte[]? ArchivedName { get; set; }
+
     /// <summary>Null for a request of IAM or STS.</summary>
     public AccessRecorder? Recorder { get; init; }
 

@@ -24,7 +24,8 @@ namespace Ambry.Gateway.Replication;
 /// </summary>
 internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, GatewayOptions options, TimeProvider time)
 {
-    private const string Mark = "x-minio-source-replication-request";
+    public const string Mark = "x-minio-source-replication-request";
+
     private const string SourceTime = "x-minio-source-mtime";
     private const string SourceETag = "x-minio-source-etag";
 

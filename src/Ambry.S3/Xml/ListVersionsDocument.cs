@@ -18,6 +18,9 @@ public sealed record XmlVersion(
     XmlOwner Owner)
 {
     public string StorageClass { get; init; } = StorageClasses.Standard;
+
+    /// <summary>Null where they are not asked for.</summary>
+    public XmlDetails? Details { get; init; }
 }
 
 /// <summary>ListVersionsResult of ListObjectVersions; versions and delete markers are interleaved in order.</summary>
@@ -85,6 +88,7 @@ public sealed record ListVersionsDocument(
         }
 
         version.Owner.WriteTo(output, "Owner");
+        version.Details?.WriteTo(output);
         output.Close(name);
     }
 }

@@ -25,6 +25,11 @@ public sealed record VersioningConfiguration(bool? IsEnabled) : IXmlDocument
                 case "MfaDelete":
                     CheckMfaDelete(XmlInput.Text(reader).Trim());
                     return true;
+                case "ExcludeFolders" or "PurgeOnDelete":
+                    return XmlInput.Boolean(reader) ? throw Unsupported(name) : true;
+                case "ExcludedPrefixes":
+                    XmlInput.ForEachChild(reader, _ => XmlInput.Text(reader) == "" ? true : throw Unsupported(name));
+                    return true;
                 default:
                     return false;
             }
@@ -44,6 +49,12 @@ public sealed record VersioningConfiguration(bool? IsEnabled) : IXmlDocument
         output.Element("Status", IsEnabled switch { true => Enabled, false => Suspended, null => null });
         output.Close(Root);
     }
+
+    private static S3Exception Unsupported(string element) =>
+        new(S3Errors.NotImplemented, $"MinIO's {element} is not implemented: versioning applies to the whole bucket.")
+        {
+            Extras = [new("Element", element)],
+        };
 
     private static void CheckMfaDelete(string value)
     {

@@ -22,6 +22,9 @@ public readonly ref struct XmlObject
     /// <summary>Empty for the standard class.</summary>
     public ReadOnlySpan<byte> StorageClass { get; init; }
 
+    /// <summary>Null where they are not asked for.</summary>
+    public XmlDetails? Details { get; init; }
+
     internal static void WriteAll(XmlOutput output, IXmlObjects objects, bool urlEncoded)
     {
         for (var i = 0; i < objects.Count; i++)
@@ -66,6 +69,7 @@ public readonly ref struct XmlObject
         output.Content(SizeBytes);
         output.Markup("</Size>"u8);
         Owner?.WriteTo(output, "Owner");
+        Details?.WriteTo(output);
         if (StorageClass.IsEmpty)
         {
             output.Markup("<StorageClass>STANDARD</StorageClass></Contents>"u8);

@@ -84,6 +84,15 @@ internal static class HeaderTable
             "x-minio-source-mtime", "x-minio-source-proxy-request", "x-minio-source-replication-check",
             "x-minio-source-replication-request",
         ],
+        ["They are MinIO's, and a parameter of such a name is refused."] =
+        [
+            "x-minio-force-delete", "x-minio-force-create", "x-minio-extract", "x-minio-check-replication-ready",
+            "x-minio-tagging-proxied", "x-minio-source-replication-tagging-timestamp", "x-minio-deployment-id",
+            "x-minio-source-replication-retention-timestamp", "x-minio-source-replication-legalhold-timestamp",
+            "x-minio-transition",
+        ],
+        ["They unpack an archive, which a presigned URL cannot."] =
+            ["x-amz-meta-snowball-auto-extract", "x-amz-meta-minio-snowball-prefix"],
         ["They are parameters, or belong to forms."] = ["content-length-range", "x-id", "x-ignore-"],
     };
 

@@ -1,0 +1,57 @@
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.Access.PolicyTexts;
+
+namespace Ambry.Tests.Gateway.Minio;
+
+public sealed class ArchiveTests : ExtensionTest
+{
+    private const string Extract = "|x-minio-extract: true";
+    private const string List = "GET /bucket?list-type=2&prefix=a.zip/";
+
+    private static readonly (string, string) Unpack = ("x-amz-meta-snowball-auto-extract", "true");
+    private static readonly (string, string) Encrypt = ("x-amz-server-side-encryption", "AES256");
+
+    [Fact]
+    public async Task A_zip_is_a_folder_for_those_who_may_read_it()
+    {
+        await PutAsync(Owner, "a.zip", SampleArchives.Zip("z", "d/b", "a", "d/c"), Encrypt);
+        var first = await SendAsync(Owner, $"{List}&delimiter=/&max-keys=2{Extract}");
+        (first.Value("Key"), first.Value("CommonPrefixes")).ShouldBe(("a.zip/a", "a.zip/d/"));
+        string next = $"{List}&delimiter=/&continuation-token={first.Value("NextContinuationToken")}{Extract}";
+        (await SendAsync(Owner, next)).Value("KeyCount").ShouldBe("1");
+        (await SendAsync(Owner, "GET /bucket/a.zip/d/b" + Extract)).Body.ShouldBe(SampleArchives.ContentOf("d/b"));
+        await ExpectAsync("404 NoSuchKey", Owner, "GET /bucket/a.zip/d" + Extract);
+        Attach(Ann, Allow("ListBucket GetObject", "bucket bucket/a.zip/*"));
+        await ExpectAsync(Denied, Ann, "GET /bucket/a.zip/a" + Extract);
+        await ExpectAsync(Denied, Ann, List + Extract);
+    }
+
+    [Fact]
+    public async Task The_files_of_a_tar_become_objects()
+    {
+        (await PutAsync(Owner, "a.tar", SampleArchives.Tar("./a", "d//b"), Unpack, Encrypt)).ShouldBe("200");
+        (await ListKeysAsync()).ShouldBe("a d/b x");
+        var file = await SendAsync(Owner, "GET /bucket/a");
+        file.Body.ShouldBe(SampleArchives.ContentOf("./a"));
+        (file[Encrypt.Item1], file[Unpack.Item1]).ShouldBe(("AES256", null));
+    }
+
+    [Fact]
+    public async Task A_tar_that_is_damaged_or_not_allowed_leaves_nothing()
+    {
+        byte[] tar = SampleArchives.Tar("a", "b");
+        Attach(Ann, Allow("PutObject", "bucket/a*"));
+        (await PutAsync(Ann, "a.tar", tar, Unpack)).ShouldBe(Denied);
+        (await PutAsync(Owner, "a.tar", tar[..^1530], Unpack)).ShouldBe("400 InvalidRequest");
+        (await PutAsync(Owner, "a.tar", SampleArchives.Tar("a", "../b"), Unpack)).ShouldBe("400 InvalidRequest");
+        (await PutAsync(Owner, "a.tar", tar, Unpack, ("x-amz-checksum-crc32", "AAAAAA=="))).ShouldBe("400 BadDigest");
+        (await ListKeysAsync()).ShouldBe("x");
+        (await PutAsync(Ann, "a.t", tar, Unpack, ("x-amz-meta-minio-snowball-ignore-errors", "true"))).ShouldBe("200");
+        (await ListKeysAsync()).ShouldBe("a x");
+        (await SendAsync(Owner, "GET /bucket?uploads")).Values("Upload").ShouldBeEmpty();
+    }
+
+    private async Task<string> PutAsync(string caller, string key, byte[] body, params (string, string)[] headers) =>
+        Show(await World.SendAsync("PUT", $"/bucket/{key}", null, headers, body, caller));
+}
