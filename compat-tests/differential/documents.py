@@ -4,7 +4,7 @@ import re
 
 from starts import eventually
 from steps import Step, case, covers
-from stores import allow, policy
+from stores import ROOT, allow, policy
 
 EVERYBODY = {"AWS": ["*"]}
 
@@ -94,9 +94,9 @@ def a_number_of_versions_without_days(s3):
     def kept():
         return re.findall(r"<Key>(.*?)</Key>.*?<Size>(\d)<", s3.send("GET", "/counted?versions=")[2])
 
+    s3.stop()
+    s3.start({"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off", "MINIO_SCANNER_SPEED": "fastest"})
     s3.prepare("mb --with-versioning s3/counted")
-    if s3.name == "MinIO":
-        s3.prepare("admin config set s3 scanner speed=fastest")
     for size in range(1, 6):
         for key in ("many", "one"):
             s3.send("PUT", f"/counted/{key}", body="x" * size)

@@ -84,7 +84,8 @@ internal static class MinioProcessSeries
                 && (!scrape.IsVersion3 || scrape.Bucket == name))
             {
                 scrape.In("bucket", [("bucket", name), .. type])
-                    .Counter($"bucket_traffic_{way}_bytes", $"bucket_api_traffic_{way}_bytes", series.Sum());
+                    .Gauge($"bucket_traffic_{way}_bytes", null, series.Sum())
+                    .Counter(null, $"bucket_api_traffic_{way}_bytes", series.Sum());
             }
         }
     }
