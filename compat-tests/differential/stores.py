@@ -102,14 +102,16 @@ class Program:
     def start(self, variables):
         """In a cluster, `process` is the machine that clients ask, and `peers` are the others."""
         data, ports = tempfile.mkdtemp(dir=self.folder), [self.port + 10 * number for number in range(self.machines)]
-        drives = [data]
+        drives, host = [data], "127.0.0.1"
         if self.machines > 1:
-            drives = [f"http://127.0.0.1:{port}{data}/{port}" for port in ports]
+            # In a container, MinIO takes no loopback address for a peer. This one exists only in the suite's namespace.
+            subprocess.run(["ip", "address", "replace", "10.64.0.1/32", "dev", "lo"], check=True)
+            drives, host = [f"http://10.64.0.1:{port}{data}/{port}" for port in ports], ""
             # Otherwise MinIO refuses drives on the root file system.
             variables = variables | {"MINIO_CI_CD": "on"}
         for port in reversed(ports):
             self.peers += [self.process] if self.process else []
-            self.launch(["server", *drives, "--address", f"127.0.0.1:{port}"], variables, self.folder)
+            self.launch(["server", *drives, "--address", f"{host}:{port}"], variables, self.folder)
         assert all(self.serves(f"http://127.0.0.1:{port}") for port in ports), self.log.read_text()
 
     @property
