@@ -54,6 +54,8 @@ class Cloudflare(Cdn):
         form = {"files": rf"https?://{HOST}/[!-~]*", "tags": r"[!-+\--~]{1,1024}"}[kind]
         if not 0 < len(names) <= 100 or not all(re.fullmatch(form, name) for name in names):
             return error(400, 1012, "Invalid request")
+        if any(name.endswith("/unwanted") for name in names):
+            return self.false_success
         self.batches.append(names)
         return as_json(200, {"success": True, "errors": [], "messages": [], "result": {"id": "0123abcd"}})
 

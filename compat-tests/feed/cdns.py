@@ -63,8 +63,9 @@ def a_test_passes_only_with_the_confirmation_of_the_api():
     def run(kind):
         cdn = connect(kind, "test")
         assert "confirmed" in try_target(cdn.name) and "/ambry-test-" in cdn.names[0]
-        for cdn.instead in [cdn.false_success, (200, {}, b"<html>Sign in</html>"), (404, {}, b""), (307, {"location": "/other"}, b"")]:
-            assert f"answered {cdn.instead[0]}" in try_target(cdn.name, passes=False)
+        for answer in [cdn.false_success, (200, {}, b"<html>Sign in</html>"), (404, {}, b""), (307, {"location": "/other"}, b"")]:
+            cdn.instead = answer
+            assert f"answered {answer[0]}" in try_target(cdn.name, passes=False)
         cdn.instead = None
         define(cdn, **{cdn.secret: "a-wrong-secret"})
         assert "answered 40" in (shown := try_target(cdn.name, passes=False)) and "a-wrong-secret" not in shown, shown
@@ -146,6 +147,15 @@ def no_key_purges_more_than_itself_unless_the_operator_allows_it():
     write(cdn, "a/../b", "c")
     assert "by=key" in rejections(cdn, 1)
     expect(cdn, "/c")
+
+
+@long_check
+def a_name_that_fails_its_batch_holds_back_no_other():
+    cdn = connect(Cloudflare, "bad", attempts=10000)
+    write(cdn, "unwanted", *map(str, range(100)))
+    expect(cdn, *(f"/{number}" for number in range(100)))
+    until(lambda: state(cdn)["retrying"] == 1, "the one purge is counted")
+    assert "unwanted: cloudflare answered 200: 1107" in store.ctl("target", "items", cdn.name).exits(1).output()
 
 
 @long_check

@@ -142,6 +142,18 @@ def a_rule_needs_a_class_that_the_destination_has():
     assert b"<Upload>" not in minio.s3.send("GET", "copies", query={"uploads": ""}).expect().body
 
 
+@long_check
+def old_rules_may_overlap_and_send_a_version_once():
+    connect("overlap", minio.url, minio.s3.keys)
+    create_versioned(minio.s3, "overlap")
+    rules = "".join(f"<Rule><Status>Enabled</Status><Prefix>{prefix}</Prefix><Destination><Bucket>arn:aws:s3:::overlap</Bucket>"
+                    "</Destination></Rule>" for prefix in ("a", "ab"))
+    s3.put_document("overlap", "replication", f"<ReplicationConfiguration><Role>overlap</Role>{rules}</ReplicationConfiguration>").expect()
+    s3.send("PUT", "overlap", "abc", body=b"a").expect()
+    assert outcome("overlap", "abc") == "COMPLETED"
+    assert minio.s3.send("GET", "overlap", query={"versions": ""}).expect().body.count(b"<Version>") == 1
+
+
 @check
 def a_default_retention_needs_a_lock_at_the_destination():
     s3.put_document("spaces", "object-lock", (

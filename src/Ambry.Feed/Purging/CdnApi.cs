@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using Ambry.Feed.Targets;
-using Ambry.Objects;
 
 namespace Ambry.Feed.Purging;
 

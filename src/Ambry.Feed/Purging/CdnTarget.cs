@@ -30,8 +30,10 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
     // When the last confirmed request for a name began.
     private readonly Dictionary<string, long> _purgedAt = [];
 
+    // Only the sending task uses these three.
     private (long At, TimeSpan Pause, Exception? Fault) _throttled;
     private int _throttlings;
+    private Task _pacing = Task.CompletedTask;
     private Task? _sending;
 
     public bool Reconnects => true;
@@ -82,7 +84,8 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
         {
             try
             {
-                await SendBatchAsync(batch, _stop.Token);
+                await SettleAsync(batch, await TrySendAsync(batch, _stop.Token), suspectsName: true, _stop.Token);
+                await _pacing;
             }
             catch (Exception fault)
             {
@@ -107,37 +110,46 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
         }
     }
 
-    /// <summary>An API refuses a whole batch for one name, so halving finds that name.</summary>
-    private async Task SendBatchAsync(Entry[] batch, CancellationToken token)
+    /// <summary>An API fails a whole batch for one name, so halving finds that name.</summary>
+    /// <param name="suspectsName">False if the other half has failed too, as in an outage.</param>
+    private async Task SettleAsync(Entry[] batch, Exception? fault, bool suspectsName, CancellationToken token)
     {
-        if (_throttled.Fault is { } throttled && services.Time.GetElapsedTime(_throttled.At) < _throttled.Pause)
+        if (batch.Length == 1 || fault is null or TargetAwayException || !(suspectsName || fault is RejectedException))
         {
-            Complete(batch, throttled);
+            Complete(batch, fault);
             return;
         }
 
+        var (first, second) = (batch[..(batch.Length / 2)], batch[(batch.Length / 2)..]);
+        var (ofFirst, ofSecond) = (await TrySendAsync(first, token), await TrySendAsync(second, token));
+        await SettleAsync(first, ofFirst, ofSecond is null, token);
+        await SettleAsync(second, ofSecond, ofFirst is null, token);
+    }
+
+    /// <summary>Completes a batch that is confirmed, and else returns its fault.</summary>
+    private async Task<Exception?> TrySendAsync(Entry[] batch, CancellationToken token)
+    {
+        if (_throttled.Fault is { } throttled && services.Time.GetElapsedTime(_throttled.At) < _throttled.Pause)
+        {
+            return throttled;
+        }
+
+        await _pacing;
         long began = services.Time.GetTimestamp();
         var (answer, pause) = await _client.SendAsync([.. batch.Select(one => one.Name)], token);
-        bool splits = answer.Outcome == PurgeOutcome.Refused && batch.Length > 1;
+        _pacing = _rate.SpendAsync(api.CostOf(batch.Length), token).AsTask();
         if (answer.Outcome == PurgeOutcome.Confirmed)
         {
             Confirm(batch, began);
-        }
-        else if (!splits)
-        {
-            Complete(batch, answer.Outcome switch
-            {
-                PurgeOutcome.Throttled => Pause(answer.Detail, pause),
-                PurgeOutcome.Refused => new RejectedException(answer.Detail),
-                _ => new IOException(answer.Detail),
-            });
+            return null;
         }
 
-        await _rate.SpendAsync(api.CostOf(batch.Length), token);
-        foreach (Entry[] half in splits ? batch.Chunk((batch.Length + 1) / 2) : [])
+        return answer.Outcome switch
         {
-            await SendBatchAsync(half, token);
-        }
+            PurgeOutcome.Throttled => Pause(answer.Detail, pause),
+            PurgeOutcome.Refused => new RejectedException(answer.Detail),
+            _ => new IOException(answer.Detail),
+        };
     }
 
     private void Confirm(Entry[] batch, long began)
