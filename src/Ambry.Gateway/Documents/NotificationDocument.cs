@@ -86,7 +86,8 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         NotificationRule.Check(xml.Children.Count <= RulesMax, $"A bucket has at most {RulesMax} configurations.");
         List<NotificationRule> rules =
             [.. xml.Children.Select(
-                (rule, i) => NotificationRule.Read(rule.WithDefault("Id", $"{uniqueText}-{i + 1}")))];
+                (rule, i) => rule.ReadRule(
+                    i, one => NotificationRule.Read(one.WithDefault("Id", $"{uniqueText}-{i + 1}"))))];
         NotificationRule.Check(
             rules.DistinctBy(rule => rule.Id).Count() == rules.Count, "Each configuration needs an Id of its own.");
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Events;
@@ -127,19 +128,23 @@ internal sealed class ListenHandler(
     private async IAsyncEnumerable<BucketEvent[]> ToEventsAsync(
         S3Call call, ChangeFeed feed, FeedSelection selection, string[] events, IEnumerable<FeedRecord> page)
     {
+        byte[] prefix = Encoding.UTF8.GetBytes(selection.Prefix ?? "");
         var keys = new KeyFilter(selection.Prefix ?? "", selection.Suffix ?? "", isMinio: true);
         var wanted = page.Where(record => selection.IsOfBucket?.Invoke(record) != false
             && (!record.IsOfVersion || keys.Matches(record.Key.Span)));
         foreach (var ofBucket in wanted.GroupBy(record => record.Bucket))
         {
             var bucket = feed.FindBucket(ofBucket.Key);
-            if (selection.IsOfBucket is not null || call.Permissions.IsRoot(call.Caller)
-                || (bucket?.Owner == call.Owner && await MaySeeAsync(call, bucket)))
+            bool isRoot = call.Permissions.IsRoot(call.Caller);
+            AccessTarget? target = bucket is null
+                ? null
+                : new(bucket, await buckets.FindAsync(bucket, call.Aborted), new(bucket.Name, default));
+            if (selection.IsOfBucket is not null || isRoot || (bucket?.Owner == call.Owner && MaySee(call, target)))
             {
                 var found =
                     from record in ofBucket
                     let name = EventNames.Match(events, record, isMinio: true)
-                    where name is not null
+                    where name is not null && (isRoot || IsInPrefix(record) || MaySee(call, target, $"{record.Key}"))
                     select new BucketEvent(name, record, feed.NameOf(record), options.Region, IsMinio: true)
                     {
                         Owner = bucket?.Owner ?? "",
@@ -152,12 +157,22 @@ internal sealed class ListenHandler(
                 }
             }
         }
+
+        bool IsInPrefix(FeedRecord record) => !record.IsOfVersion || record.Key.Span.StartsWith(prefix);
     }
 
-    /// <summary>The right to the stream of all buckets was decided on "*", which says nothing about this one.</summary>
-    private async ValueTask<bool> MaySeeAsync(S3Call call, BucketRecord bucket)
+    /// <summary>
+    /// The right to the stream of all buckets was decided on "*", which says nothing about this one. Nor does the
+    /// decision on a prefix with wildcards cover the keys that it matches.
+    /// </summary>
+    private static bool MaySee(S3Call call, AccessTarget? bucket, string? key = null)
     {
-        var target = new AccessTarget(bucket, await buckets.FindAsync(bucket, call.Aborted), new(bucket.Name, default));
+        if (bucket is not { } target)
+        {
+            return false;
+        }
+
+        target = key is null ? target : target with { Keys = ConditionValues.Empty.With("s3:prefix", key) };
 
         // A stream outlasts the matching budget of one request.
         call.Keys = null;

@@ -65,8 +65,8 @@ public sealed record WebsiteConfiguration(string? IndexSuffix, string? ErrorKey,
             S3Errors.InvalidRequest, $"The number of routing rules must not exceed the allowed limit of {RulesMax}."),
         var rules =>
         [
-            .. rules.Select(rule =>
-                RoutingRule.Read(rule.WithOnly("Condition", "Redirect")["Condition"], rule.Require("Redirect"))),
+            .. rules.Select((xml, i) => xml.ReadRule(i, rule =>
+                RoutingRule.Read(rule.WithOnly("Condition", "Redirect")["Condition"], rule.Require("Redirect")))),
         ],
     };
 

@@ -90,6 +90,30 @@ public sealed class ListenTests(FeedStores stores)
     }
 
     [Fact]
+    public async Task A_wildcard_does_not_reach_a_prefix_that_is_denied()
+    {
+        string bucket = await Store.NewBucketAsync();
+        string start = (await ReadAsync(bucket, cursor: null))[^1].Cursor!;
+        await Store.S3.PutBucketPolicyAsync(bucket, $$$$"""
+            {"Statement": [
+              {"Effect": "Allow", "Principal": "*", "Action": "s3:Listen*", "Resource": "arn:aws:s3:::{{{{bucket}}}}"},
+              {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::{{{{bucket}}}}",
+               "Condition": {"StringLike": {"s3:prefix": "secret/*"}}}]}
+            """);
+
+        // Each shard gets some before the key that is allowed.
+        await Task.WhenAll(Enumerable.Range(0, 32).Select(number => PutAsync(bucket, $"secret/in/{number}")));
+        await PutAsync(bucket, "open/in/a");
+        using var http = new HttpClient();
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        string url = $"{Store.Ambry.Endpoint}/{bucket}?events=s3:ObjectCreated:*&prefix=*/in/&cursor={start}";
+
+        using var stream = new StreamReader(await http.GetStreamAsync(url, limit.Token));
+
+        (await stream.ReadLineAsync(limit.Token))!.ShouldContain("open/in/a");
+    }
+
+    [Fact]
     public async Task A_caller_that_may_not_read_cannot_have_the_bucket_replicated()
     {
         string bucket = await Store.NewBucketAsync();
