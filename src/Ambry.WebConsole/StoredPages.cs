@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Ambry.Gateway;
 using Ambry.WebConsole.Endpoints;
 using Microsoft.AspNetCore.Http;
 
@@ -22,8 +23,6 @@ internal static class StoredPages
     private const string Rewritten = "rewritten";
 
     private static readonly TimeSpan MarkLife = TimeSpan.FromDays(30);
-
-    private static readonly string[] ProxyHeaders = ["X-Forwarded-For", "X-Real-IP", "Forwarded", "Via"];
 
     /// <summary>Wraps a listener that serves stored content.</summary>
     public static RequestDelegate Confine(RequestDelegate serve) => http =>
@@ -78,7 +77,7 @@ internal static class StoredPages
         .Select(cookie => cookie[start.Length..]);
 
     /// <summary>Browsers send "Connection: keep-alive" with HTTP/1.1, and proxies do not pass it on.</summary>
-    private static bool HasProxySigns(HttpRequest request) => ProxyHeaders.Any(request.Headers.ContainsKey)
+    private static bool HasProxySigns(HttpRequest request) => LocalCaller.HasForwardingHeader(request)
         || !(HttpProtocol.IsHttp2(request.Protocol) || request.Headers.Connection == "keep-alive");
 
     private static Uri? OriginOf(HttpRequest request) =>

@@ -31,6 +31,7 @@ public sealed class SeedGateTests
 
     [Theory]
     [InlineData("HTTP/1.1", "X-Forwarded-For")]
+    [InlineData("HTTP/1.1", "Via")]
     [InlineData("HTTP/1.0", "Host")]
     public async Task No_seed_passes_a_proxy(string protocol, string header)
     {
