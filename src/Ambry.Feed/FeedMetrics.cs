@@ -12,7 +12,7 @@ internal sealed class FeedMetrics
     private readonly Counter<long> _purgeRequests;
     private readonly Counter<long> _purgeNames;
     private volatile FeedSurvey? _survey;
-    private volatile int _deniedRules;
+    private volatile Measurement<long>[] _deniedRules = [];
 
     public FeedMetrics(Meter meter, TimeProvider time)
     {
@@ -32,7 +32,7 @@ internal sealed class FeedMetrics
             "The size of the change feed of the whole store");
         meter.CreateObservableGauge(
             "ambry.feed.denied_rules",
-            () => (long)_deniedRules,
+            () => _deniedRules,
             "{rule}",
             "Replication rules that keep running although their authors may lack the rights for them");
         Gauge("ambry.feed.backlog", "{record}", "Records that a target has not passed", one => one.Backlog.Records);
@@ -62,7 +62,7 @@ internal sealed class FeedMetrics
                 description);
     }
 
-    public void Reviewed(int deniedRules) => _deniedRules = deniedRules;
+    public void Reviewed(int deniedRules) => _deniedRules = [new(deniedRules)];
 
     public void Publish(FeedSurvey survey) => _survey = survey;
 

@@ -154,6 +154,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Attempted("hook", "sent");
         metrics.Replicated("far", 1);
         metrics.Purged("cdn", "confirmed", 1);
+        metrics.Reviewed(0);
         metrics.Publish(new FeedSurvey(default, [new ReaderSurvey("hook", default, 0, 0)]));
     }
 

@@ -389,6 +389,8 @@ tests:
     input_series:
       - series: ambry_feed_lag_seconds{job="ambry",instance="a",target="hook"}
         values: 0+60x60
+      - series: ambry_feed_denied_rules{job="ambry",instance="a"}
+        values: 0+0x30 1+0x30
       - series: ambry_feed_set_aside{job="ambry",instance="a",target="hook"}
         values: 0+0x30 1+0x30
       - series: ambry_feed_backlog_fill{job="ambry",instance="a",target="hook"}
@@ -417,6 +419,13 @@ tests:
           - exp_labels: { severity: warning, job: ambry, target: hook }
             exp_annotations:
               summary: "The target 'hook' of ambry has rejected events or versions."
+      - { alertname: AmbryReplicationRulesDenied, eval_time: 40m, exp_alerts: [] }
+      - alertname: AmbryReplicationRulesDenied
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry }
+            exp_annotations:
+              summary: "Replication rules of ambry run although their authors may lack the rights."
       - { alertname: AmbryTargetItemsSetAside, eval_time: 40m, exp_alerts: [] }
       - alertname: AmbryTargetItemsSetAside
         eval_time: 50m

@@ -218,6 +218,14 @@ groups:
         annotations:
           summary: "The target '{{ $labels.target }}' of {{ $labels.job }} lacks items that were set aside."
 
+      - alert: AmbryReplicationRulesDenied
+        expr: max by (job) (ambry_feed_denied_rules) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replication rules of {{ $labels.job }} run although their authors may lack the rights."
+
       - alert: AmbryScannerUnavailable
         expr: sum by (job, scanner) (increase(ambry_gateway_scans_total{outcome="Unavailable"}[5m])) > 0
         labels:
