@@ -81,8 +81,10 @@ internal static class RateLimitHandlers
                 ? new RateRule(request.Scope, request.Name, Id: "", requests, upload, download)
                 : null;
 
-        static long? ParseBytes(string? text) =>
-            text is null ? null : Quantity.TryParseBytes(text.Trim(), out long bytes) ? bytes : 0;
+        static long? ParseBytes(string? text) => text is null ? null
+            : Quantity.TryParseBytes(text.Trim(), out long bytes) ? bytes
+            : throw new AdminException(
+                AdminError.Invalid($"'{text}' is no size; write a whole number and a unit, such as 1536KiB"));
     }
 
     private static async Task<string?> FindIdAsync(AdminContext call, string scope, string name)

@@ -94,6 +94,7 @@ public sealed class CallerLimitsTests(SmallStore store) : IClassFixture<SmallSto
         KeyClient[] keys = [user, await user.AddServiceAccountAsync("hasty-1"), await user.StartSessionAsync(AllowAll)];
         await ControlAsync("rate-limit set --user nobody --requests 1", exit: 1);
         await ControlAsync("rate-limit set --user hasty --requests 0", exit: 1);
+        (await ControlAsync("rate-limit set --user hasty --upload 1.5MB", exit: 1)).ShouldContain("'1.5MB' is no size");
         await ControlAsync("rate-limit set --user hasty --requests 1 --download 1MiB", exit: 0);
 
         (await ControlAsync("rate-limit list", exit: 0)).ShouldMatch("user +hasty +1 +- +1[.0]* MiB");
