@@ -20,6 +20,7 @@ public sealed class ScannerTestTests : IAsyncLifetime
     private readonly InMemoryMetadataStore _store = InMemoryMetadataStore.Create(new MetadataOptions());
     private bool _hasEngine = true;
     private bool _isDown;
+    private bool _failsArchives;
     private bool _answersEarly;
     private bool _isStoreDown;
     private int _readBytesMax = int.MaxValue;
@@ -112,6 +113,9 @@ public sealed class ScannerTestTests : IAsyncLifetime
         _readBytesMax = 4000;
         (await scanners.ProbeAsync("av", default))!.ShouldContain("scan.bytesMax");
         (await UploadAsync(scanners)).ShouldBe("Clean");
+
+        _failsArchives = true;
+        (await scanners.ProbeAsync("av", default))!.ShouldContain("scan.bytesMax", Case.Sensitive, "no new verdict");
     }
 
     private static Task<string> UploadAsync(Scanners scanners) => ContentScanTests.JudgeAsync(scanners, new("av"));
@@ -133,6 +137,11 @@ public sealed class ScannerTestTests : IAsyncLifetime
 
     private Task<string?> AnswerAsync(string sent)
     {
+        if (_failsArchives && sent.Length > _readBytesMax)
+        {
+            return Task.FromResult<string?>("stream: Can't allocate memory ERROR\0");
+        }
+
         // Content may end in zeros too, so only the lengths show the last frame.
         var (bytes, length) = (Encoding.Latin1.GetBytes(sent), -1);
         for (int at = "zINSTREAM\0".Length; at < bytes.Length; at += sizeof(int) + length)
