@@ -149,7 +149,7 @@ def the_metadata_outlives_its_object(s3):
 def other_events_are_refused_or_warned_of(s3):
     row = "Events without a change"
     start(s3, "mb s3/reads", f"event add s3/reads {ARN} --event get")
-    yield s3.mc(f"event add s3/reads {ARN} --event replica").differs(row, "InvalidArgument")
+    yield s3.mc(f"event add s3/reads {ARN} --event replica").differs("Events", "InvalidArgument")
     for kind in ("get", "replica", "scanner"):
         _, text = s3.run(["mc", "watch", "--events", kind, "s3/reads"], seconds=3)
         yield Step(f"mc watch --events {kind}", text).differs(row, "not supported")
