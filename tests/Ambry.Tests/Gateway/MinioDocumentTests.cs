@@ -91,5 +91,6 @@ public sealed class MinioDocumentTests : GatewayTest
 
     private static string Expand(string text) => text.Replace("READ", Read).Replace('\'', '"');
 
-    private Task<Answer> PutPolicyAsync(string text) => World.PutDocumentAsync("/bucket", "policy", Expand(text));
+    private Task<Answer> PutPolicyAsync(string text) =>
+        World.SendAsync("PUT", "/bucket", [("policy", "")], body: Encoding.UTF8.GetBytes(Expand(text)));
 }
