@@ -29,7 +29,7 @@ internal static class EventVerbs
             ["arn", _, "lambda", _, _, _, ..] => "CloudFunction",
             _ => throw new CommandException($"'{arn}' is not an ARN like arn:minio:sqs::ID:webhook."),
         };
-        if (!document.Elements().Any(rule => Matches(run, rule)))
+        if (!run.Has("ignore-existing") || !document.Elements().Any(rule => Matches(run, rule)))
         {
             XElement[] filters =
             [
@@ -42,10 +42,6 @@ internal static class EventVerbs
                 filters is [] ? null : Element("Filter", Element("S3Key", filters)),
                 Element(kind, arn)));
             await target.PutAsync(Name, document);
-        }
-        else if (!run.Has("ignore-existing"))
-        {
-            throw new CommandException($"`{target}` has this rule already; overlapping rules are refused.");
         }
 
         run.Report(
