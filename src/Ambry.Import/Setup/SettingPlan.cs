@@ -189,6 +189,11 @@ internal sealed class SettingPlan(
         var document = XElement.Parse(text, LoadOptions.PreserveWhitespace);
         foreach (XElement rule in document.Children("Rule").ToArray())
         {
+            if (!services.Options.IsLenient)
+            {
+                SettingRewrites.AddNoncurrentDay(rule, source.Notes);
+            }
+
             string alone = new XElement(document.Name, rule).ToString(SaveOptions.DisableFormatting);
             if (await FindRefusalAsync(BucketDocumentKind.Lifecycle, alone, token) is { } why)
             {

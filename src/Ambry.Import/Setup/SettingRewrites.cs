@@ -92,6 +92,16 @@ internal static class SettingRewrites
         return root.ToJsonString();
     }
 
+    /// <summary>MinIO takes a number of versions alone. S3 needs days too, and one is the least.</summary>
+    public static void AddNoncurrentDay(XElement rule, List<string> notes)
+    {
+        if (Named(rule, "NewerNoncurrentVersions") is [var kept] && kept.Parent!.Text("NoncurrentDays") is null)
+        {
+            kept.Parent!.SetElementValue(kept.Name.Namespace + "NoncurrentDays", 1);
+            notes.Add($"its lifecycle rule '{rule.Text("ID")}' removes surplus versions only after one day");
+        }
+    }
+
     private static List<XElement> Named(XElement document, params string[] names) =>
         [.. document.Descendants().Where(element => names.Contains(element.Name.LocalName))];
 
@@ -146,15 +156,8 @@ internal static class SettingRewrites
                 .Select(name => $"its lifecycle rule '{rule.Text("ID")}' loses the element {name}"));
             unknown.Remove();
             Named(rule, Actions).Where(action => !action.HasElements).Remove();
-            foreach (XElement kept in Named(rule, "NewerNoncurrentVersions"))
-            {
-                // MinIO takes the number alone. S3 needs days too, and its smallest value removes nothing earlier.
-                if (kept.Parent!.Text("NoncurrentDays") is null or "0")
-                {
-                    kept.Parent!.SetElementValue(kept.Name.Namespace + "NoncurrentDays", 1);
-                    notes.Add($"its lifecycle rule '{rule.Text("ID")}' removes surplus versions only after one day");
-                }
-            }
+            Named(rule, "NewerNoncurrentVersions").SelectMany(kept => kept.Parent!.Children("NoncurrentDays"))
+                .Where(days => days.Value == "0").Remove();
 
             if (Named(rule, Actions).Count == 0)
             {
