@@ -3,7 +3,8 @@
 import json
 import os
 import subprocess
-from contextlib import contextmanager
+import tempfile
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from checks import long_check
@@ -19,6 +20,8 @@ RULES = {
 }
 OF_DRIVES = {"DrivesOffline", "DisksOffline", "DrivesOfflineV3"}
 
+os.environ["MINIO_PROMETHEUS_AUTH_TYPE"] = "public"
+
 
 @contextmanager
 def prometheus():
@@ -28,7 +31,8 @@ def prometheus():
     Path("rules.yml").write_text(json.dumps({"groups": [{"name": "minio", "rules": rules}]}))
     Path("prometheus.yml").write_text(json.dumps(
         {"global": {"scrape_interval": "4s", "evaluation_interval": "1s"}, "rule_files": ["rules.yml"], "scrape_configs": jobs}))
-    flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=series", "--web.listen-address=127.0.0.1:9090", "--log.level=warn"]
+    flags = ["--config.file=prometheus.yml", f"--storage.tsdb.path={tempfile.mkdtemp(dir='.')}",
+             "--web.listen-address=127.0.0.1:9090", "--log.level=warn"]
     with subprocess.Popen(["prometheus", *flags]) as process:
         try:
             yield
@@ -43,7 +47,7 @@ def query(text):
 
 def wait_for(alerts, online):
     def state():
-        counts = query("minio_cluster_drive_online_total or minio_system_drive_online_count")
+        counts = query("minio_cluster_drive_online_total or minio_cluster_health_drives_online_count")
         return {row["metric"]["alertname"] for row in query('ALERTS{alertstate="firing"}')}, [int(row["value"][1]) for row in counts]
 
     until(lambda: state() == (alerts, [online] * 2), lambda: f"{alerts} fire with {online} drives: {state()}", seconds=120)
@@ -52,7 +56,6 @@ def wait_for(alerts, online):
 @long_check
 def minios_rules_fire_in_prometheus_when_disks_die():
     disks = [Disk(f"disk{number}") for number in range(1, 5)]
-    os.environ["MINIO_PROMETHEUS_AUTH_TYPE"] = "public"
     with Server("alerts", [f"{Path.cwd()}/disk{{1...4}}"]) as server, prometheus():
         wait_for(set(), online=4)
         server.wait_tolerance(state="protected")
@@ -65,3 +68,17 @@ def minios_rules_fire_in_prometheus_when_disks_die():
         wait_for(OF_DRIVES | {"QuorumLost"}, online=2)
     for disk in disks:
         disk.remove()
+
+
+@long_check
+def minios_rules_fire_in_prometheus_when_a_machine_dies():
+    ports = (9000, 9010, 9020)
+    line = [f"http://127.0.0.1:{port}{Path.cwd()}/machine{port}" for port in ports]
+    with ExitStack() as stack, prometheus():
+        servers = [stack.enter_context(Server(f"machine{port}", [*line, "--address", f"127.0.0.1:{port}"])) for port in ports]
+        wait_for(set(), online=3)
+        assert {row["metric"]["server"] for row in query("minio_node_drive_free_bytes")} == {f"127.0.0.1:{port}" for port in ports}
+        assert query("minio_inter_node_traffic_sent_bytes > 0")
+        servers[0].wait_tolerance(state="protected")
+        servers[2].kill()
+        wait_for({"NodesOffline", "DrivesOffline", "DisksOffline"}, online=2)
