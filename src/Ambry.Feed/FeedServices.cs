@@ -41,6 +41,13 @@ internal sealed record FeedServices(
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, GatewayOptions.OwnerId, GatewayOptions.OwnerDisplayName));
 
+    /// <summary>Also drops the target's backlog.</summary>
+    public async Task RemoveTargetAsync(string name, CancellationToken token)
+    {
+        await Catalog.RemoveAsync(name, token);
+        await Feed.Readers.RemoveAsync(name, token);
+    }
+
     /// <exception cref="FormatException">This process has no such type.</exception>
     public TargetType TypeOf(string name) =>
         Options.Types.FirstOrDefault(type => type.Name.Equals(name, StringComparison.OrdinalIgnoreCase))

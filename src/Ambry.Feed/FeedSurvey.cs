@@ -16,10 +16,14 @@ internal sealed record FeedSurvey(FeedBacklog All, IReadOnlyList<ReaderSurvey> R
     {
         FeedSurvey survey = await TakeAsync(services.Feed, services.Options.BytesMax, token);
         Dictionary<string, long> letters = [];
-        foreach (var target in (await services.Catalog.ListAsync(token)).Where(one => one.Type != KnownTarget.S3Type))
+        foreach (var target in await services.Catalog.ListAsync(token))
         {
             var (names, _) = await new DeadLetters(services, target).ListAsync("", LettersMax, token);
-            letters[target.Name] = names.Length;
+
+            // An S3 target has letters only for deletions and for changes of replicas.
+            long ofKeys = survey.Readers.Where(one => one.Name == target.Name && target.Type == KnownTarget.S3Type)
+                .Sum(one => one.SetAside);
+            letters[target.Name] = Math.Max(names.Length, ofKeys);
         }
 
         return survey with { Readers = [.. survey.Readers.Select(WithLetters)] };

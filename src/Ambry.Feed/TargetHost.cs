@@ -69,6 +69,24 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
         await services.Catalog.FindAsync(rule.Target, token) is not { Type: KnownTarget.S3Type } definition
         || await ShareQuestionAsync(definition, rule.Bucket).WaitAsync(token);
 
+    /// <summary>Stores a checked target, or a new revision of one.</summary>
+    /// <param name="former">Null gives the target a new id.</param>
+    public async Task DefineAsync(
+        TargetDefinition target, TargetSettings settings, TargetDefinition? former, CancellationToken token)
+    {
+        // Versions record the id of the server that has them, so another server gets them all.
+        bool isSame = former is not null
+            && former.Shown.GetValueOrDefault("endpoint") == target.Shown.GetValueOrDefault("endpoint");
+        target = target with
+        {
+            Id = isSame ? former!.Id : services.Ids.NextId(),
+            Revision = services.Ids.NextId(),
+            Minio = target.Minio ?? former?.Minio,
+        };
+        await PrepareAsync(target.ToKnown(services.GatewayOptions.OwnerId), token);
+        await services.Catalog.PutAsync(target, settings, token);
+    }
+
     /// <summary>Starts and stops targets as they are defined, and reports those that fail.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {

@@ -31,6 +31,10 @@ internal sealed class TargetTest(FeedServices services, TargetDefinition target)
             ? fault
             : "Destination bucket must exist, and the target's keys must be allowed to list it.";
 
+    /// <summary>Passes if the target answers. The text is null if its bucket has versioning.</summary>
+    public Task<(bool Passed, string? Text)> CheckVersioningAsync(string bucket, CancellationToken token) => ProbeAsync(
+        async (probe, stop) => await probe.HasVersioningAsync(bucket, stop) ? null : "it has no versioning", token);
+
     /// <inheritdoc cref="ITargetDirectory.MaySendOnAsync"/>
     public async Task<bool> MaySendOnAsync(string bucket, CancellationToken token) =>
         await ProbeAsync((probe, stop) => probe.AskForRulesAsync(bucket, stop), token)

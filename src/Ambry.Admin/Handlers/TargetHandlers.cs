@@ -29,16 +29,12 @@ internal static class TargetHandlers
                     : "variables define this target; change them instead");
             }
 
-            // Versions record the id of the server that has them, so another server gets them all.
-            bool isSame = former is not null
-                && former.Shown.GetValueOrDefault("endpoint") == target.Shown.GetValueOrDefault("endpoint");
-            target = target with { Id = isSame ? former!.Id : services.Ids.NextId(), Revision = services.Ids.NextId() };
             call.Note = target.Type;
-            await host.PrepareAsync(target.ToKnown(services.GatewayOptions.OwnerId), call.Token);
-            await services.Catalog.PutAsync(target, settings, call.Token);
+            await host.DefineAsync(target, settings, former, call.Token);
+            string[] arns = TargetReports.ArnsOf(services, target with { Minio = former?.Minio });
             return new TextLine(target.Type == KnownTarget.PurgeType
                 ? "the target is defined; changes in its buckets are purged from now on"
-                : $"the target is defined; name it as {string.Join(" or ", TargetReports.ArnsOf(services, target))}");
+                : $"the target is defined; name it as {string.Join(" or ", arns)}");
         });
 
     public static readonly AdminHandler Remove = AdminHandler.Of<TargetRequest, TextLine>(
@@ -65,8 +61,7 @@ internal static class TargetHandlers
                 return AdminError.Conflict("the variables of another gateway define this target");
             }
 
-            await services.Catalog.RemoveAsync(request.Name, call.Token);
-            await services.Feed.Readers.RemoveAsync(request.Name, call.Token);
+            await services.RemoveTargetAsync(request.Name, call.Token);
             call.Note = $"backlog {target.Backlog}";
             return new TextLine(TargetReports.DescribeRemoval(target));
         });
@@ -151,7 +146,7 @@ internal static class TargetHandlers
         await FeedHandlers.HostOf(call).Services.Catalog.FindAsync(name, call.Token)
         ?? throw new AdminException(AdminError.NotFound("there is no such target"));
 
-    private static async Task<TargetDefinition> CheckAsync(
+    public static async Task<TargetDefinition> CheckAsync(
         FeedServices services, PutTargetRequest request, TargetSettings settings, CancellationToken token)
     {
         try

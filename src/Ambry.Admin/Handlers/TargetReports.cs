@@ -62,7 +62,7 @@ internal static class TargetReports
     public static string[] ArnsOf(FeedServices services, TargetDefinition target)
     {
         var (region, account) = (services.GatewayOptions.Region, services.GatewayOptions.AccountId);
-        string id = target.Variables is null ? target.Name : target.Name[(target.Type.Length + 1)..];
+        string id = !target.IsOfMinio ? target.Name : target.Name[(target.Type.Length + 1)..];
         return target.Type == KnownTarget.S3Type
             ? [$"arn:aws:iam::{account}:role/{target.Name}"]
             : target.Type == KnownTarget.PurgeType ? []

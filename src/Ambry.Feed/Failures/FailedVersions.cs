@@ -1,4 +1,6 @@
 using System.Text;
+using Ambry.Feed.Delivery;
+using Ambry.Feed.Notifications;
 using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Events;
@@ -15,12 +17,16 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
 {
     private const int ListedMax = 1000;
 
+    /// <summary>The cursor's bucket for the dead letters, which sorts after every name.</summary>
+    private const string LettersPlace = "~";
+
     private readonly KnownTarget _known = target.ToKnown(services.GatewayOptions.OwnerId);
 
     /// <summary>An item covers a whole key, and fails at the oldest version that a destination lacks.</summary>
     protected override async Task VisitQueuedAsync(int shard, QueuedFailure[] queued, CancellationToken token)
     {
-        foreach (var (name, key, entry, _) in queued)
+        await VisitChangesAsync(shard, [.. queued.Where(one => one.Record?.Kind == RecordKind.Removed)], token);
+        foreach (var (name, key, entry, _) in queued.Where(one => one.Record?.Kind != RecordKind.Removed))
         {
             if (await FindAsync(await Services.Metadata.FindBucketAsync(name, token), token) is not { } source)
             {
@@ -51,6 +57,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
 
     protected override async Task<FailureCursor?> VisitSetAsideAsync(FailureCursor cursor, CancellationToken token)
     {
+        if (cursor.Bucket == LettersPlace)
+        {
+            return await VisitLettersAsync(cursor, token);
+        }
+
         BucketRecord? bucket = (await Services.Metadata.ListBucketsAsync(token))
             .Where(one => one.HasSetting(BucketSettingNames.Replication) && (Query.Bucket ?? one.Name) == one.Name)
             .Where(one => string.CompareOrdinal(one.Name, cursor.Bucket) >= 0)
@@ -72,7 +83,69 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         }
 
         // A blank sorts before every character of a name.
-        return bucket is null ? null : new FailureCursor(cursor.Shard, Bucket: $"{bucket.Name} ");
+        return new FailureCursor(cursor.Shard, Bucket: bucket is null ? LettersPlace : $"{bucket.Name} ");
+    }
+
+    private async Task VisitChangesAsync(int shard, QueuedFailure[] queued, CancellationToken token)
+    {
+        bool skips = Query.Action == FailureAction.Skip;
+        if (skips && queued.Length > 0)
+        {
+            var sequences = queued.Select(one => one.Entry.Sequence).ToHashSet();
+            await Services.Feed.Readers.ChangeNotesAsync(
+                Target.Name,
+                (each, reader) =>
+                    each == shard ? QueueNote.Of(reader).Without(sequences).AddTo(reader.Note).ToArray() : null,
+                token);
+        }
+
+        foreach (var (bucket, key, entry, record) in queued.Where(one => !one.Entry.IsRecorded))
+        {
+            ItemState state = skips ? ItemState.Skipped : ItemState.Retrying;
+            Add(new FailedItem(bucket, $"{key}", VersionChange.Of(record!)?.Version.Id, state, entry.Cause!));
+        }
+    }
+
+    private async Task<FailureCursor?> VisitLettersAsync(FailureCursor cursor, CancellationToken token)
+    {
+        var letters = new DeadLetters(Services, Target);
+        var (names, isTruncated) = await letters.ListAsync(cursor.Key, PageItems, token);
+        foreach (string name in names)
+        {
+            if (await letters.ReadAsync(name, token) is { } letter && Query.Matches(letter.Bucket, letter.Key)
+                && VersionChangeItem.TryParse(letter) is { Version: not null } change)
+            {
+                string? cause = Query.Action == FailureAction.Retry ? await ResendAsync(change, token) : letter.Reason;
+                ItemState state = Query.Action == FailureAction.Skip ? ItemState.Skipped
+                    : cause is null ? ItemState.Delivered
+                    : ItemState.SetAside;
+                await (state == ItemState.SetAside ? Task.CompletedTask : letters.RemoveAsync(name, token));
+                Add(new(letter.Bucket, letter.Key, change.Version.Id, state, cause ?? letter.Reason));
+            }
+
+            cursor = cursor with { Key = name };
+            if (IsPageFull)
+            {
+                return cursor;
+            }
+        }
+
+        return isTruncated ? cursor : null;
+    }
+
+    /// <summary>Returns the cause of a failure.</summary>
+    private async Task<string?> ResendAsync(VersionChange change, CancellationToken token)
+    {
+        using var objects = new S3Target(Services, Target);
+        try
+        {
+            await change.SendAsync(Services, objects, _known, token);
+            return null;
+        }
+        catch (Exception fault) when (!token.IsCancellationRequested)
+        {
+            return TargetRetries.Describe(VersionSender.Classify(fault));
+        }
     }
 
     private async Task<ReplicatedBucket?> FindAsync(BucketRecord? bucket, CancellationToken token) =>

@@ -49,6 +49,11 @@ internal sealed class DestinationProbe(FeedServices services, TargetDefinition d
             return ReplicationLoops.Refusal;
         }
 
+        if (rule.SendsDeletions && !await ShowsVersionsAsync(rule, token))
+        {
+            return "DeleteReplication needs a destination with versioning, and keys that may list its versions.";
+        }
+
         if (BucketLock.Of(source) is { HasDefault: true } && await LacksLockAsync(rule.Bucket, token))
         {
             return "Destination bucket must have Object Lock, because every new version here has a retention.";
@@ -62,6 +67,27 @@ internal sealed class DestinationProbe(FeedServices services, TargetDefinition d
     /// <summary>Returns the error code of a request for a bucket's replication rules; null if it has some.</summary>
     public async Task<string?> AskForRulesAsync(string bucket, CancellationToken token) =>
         (await target.FindRefusalAsync(new(HttpMethod.Get, bucket) { Query = [("replication", "")] }, token))?.Code;
+
+    /// <exception cref="S3ClientException">The bucket is missing, or the keys may not ask.</exception>
+    public async Task<bool> HasVersioningAsync(string bucket, CancellationToken token)
+    {
+        var request = new ClientRequest(HttpMethod.Get, bucket) { Query = [("versioning", "")] };
+        return (await target.ReadAsync(request, S3Target.StallLimit, token)).Document.Text("Status") == "Enabled";
+    }
+
+    private async Task<bool> ShowsVersionsAsync(ReplicationRule rule, CancellationToken token)
+    {
+        (string, string?)[] query = [("versions", ""), ("prefix", rule.Prefix), ("max-keys", "1")];
+        try
+        {
+            await target.SendAsync(new(HttpMethod.Get, rule.Bucket) { Query = query }, token);
+            return await HasVersioningAsync(rule.Bucket, token);
+        }
+        catch (S3ClientException)
+        {
+            return false;
+        }
+    }
 
     private async Task CheckKeysAsync(CancellationToken token)
     {

@@ -284,7 +284,7 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
                 // A replica may be current at the destination, where a late retry would hide it. An overtaken version
                 // is due again only once a client has made it current here.
                 RemoteCopy? copy = sender.CopyOf(version);
-                isBelowReplica |= ReplicationState.Of(version).IsReplica;
+                isBelowReplica |= ReplicationState.Of(version).IsReplica && copy is null;
                 if ((doneUpTo is { } done && !VersionOrder.IsNewer(version.Number, done))
                     || copy is { HasArrived: true } || (copy is { IsOvertaken: true } && below is not null)
                     || (isBelowReplica && (item.Record is null || copy is not null)))

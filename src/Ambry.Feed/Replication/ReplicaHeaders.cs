@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
 using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+using Ambry.S3.Client;
 using Ambry.S3.Locks;
 using Ambry.S3.Names;
 
@@ -21,6 +24,37 @@ internal static class ReplicaHeaders
     private const int UserBytesMax = 2048;
 
     public static string MarkOf(ObjectVersion version) => $"{version.ReferenceId:n}";
+
+    /// <summary>The mark of the version that a replica is a copy of; null for another version.</summary>
+    public static string? FindOriginal(ObjectVersion version) => ReplicationState.Of(version).IsReplica
+        ? version.UserMetadata.FirstOrDefault(pair => pair.Key == SourceName).Value
+        : null;
+
+    /// <summary>Whether an object there could not have got a mark.</summary>
+    public static bool LacksRoom(S3Target.Answer head) =>
+        head.Headers.Where(pair => pair.Key.StartsWith(UserPrefix, StringComparison.Ordinal))
+            .Sum(pair => pair.Key.Length + pair.Value.Length) + $"{Source}{Guid.Empty:n}".Length > UserBytesMax;
+
+    /// <summary>Whether an object there has the version's lock.</summary>
+    public static bool HasLockOf(S3Target.Answer head, ObjectVersion version, DateTimeOffset now) =>
+        (head.Headers.GetValueOrDefault(LockValues.LegalHoldHeader) == LockValues.FormatHold(true))
+            == (ObjectLock.Of(version).LegalHold == true)
+        && (RetentionOf(version, now) is not { } own
+            || (head.Headers.GetValueOrDefault(LockValues.ModeHeader) == LockValues.FormatMode(own.IsCompliance)
+                && head.Headers.GetValueOrDefault(LockValues.UntilHeader) == LockValues.FormatDate(own.Until)));
+
+    /// <summary>The requests that bring the tags and the lock of a copy up to date.</summary>
+    /// <param name="id">Empty if the destination keeps no versions.</param>
+    public static IEnumerable<ClientRequest> UpdatesOf(
+        ObjectVersion version, string path, string id, DateTimeOffset now) =>
+        from one in DocumentsOf(version, now)
+        let body = Encoding.UTF8.GetBytes(one.Document.ToString(SaveOptions.DisableFormatting))
+        select new ClientRequest(HttpMethod.Put, path)
+        {
+            Query = [(one.Selector, ""), ("versionId", id is "" ? null : id)],
+            Headers = [("content-md5", Convert.ToBase64String(MD5.HashData(body)))],
+            Body = body,
+        };
 
     /// <summary>For PutObject and CreateMultipartUpload.</summary>
     public static List<(string, string)> Of(ObjectVersion version, ReplicationRule rule, DateTimeOffset now)
@@ -55,7 +89,7 @@ internal static class ReplicaHeaders
     }
 
     /// <summary>The sub-resources that bring a replica's attributes up to date. A retention is never removed.</summary>
-    public static IEnumerable<(string Selector, XElement Document)> DocumentsOf(
+    private static IEnumerable<(string Selector, XElement Document)> DocumentsOf(
         ObjectVersion version, DateTimeOffset now)
     {
         XNamespace s3 = "http://s3.amazonaws.com/doc/2006-03-01/";

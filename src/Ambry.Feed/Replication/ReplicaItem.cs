@@ -15,9 +15,13 @@ internal sealed class ReplicaItem(
     private readonly Dictionary<string, KeySender> _senders = [];
     private TimeSpan _cost;
     private bool _isUnfinished;
+    private bool _isCompared;
 
     /// <summary>The versions whose attributes may differ, or which may lie below one that has arrived.</summary>
-    public required VersionRef[] Versions { get; init; }
+    public required VersionRef[] Versions { get; set; }
+
+    /// <summary>Null unless the key is first compared with the destination.</summary>
+    public ResyncPass? Resync { get; init; }
 
     /// <summary>Whether no earlier worker can have sent the record's version.</summary>
     public bool IsNew { get; init; }
@@ -36,6 +40,7 @@ internal sealed class ReplicaItem(
     {
         bool hasFailed = _isUnfinished || _senders.Values.Any(sender => sender.HasFailures);
         scans.Finish(this, hasFailed, _senders.Values.Any(sender => sender.IsDeferred), _cost);
+        Resync?.Finish(this, hasFailed || !_isCompared || _senders.Values.Any(sender => sender.IsDeferred));
         await Task.WhenAll(_senders.Values.Select(sender => sender.AbortAsync()));
         await base.DisposeAsync();
     }
@@ -47,6 +52,12 @@ internal sealed class ReplicaItem(
         long began = route.Services.Time.GetTimestamp();
         var source = await route.FindAsync(Id.Bucket, token);
         string[] destinations = [.. source?.DestinationsOf(route.Known.Name, Id.Key) ?? []];
+        if (Resync is not null && !_isCompared && mode != SendMode.Last)
+        {
+            Versions = destinations is [] ? [] : await Resync.ReopenLostAsync(this, source!, token);
+            _isCompared = true;
+        }
+
         foreach (string destination in destinations.Where(one => !_senders.ContainsKey(one)))
         {
             _senders[destination] = new KeySender(route, this, new(route, source!.Bucket, Id.Key, destination));

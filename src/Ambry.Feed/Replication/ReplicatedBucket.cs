@@ -18,15 +18,16 @@ internal sealed record ReplicatedBucket(BucketRecord Bucket, ReplicationRules Ru
         IMetadataStore store, BucketRecord? bucket, CancellationToken token) =>
         bucket is not null && await Parsed.FindAsync(store, bucket, token) is { } rules ? new(bucket, rules) : null;
 
+    /// <summary>Also counts disabled rules.</summary>
+    public bool Names(string target) => Rules.All.Any(rule => rule.Target == target);
+
     public bool Uses(KnownTarget target) =>
         target.Admits(Bucket.Owner) && Rules.All.Any(rule => rule.IsEnabled && rule.Target == target.Name);
 
     /// <summary>The state of a version at each of its destinations at one target.</summary>
     public IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> ListCopies(
         KnownTarget target, ObjectKey key, ObjectVersion version, int shard) =>
-        from rule in Rules.Select(key, version, shard)
-        where rule.Target == target.Name
-        select (rule, ReplicationState.Of(version).Find(ReplicationRules.DestinationOf(target, rule.Bucket)));
+        Rules.ListCopies(key, version, shard, _ => target).Where(one => one.Rule.Target == target.Name);
 
     /// <summary>The buckets at a target that some version of a key may go to.</summary>
     public IEnumerable<string> DestinationsOf(string target, ObjectKey key)

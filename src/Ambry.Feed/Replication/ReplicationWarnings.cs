@@ -21,9 +21,12 @@ internal static class ReplicationWarnings
         var rules = source.Rules.All.Where(rule => rule.IsEnabled).DistinctBy(rule => (rule.Target, rule.Bucket));
         string?[][] found = await Task.WhenAll(rules.Select(rule => CheckAsync(host, source, rule, token)));
         bool isImporting = await host.Services.IsImportingAsync(source.Bucket, token);
+        bool missesPeers = host.Services.Sites?.Place is not null
+            && source.Rules.All.Any(rule => rule.SendsDeletions || rule.SendsReplicaChanges);
         var doubts = await host.Services.Gateway.InProcess.ReplicationReview.ListAsync(source.Bucket, token);
         return found.SelectMany(warnings => warnings)
             .Concat(doubts.Select(doubt => doubt.Problem))
+            .Append(missesPeers ? "deletions of versions and changes of replicas at other sites are not sent" : null)
             .Append(isImporting ? "keys with imported versions wait for the end of the import's run" : null)
             .OfType<string>();
     }

@@ -17,9 +17,13 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
 
     private readonly ScanSchedule _scans = new(route.Services, ScanProgress.Parse(note, route.Known.Id));
+    private readonly ResyncPass? _resync = route.Running.Definition.Minio is { Resync: not null } origin
+        ? new(route, origin, ScanProgress.Parse(note, route.Known.Id).Resync)
+        : null;
+
     private long? _lookedAt;
 
-    public ReadOnlyMemory<byte> Note => _scans.Encode();
+    public ReadOnlyMemory<byte> Note => _scans.Encode(_resync?.Progress);
 
     private FeedServices Services => route.Services;
 
@@ -29,14 +33,20 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
         IReadOnlyList<FeedRecord> page, CancellationToken token)
     {
         var (sources, items) = (new Dictionary<BucketId, ReplicatedBucket?>(), new List<TargetItem>());
-        foreach (FeedRecord record in page.Where(MayNeedSending))
+        foreach (FeedRecord record in page.Where(one => one.IsOfVersion))
         {
             if (!sources.TryGetValue(record.Bucket, out ReplicatedBucket? source))
             {
                 sources[record.Bucket] = source = await route.FindAsync(record.Bucket, token);
             }
 
-            if (source is not null)
+            if (source is not null && VersionChange.Of(record) is { } change
+                && source.Rules.All.Any(rule => rule.Target == route.Known.Name && change.Concerns(rule)))
+            {
+                items.Add(new VersionChangeItem(route, source.Bucket, record, change));
+            }
+
+            if (source is not null && MayNeedSending(record))
             {
                 items.Add(new ReplicaItem(route, _scans, source.Bucket, record.Key, record)
                 {
@@ -51,6 +61,11 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
     public async ValueTask<IReadOnlyList<TargetItem>?> ScanAsync(CancellationToken token)
     {
+        if (_resync is not null && await _resync.NextAsync(_scans, token) is { } compared)
+        {
+            return compared;
+        }
+
         if ((_scans.Running ?? await StartNextAsync(token)) is not { } scan)
         {
             return null;

@@ -13,7 +13,13 @@ internal sealed class RuleWatch(FeedServices services)
     /// <summary>A rule without an author is decided for every user, so reviews get only a share of the time.</summary>
     private const double TimeShare = 0.02;
 
+    /// <summary>`mc replicate add` defines the target first, and older scripts do so in a step of their own.</summary>
+    private static readonly TimeSpan UnusedMax = TimeSpan.FromHours(1);
+
     private volatile Review? _last;
+
+    // By revision. Only the worker uses it.
+    private Dictionary<Guid, long> _unusedSince = [];
 
     public async ValueTask<IReadOnlyList<RuleDoubt>> ListAsync(CancellationToken token)
     {
@@ -54,6 +60,7 @@ internal sealed class RuleWatch(FeedServices services)
         try
         {
             await ListAsync(token);
+            await RemoveUnusedAsync(token);
             await (services.Sites?.Place is { } place ? AnnounceAsync(place.Number, token) : Task.CompletedTask);
         }
         catch (IOException fault)
@@ -63,6 +70,24 @@ internal sealed class RuleWatch(FeedServices services)
         }
 
         return 0;
+    }
+
+    /// <summary>A target of `mc replicate` ends with its rules or its bucket, and its keys with it.</summary>
+    private async Task RemoveUnusedAsync(CancellationToken token)
+    {
+        var unused = (await services.Catalog.ListAsync(token)).Where(one => one.Minio?.Source is not null).ToList();
+        foreach (BucketRecord bucket in unused is [] ? [] : await services.Metadata.ListBucketsAsync(token))
+        {
+            var source = await ReplicatedBucket.FindAsync(services.Metadata, bucket, token);
+            unused.RemoveAll(target => source?.Names(target.Name) == true);
+        }
+
+        _unusedSince = unused.ToDictionary(
+            one => one.Revision, one => _unusedSince.GetValueOrDefault(one.Revision, services.Time.GetTimestamp()));
+        foreach (var old in unused.Where(one => services.Time.GetElapsedTime(_unusedSince[one.Revision]) > UnusedMax))
+        {
+            await services.RemoveTargetAsync(old.Name, token);
+        }
     }
 
     /// <summary>A peer has none of this site's rules, and would let any writer's mark skip them.</summary>

@@ -159,6 +159,13 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
             string mark = ReplicationLoops.MarkOf(definition.Name, definition.Id, services.Sites?.Place?.Group);
             var headers = request.Headers.Where(header => header.Name != TagsHeader || !OmitsTags(definition))
                 .Append((ChangeOrigins.ReplicaHeader, mark));
+
+            // Without it, a MinIO that replicates to this store would send the change back.
+            if (definition.Minio is not null && request.Method != HttpMethod.Get && request.Method != HttpMethod.Head)
+            {
+                headers = headers.Append((ReplicationStatus.Header, ReplicationStatus.Replica));
+            }
+
             return (client, request with { Headers = [.. headers], Region = region });
         }
         finally
@@ -192,6 +199,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
             LengthBytes = response.Content.Headers.ContentLength;
             HidesMd5 = Find(response, "x-amz-server-side-encryption") is "aws:kms" or "aws:kms:dsse";
             IsOfThisStore = Find(response, ReplicationLoops.Header) is not null;
+            Headers = response.Headers.NonValidated
+                .Where(_ => response.RequestMessage?.Method == HttpMethod.Head)
+                .ToDictionary(header => header.Key.ToLowerInvariant(), header => $"{header.Value}");
             Checksums =
             [
                 .. from header in response.Headers.NonValidated
@@ -206,6 +216,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         public bool HidesMd5 { get; }
 
         public bool IsOfThisStore { get; }
+
+        /// <summary>Only of a HEAD, with names in lower case.</summary>
+        public IReadOnlyDictionary<string, string> Headers { get; } = new Dictionary<string, string>();
 
         public IReadOnlyList<string> Checksums { get; } = [];
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Ambry.Feed.Delivery;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -13,6 +14,9 @@ internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done,
 
     /// <summary>The buckets that need another scan soon, each with the number of its keys that have failed.</summary>
     public IReadOnlyDictionary<uint, long> Failed { get; init; } = new Dictionary<uint, long>();
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ResyncProgress? Resync { get; init; }
 
     /// <summary>The progress at another server counts for nothing.</summary>
     /// <param name="target">Null for any.</param>

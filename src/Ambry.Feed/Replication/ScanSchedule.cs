@@ -27,7 +27,7 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
     /// <summary>Only the scanning caller uses it.</summary>
     public BucketScan? Running { get; private set; } = stored.Running;
 
-    public byte[] Encode()
+    public byte[] Encode(ResyncProgress? resync = null)
     {
         lock (_gate)
         {
@@ -41,6 +41,7 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
                 _open.Count > 0 ? _open.Values.MinBy(one => one.Page).Scan : Running)
             {
                 Failed = failed,
+                Resync = resync,
             }.Encode();
         }
     }

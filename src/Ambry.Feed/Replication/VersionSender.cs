@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
 using Ambry.Gateway.Replication;
@@ -127,16 +125,8 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
     {
         // Without versions there, the key may hold a newer object by now.
         bool isThere = id is not ("" or "null") || await IsCurrentThereAsync(version, token);
-        var documents = isThere ? ReplicaHeaders.DocumentsOf(version, Services.Time.GetUtcNow()) : [];
-        foreach (var (selector, document) in documents)
+        foreach (var put in isThere ? ReplicaHeaders.UpdatesOf(version, Path, id, Services.Time.GetUtcNow()) : [])
         {
-            byte[] body = Encoding.UTF8.GetBytes(document.ToString(System.Xml.Linq.SaveOptions.DisableFormatting));
-            var put = new ClientRequest(HttpMethod.Put, Path)
-            {
-                Query = [(selector, ""), ("versionId", id is "" ? null : id)],
-                Headers = [("content-md5", Convert.ToBase64String(MD5.HashData(body)))],
-                Body = body,
-            };
             await Target.SendAsync(put, token);
         }
 

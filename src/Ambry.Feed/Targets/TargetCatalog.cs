@@ -12,9 +12,12 @@ namespace Ambry.Feed.Targets;
 internal sealed class TargetCatalog(
     ISystemSettings settings, OutboundSecrets secrets, IReadOnlyList<TargetDefinition> own)
 {
-    private const string Prefix = "target/";
-
     public OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
+
+    /// <summary>Keeps the settings of the targets that `mc admin config` has turned off. Nothing runs them.</summary>
+    public TargetCatalog Disabled => new(settings, secrets, []) { Prefix = "disabled-target/" };
+
+    private string Prefix { get; init; } = "target/";
 
     public async Task<TargetDefinition?> FindAsync(string name, CancellationToken token) =>
         own.FirstOrDefault(target => target.Name == name)
@@ -27,7 +30,7 @@ internal sealed class TargetCatalog(
         new(target.Variables?.Values ?? JsonSerializer.Deserialize<Dictionary<string, string>>(
             await secrets.FindAsync(SecretOf(target), token) ?? throw new IOException("the target was changed"))!)
         {
-            IsOfMinio = target.Variables is not null,
+            IsOfMinio = target.IsOfMinio,
             Network = Network,
         };
 
@@ -55,7 +58,7 @@ internal sealed class TargetCatalog(
         }
     }
 
-    private static string SecretOf(TargetDefinition target) => $"{Prefix}{target.Name}/{target.Revision:n}";
+    private string SecretOf(TargetDefinition target) => $"{Prefix}{target.Name}/{target.Revision:n}";
 
     private static TargetDefinition Parse(Setting setting) =>
         JsonSerializer.Deserialize<TargetDefinition>(setting.Value.Span)!;

@@ -30,6 +30,13 @@ internal sealed partial record TargetDefinition(
     [JsonIgnore]
     public TargetSettings? Variables { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MinioOrigin? Minio { get; init; }
+
+    /// <summary>Whether MinIO's defaults apply, and the name of a target of events is TYPE-ID.</summary>
+    [JsonIgnore]
+    public bool IsOfMinio => Variables is not null || Minio is not null;
+
     /// <exception cref="FormatException">The name or a setting is invalid.</exception>
     public static TargetDefinition Of(string name, TargetType type, TargetSettings settings)
     {

@@ -22,7 +22,7 @@ public sealed class TargetSettings(IReadOnlyDictionary<string, string> values)
 
     public IReadOnlyDictionary<string, string> Values => values;
 
-    /// <summary>Whether MinIO's variables define the target, so that MinIO's defaults apply.</summary>
+    /// <summary>Whether MinIO's variables or its admin API define the target, so that MinIO's defaults apply.</summary>
     public bool IsOfMinio { get; init; }
 
     internal OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;

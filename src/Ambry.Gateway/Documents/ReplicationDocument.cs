@@ -42,6 +42,14 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
     protected override async ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
     {
         var asked = Read(body, call.Ids.RequestId);
+
+        // A change that another site has made does not show whether a client or a lifecycle rule caused it.
+        if (SiteGroup is not null && asked.All.Any(rule => rule.SendsDeletions || rule.SendsReplicaChanges))
+        {
+            throw new S3Exception(
+                S3Errors.NotImplemented, "A site has no DeleteReplication and no ReplicaModifications. Disable them.");
+        }
+
         await Targets.Feed.CatchUpAsync(call.Aborted);
         var bucket = (await Store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         var former = (await FindAsync(bucket, call.Aborted))?.All ?? [];
@@ -56,9 +64,12 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
         }
 
         ulong[] now = await Targets.Feed.MarkAsync(call.Aborted);
+        ulong[] head = [.. (await Targets.Feed.GetHeadAsync(call.Aborted)).Positions.Select(one => one.Sequence)];
         var stored = asked.ToStored(rule => rule with
         {
             Start = former.FirstOrDefault(rule.Continues)?.Start ?? now,
+            DeletionsAfter = !rule.SendsDeletions ? []
+                : former.FirstOrDefault(old => old.SendsDeletions && rule.Continues(old))?.DeletionsAfter ?? head,
             Author = former.FirstOrDefault(rule.Repeats) is { } same ? same.Author : RuleAuthor.Of(call.Caller),
         });
         ReplicationRule.Check(
@@ -70,15 +81,15 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
         OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>
         stored is { } value ? ToBytes(ReplicationRules.FromStored(value).ToXml(rule => rule.Xml)) : default;
 
-    private static (string, string, string?) DestinationOf(ReplicationRule rule) =>
-        (rule.Target, rule.Bucket, rule.StorageClass);
+    private static (string, string, string?, bool) DestinationOf(ReplicationRule rule) =>
+        (rule.Target, rule.Bucket, rule.StorageClass, rule.SendsDeletions);
 
     private static ReplicationRules Read(ReadOnlyMemory<byte> body, string uniqueText)
     {
         var xml = XmlTree.Parse(body, ReplicationRules.Root).WithOnly("Role", "Rule");
         string role = xml["Role"]?.Text.Trim() ?? "";
         ReplicationRule[] rules =
-            [.. xml.All("Rule").Select(
+            [.. xml.All("Rule").Select(RuleSwitches.FromMinioGo).Select(
                 (rule, i) => ReplicationRule.Read(rule.WithDefault("ID", $"{uniqueText}-{i + 1}"), role))];
         if (rules.Length is 0 or > RulesMax)
         {

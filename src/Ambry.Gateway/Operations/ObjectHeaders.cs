@@ -3,6 +3,7 @@ using Ambry.Gateway.Lifecycle;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Websites;
 using Ambry.Gateway.Replication;
+using Ambry.Metadata.Feed;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Names;
@@ -84,6 +85,11 @@ internal static class ObjectHeaders
         if (ReplicationStatus.Of(call.Replication, call.Approved, new(source.Path.Key), source.Version) is { } status)
         {
             headers[ReplicationStatus.Header] = status;
+            if (call.Header(ChangeOrigins.ReplicaHeader) is not null)
+            {
+                headers[ReplicationStatus.CopiesHeader] = string.Join(',', ReplicationState.Of(source.Version).Copies
+                    .Select(copy => copy.VersionId).Where(id => id is not null && VersionIds.TryParse(id, out _)));
+            }
         }
 
         if (selection.Status == StatusCodes.Status206PartialContent)

@@ -17,7 +17,7 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     private const string StartElement = "Start";
     private const string Markers = "DeleteMarkerReplication";
     private const string Existing = "ExistingObjectReplication";
-    private const string Criteria = "SourceSelectionCriteria";
+    private const string Criteria = RuleSwitches.Criteria;
 
     public string Id => Xml.Require("ID").Text;
 
@@ -30,6 +30,15 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     public bool SendsMarkers { get; private init; }
 
     public bool SendsExisting { get; private init; }
+
+    /// <summary>Whether a client's deletion of a version also deletes its copy.</summary>
+    public bool SendsDeletions { get; private init; }
+
+    /// <summary>For each shard, the feed's sequence from which <see cref="SendsDeletions"/> holds.</summary>
+    public IReadOnlyList<ulong> DeletionsAfter { get; init; } = [];
+
+    /// <summary>Whether a client's change of a replica's tags or lock is sent.</summary>
+    public bool SendsReplicaChanges { get; private init; }
 
     /// <summary>Null keeps the class of the source.</summary>
     public string? StorageClass { get; private init; }
@@ -76,11 +85,24 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     internal bool Repeats(ReplicationRule former) => (former.IsEnabled || !IsEnabled)
         && (Target, Bucket, Prefix) == (former.Target, former.Bucket, former.Prefix)
         && (SendsMarkers, SendsExisting, SendsKms) == (former.SendsMarkers, former.SendsExisting, former.SendsKms)
+        && (SendsDeletions, SendsReplicaChanges) == (former.SendsDeletions, former.SendsReplicaChanges)
         && (StorageClass, KmsKeyId) == (former.StorageClass, former.KmsKeyId)
         && Tags.Count == former.Tags.Count && Tags.All(former.Tags.Contains);
 
+    /// <summary>Earlier releases cannot read a rule that has either switch on.</summary>
     internal XmlTree ToStored() =>
-        Xml with { Children = [.. Xml.Children, new XmlTree(StartElement, string.Join(' ', Start), [])] };
+        (Xml with { Children = [.. Xml.Children, new XmlTree(StartElement, string.Join(' ', Start), [])] })
+        .Switch(RuleSwitches.Deletions, isOn: false).Switch(RuleSwitches.ReplicaChanges, isOn: false);
+
+    /// <summary>Restores the switches that <see cref="ToStored"/> has turned off.</summary>
+    internal ReplicationRule WithSwitches(ulong[] deletionsAfter, bool sendsReplicaChanges) => this with
+    {
+        Xml = Xml.Switch(RuleSwitches.Deletions, deletionsAfter.Length > 0)
+            .Switch(RuleSwitches.ReplicaChanges, sendsReplicaChanges),
+        SendsDeletions = deletionsAfter.Length > 0,
+        DeletionsAfter = deletionsAfter,
+        SendsReplicaChanges = sendsReplicaChanges,
+    };
 
     internal static ReplicationRule FromStored(XmlTree xml, string role) =>
         Read(xml with { Children = [.. xml.Children.Where(child => child.Name != StartElement)] }, role) with
@@ -103,10 +125,10 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
             Markers,
             Existing,
             Criteria,
-            "DeleteReplication");
+            RuleSwitches.Deletions);
         var destination = xml.Require("Destination");
-        var criteria = xml[Criteria]?.WithOnly("SseKmsEncryptedObjects", "ReplicaModifications");
-        RefuseUnimplemented(xml, destination, criteria);
+        var criteria = xml[Criteria]?.WithOnly(RuleSwitches.Kms, RuleSwitches.ReplicaChanges);
+        RefuseUnimplemented(destination);
         var (target, bucket) = ReadDestination(destination.Require("Bucket").Text.Trim(), role);
         var rule = ReadFilter(new ReplicationRule(xml, target, bucket)) with
         {
@@ -118,7 +140,9 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
             // The first form of the document has no Filter, and always replicates delete markers.
             SendsMarkers = xml[Markers] is null ? xml["Filter"] is null : IsOn(xml[Markers]),
             SendsExisting = IsOn(xml[Existing]),
-            SendsKms = IsOn(criteria?["SseKmsEncryptedObjects"]),
+            SendsKms = IsOn(criteria?[RuleSwitches.Kms]),
+            SendsDeletions = IsOn(xml[RuleSwitches.Deletions]),
+            SendsReplicaChanges = IsOn(criteria?[RuleSwitches.ReplicaChanges]),
             StorageClass = Header(destination["StorageClass"]),
             KmsKeyId = Header(destination["EncryptionConfiguration"]?.WithOnly("ReplicaKmsKeyID")["ReplicaKmsKeyID"]),
         };
@@ -127,6 +151,7 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
         Check(
             !rule.SendsMarkers || rule.Tags.Count == 0,
             "Delete marker replication is not supported with a tag filter.");
+        Check(!rule.SendsDeletions || rule.Tags.Count == 0, "DeleteReplication is not supported with a tag filter.");
         return rule;
     }
 
@@ -138,7 +163,7 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
         }
     }
 
-    private static void RefuseUnimplemented(XmlTree xml, XmlTree destination, XmlTree? criteria)
+    private static void RefuseUnimplemented(XmlTree destination)
     {
         destination.WithOnly(
             "Bucket",
@@ -148,10 +173,9 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
             "EncryptionConfiguration",
             "ReplicationTime",
             "Metrics");
-        if (new[] { xml["DeleteReplication"], criteria?["ReplicaModifications"], destination["ReplicationTime"] }
-            .FirstOrDefault(IsOn) is { } asked)
+        if (IsOn(destination["ReplicationTime"]))
         {
-            throw new S3Exception(S3Errors.NotImplemented, $"{asked.Name} is not implemented. Disable it.");
+            throw new S3Exception(S3Errors.NotImplemented, "ReplicationTime is not implemented. Disable it.");
         }
     }
 

@@ -30,6 +30,15 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
             }
         }
 
+        foreach (var element in xml.All("Switches"))
+        {
+            int index = int.Parse(element.Require("Rule").Text, CultureInfo.InvariantCulture);
+            var after = element.Require("DeletionsAfter").Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            rules[index] = rules[index].WithSwitches(
+                [.. after.Select(number => ulong.Parse(number, CultureInfo.InvariantCulture))],
+                element.Require("ReplicaChanges").Text == "1");
+        }
+
         return new(role, rules, Hash(stored.Span));
     }
 
@@ -45,12 +54,26 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
             .. version.Fields.Find(VersionFields.Lock).GetValueOrDefault().Span,
         ]);
 
-    /// <summary>For each destination of a version, returns the rule with the highest priority.</summary>
+    /// <summary>For each destination, returns the rule with the highest priority, also for a replica.</summary>
     public IEnumerable<ReplicationRule> Select(ObjectKey key, ObjectVersion version, int shard) =>
-        ReplicationState.Of(version).Exemption is not null ? [] : All
-            .Where(rule => rule.Covers(key, version, shard))
-            .GroupBy(rule => (rule.Target, rule.Bucket), (_, rules) => rules.MaxBy(rule => rule.Priority)!)
-            .Where(rule => rule.Sends(version));
+        FirstOfEach(All.Where(rule => rule.Covers(key, version, shard))).Where(rule => rule.Sends(version));
+
+    /// <summary>The same by the filters alone.</summary>
+    public IEnumerable<ReplicationRule> Select(ObjectKey key, IReadOnlyList<KeyValuePair<string, string>> tags) =>
+        FirstOfEach(All.Where(rule => rule.MaySend(key.Bytes) && rule.Tags.All(tags.Contains)));
+
+    /// <summary>
+    /// The state of a version at each of its destinations. A replica has only those that a resync has given it.
+    /// </summary>
+    public IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> ListCopies(
+        ObjectKey key, ObjectVersion version, int shard, Func<string, KnownTarget?> findTarget)
+    {
+        var state = ReplicationState.Of(version);
+        return from rule in state is { Exemption: not null, Copies: [] } ? [] : Select(key, version, shard)
+               let copy = findTarget(rule.Target) is { } target ? state.Find(DestinationOf(target, rule.Bucket)) : null
+               where state.Exemption is null || copy is not null
+               select (rule, copy);
+    }
 
     /// <summary>Returns false if no rule starts above a limit.</summary>
     /// <param name="stored">The document in which none does.</param>
@@ -60,7 +83,7 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
         return All.Any(rule => rule.Start.Any(start => start > limit));
     }
 
-    /// <summary>The authors follow the rules, where earlier releases skip them.</summary>
+    /// <summary>The authors and the switches follow the rules, where earlier releases skip them.</summary>
     public ReadOnlyMemory<byte> ToStored(Func<ReplicationRule, ReplicationRule> change)
     {
         var changed = this with { All = [.. All.Select(change)] };
@@ -73,11 +96,25 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
                 "Author",
                 "",
                 [new("Name", own.Key.Name, []), new("Id", own.Key.Id, []), new("Rules", string.Join(' ', own), [])]);
-        return BucketDocument.ToBytes(xml with { Children = [.. xml.Children, .. authors] });
+        var switches =
+            from rule in changed.All.Index()
+            where rule.Item.SendsDeletions || rule.Item.SendsReplicaChanges
+            select new XmlTree(
+                "Switches",
+                "",
+                [
+                    new("Rule", $"{rule.Index}", []),
+                    new("DeletionsAfter", string.Join(' ', rule.Item.DeletionsAfter), []),
+                    new("ReplicaChanges", rule.Item.SendsReplicaChanges ? "1" : "0", []),
+                ]);
+        return BucketDocument.ToBytes(xml with { Children = [.. xml.Children, .. authors, .. switches] });
     }
 
     internal XmlTree ToXml(Func<ReplicationRule, XmlTree> show) =>
         new(Root, "", [new XmlTree("Role", Role, []), .. All.Select(show)]);
+
+    private static IEnumerable<ReplicationRule> FirstOfEach(IEnumerable<ReplicationRule> rules) =>
+        rules.GroupBy(rule => (rule.Target, rule.Bucket), (_, same) => same.MaxBy(rule => rule.Priority)!);
 
     private static ulong Hash(ReadOnlySpan<byte> bytes) => BitConverter.ToUInt64(SHA256.HashData(bytes));
 }

@@ -13,6 +13,9 @@ public sealed record ReplicationStatus(ReplicationRules Rules, ITargetDirectory 
     public const string Completed = "COMPLETED";
     public const string Failed = "FAILED";
 
+    /// <summary>Gives another store's replication the ids of a version's copies, so that it finds its own.</summary>
+    public const string CopiesHeader = "x-ambry-copies";
+
     /// <summary>Returns null for a version that has nothing to do with replication.</summary>
     /// <param name="present">Null for a bucket without rules.</param>
     public static string? Of(ReplicationStatus? present, BucketRecord bucket, ObjectKey key, ObjectVersion version)
@@ -36,13 +39,9 @@ public sealed record ReplicationStatus(ReplicationRules Rules, ITargetDirectory 
     /// <summary>The state of a version at each destination that the rules give it.</summary>
     public IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> ListCopies(
         BucketRecord bucket, ObjectKey key, ObjectVersion version) =>
-        from rule in Rules.Select(key, version, Targets.Feed.Replication.ShardOf(bucket, key))
-        let target = Targets.FindCached(rule.Target)
-        select (rule, target is null
-            ? null
-            : ReplicationState.Of(version).Find(ReplicationRules.DestinationOf(target, rule.Bucket)));
+        Rules.ListCopies(key, version, Targets.Feed.Replication.ShardOf(bucket, key), Targets.FindCached);
 
-    private static string Of(RemoteCopy? copy, ObjectVersion version) => copy?.Failure is not null ? Failed
+    public static string Of(RemoteCopy? copy, ObjectVersion version) => copy?.Failure is not null ? Failed
         : copy?.Attributes == ReplicationRules.AttributesOf(version) ? Completed
         : Pending;
 }

@@ -86,6 +86,8 @@ function scopeOf(rule) {
         ...list(filter.Tag).map(({ Key, Value }) => `tag ${Key}=${Value}`),
         isOn(rule.ExistingObjectReplication) && "existing objects",
         isOn(rule.DeleteMarkerReplication) && "delete markers",
+        isOn(rule.DeleteReplication) && "deletions of versions",
+        isOn(rule.SourceSelectionCriteria?.ReplicaModifications) && "changes of replicas",
     ];
     return [filter.Prefix ? userText(`${filter.Prefix}…`) : "All keys", detail(extras.filter(Boolean).join(", "))];
 }

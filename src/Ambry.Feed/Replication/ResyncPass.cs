@@ -1,0 +1,131 @@
+using Ambry.Feed.Delivery;
+using Ambry.Feed.Targets;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
+
+namespace Ambry.Feed.Replication;
+
+/// <summary>
+/// One shard's part of `mc replicate resync`: compares each key with the destination, and makes the versions pending
+/// that it has lost. The stored progress moves when a whole page is done. Thread safe; guarded by <c>_gate</c>.
+/// </summary>
+internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncProgress? stored)
+{
+    private const int PageVersions = 1000;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<TargetItem, Dictionary<Guid, long>> _open = [];
+    private volatile ResyncProgress _done = stored is not null && stored.StartedAt == origin.Resync!.StartedAt
+        ? stored
+        : new(origin.Resync!.StartedAt);
+
+    private ResyncProgress _next = null!;
+
+    public ResyncProgress Progress => _done;
+
+    /// <summary>Returns null while a page is under way, and after the last.</summary>
+    public async ValueTask<IReadOnlyList<TargetItem>?> NextAsync(ScanSchedule scans, CancellationToken token)
+    {
+        lock (_gate)
+        {
+            if (_open.Count > 0 || _done.EndedAt is not null)
+            {
+                return null;
+            }
+        }
+
+        if (await route.FindAsync(new BucketId(origin.Source!.Value), token) is not { Bucket: var bucket })
+        {
+            return null;
+        }
+
+        var page =
+            await route.Services.Feed.Replication.ScanAsync(bucket.Id, route.Shard, _done.From, PageVersions, token);
+        lock (_gate)
+        {
+            _next = _done with { From = page.Next };
+            foreach (ObjectKey key in page.Versions.Select(one => one.Key).Distinct())
+            {
+                _open[new ReplicaItem(route, scans, bucket, key, record: null) { Versions = [], Resync = this }] = [];
+            }
+
+            SettleLocked();
+            return [.. _open.Keys];
+        }
+    }
+
+    /// <summary>Returns the versions that are due at the destination, which include replicas.</summary>
+    public async Task<VersionRef[]> ReopenLostAsync(TargetItem item, ReplicatedBucket source, CancellationToken token)
+    {
+        var to = new ReplicaDestination(
+            route.Services, route.Target, route.Known, source.Bucket, item.Id.Key, origin.Destination!);
+        KeyHistories both = await KeyHistories.ReadAsync(to, token);
+        List<(ObjectVersion Version, string? Id)> all = [];
+        foreach (ObjectVersion version in both.Here.Where(IsCovered))
+        {
+            all.Add((version, both.There.ElementAtOrDefault(await both.LocateAsync(version, token))?.Id));
+        }
+
+        // Lost versions above an old one go too, or it would be current. A marker without an id may well be there.
+        all = all[..(all.FindLastIndex(one => one.Id is null && one.Version.LastModified < origin.Resync!.Before
+            && (!one.Version.IsDeleteMarker || to.CopyOf(one.Version)?.VersionId is { Length: > 0 })) + 1)];
+        bool isHidden = false;
+        foreach (var (version, id) in all)
+        {
+            ulong attributes = ReplicationRules.AttributesOf(version);
+            var pending = new RemoteCopy(to.Hash, null, ~attributes, null);
+            RemoteCopy copy = id is not null ? to.CopyOf(version) ?? new(to.Hash, id, attributes, null)
+                : isHidden ? pending.AsOvertaken().AsDemanded()
+                : pending;
+            await (copy == to.CopyOf(version) ? default : to.StoreAsync(version, copy, token));
+            isHidden |= id is not null;
+        }
+
+        var lost = all.Where(one => one.Id is null).Select(one => one.Version).ToList();
+        lock (_gate)
+        {
+            lost.ForEach(version => _open[item][version.ReferenceId] = version.SizeBytes);
+        }
+
+        return [.. lost.Select(VersionRef.Of)];
+
+        bool IsCovered(ObjectVersion version) => ReplicationState.Of(version).Exemption != ChangeCause.Lifecycle
+            && to.CopyOf(version)?.IsSkipped != true
+            && source.Rules.Select(to.Key, version, route.Shard)
+                .Any(rule => (rule.Target, rule.Bucket) == (to.Known.Name, to.Bucket));
+    }
+
+    public void Finish(TargetItem item, bool hasFailed)
+    {
+        lock (_gate)
+        {
+            if (_open.Remove(item, out var sizes))
+            {
+                var (count, bytes) = (sizes.Count, sizes.Values.Sum());
+                _next = hasFailed
+                    ? _next with { Failed = _next.Failed + Math.Max(1, count), FailedBytes = _next.FailedBytes + bytes }
+                    : _next with { Sent = _next.Sent + count, SentBytes = _next.SentBytes + bytes };
+                SettleLocked();
+            }
+        }
+    }
+
+    private void SettleLocked()
+    {
+        if (_open.Count == 0)
+        {
+            _done = _next with { EndedAt = _next.From is null ? route.Services.Time.GetUtcNow() : null };
+        }
+    }
+}
+
+/// <param name="StartedAt">Identifies the <see cref="ResyncOrder"/>.</param>
+internal sealed record ResyncProgress(
+    DateTimeOffset StartedAt,
+    DateTimeOffset? EndedAt = null,
+    byte[]? From = null,
+    long Sent = 0,
+    long SentBytes = 0,
+    long Failed = 0,
+    long FailedBytes = 0);
