@@ -21,6 +21,7 @@ MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "br
 MODULES += ["events", "events@cluster"]
 MODULES += ["metrics"]
 MODULES += ["flags", "options", "extensions", "extensions@cluster"]
+MODULES += ["service", "service@cluster", "replicate", "replicate@cluster"]
 
 
 def steps_of(case, program):

@@ -1,8 +1,9 @@
 """Users, groups, policies, service accounts and quotas, through `mc admin` and as their keys then work."""
 import json
 import re
+from datetime import UTC, datetime, timedelta
 
-from steps import Step, case
+from steps import Step, case, covers
 from stores import allow, policy
 
 ALICE, BOB = ("alice", "alicesecret"), ("bob", "bobsecret")
@@ -69,7 +70,7 @@ def users(s3):
     s3.mc("admin user remove s3 ALICE")
 
 
-@case
+@covers("Attachments")
 def groups(s3):
     yield from expect(s3, """
         admin group add s3 team alice bob => ok
@@ -207,7 +208,7 @@ def administrators(s3):
     yield s3.mc("admin user svcacct add s3 rootuser", len, keys=BOB).differs("Service accounts", "AccessDenied")
 
 
-@case
+@covers("Quota")
 def quotas_and_the_server(s3):
     s3.prepare("mb s3/small")
     yield from expect(s3, """
@@ -222,3 +223,36 @@ def quotas_and_the_server(s3):
     info = json.loads(s3.run(["mc", "--json", "admin", "info", "s3"])[1])["info"]
     yield Step("info", str([info["mode"], info["backend"]["onlineDisks"], info["servers"][0]["drives"][0]["state"]])).gives("online")
     yield Step("info as text", str("1 drive online" in s3.run(["mc", "admin", "info", "s3"])[1])).gives("True")
+
+
+@covers("Access keys", "Lists of keys")
+def flags_of_access_keys(s3):
+    erin = ("erin", "erinsecret")
+    s3.write("write.json", policy(allow("s3:PutObject", "media/*")))
+    s3.prepare("admin user add s3 erin erinsecret", "admin policy attach s3 readonly --user erin")
+    soon, later = (datetime.now(UTC).date() + timedelta(days) for days in (30, 60))
+    for number, (verb, add) in enumerate([("user svcacct", "add"), ("accesskey", "create")]):
+        key = f"key{number}"
+        yield from expect(s3, f"""
+            admin {verb} {add} s3 erin --access-key {key} --secret-key longenough --name n --description d --expiry {soon} => {soon}
+            admin user svcacct info s3 {key} => s3:GetBucketLocation
+            admin user svcacct info s3 {key} --policy => s3:GetBucketLocation
+            admin {verb} edit s3 {key} --policy write.json --name m --description e --expiry {later} => ok
+            admin user svcacct info s3 {key} => {later}
+        """)
+    yield s3.mc("admin accesskey edit s3 key1 --expiry-duration 2h").gives("ok")
+    yield s3.mc("admin user svcacct info s3 key1", lambda rows: rows[0]["expiration"] < str(soon)).gives("true")
+
+    def keys_of(rows):
+        return [row["svcaccs"] and [one["accessKey"] for one in row["svcaccs"]] for row in rows if row["user"] == "erin"]
+
+    for flags, expected in ("erin", "key0"), ("--all", "key0"), ("erin --svcacc-only", "key0"), ("erin --users-only", "[null]"):
+        yield s3.mc(f"admin accesskey list s3 {flags}", keys_of).gives(expected)
+    yield s3.mc("admin accesskey list s3 --self", keys_of, keys=erin).gives("key0")
+    assume_role(s3, erin)
+    yield s3.mc("admin accesskey list s3 erin --temp-only", len).differs("Lists of keys", "NotImplemented")
+
+
+@covers("Trace")
+def a_trace_of_another_type_is_refused(s3):
+    yield s3.mc("admin trace s3 --call ilm", seconds=3).differs("Trace", "NotImplemented")

@@ -31,6 +31,7 @@ CLIENT_SIDE = """
     event add --ignore-existing
 
     replicate list --status
+    admin policy info --policy-file
 """
 
 # These send only what Amazon S3 defines, like those in the lines that options.py runs.

@@ -2,7 +2,7 @@
 import re
 from concurrent.futures import ThreadPoolExecutor, wait
 
-from steps import Step, case
+from steps import Step, case, covers
 
 # These concern MinIO's drives and pools.
 OF_DRIVES = {"admin heal", "admin decommission", "admin rebalance", "admin scanner"}
@@ -102,12 +102,11 @@ REFUSED = """
 """
 
 MISSING = {
-    "Events": ["admin config get s3 notify_webhook"],
     "Select": ["sql --query 'select * from s3object' s3/data/table.csv"],
     "Replication": ["admin replicate info s3"],
     "Administration": [
         "ilm tier list s3", "batch list s3", "idp openid list s3", "idp ldap list s3", "admin config get s3 region",
-        "admin kms key list s3", "admin logs s3", "admin service unfreeze s3",
+        "admin kms key list s3", "admin logs s3", "admin config history s3",
         "admin cluster iam export s3", "admin cluster bucket export s3/data"],
 }
 CORS = "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>"
@@ -133,7 +132,7 @@ def verbs_that_work(s3):
         yield s3.mc(line).roughly().gives("ok")
 
 
-@case
+@covers("Other administration")
 def verbs_that_differ(s3):
     s3.write("table.csv", "a,b\n1,2\n")
     s3.write("cors.xml", CORS)
@@ -163,7 +162,7 @@ def no_verb_is_left_out(s3):
         section = re.search(r"COMMANDS:\n(.*?)\n\s*\n", s3.run(["mc", *command, "--help"])[1], re.DOTALL)[1]
         return {" ".join([*command, line.split()[0].rstrip(",")]) for line in section.splitlines()}
 
-    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "watch", "admin trace", *sum(MISSING.values(), [])]
+    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "watch", "admin trace", "admin service", *sum(MISSING.values(), [])]
     verbs = {" ".join(line.split()[:2 if line.startswith("admin") else 1]) for line in tried}
     left = (listed() | listed("admin")) - verbs - OF_DRIVES - OF_THE_VENDOR - {"admin"}
     yield Step("verbs without a case", str(sorted(left))).gives("[]")

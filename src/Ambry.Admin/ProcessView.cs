@@ -32,6 +32,10 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
     /// <summary>Held while a backup is downloaded, because each pins a snapshot.</summary>
     public SemaphoreSlim BackupGate { get; } = new(1, 1);
 
+    /// <summary>Begins a restart, or with true only checks. Returns why there can be none; null if there can.</summary>
+    public Func<bool, Task<string?>> RestartAsync { get; set; } =
+        _ => Task.FromResult<string?>("it was not started as `ambry server DIR`");
+
     /// <summary>Null until the node is open.</summary>
     public INodeComponents? Opened
     {

@@ -11,12 +11,12 @@ internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
 {
     public const string Prefix = "MINIO_NOTIFY_";
 
-    private const string DefaultId = "_";
+    public const string DefaultId = "_";
 
     /// <summary>Keys that MinIO needs, but that change nothing here. They cause no warning.</summary>
     private static readonly string[] IgnoredKeys = ["COMMENT", "PUBLISHING_CONFIRMS", "PUBLISHER_CONFIRMS"];
 
-    private IEnumerable<TargetType> Types => types.Where(type => type is { OpenAsync: not null, IsPurge: false });
+    public IEnumerable<TargetType> Types => types.Where(type => type is { OpenAsync: not null, IsPurge: false });
 
     public IReadOnlyList<TargetDefinition> Read(MinioVariables variables, ICollection<string> warnings)
     {
@@ -49,6 +49,12 @@ internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
         return targets;
     }
 
+    public static string VariableOf(TargetType type, TargetSetting setting) => PrefixOf(type) + KeyOf(setting);
+
+    /// <summary>Whether a key of `mc admin config` asks for what every target has here.</summary>
+    public static bool IsNeedless(string key) =>
+        key is "queue_dir" or "queue_limit" || IgnoredKeys.Contains(key.ToUpperInvariant());
+
     /// <summary>Explains a variable that <see cref="Read"/> has left unread.</summary>
     public string ReasonFor(string name)
     {
@@ -72,7 +78,7 @@ internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
     {
         variables.Find([.. IgnoredKeys.Select(key => PrefixOf(type) + key + suffix)]);
         return new TargetSettings(type.AllSettings
-            .Select(setting => (setting.Name, Value: variables.Find(PrefixOf(type) + KeyOf(setting) + suffix)))
+            .Select(setting => (setting.Name, Value: variables.Find(VariableOf(type, setting) + suffix)))
             .Where(setting => setting.Value is not null)
             .ToDictionary(setting => setting.Name, setting => setting.Value!));
     }
@@ -82,7 +88,7 @@ internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
 
     private static string PrefixOf(TargetType type) => $"{Prefix}{WordOf(type)}_";
 
-    private static string WordOf(TargetType type) =>
+    public static string WordOf(TargetType type) =>
         type.Name == "postgresql" ? "POSTGRES" : type.Name.ToUpperInvariant();
 
     private static string KeyOf(TargetSetting setting) =>

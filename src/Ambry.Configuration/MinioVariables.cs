@@ -11,6 +11,7 @@ internal sealed class MinioVariables
     private const string Prefix = "MINIO_";
     private const string FileVariable = "MINIO_CONFIG_ENV_FILE";
     private const string Export = "export ";
+    private const string Missing = " is missing.";
     private const int FileBytesMax = 64 * 1024;
 
     /// <summary>Docker mounts secrets here, and MinIO finds them by their bare names.</summary>
@@ -49,6 +50,8 @@ internal sealed class MinioVariables
 
         return variables;
     }
+
+    public static bool IsOfMissingFile(string warning) => warning.EndsWith(Missing, StringComparison.Ordinal);
 
     /// <summary>The value of the first name that is set.</summary>
     public string? Find(params string[] names)
@@ -103,7 +106,7 @@ internal sealed class MinioVariables
         bool exists = Path.Exists(file);
         if (!exists && !OptionalFiles.Contains(file))
         {
-            Warnings.Add($"{variable} has no effect: {file} is missing.");
+            Warnings.Add($"{variable} has no effect: {file}{Missing}");
         }
 
         return exists;

@@ -31,6 +31,10 @@ internal sealed class TargetTest(FeedServices services, TargetDefinition target)
             ? fault
             : "Destination bucket must exist, and the target's keys must be allowed to list it.";
 
+    /// <summary>Whether the target answers a listing, which the keys of every rule may ask for.</summary>
+    public async Task<bool> ListsAsync(string bucket, CancellationToken token) =>
+        (await ProbeAsync(async (probe, stop) => (await probe.ListAsync(bucket, stop)).ETag, token)).Passed;
+
     /// <summary>Passes if the target answers. The text is null if its bucket has versioning.</summary>
     public Task<(bool Passed, string? Text)> CheckVersioningAsync(string bucket, CancellationToken token) => ProbeAsync(
         async (probe, stop) => await probe.HasVersioningAsync(bucket, stop) ? null : "it has no versioning", token);

@@ -109,7 +109,11 @@ public sealed class ServiceRequest : IDisposable
     {
         try
         {
-            var hash = Convert.ToHexStringLower(SHA256.HashData(body.Span));
+            // minio-go does not sign the absent body of MinIO's own sub-resources.
+            const string Unsigned = "UNSIGNED-PAYLOAD";
+            var hash = service == "s3" && body.IsEmpty && Head.Headers["x-amz-content-sha256"] == Unsigned
+                ? Unsigned
+                : Convert.ToHexStringLower(SHA256.HashData(body.Span));
             var credential = await _verifier.AuthenticateServiceAsync(Head, service, hash, _call.Aborted);
             if (credential is not null)
             {

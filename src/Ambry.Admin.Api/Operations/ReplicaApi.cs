@@ -102,7 +102,11 @@ public sealed record GiveUpRequest(string Blob, string? Node = null);
 
 /// <summary>One request for a disk of another machine, as the peer network carries it.</summary>
 public sealed record RelayedRequest(
-    NodeRequest? Status = null, ListBlobsRequest? ListBlobs = null, GiveUpRequest? GiveUp = null);
+    NodeRequest? Status = null, ListBlobsRequest? ListBlobs = null, GiveUpRequest? GiveUp = null)
+{
+    /// <summary>True restarts the process, and false asks whether it could.</summary>
+    public bool? Restart { get; init; }
+}
 
 /// <param name="Body">The response, or the message of an error.</param>
 public sealed record RelayedAnswer(int Code, byte[] Body);

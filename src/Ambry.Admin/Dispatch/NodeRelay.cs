@@ -43,10 +43,31 @@ internal sealed class NodeRelay(ProcessView view, NodeNetwork? network)
     public async Task<TextLine?> TryAskAsync(AdminContext call, GiveUpRequest request) =>
         await TrySendAsync(call, request.Node, new(GiveUp: request)) is null ? null : new TextLine("done");
 
+    /// <inheritdoc cref="ProcessView.RestartAsync"/>
+    public async Task<string?> RestartAsync(string node, bool isDryRun, CancellationToken token)
+    {
+        try
+        {
+            return await TrySendAsync(node, new() { Restart = !isDryRun }, token) is null ? "it is unknown" : null;
+        }
+        catch (AdminException refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
     /// <summary>Returns null if the message is no relayed request.</summary>
     public async Task<PeerReport?> TryAnswerAsync(byte[] json, CancellationToken token)
     {
-        (AdminHandler Handler, object Request)? asked = AdminJson.TryRead(json, typeof(RelayedRequest)) switch
+        object? message = AdminJson.TryRead(json, typeof(RelayedRequest));
+        if (message is RelayedRequest { Restart: { } isReal })
+        {
+            string? fault = await view.RestartAsync(!isReal);
+            int code = (int)(fault is null ? AdminStatus.Ok : AdminStatus.Conflict);
+            return new(PeerError.None, AdminJson.Write(new RelayedAnswer(code, Encoding.UTF8.GetBytes(fault ?? ""))));
+        }
+
+        (AdminHandler Handler, object Request)? asked = message switch
         {
             RelayedRequest { Status: { } request } => (ClusterHandlers.GetStatus, request),
             RelayedRequest { ListBlobs: { Max: <= PageRecordsMax } request } => (ReplicaHandlers.ListBlobs, request),
@@ -86,10 +107,13 @@ internal sealed class NodeRelay(ProcessView view, NodeNetwork? network)
         return new PeerReport(PeerError.None, AdminJson.Write(new RelayedAnswer((int)result.Status, body)));
     }
 
-    private async Task<byte[]?> TrySendAsync(AdminContext call, string? name, RelayedRequest request)
+    private async Task<byte[]?> TrySendAsync(AdminContext call, string? name, RelayedRequest request) =>
+        ReferenceEquals(call.Caller, Peer) ? null : await TrySendAsync(name, request, call.Token);
+
+    private async Task<byte[]?> TrySendAsync(string? name, RelayedRequest request, CancellationToken token)
     {
         ClusterView map = view.Node.Maps.Live.Current;
-        if (network is null || !map.IsDiskSet || ReferenceEquals(call.Caller, Peer)
+        if (network is null || !map.IsDiskSet
             || map.Layout.HardwareLayout.Datacenters[0].DataNodes.Select(n => new DataNodeId(n.Hostname, n.Port))
                 .Except(view.Node.StorageNodes.Select(own => own.Id))
                 .Where(id => id.ToString() == name).ToList() is not [var node])
@@ -97,7 +121,7 @@ internal sealed class NodeRelay(ProcessView view, NodeNetwork? network)
             return null;
         }
 
-        PeerReport report = await network.AuditAsync(node, AdminJson.Write(request), call.Token);
+        PeerReport report = await network.AuditAsync(node, AdminJson.Write(request), token);
         if (report.Error != PeerError.None
             || AdminJson.TryRead(report.Json.Span, typeof(RelayedAnswer)) is not RelayedAnswer answer)
         {

@@ -1,4 +1,6 @@
 using System.Collections.Frozen;
+using System.Security;
+using System.Text;
 using System.Text.Json;
 using Ambry.Gateway;
 using Ambry.Identity.Iam;
@@ -22,16 +24,26 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
     /// <summary>The parameters that the access log shows.</summary>
     private static readonly string[] LoggedParameters =
-        ["accessKey", "name", "group", "status", "bucket", "policyName", "userOrGroup"];
+        ["accessKey", "name", "group", "status", "bucket", "policyName", "userOrGroup", "action", "arn"];
+
+    private static readonly string[] SubResources =
+        ["replication-metrics", "replication-reset", "replication-reset-status"];
 
     private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
         .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
         .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
-        .Concat(MinioQuotas.Operations)
+        .Concat(MinioQuotas.Operations).Concat(MinioConfig.Operations).Append(MinioService.Operation)
+        .Concat(MinioRemotes.Operations).Concat(MinioReplicaReports.Operations).Concat(MinioResync.Operations)
         .ToFrozenDictionary(operation => operation.Route, StringComparer.Ordinal);
 
     private readonly SemaphoreSlim _changing = new(1, 1);
     private readonly AuditLog _audit = new(logs);
+
+    /// <summary>Returns the sub-resource of a bucket that `mc replicate` asks for; null for other requests.</summary>
+    public static string? FindSubResource(HttpRequest request) =>
+        request.QueryString.Value?.Contains("replication-", StringComparison.Ordinal) == true
+            ? Array.Find(SubResources, request.Query.ContainsKey)
+            : null;
 
     public async Task InvokeAsync(HttpContext http, S3Gateway gateway, IamServices iam, string rootUser)
     {
@@ -44,7 +56,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
         catch (Exception exception)
         {
-            error = exception as QueryException
+            error = (exception is AdminException refusal ? MinioErrors.Of(refusal.Error) : exception as QueryException)
                 ?? (exchange.Request.Translate(exception) is { } fault
                     ? MinioErrors.Of(fault.Error.Code, fault.Error.Status, fault.Message)
                     : null);
@@ -55,8 +67,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
             exchange.Request.AbandonBody();
             http.Response.StatusCode = error.Error.Status;
-            exchange.Answer = JsonSerializer.SerializeToUtf8Bytes(
-                new { error.Error.Code, error.Message, RequestId = exchange.Request.Id });
+            exchange.Answer = Describe(error, exchange);
         }
 
         // The typed operations write their own lines.
@@ -77,6 +88,14 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         exchange.Request.Finish(error?.Error.Code, exchange.Body.Length);
     }
 
+    private static byte[] Describe(QueryException error, Exchange exchange) =>
+        FindSubResource(exchange.Http.Request) is null
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                new { error.Error.Code, error.Message, RequestId = exchange.Request.Id })
+            : Encoding.UTF8.GetBytes(
+                $"<Error><Code>{error.Error.Code}</Code><Message>{SecurityElement.Escape(error.Message)}</Message>"
+                + $"<RequestId>{exchange.Request.Id}</RequestId></Error>");
+
     private static async Task WriteAsync(Exchange exchange)
     {
         HttpResponse response = exchange.Http.Response;
@@ -84,7 +103,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         response.Headers["x-amz-request-id"] = exchange.Request.Id;
         if (exchange.Answer.Length > 0)
         {
-            response.ContentType = "application/json";
+            bool isXml = response.StatusCode >= 400 && FindSubResource(exchange.Http.Request) is not null;
+            response.ContentType = isXml ? "application/xml" : "application/json";
             response.ContentLength = exchange.Answer.Length;
             await response.Body.WriteAsync(exchange.Answer, CancellationToken.None);
         }
@@ -97,6 +117,13 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
     {
         HttpRequest request = exchange.Http.Request;
         string path = request.Path.Value!;
+        exchange.Bucket = request.Query["bucket"].FirstOrDefault() ?? "";
+        if (FindSubResource(request) is { } selector)
+        {
+            var domains = process.Node.Targets!.Services.GatewayOptions.Domains;
+            var target = S3.Requests.S3Target.Parse(exchange.Request.Head, domains);
+            (path, exchange.Bucket) = (target.IsObject ? Prefix : $"{Prefix}?{selector}", target.Bucket ?? "");
+        }
 
         // Clients that speak version 4 repeat the call with version 3 after this status.
         if (!path.StartsWith(Prefix, StringComparison.Ordinal))
@@ -140,6 +167,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         new(operation, exchange.Http, credential, exchange.Body)
         {
             Iam = exchange.Iam,
+            Gateway = exchange.Gateway,
+            Bucket = exchange.Bucket,
             RootUser = exchange.RootUser,
             Process = process,
             Dispatcher = dispatcher,
@@ -165,7 +194,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
             return;
         }
 
-        byte[] json = result is null ? [] : JsonSerializer.SerializeToUtf8Bytes(result);
+        byte[] json = result is null ? [] : result as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(result);
         exchange.Answer = operation.IsSealed ? MinioPayload.Seal(credential, json) : json;
         exchange.Http.Response.StatusCode = operation.Status;
     }
@@ -178,6 +207,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         public MinioOperation? Operation { get; set; }
 
         public MinioCall? Call { get; set; }
+
+        public string Bucket { get; set; } = "";
 
         public byte[] Body { get; set; } = [];
 

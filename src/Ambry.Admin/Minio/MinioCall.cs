@@ -3,10 +3,18 @@ using Ambry.Access;
 using Ambry.Admin.Api;
 using Ambry.Configuration;
 using Ambry.Feed;
+using Ambry.Feed.Replication;
+using Ambry.Feed.Targets;
+using Ambry.Gateway;
+using Ambry.Gateway.Documents;
+using Ambry.Gateway.InProcess;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
+using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.S3.Auth;
+using Ambry.S3.Errors;
 using Ambry.S3.Minio;
 using Microsoft.AspNetCore.Http;
 
@@ -24,6 +32,11 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     public required IamServices Iam { get; init; }
 
     public required ProcessView Process { get; init; }
+
+    public required S3Gateway Gateway { get; init; }
+
+    /// <summary>The bucket that the call names.</summary>
+    public required string Bucket { get; init; }
 
     public required AdminDispatcher Dispatcher { get; init; }
 
@@ -45,6 +58,10 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     public string Scheme => http.Request.Scheme;
 
     public TargetHost Targets => Process.Node.Targets!;
+
+    public Requester Requester => Gateway.ActFor(Caller, http, credential.AccessKey);
+
+    public IHeaderDictionary ResponseHeaders => http.Response.Headers;
 
     public byte[] Body => body;
 
@@ -78,6 +95,18 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
         }
     }
 
+    /// <summary>Authorizes the call like GetBucketReplication, and fails like it.</summary>
+    public async Task<ReplicatedBucket> ReadRulesAsync()
+    {
+        IsChecked = true;
+        await Gateway.InProcess.GetDocumentAsync(Requester, Bucket, BucketDocumentKind.Replication, Token);
+        return await ReplicatedBucket.FindAsync(Process.Store, await RequireBucketAsync(), Token)
+            ?? throw new S3Exception(S3Errors.ReplicationConfigurationNotFoundError);
+    }
+
+    public async Task<BucketRecord> RequireBucketAsync() =>
+        await Process.Store.FindBucketAsync(Bucket, Token) ?? throw MinioErrors.NoSuchBucket(Bucket);
+
     public ValueTask<IamAccount> ReadAccountAsync() => Iam.Store.ReadAsync(Iam.Keys.Iam.Root.Id, Token);
 
     /// <summary>
@@ -102,12 +131,26 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
         http.Connection.RemoteIpAddress,
         Token);
 
+    /// <inheritdoc cref="TargetHost.DefineAsync"/>
+    public async Task DefineAsync(TargetDefinition target, TargetSettings settings, TargetDefinition? former)
+    {
+        var readers = await Targets.Feed.Readers.ListAsync(0, Token);
+        if (readers.Count(reader => reader.Name != target.Name) >= FeedReader.CountMax)
+        {
+            throw MinioErrors.Invalid($"A store has at most {FeedReader.CountMax} targets.");
+        }
+
+        await Targets.DefineAsync(target, settings, former, Token);
+    }
+
     public T Read<T>() => Parse<T>(body);
 
-    public async Task<T> OpenAsync<T>() => !HasRoomToOpen()
+    public async Task<T> OpenAsync<T>() => Parse<T>(await OpenAsync());
+
+    public async Task<byte[]> OpenAsync() => !HasRoomToOpen()
         ? throw MinioErrors.Of("SlowDown", 503, "The server lacks the memory to decrypt this call now; try again.")
-        : Parse<T>(await MinioPayload.TryOpenAsync(credential, body)
-            ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key."));
+        : await MinioPayload.TryOpenAsync(credential, body)
+            ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key.");
 
     /// <summary>Argon2 takes a third of the smallest heap. Running out would fail other callers' requests.</summary>
     private bool HasRoomToOpen()

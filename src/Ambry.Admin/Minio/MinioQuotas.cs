@@ -41,9 +41,7 @@ internal static class MinioQuotas
 
     private static async Task<Quota> FindQuotaAsync(MinioCall call)
     {
-        ShardedMetadataStore store = call.Process.Store;
-        BucketRecord bucket = await store.FindBucketAsync(call["bucket"], call.Token)
-            ?? throw MinioErrors.NoSuchBucket(call["bucket"]);
-        return (await store.Quotas.FindLimitedAsync(bucket, call.Token))?.Quota ?? default;
+        BucketRecord bucket = await call.RequireBucketAsync();
+        return (await call.Process.Store.Quotas.FindLimitedAsync(bucket, call.Token))?.Quota ?? default;
     }
 }

@@ -15,6 +15,9 @@ internal static class MinioServiceAccounts
     private const string List = "ListServiceAccounts";
     private const int NameLengthMax = 32;
 
+    /// <summary>In a long list. It is no JSON, so no program takes it for a policy, or for the lack of one.</summary>
+    private const string LeftOut = "(left out: ask for this key alone)";
+
     /// <summary>Every user may create keys, and all keys share the limit of the settings.</summary>
     private const int PerParentMax = 1000;
 
@@ -146,10 +149,16 @@ internal static class MinioServiceAccounts
         return new { accounts = keys.Select(key => Describe(call, account, key, isListed: true)) };
     }
 
-    /// <summary>Sessions are not stored, so no user has any to list.</summary>
+    /// <summary>Sessions are not stored, so they cannot be listed.</summary>
     private static async Task<object?> ListOfSeveralAsync(MinioCall call)
     {
         IamAccount account = await call.ReadAccountAsync();
+        if (call["listType"] == "sts-only")
+        {
+            throw MinioErrors.NotImplemented("Ambry.S3 does not store sessions, so it cannot list them.");
+        }
+
+        bool hasKeys = call["listType"] != "users-only";
         string[] names = call.All("users") is { Length: > 0 } named ? named : [""];
         if (call["all"] == "true")
         {
@@ -161,11 +170,11 @@ internal static class MinioServiceAccounts
         var found = new Dictionary<string, object>();
         foreach (string name in names)
         {
-            if (TryFindParent(call, account, name, out string? id) && call["listType"] != "sts-only"
+            if (TryFindParent(call, account, name, out string? id)
                 && (keys.Contains(id) || call["listType"] != "svcacc-only"))
             {
-                found[NameOf(call, account, id)] =
-                    new { serviceAccounts = keys[id].Select(key => Describe(call, account, key, isListed: true)) };
+                var listed = keys[id].Select(key => Describe(call, account, key, isListed: true));
+                found[NameOf(call, account, id)] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
             }
         }
 
@@ -184,13 +193,27 @@ internal static class MinioServiceAccounts
         parentUser = NameOf(call, account, key.IamUserId),
         accountStatus = call.Iam.StateOf(key) == KeyState.Enabled ? "on" : "off",
         impliedPolicy = key.Service!.Policy is null,
-        policy = key.IsAbridged ? null : key.Service.Policy ?? "{}",
+        policy = key.IsAbridged ? LeftOut : key.Service.Policy ?? (isListed ? "{}" : ParentPolicyOf(account, key)),
         name = key.Service.Name,
         description = key.Note,
         expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,
         userType = "Service Account",
         userProvider = "builtin",
     };
+
+    /// <summary>The statements of the user and of its enabled groups.</summary>
+    private static string ParentPolicyOf(IamAccount account, CredentialRecord key)
+    {
+        IEnumerable<string> documents = key.IamUserId is null
+            ? [BuiltInPolicies.Find("consoleAdmin")!.Document!.Text]
+            : account.FindById<IamUser>(key.IamUserId) is { } user
+                ? account.PrincipalOf(user).Policies.Select(named => named.Policy.Text).Distinct()
+                : [];
+        var statements = documents.SelectMany(text => JsonElement.Parse(text).EnumerateObject()).Where(HasStatements)
+            .Select(field => field.Value)
+            .SelectMany(one => one.ValueKind == JsonValueKind.Array ? [.. one.EnumerateArray()] : new[] { one });
+        return JsonSerializer.Serialize(new { Version = "2012-10-17", Statement = statements });
+    }
 
     /// <summary>Authorizes the call for the key that the query names.</summary>
     private static async Task<CredentialRecord> RequireKeyAsync(MinioCall call, bool isChange = true)

@@ -1,7 +1,5 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Node.AccessLogs;
@@ -11,12 +9,18 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Admin.Minio;
 
 /// <summary>The response to `mc admin trace`: a stream with one JSON object per request. Not thread safe.</summary>
-internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
+internal sealed class MinioTrace(MinioCall call, AccessFilter filter)
 {
     public static readonly MinioOperation Operation = new("GET trace", "ServerTrace", call =>
     {
         call.Authorize();
-        var filter = new AccessFilter { Errors = call["err"] == "true", MillisecondsMin = Parse(call["threshold"]) };
+        if (call["s3"] != "true" && call["all"] != "true")
+        {
+            throw MinioErrors.NotImplemented("Ambry.S3 traces only calls of the type s3.");
+        }
+
+        int threshold = (int)GoDuration.Parse(call["threshold"]).TotalMilliseconds;
+        var filter = new AccessFilter { Errors = call["err"] == "true", MillisecondsMin = threshold };
         return Task.FromResult<object?>(new MinioTrace(call, filter));
     });
 
@@ -30,7 +34,6 @@ internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
     {
         (LiveTraces traces, TimeProvider time) = (call.Process.Node.AccessLog!.Traces, call.Process.Time);
         TraceBatch batch = Poll(traces, cursor: null);
-        bool wantsS3 = call["s3"] == "true" || call["all"] == "true";
         response.ContentType = "text/event-stream";
         response.Headers.CacheControl = "no-store";
         response.Headers["X-Accel-Buffering"] = "no";
@@ -38,7 +41,7 @@ internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
         {
             do
             {
-                foreach (AccessRecord record in batch.Records.Where(r => wantsS3 && r is { Api: "s3", IsItem: false }))
+                foreach (AccessRecord record in batch.Records.Where(r => r is { Api: "s3", IsItem: false }))
                 {
                     response.BodyWriter.Write(JsonSerializer.SerializeToUtf8Bytes(Describe(record)));
                     response.BodyWriter.Write("\n"u8);
@@ -56,14 +59,6 @@ internal sealed partial class MinioTrace(MinioCall call, AccessFilter filter)
             traces.End(batch.Cursor);
         }
     }
-
-    /// <summary>Converts a duration as Go prints it, such as 1m0.5s, to milliseconds.</summary>
-    private static int Parse(string duration) => (int)DurationPart().Matches(duration).Sum(part =>
-        double.Parse(part.Groups[1].ValueSpan, CultureInfo.InvariantCulture)
-        * part.Groups[2].Value switch { "h" => 3_600_000, "m" => 60_000, "s" => 1000, _ => 1 });
-
-    [GeneratedRegex(@"([0-9]{1,9}(?:\.[0-9]{1,9})?)(ms|h|m|s)")]
-    private static partial Regex DurationPart();
 
     /// <summary>mc prints these texts as they are.</summary>
     private static string Escape(PlainText text) => text.ToString();

@@ -102,7 +102,7 @@ internal sealed class DestinationProbe(FeedServices services, TargetDefinition d
         }
     }
 
-    private async Task<S3Target.Answer> ListAsync(string bucket, CancellationToken token) => (await target.ReadAsync(
+    public async Task<S3Target.Answer> ListAsync(string bucket, CancellationToken token) => (await target.ReadAsync(
         new ClientRequest(HttpMethod.Get, bucket) { Query = [("max-keys", "1")] }, S3Target.StallLimit, token)).Answer;
 
     private async Task<bool> LacksLockAsync(string bucket, CancellationToken token) =>

@@ -33,6 +33,14 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
     public async ValueTask<ReplicationStatus?> FindStatusAsync(BucketRecord bucket, CancellationToken token) =>
         gateway.Targets is { } targets && await FindAsync(bucket, token) is { } rules ? new(rules, targets) : null;
 
+    /// <summary>A caller that redirects a target needs the rights of its rules' authors.</summary>
+    public async Task<bool> AuthorizeTargetAsync(OperationCall call, string target)
+    {
+        var rules = (await FindAsync(call.Approved, call.Aborted))?.All.Where(rule => rule.Target == target) ?? [];
+        await AuthorizeAsync(call, [.. rules.Select(rule => rule.AsEnabled())]);
+        return rules.Any();
+    }
+
     protected override ReplicationRules Parse(ReadOnlyMemory<byte> stored) => ReplicationRules.FromStored(stored);
 
     protected override Task<ReadOnlyMemory<byte>> ReadAsync(

@@ -80,6 +80,14 @@ public sealed class InProcessS3
         Requester who, string bucket, BucketDocumentKind kind, CancellationToken token) =>
         await _calls.RunAsync(who, ArgumentsOf("DELETE", bucket, kind), _rules.Documents[kind].DeleteAsync, token);
 
+    /// <summary>Checks that the caller may set a bucket's rules for a target, and returns whether it has any.</summary>
+    public Task<bool> AuthorizeTargetAsync(Requester who, string bucket, string target, CancellationToken token) =>
+        _calls.RunAsync(
+            who,
+            new(S3OperationKind.PutBucketReplication, bucket),
+            call => _rules.Replication.AuthorizeTargetAsync(call, target),
+            token);
+
     private object? Parse(InProcessCall call, BucketDocumentKind kind, ReadOnlyMemory<byte> body)
     {
         if (kind == BucketDocumentKind.Tagging)

@@ -76,6 +76,8 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
         former.IsEnabled && (Target, Bucket) == (former.Target, former.Bucket)
         && (Id == former.Id || (Prefix == former.Prefix && Tags.SequenceEqual(former.Tags)));
 
+    internal ReplicationRule AsEnabled() => this with { IsEnabled = true };
+
     internal bool MaySend(ReadOnlyMemory<byte> key) => IsEnabled && key.Span.StartsWith(PrefixBytes);
 
     internal bool Overlaps(string prefix) =>

@@ -26,7 +26,8 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
     private string? Reason => process.Readiness.Reason;
 
     public static bool Claims(HttpRequest request) =>
-        request.Path.StartsWithSegments("/minio", StringComparison.Ordinal) || ConsoleRedirect.Claims(request);
+        request.Path.StartsWithSegments("/minio", StringComparison.Ordinal) || ConsoleRedirect.Claims(request)
+        || MinioAdminEndpoint.FindSubResource(request) is not null;
 
     public Task InvokeAsync(HttpContext context, RequestDelegate gateway)
     {
@@ -38,7 +39,8 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
 
         bool isOwn = request.Path.StartsWithSegments("/minio", StringComparison.Ordinal, out PathString rest)
             && !MinioOptions.NamesBucket(request.Host.Host, options.S3!.Gateway.Domains);
-        if (isOwn && rest.Value?.StartsWith("/admin/v", StringComparison.Ordinal) == true)
+        if ((isOwn && rest.Value?.StartsWith("/admin/v", StringComparison.Ordinal) == true)
+            || MinioAdminEndpoint.FindSubResource(request) is not null)
         {
             return AnswerAdminAsync(context, gateway);
         }
@@ -65,6 +67,7 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
     private async Task AnswerAdminAsync(HttpContext context, RequestDelegate gateway)
     {
         bool isAdmin = context.Request.Headers.UserAgent.ToString().Contains("madmin-go/", StringComparison.Ordinal)
+            || MinioAdminEndpoint.FindSubResource(context.Request) is not null
             || await process.Store.FindBucketAsync("minio", context.RequestAborted) is null;
         await (isAdmin && node is { S3: { } s3, Iam: { } iam }
             ? admin.InvokeAsync(context, s3, iam, node.Secrets.Accounts!.RootKeys.AccessKey)

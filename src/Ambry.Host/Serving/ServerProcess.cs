@@ -25,9 +25,13 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>Short, because admin responses are fast.</summary>
     private static readonly TimeSpan AdminDrainLimit = TimeSpan.FromSeconds(1);
 
-    /// <summary>Completes when another machine shows that the node must open anew, as after a restore.</summary>
+    /// <summary>Completes when the node must open anew: for a restart, or after a restore elsewhere.</summary>
     private TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isReopened;
+    private volatile bool _restarts;
+
+    /// <summary>Null if `mc admin service restart` does not apply.</summary>
+    public RestartCheck? RestartCheck { get; set; }
 
     /// <summary>See <see cref="ServerCommand.Create"/>.</summary>
     public Func<FileDisk, IDisk> Layer { get; init; } = disk => disk;
@@ -54,6 +58,12 @@ internal sealed class ServerProcess(ServerOptions options)
             if (!_outdated.Task.IsCompleted || stop.IsCancellationRequested)
             {
                 return drained;
+            }
+
+            if (_restarts)
+            {
+                throw new StartupException(
+                    $"cannot restart: {OwnProgram.Execute(Environment.GetCommandLineArgs().Skip(1))}");
             }
 
             (_isReopened, _outdated) = (true, new(TaskCreationOptions.RunContinuationsAsynchronously));
@@ -98,6 +108,7 @@ internal sealed class ServerProcess(ServerOptions options)
         access.WatchPort(options.DataFolder, logger);
         var view = new ProcessView(readiness, metrics, TimeProvider.System);
         metrics.WatchReadiness(() => view.UnreadyCause);
+        view.RestartAsync = RestartCheck is null ? view.RestartAsync : isDryRun => RestartAsync(readiness, isDryRun);
         var dispatcher = new AdminDispatcher(AdminHandler.FindAll(), view, logs);
         using var console = ConsoleComponent.TryAdd(admin, options, dispatcher, access.Port, logs);
         AdminEndpoint.Serve(admin, dispatcher, access);
@@ -144,6 +155,20 @@ internal sealed class ServerProcess(ServerOptions options)
         Log.Stopped(logger);
         await HttpServers.DrainAsync(admin, AdminDrainLimit);
         return drained;
+    }
+
+    /// <summary>The process is unready before it answers, so a wait ends only with the next one.</summary>
+    private async Task<string?> RestartAsync(ReadinessState readiness, bool isDryRun)
+    {
+        string? fault = await RestartCheck!.FindFaultAsync();
+        if (fault is null && !isDryRun)
+        {
+            _restarts = true;
+            readiness.SetUnready("draining");
+            _outdated.TrySetResult();
+        }
+
+        return fault;
     }
 
     private async Task UseGeneratedTokenAsync(

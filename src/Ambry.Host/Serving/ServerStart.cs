@@ -47,7 +47,11 @@ internal static class ServerStart
 
             string?[] warnings = [ContainerStart.LeaveRoot(options), ContainerStart.WriteAddress(options)];
             await PrintAsync(warnings.OfType<string>().Select(warning => $"warning: {warning}"));
-            return await create(options).RunAsync(token);
+            ServerProcess process = create(options);
+            process.RestartCheck = mode == ServerMode.Minio
+                ? new(options, settings.Warnings, () => ReadAsync(mode, parsed, environment, token))
+                : null;
+            return await process.RunAsync(token);
         }
 
         await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");

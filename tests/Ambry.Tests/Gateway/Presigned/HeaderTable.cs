@@ -73,7 +73,7 @@ internal static class HeaderTable
             "x-amz-error-code", "x-amz-error-message",
             "x-amz-id-2", "x-amz-mp-parts-count", "x-amz-object-size", "x-amz-request-id", "x-amz-tagging-count",
             "x-amz-version-id", "x-amz-replication-status", "X-Accel-Buffering", "x-minio-origin-endpoint",
-            "x-minio-replication-ready",
+            "x-minio-replication-ready", "x-minio-config-applied", "x-ambry-copies",
         ],
         ["They need a target or the feed, and the tests of those cover them."] =
             ["Accept", "Last-Event-ID", "x-ambry-replica", "x-amz-skip-destination-validation"],
