@@ -108,6 +108,8 @@ def the_defaults_send_versions_markers_and_deletions(s3):
         yield there.has(ODD, "one", "two")
         marker = here.delete(ODD)
         yield there.has(ODD, "marker", "one", "two")
+        # MinIO loses the deletion of a marker whose replication it has not recorded yet.
+        time.sleep(1 if s3.name == "MinIO" else 0)
         here.delete(ODD, marker)
         yield there.has(ODD, "one", "two")
         there.put(ODD, "one")
@@ -121,14 +123,14 @@ def the_defaults_send_versions_markers_and_deletions(s3):
 
 @covers("Replication rules", "Remote targets", "Modes of a target")
 def rules_and_their_flags(s3):
-    here, there = pair(s3, "rules")
+    here, there = pair(s3, "rules", "MinIO")
     remote, flat = f"--remote-bucket {there.url()}", pair(s3, "flat", flags="")[1]
     for url in flat.url(), here.url():
         yield here.mc("add", f"--remote-bucket {url}").roughly().gives("refused")
-    yield here.mc("add", f"{remote} --tags a=b").roughly().gives("refused")
-    yield here.mc("add", f"{remote} --id tagged --priority 1 --tags a=b&c=d --replicate '' --storage-class REDUCED_REDUNDANCY "
-                  "--path on --region us-east-1 --healthcheck-seconds 30 --disable-proxy", below="/in/").gives("ok")
-    other = pair(s3, "other")[1]
+    yield here.mc("add", f"{remote} --id tagged --priority 1 --tags a=b&c=d --replicate existing-objects "
+                  "--storage-class REDUCED_REDUNDANCY --path on --region us-east-1 --healthcheck-seconds 30 --disable-proxy",
+                  below="/in/").gives("ok")
+    other = pair(s3, "other", "Ambry")[1]
     yield here.mc("add", f"--remote-bucket {other.url()} --id off --priority 2 --disable").gives("ok")
     yield here.mc("list", pick=lambda rows: [row["rule"] | {"Destination": None} for row in rows]).gives("tagged")
     target = next(one for one in here.read("status")["remoteTargets"] if one["targetbucket"] == there.name)
@@ -157,6 +159,7 @@ def rules_and_their_flags(s3):
     yield Step("its target", str(other.name in str(here.read("status")))).gives("False")
     yield here.mc("remove", "--all --force").gives("ok")
     yield here.mc("list").roughly().gives("refused")
+    yield here.mc("add", f"{remote} --tags a=b").roughly().gives("refused")
 
 
 @covers("Remote targets")
@@ -195,7 +198,7 @@ def both_directions(s3):
 def status_backlog_and_resync(s3):
     here, there = pair(s3, "resync", "MinIO")
     yield here.mc("add", f"--remote-bucket {there.url()}").gives("ok")
-    for key, text in ("kept", "one"), ("lost", "one"), ("lost", "two"):
+    for key, text in ("kept", "one"), ("lost", "one"), ("lost", "two"), ("half", "one"), ("half", "two"):
         here.put(key, text)
     yield there.has("lost", "two", "one")
 
@@ -203,19 +206,21 @@ def status_backlog_and_resync(s3):
         stats = here.read("status")["replicationstats"]["currStats"]
         return stats.get("replicationCount"), stats.get("completedReplicationSize"), stats["failed"]["totals"]["count"]
 
-    yield settles("the counts", counts, (3, 9, 0))
-    for flags, text in ([], "3 objects"), (["--nodes"], "127.0.0.1"):
+    yield settles("the counts", counts, (5, 15, 0))
+    for flags, text in ([], "5 objects"), (["--nodes"], "127.0.0.1"):
         yield Step(f"as text {flags}", str(text in s3.run(["mc", "replicate", "status", f"s3/{here.name}", *flags])[1])).gives("True")
     yield here.mc("backlog").gives("ok 0")
     if s3.name == "Ambry":
         # This MinIO never ends the stream.
         assert here.mc("backlog", f"--full --verbose --arn {here.arn()}", below="/lost").outcome == "ok 2"
+    there.delete("half", there.ids("half")[1])
     for version in there.ids("lost"):
         there.delete("lost", version)
     yield here.mc("resync start", f"--remote-bucket {here.arn()}").gives("ok")
     yield there.has("lost", "two", "one")
     yield settles("its end", lambda: here.read("resync status")["resyncInfo"]["target"][0]["resyncStatus"], "Completed")
     yield there.has("kept", "one")
+    yield Step("a lost older version", str(there.history("half"))).differs("Resync", "['two', 'one', 'two']")
 
 
 @covers("Resync")

@@ -15,7 +15,9 @@ internal static class CollectorChoice
     /// <summary>Call before anything is opened. Returns only if the collector stays.</summary>
     public static void Apply(string[] arguments)
     {
+        // Under `dotnet ambry.dll`, the options of `dotnet` itself are not among the arguments.
         if (GCSettings.IsServerGC || MemoryBudget.OfProcess.Growth == 1 || OwnProgram.StartedAs is null
+            || Path.GetFileName(Environment.ProcessPath) == "dotnet"
             || (Environment.GetEnvironmentVariable(Variable) ?? Environment.GetEnvironmentVariable("COMPlus_gcServer"))
                 is not null)
         {

@@ -9,13 +9,17 @@ internal static class OwnProgram
     private const nuint StartedPath = 31;
 
     /// <summary>
-    /// Null where that is impossible. Under `dotnet ambry.dll`, the options of `dotnet` itself are not among the
-    /// arguments. A server that was started as `minio` keeps that name for `pgrep` and `pidof`.
+    /// Null where that is impossible. A server that was started as `minio` keeps that name for `pgrep` and `pidof`.
     /// </summary>
     public static string? StartedAs =>
-        OperatingSystem.IsLinux() && Environment.ProcessPath is { } program && Path.GetFileName(program) != "dotnet"
+        OperatingSystem.IsLinux() && Environment.ProcessPath is { } program
             ? Marshal.PtrToStringUTF8(GetAuxiliaryValue(StartedPath)) ?? program
             : null;
+
+    /// <summary>Under `dotnet ambry.dll`, these include the options of `dotnet` itself.</summary>
+#pragma warning disable RS0030 // A file of the kernel, not of a store.
+    public static string[] ReadArguments() => File.ReadAllText("/proc/self/cmdline").Split('\0')[1..^1];
+#pragma warning restore RS0030
 
     /// <summary>Call while nothing is open. Returns only after a failure, with its cause.</summary>
     public static string Execute(IEnumerable<string> arguments)

@@ -12,7 +12,7 @@ internal sealed class RestartCheck(
     {
         if (!Path.Exists(OwnProgram.StartedAs))
         {
-            return "it needs Linux, and the executable `ambry` at the path that started it";
+            return "it needs Linux, and its program at the path that started it";
         }
 
         try

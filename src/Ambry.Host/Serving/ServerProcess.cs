@@ -62,8 +62,7 @@ internal sealed class ServerProcess(ServerOptions options)
 
             if (_restarts)
             {
-                throw new StartupException(
-                    $"cannot restart: {OwnProgram.Execute(Environment.GetCommandLineArgs().Skip(1))}");
+                throw new StartupException($"cannot restart: {OwnProgram.Execute(OwnProgram.ReadArguments())}");
             }
 
             (_isReopened, _outdated) = (true, new(TaskCreationOptions.RunContinuationsAsynchronously));

@@ -11,6 +11,10 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
 {
     private const string Existing = "<ExistingObjectReplication><Status>Enabled</Status></ExistingObjectReplication>";
 
+    private const string Deletions = "<DeleteReplication><Status>Enabled</Status></DeleteReplication>";
+    private const string ReplicaChanges = "<SourceSelectionCriteria><ReplicaModifications><Status>Enabled</Status>"
+        + "</ReplicaModifications></SourceSelectionCriteria>";
+
     private readonly string _bucket = $"copied-{Guid.NewGuid():N}";
 
     private AmazonS3Client Here => stores.Here.S3;
@@ -100,6 +104,62 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Deletions_and_tags_of_replicas_reach_the_same_version_and_no_other()
+    {
+        await AddTargetAsync(stores.There, stores.Here);
+        await ConfigureAsync(stores.Here, Deletions);
+        await ConfigureAsync(stores.There, Deletions + ReplicaChanges);
+        List<string> ids = [];
+        for (int count = 0; count < 3; count++)
+        {
+            ids.Insert(0, (await PutAsync(Here, "a", "same")).VersionId);
+        }
+
+        string[] markers =
+        [
+            (await Here.DeleteObjectAsync(_bucket, "a")).VersionId,
+            (await Here.DeleteObjectAsync(_bucket, "a")).VersionId,
+        ];
+        string[] copies = (await WaitForIdsAsync(There, 4))[1..];
+
+        await Task.WhenAll(markers.Append(ids[1]).Select(id => Here.DeleteObjectAsync(_bucket, "a", id)));
+        (await WaitForIdsAsync(There, 2)).ShouldBe([copies[0], copies[2]]);
+        await There.PutObjectTaggingAsync(
+            new() { BucketName = _bucket, Key = "a", Tagging = new() { TagSet = [new() { Key = "k", Value = "v" }] } });
+        await There.DeleteObjectAsync(_bucket, "a", copies[2]);
+
+        (await WaitForIdsAsync(Here, 1)).ShouldBe([ids[0]]);
+        (await DescribeAsync(Here)).ShouldBe(await DescribeAsync(There));
+        await WaitForAsync("a", ReplicationStatus.Completed);
+    }
+
+    [Fact]
+    public async Task A_deletion_that_a_lock_refuses_is_set_aside_until_a_retry()
+    {
+        await ConfigureAsync(stores.Here, Deletions);
+        string id = (await PutAsync(Here, "a", "held")).VersionId;
+        string copy = (await WaitForIdsAsync(There, 1))[0];
+        await HoldAsync(ObjectLockLegalHoldStatus.On);
+
+        await Here.DeleteObjectAsync(_bucket, "a", id);
+        await PutAsync(Here, "a", "later");
+
+        // Other keys show that the target is not away.
+        await Poll.UntilAsync(
+            async () => await PutAsync(Here, $"other-{Guid.NewGuid()}", "") is not null
+                && (await There.ListVersionsAsync(_bucket, "a")).Versions.Count == 2,
+            TimeSpan.FromMinutes(2),
+            "the later version waits for ever");
+        (await FeedStores.ControlAsync(stores.Here, 1, "target", "items", _bucket)).ShouldContain("AccessDenied");
+        await HoldAsync(ObjectLockLegalHoldStatus.Off);
+        await FeedStores.ControlAsync(stores.Here, 0, "target", "retry", _bucket);
+        (await WaitForIdsAsync(There, 1)).ShouldNotContain(copy);
+
+        Task HoldAsync(ObjectLockLegalHoldStatus status) => There.PutObjectLegalHoldAsync(
+            new() { BucketName = _bucket, Key = "a", VersionId = copy, LegalHold = new() { Status = status } });
+    }
+
+    [Fact]
     public async Task Rules_need_versioning_a_known_target_and_its_bucket()
     {
         string plain = await stores.Here.NewBucketAsync();
@@ -112,8 +172,7 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
             (Document("nobody", _bucket, ""), "InvalidArgument"),
             (Document(_bucket, "no-such-bucket", ""), "InvalidRequest"),
             (Document(_bucket, _bucket, "<Filtre/>"), "MalformedXML"),
-            (Document(
-                _bucket, _bucket, "<DeleteReplication><Status>Enabled</Status></DeleteReplication>"), "NotImplemented"),
+            (Document(_bucket, await stores.There.NewBucketAsync(), Deletions), "InvalidRequest"),
         ];
         foreach (var (document, code) in wrong)
         {
@@ -176,6 +235,16 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
             == status.Value,
         TimeSpan.FromMinutes(2),
         $"{key} does not become {status}");
+
+    private async Task<string[]> WaitForIdsAsync(AmazonS3Client s3, int count)
+    {
+        List<S3ObjectVersion> found = [];
+        await Poll.UntilAsync(
+            async () => (found = (await s3.ListVersionsAsync(_bucket, "a")).Versions ?? []).Count == count,
+            TimeSpan.FromMinutes(2),
+            $"the key does not get {count} versions");
+        return [.. found.Select(version => version.VersionId)];
+    }
 
     private async Task UploadAsync(string key, byte[][] parts)
     {

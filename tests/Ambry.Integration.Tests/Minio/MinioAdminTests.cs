@@ -1,6 +1,10 @@
 using System.Text;
+using System.Text.Json;
 using Ambry.Identity.AccessFile;
 using Ambry.Identity.Accounts;
+using Ambry.Integration.Tests.Support;
+using Ambry.S3.Auth;
+using Ambry.S3.Minio;
 
 namespace Ambry.Integration.Tests.Minio;
 
@@ -35,6 +39,42 @@ public sealed class MinioAdminTests(MinioStore store) : IClassFixture<MinioStore
         (await store.SucceedAsync("ls alice")).Trim().Split('\n').ShouldHaveSingleItem().ShouldEndWith("media/");
         await store.FailAsync("cp ~/all.json lister/media/", "AccessDenied");
         await store.FailAsync("ls gone/media", "InvalidAccessKeyId");
+    }
+
+    [Fact]
+    public async Task A_configured_target_hides_its_secret_and_outlives_a_restart()
+    {
+        await store.SucceedAsync("admin config set s3 notify_webhook:1 endpoint=http://127.0.0.1:9 auth_token=hidden");
+        store.AddAlias("boss", "the-secret-of-boss");
+        await store.FailAsync("admin service restart boss", "AccessDenied");
+        File.Delete(store.PathOf("address"));
+
+        await store.SucceedAsync("admin service restart s3 --wait");
+
+        File.Exists(store.PathOf("address")).ShouldBeTrue("only a start writes the file");
+        (await store.SucceedAsync("admin config get s3 notify_webhook:1")).ShouldContain("auth_token=(secret)");
+        await store.FailAsync("admin config set s3 notify_webhook:1 endpoint=http://127.0.0.1:10", "auth_token again");
+        await store.FailAsync("admin config set s3 region name=x", "'region'");
+    }
+
+    [Fact]
+    public async Task A_long_list_shows_no_limited_key_without_a_policy()
+    {
+        var root = new S3Credential(AmbryProcess.AccessKey, Encoding.UTF8.GetBytes(AmbryProcess.SecretKey), "", "");
+        var client = new SignedClient(store.Ambry);
+        var resources = Enumerable.Range(0, 5).Select(number => $"arn:aws:s3:::media/{number}{new string('k', 1000)}");
+        var policy = new { Statement = new[] { new { Effect = "Allow", Action = "s3:*", Resource = resources } } };
+        byte[] body = MinioPayload.Seal(root, JsonSerializer.SerializeToUtf8Bytes(new { policy }));
+        for (int count = 0; count < 28; count++)
+        {
+            (await client.SendAsync("PUT", "/minio/admin/v3/add-service-account", body: body)).Status.ShouldBe(200);
+        }
+
+        byte[] list = (await client.SendAsync("GET", "/minio/admin/v3/list-service-accounts")).Body;
+
+        string text = Encoding.UTF8.GetString((await MinioPayload.TryOpenAsync(root, list))!);
+        text.ShouldNotContain("\"policy\":null");
+        text.ShouldContain("left out");
     }
 
     [Fact]

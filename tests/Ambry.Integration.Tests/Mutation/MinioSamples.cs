@@ -109,6 +109,8 @@ internal static class MinioSamples
             Iam = iam,
             Process = null!,
             Dispatcher = null!,
+            Gateway = null!,
+            Bucket = "",
             RootUser = Root.AccessKey,
             Keys = ConditionValues.Empty,
         };
