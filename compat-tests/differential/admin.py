@@ -255,4 +255,4 @@ def flags_of_access_keys(s3):
 
 @covers("Trace")
 def a_trace_of_another_type_is_refused(s3):
-    yield s3.mc("admin trace s3 --call ilm", seconds=3).differs("Trace", "NotImplemented")
+    yield s3.mc("admin trace s3 --call ilm", seconds=3).differs("Trace", "fails")

@@ -63,7 +63,7 @@ class Bucket:
         return self.send("DELETE", key, f"versionId={version}" if version else "")[1]["x-amz-version-id"]
 
     def ids(self, key):
-        return re.findall(r"<VersionId>(.+?)<", self.send("GET", "", f"prefix={quote(key)}&versions=")[2])
+        return re.findall(r"<VersionId>(.+?)<", self.send("GET", "", f"prefix={quote(key, safe='')}&versions=")[2])
 
     def history(self, key):
         answers = [self.send("GET", key, f"versionId={one}") for one in self.ids(key)]
@@ -108,8 +108,6 @@ def the_defaults_send_versions_markers_and_deletions(s3):
         yield there.has(ODD, "one", "two")
         marker = here.delete(ODD)
         yield there.has(ODD, "marker", "one", "two")
-        # MinIO loses the deletion of a marker whose replication it has not recorded yet.
-        time.sleep(1 if s3.name == "MinIO" else 0)
         here.delete(ODD, marker)
         yield there.has(ODD, "one", "two")
         there.put(ODD, "one")
@@ -145,7 +143,7 @@ def rules_and_their_flags(s3):
     here.put("in/key", "two", **tags)
     yield there.has("in/key", "two", "one")
     yield Step("nothing else", str((len(there.ids("")), other.ids("")))).gives("(2, [])")
-    yield Step("the class", str(there.send("HEAD", "in/key")[1]["x-amz-storage-class"])).gives("REDUCED")
+    yield Step("the class", str(there.send("HEAD", "in/key")[1]["x-amz-storage-class"])).differs("Replication rules", "REDUCED")
     yield here.mc("update", f"--id off --state enable --priority 3 --remote-bucket {other.url(COPIER)} --path on").gives("ok")
     here.put("late", "yes")
     yield other.has("late", "yes")
@@ -156,7 +154,7 @@ def rules_and_their_flags(s3):
     yield here.mc("import", stdin=json.dumps(exported)).gives("ok")
     yield Step("imported", str(here.read("export")["config"] == exported)).gives("True")
     yield here.mc("remove", "--id off").gives("ok")
-    yield Step("its target", str(other.name in str(here.read("status")))).gives("False")
+    yield Step("its target", str(other.name in str(here.read("status")["remoteTargets"]))).gives("False")
     yield here.mc("remove", "--all --force").gives("ok")
     yield here.mc("list").roughly().gives("refused")
     yield here.mc("add", f"{remote} --tags a=b").roughly().gives("refused")

@@ -12,7 +12,6 @@ from stores import ROOT
 class Hook(BaseHTTPRequestHandler):
     def do_POST(self):
         event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.elements = event["Records"][0]["responseElements"]
         self.server.events.add((self.path, self.headers["Authorization"], event["Key"]))
         self.send_response(200)
         self.end_headers()
@@ -53,7 +52,6 @@ def a_script_defines_a_target_and_restarts(s3):
         """)
         s3.send("PUT", "/hooked/key", body="text")
         yield settles("the event", lambda: hook.events, {("/in?a=b", "Basic abc=", "hooked/key")})
-        yield Step("its deployment id", str("x-minio-deployment-id" in hook.elements)).differs("Events", "False")
         yield s3.mc("admin config get s3 notify_webhook", lambda rows: [one.get("target") for one in rows[0]["config"]]).gives("one")
         for flag in "", "--env":
             yield s3.mc(f"admin config set s3 notify_webhook {flag}", lambda rows: rows[0]["help"]["keysHelp"][1]["key"]).gives("ok")

@@ -25,7 +25,10 @@ internal sealed class BucketDocumentHandler(S3Operation operation, BucketDocumen
 
         var isPut = operation.Method == HttpMethods.Put;
         await (isPut ? document.SetAsync(call, _rules, options) : document.DeleteAsync(call));
-        await ResponseDocuments.WriteEmptyAsync(
-            call, isPut && !document.ConfirmsWithNoContent ? StatusCodes.Status200OK : StatusCodes.Status204NoContent);
+
+        // minio-go takes AWS's 204 for a failure.
+        bool isOk = isPut ? !document.ConfirmsWithNoContent : Kind == S3OperationKind.DeleteBucketReplication
+            && call.Header("User-Agent")?.Contains("minio-go/", StringComparison.Ordinal) == true;
+        await ResponseDocuments.WriteEmptyAsync(call, isOk ? StatusCodes.Status200OK : StatusCodes.Status204NoContent);
     }
 }

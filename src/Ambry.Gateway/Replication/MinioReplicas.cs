@@ -175,7 +175,11 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
 
     private async Task DeleteAsync(S3Call call, IOperationHandler usual)
     {
-        if (call.Header("x-minio-source-deletemarker") == "true")
+        // MinIO removes a marker by the request that made it, with a later time. A repetition has the same time.
+        var found = await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted);
+        if (call.Header("x-minio-source-deletemarker") == "true"
+            && !(found.Value?.Version is { IsDeleteMarker: true, IsNull: false } marker
+                && TimeOf(call).ToUnixTimeMilliseconds() > marker.LastModified.ToUnixTimeMilliseconds()))
         {
             VersionHeaders.Apply(call, await InsertAsync(call, call.VersionId!, put: null, []));
             await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
@@ -183,7 +187,6 @@ internal sealed class MinioReplicas(IObjectStore store, ObjectRules rules, Gatew
         }
 
         // A null version that was written here has the same id as the source's.
-        var found = await store.FindObjectAsync(call.Path, call.VersionId, call.Aborted);
         ReplicationRule.Check(found.Value?.Version.IsImported != false, "This version is no replica.");
         await usual.HandleAsync(call);
     }
