@@ -29,6 +29,8 @@ in_parallel(lambda client: client.fill(minio.s3), clients)
 for bucket in BUCKETS:
     in_parallel(lambda key, bucket=bucket: put(minio.s3, bucket, key, ballast[key]), ballast)
 put_parts(minio.s3, "history", "large", {1: large[:12 * MIB], 2: large[12 * MIB:]})
+for key in ["tagged-1", "tagged-2"]:
+    put(minio.s3, "history", key, b"x", {"x-amz-tagging": "keep=yes"})
 before = inventory(minio)
 job = None
 
@@ -75,6 +77,13 @@ def finish_refuses_while_keys_are_missing():
     ambry.ctl("import", "finish", name).exits(1)
     assert name in ambry.open_imports()
     let_clients_work(100)
+
+
+@check
+def a_listing_has_the_tags_of_objects_that_have_not_arrived():
+    for query in [{"list-type": "2", "prefix": "tagged-1"}, {"versions": "", "prefix": "tagged-2"}]:
+        page = ambry.s3.send("GET", "history", query=query | {"metadata": "true"}).expect().xml()
+        assert page.findtext("*/UserTags") == "keep=yes", query
 
 
 @check

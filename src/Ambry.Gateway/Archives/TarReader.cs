@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
+using System.IO.Compression;
 using System.Text;
 using System.Text.Unicode;
 using Ambry.Protocol;
@@ -127,6 +128,8 @@ internal sealed class TarReader(Stream input) : ForwardStream
             _ = await ReadAsync(_buffer, token);
         }
 
+        // GZipStream takes a cut file for a whole one, so there only an empty block proves the end.
+        bool mayEnd = input is not GZipStream;
         while (await input.TryFillAsync(_buffer.AsMemory(0, BlockBytes), token))
         {
             Count(BlockBytes);
@@ -137,8 +140,11 @@ internal sealed class TarReader(Stream input) : ForwardStream
                 ArchiveInput.Require(_buffer.Take(BlockBytes).Sum(one => one) == checksum, "a header is damaged");
                 return true;
             }
+
+            mayEnd = true;
         }
 
+        ArchiveInput.Require(mayEnd, "it ends early");
         return false;
     }
 

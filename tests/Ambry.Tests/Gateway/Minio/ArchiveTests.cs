@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Access.PolicyTexts;
@@ -50,6 +51,26 @@ public sealed class ArchiveTests : ExtensionTest
         (await PutAsync(Ann, "a.t", tar, Unpack, ("x-amz-meta-minio-snowball-ignore-errors", "true"))).ShouldBe("200");
         (await ListKeysAsync()).ShouldBe("a x");
         (await SendAsync(Owner, "GET /bucket?uploads")).Values("Upload").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_presigned_url_unpacks_nothing()
+    {
+        byte[] tar = SampleArchives.Tar("a");
+        var request = Signer(Owner).Presign("PUT", "/bucket/a.tar", 60, headers: [Unpack]);
+        (await RawClient.SendAsync(World.Address, GatewayWorld.Head(request, tar.Length), tar)).Status.ShouldBe(501);
+    }
+
+    [Theory]
+    [InlineData(0, "200")]
+    [InlineData(1024, "400 InvalidRequest")]
+    public async Task A_gzip_that_is_cut_between_two_files_is_refused(int cutBytes, string expected)
+    {
+        using var packed = new MemoryStream();
+        await using var gzip = new GZipStream(packed, CompressionLevel.Fastest);
+        await gzip.WriteAsync(SampleArchives.Tar("a").AsMemory(..^cutBytes));
+        await gzip.FlushAsync();
+        (await PutAsync(Owner, "a.tgz", packed.ToArray(), Unpack)).ShouldBe(expected);
     }
 
     private async Task<string> PutAsync(string caller, string key, byte[] body, params (string, string)[] headers) =>

@@ -1,6 +1,7 @@
 using Ambry.Gateway;
 using Ambry.Gateway.Scanning;
 using Ambry.Objects;
+using Ambry.Tests.Gateway.Minio;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
@@ -56,6 +57,17 @@ public sealed class UploadCheckTests : GatewayTest
 
         (await World.SendAsync("DELETE", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(403);
         (await World.SendAsync("DELETE", "/bucket")).Status.ShouldBe(204);
+    }
+
+    [Fact]
+    public async Task Each_file_of_a_tar_upload_is_checked()
+    {
+        await SetAsync(new("clamd"));
+
+        var answer = await World.SendAsync(
+            "PUT", "/bucket/a.tar", null, [("x-amz-meta-snowball-auto-extract", "true")], SampleArchives.Tar("marked"));
+
+        (answer.Code, (await World.GetAsync("/bucket/marked")).Status).ShouldBe(("ContentRejected", 404));
     }
 
     private async Task SetAsync(ScanRule? rule) =>

@@ -46,6 +46,7 @@ public sealed class PeerReadTests : EncryptionTest
         (string, string) digest = ("x-amz-checksum-sha256", Convert.ToBase64String(SHA256.HashData(list)));
 
         (await World.SendAsync("DELETE", "/bucket/key", [("versionId", id)])).Status.ShouldBe(503);
+        (await World.SendAsync("DELETE", "/bucket/key", null, [("x-minio-force-delete", "true")])).Status.ShouldBe(503);
         (await World.SendAsync("POST", "/bucket", [("delete", "")], [digest], list)).Text
             .ShouldContain("<Code>ServiceUnavailable</Code>");
     }
