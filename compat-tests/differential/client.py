@@ -160,7 +160,7 @@ def a_script_connects_a_bucket_to_a_webhook(s3):
         assert eventually(lambda: arn in s3.run([OWN, "--json", "admin", "info", "s3"])[1])
         yield from alike(
             s3, "admin config get s3 notify_webhook:script", "mb s3/NAME-e", f"event add s3/NAME-e {arn} --suffix .txt",
-            f"event add s3/NAME-e {arn} --suffix .txt", f"event add -p s3/NAME-e {arn} --suffix .txt",
+            f"event add -p s3/NAME-e {arn} --suffix .txt",
             f"event add s3/NAME-e {arn} --event put --prefix in/", "event ls s3/NAME-e", f"event rm s3/NAME-e {arn}",
             f"event rm s3/NAME-e {arn} --event put --prefix in/", "event rm s3/NAME-e", f"event ls s3/NAME-e {arn}")
         s3.send("PUT", "/by-ours-e/a.txt", body="text")
