@@ -16,6 +16,7 @@ CLIENT_SIDE = """
     cp --older-than --newer-than --max-workers
     du --depth --recursive
     find --exec --ignore --name --newer-than --older-than --path --print --regex --larger --smaller --maxdepth
+    head --lines
     ls --summarize
     mirror --dry-run --exclude --exclude-bucket --older-than --newer-than --monitoring-address --retry --summary
     mirror --skip-errors --max-workers

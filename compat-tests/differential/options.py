@@ -95,7 +95,9 @@ def flags_of_plain_s3(s3):
     for number, line in enumerate(LINES):
         words = {"VERSION": version, "TARGET": f"s3/opt/{number}/", "OBJECT": "s3/opt/source/f.txt", "URL": s3.url}
         filled = re.sub("|".join(words), lambda word, words=words: words[word[0]], line)
-        yield Step(f"mc {line}", s3.mc(filled, comparable, stdin="piped").outcome).gives("ok")
+        step = Step(f"mc {line}", s3.mc(filled, comparable, stdin="piped").outcome)
+        # A pipe prints its progress even with --json.
+        yield (step.roughly() if line.startswith("pipe") else step).gives("ok")
         if "TARGET" in line:
             yield Step(f"after {line}", s3.mc(f"stat s3/opt/{number}/f.txt", comparable).outcome).gives("ok")
             tags = re.findall("<Key>(.*?)</Key><Value>(.*?)<", s3.send("GET", f"/opt/{number}/f.txt?tagging=")[2])
@@ -126,6 +128,15 @@ def keys_are_never_ignored(s3):
 @covers("Signature Version 2")
 def old_signatures_cannot_force_a_deletion(s3):
     s3.prepare(f"alias set --api S3v2 old {s3.url} rootuser the-root-password")
-    s3.prepare("mb old/signed", "pipe --tags a=b old/signed/tagged")
-    yield s3.mc("find --tags a=b old/signed").gives("tagged")
-    yield s3.mc("rm --force --purge old/signed/tagged").differs("Signature Version 2", "fails")
+    s3.prepare("mb old/signed", "pipe --tags a=b old/signed/tagged", "cp old/signed/tagged old/signed/copy")
+    yield s3.mc("ls old/signed").gives("copy")
+    yield s3.mc("find --tags a=b old/signed").differs("Signature Version 2", "fails SignatureDoesNotMatch")
+    yield s3.mc("rm --force --purge old/signed/tagged").differs("Signature Version 2", "fails AccessDenied")
+
+
+@covers("Scraping")
+def every_form_of_metrics_is_served(s3):
+    s3.prepare("mb s3/scraped")
+    for form in ["node --api-version v2", "api --api-version v3 --bucket scraped"]:
+        yield s3.mc(f"admin prometheus generate s3 {form} --public").gives("/minio/")
+        yield s3.mc(f"admin prometheus metrics s3 {form}").roughly().gives("ok")

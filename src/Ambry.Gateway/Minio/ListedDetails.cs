@@ -46,11 +46,6 @@ internal sealed class ListedDetails(IObjectStore store, S3Call call)
     /// <summary>Returns the entries, and how many listed items they cover. A vanished object has no entry.</summary>
     public async Task<(List<DetailedItem> Entries, int Covered)> ReadAsync(IEnumerable<VersionListItem> listed)
     {
-        if (call.Authentication is { IsPresigned: true, SignedAt: null })
-        {
-            throw new S3Exception(S3Errors.AccessDenied, "Signature Version 2 does not sign the parameter metadata.");
-        }
-
         await call.Shares!.AdmitWorkAsync(call, 8 * LengthMax);
         List<DetailedItem> entries = [];
         var (covered, length, remote) = (0, 0, 0);

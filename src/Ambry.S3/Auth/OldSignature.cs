@@ -69,10 +69,11 @@ internal static class OldSignature
     /// valid.</param>
     /// <param name="virtualHostBucket">The bucket that the Host header names; null in path style.</param>
     /// <param name="closesBucket">Whether the path gets a trailing slash; see <see cref="IsBareBucket"/>.</param>
+    /// <param name="dropsEquals">Whether "?acl=" is signed as "?acl", which means the same. minio-go does so.</param>
     /// <exception cref="S3Exception">A signed value contains a line break, which could forge a field, or another
     /// signed parameter, or a header contradicts a parameter.</exception>
     public static string StringToSign(
-        S3Request request, string time, string? virtualHostBucket, bool closesBucket = false)
+        S3Request request, string time, string? virtualHostBucket, bool closesBucket = false, bool dropsEquals = false)
     {
         string target = request.PathAndQuery;
         int question = target.IndexOf('?', StringComparison.Ordinal);
@@ -99,7 +100,8 @@ internal static class OldSignature
         foreach (var (name, value) in signed)
         {
             CheckUnambiguous(name, value ?? "", hasSelector);
-            text.Append(separator).Append(name).Append(value is null ? "" : $"={Plain(value)}");
+            bool isBare = value is null || (dropsEquals && value.Length == 0);
+            text.Append(separator).Append(name).Append(isBare ? "" : $"={Plain(value!)}");
             separator = '&';
         }
 

@@ -73,6 +73,7 @@ public sealed partial class SignatureVerifier
     {
         var stringToSign = OldSignature.StringToSign(request, time, virtualHostBucket);
         if (!IsSignature(stringToSign)
+            && !IsSignature(OldSignature.StringToSign(request, time, virtualHostBucket, dropsEquals: true))
             && !(virtualHostBucket is null && OldSignature.IsBareBucket(request)
                 && IsSignature(OldSignature.StringToSign(request, time, null, closesBucket: true))))
         {
