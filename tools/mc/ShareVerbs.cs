@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Ambry.Access;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;

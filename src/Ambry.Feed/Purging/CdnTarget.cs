@@ -45,7 +45,7 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
         Task<Exception?>[] answers;
         lock (_gate)
         {
-            answers = [.. names.Select(name => EnqueueLocked(name, message.ReadAt))];
+            answers = [.. names.Select(name => EnqueueLockedAsync(name, message.ReadAt))];
             _sending ??= Task.Run(SendAllAsync, CancellationToken.None);
         }
 
@@ -66,7 +66,7 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
     }
 
     /// <summary>One purge covers all earlier changes, so a key that changes often builds no backlog.</summary>
-    private Task<Exception?> EnqueueLocked(string name, long? readAt)
+    private Task<Exception?> EnqueueLockedAsync(string name, long? readAt)
     {
         if (_purgedAt.TryGetValue(name, out long began) && began > readAt)
         {

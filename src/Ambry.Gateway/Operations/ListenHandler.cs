@@ -4,7 +4,6 @@ using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Pipeline;
-using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
 using Ambry.S3.Errors;
