@@ -187,15 +187,21 @@ internal sealed class SettingPlan(
     private async Task<string?> DropRefusedRulesAsync(string text, CancellationToken token)
     {
         var document = XElement.Parse(text, LoadOptions.PreserveWhitespace);
-        foreach (XElement rule in document.Children("Rule").ToArray())
+        XElement[] rules = [.. document.Children("Rule")];
+        foreach (var (index, rule) in rules.Index())
         {
-            if (!services.Options.IsLenient)
+            // A rule yields to an earlier one only while it has no days, and while that one stays.
+            var lost = rules.Take(index).Where(one => !services.Options.IsLenient || one.Parent is null);
+            string? overruled = lost.Any(earlier => SettingRewrites.YieldsTo(rule, earlier))
+                ? "it would remove versions that an earlier rule keeps at the source"
+                : null;
+            if (!services.Options.IsLenient && overruled is null)
             {
                 SettingRewrites.AddNoncurrentDay(rule, source.Notes);
             }
 
             string alone = new XElement(document.Name, rule).ToString(SaveOptions.DisableFormatting);
-            if (await FindRefusalAsync(BucketDocumentKind.Lifecycle, alone, token) is { } why)
+            if ((overruled ?? await FindRefusalAsync(BucketDocumentKind.Lifecycle, alone, token)) is { } why)
             {
                 Differences.Add((Waivers.Settings, $"its lifecycle rule '{rule.Text("ID")}' is refused here: {why}"));
                 rule.Remove();

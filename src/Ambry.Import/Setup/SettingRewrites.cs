@@ -102,6 +102,20 @@ internal static class SettingRewrites
         }
     }
 
+    /// <summary>At MinIO, a number of versions without days yields to the greater number of an earlier rule.</summary>
+    public static bool YieldsTo(XElement rule, XElement earlier)
+    {
+        var (own, other) = (TextOf(rule, "Prefix"), TextOf(earlier, "Prefix"));
+        return earlier.Text("Status") == "Enabled" && TextOf(rule, "NoncurrentDays") is ""
+            && KeptBy(earlier) > KeptBy(rule)
+            && (own.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(own, StringComparison.Ordinal));
+
+        static string TextOf(XElement one, string name) => string.Concat(Named(one, name).Select(found => found.Value));
+
+        static long? KeptBy(XElement one) =>
+            long.TryParse(TextOf(one, "NewerNoncurrentVersions"), out long count) ? count : null;
+    }
+
     private static List<XElement> Named(XElement document, params string[] names) =>
         [.. document.Descendants().Where(element => names.Contains(element.Name.LocalName))];
 

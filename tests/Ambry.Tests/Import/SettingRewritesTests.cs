@@ -11,6 +11,22 @@ public sealed class SettingRewritesTests
 {
     private readonly List<string> _notes = [];
 
+    [Theory]
+    [InlineData("", 2, "", true)]
+    [InlineData("docs/old/", 2, "", true)]
+    [InlineData("logs/", 2, "", false)]
+    [InlineData("", 10, "", false)]
+    [InlineData("", 2, "<NoncurrentDays>3</NoncurrentDays>", false)]
+    public void A_smaller_number_without_days_yields(string prefix, int count, string days, bool yields)
+    {
+        SettingRewrites.YieldsTo(Rule(prefix, count, days), Rule("docs/", 10, "")).ShouldBe(yields);
+
+        static XElement Rule(string prefix, int count, string days) => XElement.Parse($"""
+            <Rule><Status>Enabled</Status><Filter><Prefix>{prefix}</Prefix></Filter><NoncurrentVersionExpiration>
+            {days}<NewerNoncurrentVersions>{count}</NewerNoncurrentVersions></NoncurrentVersionExpiration></Rule>
+            """);
+    }
+
     [Fact]
     public void With_a_deny_every_statement_of_minios_policy_is_limited_to_unsigned_callers()
     {
