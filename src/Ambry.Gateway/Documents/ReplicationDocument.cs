@@ -97,8 +97,8 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
         var xml = XmlTree.Parse(body, ReplicationRules.Root).WithOnly("Role", "Rule");
         string role = xml["Role"]?.Text.Trim() ?? "";
         ReplicationRule[] rules =
-            [.. xml.All("Rule").Select(RuleSwitches.FromMinioGo).Select(
-                (rule, i) => ReplicationRule.Read(rule.WithDefault("ID", $"{uniqueText}-{i + 1}"), role))];
+            [.. xml.All("Rule").Select((rule, i) => rule.ReadRule(i, one =>
+                ReplicationRule.Read(RuleSwitches.FromMinioGo(one).WithDefault("ID", $"{uniqueText}-{i + 1}"), role)))];
         if (rules.Length is 0 or > RulesMax)
         {
             throw new S3Exception(S3Errors.MalformedXML, $"A replication configuration has 1 to {RulesMax} rules.");

@@ -29,7 +29,7 @@ public sealed record CorsConfiguration(IReadOnlyList<CorsRule> Rules) : IXmlDocu
                     $"The number of CORS rules should not exceed allowed limit of {RulesMax} rules.");
             }
 
-            rules.Add(CorsRule.Read(reader));
+            rules.Add(XmlTree.ReadRule(rules.Count, id: null, () => CorsRule.Read(reader)));
             return true;
         });
         return rules.Count > 0 ? new CorsConfiguration(rules) : throw XmlInput.Malformed();

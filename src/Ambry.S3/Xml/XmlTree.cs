@@ -36,16 +36,15 @@ public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree>
             ? throw Malformed($"{Name} does not take {Quote(other.Name)}")
             : string.IsNullOrWhiteSpace(Content) ? this : throw Malformed($"{Name} takes no text");
 
-    /// <summary>Reads this element as one of several rules. A refusal then names its number and its id.</summary>
-    public T ReadRule<T>(int index, Func<XmlTree, T> read)
+    /// <summary>Reads one of several rules. A refusal then names its number, and its id if it has one.</summary>
+    public static T ReadRule<T>(int index, string? id, Func<T> read)
     {
         try
         {
-            return read(this);
+            return read();
         }
         catch (S3Exception fault)
         {
-            string? id = Children.FirstOrDefault(child => child.Name is "ID" or "Id")?.Content;
             string rule = id is null or "" ? $"rule {index + 1}" : $"rule {index + 1}, '{Quote(id)}'";
             throw new S3Exception(fault.Error, $"{fault.Message.TrimEnd('.')} ({rule}).")
             {
@@ -54,6 +53,10 @@ public sealed record XmlTree(string Name, string Content, IReadOnlyList<XmlTree>
             };
         }
     }
+
+    /// <summary>The same for this element.</summary>
+    public T ReadRule<T>(int index, Func<XmlTree, T> read) =>
+        ReadRule(index, Children.FirstOrDefault(child => child.Name is "ID" or "Id")?.Content, () => read(this));
 
     /// <summary>Returns this element with a first child of that name, unless it has one with a text.</summary>
     public XmlTree WithDefault(string name, string text) => this[name] is { Text.Length: > 0 }

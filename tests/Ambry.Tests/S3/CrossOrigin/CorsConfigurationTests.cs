@@ -92,6 +92,7 @@ public sealed class CorsConfigurationTests
         var error = Should.Throw<S3Exception>(() => Parse($"<CORSRule>{rule}</CORSRule>"));
         error.Error.ShouldBe(S3Errors.InvalidRequest);
         error.Message.ShouldContain(words);
+        error.Message.ShouldEndWith("(rule 1).");
     }
 
     [Theory]
