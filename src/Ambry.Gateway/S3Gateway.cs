@@ -286,18 +286,10 @@ public sealed class S3Gateway : IDisposable
             MinioRequests.Check(call);
             await ReplicationLoops.CheckAsync(call, _options.Targets, _replication);
 
-            // Read before the handler runs, so that a completed write cannot fail for the sake of a header.
-            call.Lifecycle = call.Target.IsObject ? await _lifecycle.FindAsync(call.Approved, call.Aborted) : null;
+            await PrepareHeadersAsync(call);
             if (call.Request.Method is not ("GET" or "HEAD"))
             {
                 ChangeOrigin.Current = ChangeOrigins.Of(call, _options);
-            }
-            else if (call.Target.IsObject)
-            {
-                call.Replication = await _replication.FindStatusAsync(call.Approved, call.Aborted);
-                call.DefaultCacheControl = call.Caller.Kind == Access.PrincipalKind.Anonymous
-                    ? await _cacheDefaults.FindAsync(call.Approved, call.Target, call.Aborted)
-                    : null;
             }
         }
 
@@ -313,6 +305,19 @@ public sealed class S3Gateway : IDisposable
         }
 
         _audit.NoteCompleted(call);
+    }
+
+    /// <summary>Runs before the handler, so that a completed write cannot fail for the sake of a header.</summary>
+    private async ValueTask PrepareHeadersAsync(S3Call call)
+    {
+        call.Lifecycle = call.Target.IsObject ? await _lifecycle.FindAsync(call.Approved, call.Aborted) : null;
+        if (call.Target.IsObject && call.Request.Method is "GET" or "HEAD")
+        {
+            call.Replication = await _replication.FindStatusAsync(call.Approved, call.Aborted);
+            call.DefaultCacheControl = call.Caller.Kind == Access.PrincipalKind.Anonymous
+                ? await _cacheDefaults.FindAsync(call.Approved, call.Target, call.Aborted)
+                : null;
+        }
     }
 
     /// <summary>Authorizes a request within its limits. A rate's refusal is not thrown: it must be cheap.</summary>
