@@ -84,6 +84,11 @@ internal static partial class ServerVerbs
         byte[] answer = await AdminVerbs.SendAsync(run, "POST service", [], ("action", "restart"), ("type", "2"));
         JsonNode? result = answer is [] ? null : JsonNode.Parse(answer);
         long restartDuration = Elapsed();
+        if ((result?["results"] as JsonArray)?.FirstOrDefault(one => $"{one?["err"]}" != "") is { } failed)
+        {
+            throw new CommandException($"{failed["host"]} was not restarted: {failed["err"]}");
+        }
+
         if (run.Has("wait"))
         {
             await AliasVerbs.WaitAsync(run, server.Alias, new Alias(server.S3.Endpoint, null), waits: true);
