@@ -129,7 +129,7 @@ def keys_are_never_ignored(s3):
 def old_signatures_cannot_force_a_deletion(s3):
     s3.prepare(f"alias set --api S3v2 old {s3.url} rootuser the-root-password")
     s3.prepare("mb old/signed", "pipe --tags a=b old/signed/tagged", "cp old/signed/tagged old/signed/copy")
-    yield s3.mc("ls old/signed").gives("copy")
+    yield s3.mc("ls old/signed", len).gives("ok 2")
     yield s3.mc("find --tags a=b old/signed").differs("Signature Version 2", "fails SignatureDoesNotMatch")
     yield s3.mc("rm --force --purge old/signed/tagged").differs("Signature Version 2", "fails AccessDenied")
 

@@ -275,7 +275,6 @@ public sealed class S3Gateway : IDisposable
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)
         {
             await AuthenticateAsync(call, received);
-            ZipHandler.Retarget(call);
             if (await AdmitAsync(call) is { } refusal)
             {
                 await _errors.WriteAsync(call, refusal);
@@ -336,6 +335,7 @@ public sealed class S3Gateway : IDisposable
             return refusal;
         }
 
+        ZipHandler.Retarget(call);
         await _shares.AdmitAsync(call);
         await _authorizer.CheckAsync(call);
         return call.Rates?.WithBuckets(call).Admit(call);
