@@ -162,7 +162,8 @@ def no_verb_is_left_out(s3):
         section = re.search(r"COMMANDS:\n(.*?)\n\s*\n", s3.run(["mc", *command, "--help"])[1], re.DOTALL)[1]
         return {" ".join([*command, line.split()[0].rstrip(",")]) for line in section.splitlines()}
 
-    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "watch", "admin trace", "admin service", *sum(MISSING.values(), [])]
+    tried = [*lines(WORKING), *lines(SUCCEEDING), *lines(REFUSED), "cors", "watch", "admin trace", "admin service",
+             *sum(MISSING.values(), [])]
     verbs = {" ".join(line.split()[:2 if line.startswith("admin") else 1]) for line in tried}
     left = (listed() | listed("admin")) - verbs - OF_DRIVES - OF_THE_VENDOR - {"admin"}
     yield Step("verbs without a case", str(sorted(left))).gives("[]")
