@@ -207,11 +207,12 @@ def a_policy_in_minios_spelling_arrives_and_automatic_encryption_covers_the_obje
 @long_check
 def a_refused_rule_is_named_in_the_plan_and_a_forced_finish_sets_the_quota():
     make_bucket(old, "kept", "Enabled")
-    _, refused = (mc(minio, f"ilm rule add s3/kept --noncurrent-expire-newer {count}")[0]["id"] for count in (5, 500))
+    _, refused, _ = (mc(minio, f"ilm rule add s3/kept --noncurrent-expire-newer {count}")[0]["id"] for count in (5, 500, 2))
     mc(minio, "quota set s3/kept --size 1MiB")
     for flag in ("--dry-run", "--fallback"):
         ambry.import_bucket(minio, "kept", flag).fails_with(f"rule '{refused}' is refused")
-    assert b"<NewerNoncurrentVersions>5<" in new.send("GET", "kept", query={"lifecycle": ""}).body
+    rules = new.send("GET", "kept", query={"lifecycle": ""}).body
+    assert b"<NewerNoncurrentVersions>5<" in rules and b"<NewerNoncurrentVersions>2<" not in rules, rules
     assert "kept: given up" in ambry.ctl("import", "finish", "kept", "--force").exits(0).output()
     assert accounts.quota(ambry, "kept") == MIB
 
