@@ -1,4 +1,5 @@
 using Ambry.Gateway.Events;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -50,7 +51,8 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
             await Targets.PrepareAsync(target, call.Aborted);
             rules[i] = rules[i] with
             {
-                Xml = rules[i].IsMinio || IsOfMinioClient(call) ? rules[i].Xml : WithAwsNames(rules[i].Xml),
+                // `mc event rm` finds its rule only in the spelling that it has sent.
+                Xml = rules[i].IsMinio || MinioRequests.IsOfSdk(call) ? rules[i].Xml : WithAwsNames(rules[i].Xml),
                 Target = target.Name,
                 IsAboveMinio = former.All(one => one.IsAboveMinio),
             };
@@ -113,10 +115,6 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         ["sqs" or "sns" or "lambda", _, _, var name] => name,
         _ => null,
     };
-
-    /// <summary>`mc event rm` finds its rule only in the spelling that it has sent.</summary>
-    private static bool IsOfMinioClient(OperationCall call) =>
-        call.Header("User-Agent")?.StartsWith("MinIO ", StringComparison.Ordinal) == true;
 
     /// <summary>AWS returns the name of a filter rule with a capital, and tools compare it.</summary>
     private static XmlTree WithAwsNames(XmlTree xml) => xml.Name == "Name"

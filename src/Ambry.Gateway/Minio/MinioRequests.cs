@@ -74,6 +74,10 @@ internal static class MinioRequests
         _ => throw new S3Exception(S3Errors.AccessDenied, $"The header {header} must be signed."),
     };
 
+    /// <summary>Whether `mc` or one of MinIO's SDKs has sent the request.</summary>
+    public static bool IsOfSdk(OperationCall call) =>
+        call.Header("User-Agent")?.StartsWith("MinIO ", StringComparison.Ordinal) == true;
+
     public static S3Exception Refuse(string name, string where = "") =>
         new(S3Errors.NotImplemented, $"MinIO's extension {name} is not implemented{where}.")
         {

@@ -45,9 +45,12 @@ internal sealed class TarUpload(
     private static readonly string[] OfEntry =
         [.. OfBoth, "Content-Type", "Content-Encoding", "Content-MD5", "x-amz-checksum-"];
 
-    /// <summary>The replica of an object that merely has this metadata stays one object.</summary>
+    /// <summary>
+    /// For a program that is written for AWS, and in a replica, the switch is ordinary metadata of one object.
+    /// </summary>
     public static bool IsAsked(S3Call call) => call.Header(Switch) == "true" && call.Replica == ReplicaKind.None
-        && call.Header(ChangeOrigins.ReplicaHeader) is null && !MinioReplicas.Claims(call);
+        && call.Header(ChangeOrigins.ReplicaHeader) is null && !MinioReplicas.Claims(call)
+        && (call.Permissions.IsLenient || MinioRequests.IsOfSdk(call));
 
     public async Task RunAsync()
     {

@@ -11,6 +11,7 @@ public sealed class ArchiveTests : ExtensionTest
     private const string List = "GET /bucket?list-type=2&prefix=a.zip/";
 
     private static readonly (string, string) Unpack = ("x-amz-meta-snowball-auto-extract", "true");
+    private static readonly (string, string) Sdk = ("user-agent", "MinIO (linux; amd64) minio-go/v7.0.90");
     private static readonly (string, string) Encrypt = ("x-amz-server-side-encryption", "AES256");
 
     [Fact]
@@ -31,7 +32,7 @@ public sealed class ArchiveTests : ExtensionTest
     [Fact]
     public async Task The_files_of_a_tar_become_objects()
     {
-        (await PutAsync(Owner, "a.tar", SampleArchives.Tar("./a", "d//b"), Unpack, Encrypt)).ShouldBe("200");
+        (await UnpackAsync(Owner, "a.tar", SampleArchives.Tar("./a", "d//b"), Encrypt)).ShouldBe("200");
         (await ListKeysAsync()).ShouldBe("a d/b x");
         var file = await SendAsync(Owner, "GET /bucket/a");
         file.Body.ShouldBe(SampleArchives.ContentOf("./a"));
@@ -39,16 +40,23 @@ public sealed class ArchiveTests : ExtensionTest
     }
 
     [Fact]
+    public async Task A_client_of_AWS_stores_the_archive_itself()
+    {
+        (await PutAsync(Owner, "a.tar", SampleArchives.Tar("a"), Unpack)).ShouldBe("200");
+        (await ListKeysAsync()).ShouldBe("a.tar x");
+    }
+
+    [Fact]
     public async Task A_tar_that_is_damaged_or_not_allowed_leaves_nothing()
     {
         byte[] tar = SampleArchives.Tar("a", "b");
         Attach(Ann, Allow("PutObject", "bucket/a*"));
-        (await PutAsync(Ann, "a.tar", tar, Unpack)).ShouldBe(Denied);
-        (await PutAsync(Owner, "a.tar", tar[..^1530], Unpack)).ShouldBe("400 InvalidRequest");
-        (await PutAsync(Owner, "a.tar", SampleArchives.Tar("a", "../b"), Unpack)).ShouldBe("400 InvalidRequest");
-        (await PutAsync(Owner, "a.tar", tar, Unpack, ("x-amz-checksum-crc32", "AAAAAA=="))).ShouldBe("400 BadDigest");
+        (await UnpackAsync(Ann, "a.tar", tar)).ShouldBe(Denied);
+        (await UnpackAsync(Owner, "a.tar", tar[..^1530])).ShouldBe("400 InvalidRequest");
+        (await UnpackAsync(Owner, "a.tar", SampleArchives.Tar("a", "../b"))).ShouldBe("400 InvalidRequest");
+        (await UnpackAsync(Owner, "a.tar", tar, ("x-amz-checksum-crc32", "AAAAAA=="))).ShouldBe("400 BadDigest");
         (await ListKeysAsync()).ShouldBe("x");
-        (await PutAsync(Ann, "a.t", tar, Unpack, ("x-amz-meta-minio-snowball-ignore-errors", "true"))).ShouldBe("200");
+        (await UnpackAsync(Ann, "a.t", tar, ("x-amz-meta-minio-snowball-ignore-errors", "true"))).ShouldBe("200");
         (await ListKeysAsync()).ShouldBe("a x");
         (await SendAsync(Owner, "GET /bucket?uploads")).Values("Upload").ShouldBeEmpty();
     }
@@ -57,7 +65,7 @@ public sealed class ArchiveTests : ExtensionTest
     public async Task A_presigned_url_unpacks_nothing()
     {
         byte[] tar = SampleArchives.Tar("a");
-        var request = Signer(Owner).Presign("PUT", "/bucket/a.tar", 60, headers: [Unpack]);
+        var request = Signer(Owner).Presign("PUT", "/bucket/a.tar", 60, headers: [Unpack, Sdk]);
         (await RawClient.SendAsync(World.Address, GatewayWorld.Head(request, tar.Length), tar)).Status.ShouldBe(501);
     }
 
@@ -70,9 +78,12 @@ public sealed class ArchiveTests : ExtensionTest
         await using var gzip = new GZipStream(packed, CompressionLevel.Fastest);
         await gzip.WriteAsync(SampleArchives.Tar("a").AsMemory(..^cutBytes));
         await gzip.FlushAsync();
-        (await PutAsync(Owner, "a.tgz", packed.ToArray(), Unpack)).ShouldBe(expected);
+        (await UnpackAsync(Owner, "a.tgz", packed.ToArray())).ShouldBe(expected);
     }
 
     private async Task<string> PutAsync(string caller, string key, byte[] body, params (string, string)[] headers) =>
         Show(await World.SendAsync("PUT", $"/bucket/{key}", null, headers, body, caller));
+
+    private Task<string> UnpackAsync(string caller, string key, byte[] tar, params (string, string)[] headers) =>
+        PutAsync(caller, key, tar, [Unpack, Sdk, .. headers]);
 }

@@ -64,8 +64,8 @@ public sealed class UploadCheckTests : GatewayTest
     {
         await SetAsync(new("clamd"));
 
-        var answer = await World.SendAsync(
-            "PUT", "/bucket/a.tar", null, [("x-amz-meta-snowball-auto-extract", "true")], SampleArchives.Tar("marked"));
+        (string, string)[] headers = [("x-amz-meta-snowball-auto-extract", "true"), ("user-agent", "MinIO (linux)")];
+        var answer = await World.SendAsync("PUT", "/bucket/a.tar", null, headers, SampleArchives.Tar("marked"));
 
         (answer.Code, (await World.GetAsync("/bucket/marked")).Status).ShouldBe(("ContentRejected", 404));
     }
