@@ -82,15 +82,7 @@ internal static class ObjectHeaders
         VersionHeaders.Apply(call, source);
         LifecycleHeaders.Apply(call, source);
         ObjectLocks.Answer(call, source.Version);
-        if (ReplicationStatus.Of(call.Replication, call.Approved, new(source.Path.Key), source.Version) is { } status)
-        {
-            headers[ReplicationStatus.Header] = status;
-            if (call.Header(ChangeOrigins.ReplicaHeader) is not null)
-            {
-                headers[ReplicationStatus.CopiesHeader] = string.Join(',', ReplicationState.Of(source.Version).Copies
-                    .Select(copy => copy.VersionId).Where(id => id is not null && VersionIds.TryParse(id, out _)));
-            }
-        }
+        ApplyReplication(call, source);
 
         if (selection.Status == StatusCodes.Status206PartialContent)
         {
@@ -164,6 +156,20 @@ internal static class ObjectHeaders
             if (call.Parameter(parameter) is { } value)
             {
                 call.Http.Response.Headers[header] = value;
+            }
+        }
+    }
+
+    private static void ApplyReplication(S3Call call, StoredObject source)
+    {
+        var headers = call.Http.Response.Headers;
+        if (ReplicationStatus.Of(call.Replication, call.Approved, new(source.Path.Key), source.Version) is { } status)
+        {
+            headers[ReplicationStatus.Header] = status;
+            if (call.Header(ChangeOrigins.ReplicaHeader) is not null)
+            {
+                headers[ReplicationStatus.CopiesHeader] = string.Join(',', ReplicationState.Of(source.Version).Copies
+                    .Select(copy => copy.VersionId).Where(id => id is not null && VersionIds.TryParse(id, out _)));
             }
         }
     }
