@@ -221,6 +221,25 @@ def status_backlog_and_resync(s3):
     yield Step("a lost older version", str(there.history("half"))).differs("Resync", "['two', 'one', 'two']")
 
 
+@covers("Resync", "Deletions of versions")
+def a_deletion_uncovers_no_version_that_was_sent_late(s3):
+    here, there = pair(s3, "late", "MinIO")
+    yield here.mc("add", f"--remote-bucket {there.url()}").gives("ok")
+    newest = {}
+    for key, second in ("live", "two"), ("gone", "marker"):
+        here.put(key, "one")
+        yield there.has(key, "one")
+        _ = here.delete(key) if second == "marker" else here.put(key, second)
+        newest[key] = here.put(key, "three")
+        yield there.has(key, "three", second, "one")
+        there.delete(key, there.ids(key)[-1])
+    yield here.mc("resync start", f"--remote-bucket {here.arn()}").gives("ok")
+    yield settles("its end", lambda: here.read("resync status")["resyncInfo"]["target"][0]["resyncStatus"], "Completed")
+    for key, version in newest.items():
+        here.delete(key, version)
+    yield settles("the current ones", lambda: [there.history(key)[0] for key in newest], ["two", "marker"])
+
+
 @covers("Resync")
 def a_resync_brings_replicas_back(s3):
     here, there = pair(s3, "back")

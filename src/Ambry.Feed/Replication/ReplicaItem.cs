@@ -60,7 +60,8 @@ internal sealed class ReplicaItem(
 
         foreach (string destination in destinations.Where(one => !_senders.ContainsKey(one)))
         {
-            _senders[destination] = new KeySender(route, this, new(route, source!.Bucket, Id.Key, destination));
+            ReplicaDestination to = new(route.Services, route.Target, route.Known, source!.Bucket, Id.Key, destination);
+            _senders[destination] = new KeySender(route, this, new(to));
         }
 
         int before = _senders.Values.Sum(sender => sender.Sent);

@@ -69,7 +69,7 @@ internal sealed record VersionChange(
             let to = new ReplicaDestination(services, target, known, source.Bucket, ObjectKey, rule.Bucket)
             select (Kind, present) switch
             {
-                (VersionChangeKind.Deletion, null) => DeleteAsync(to, token),
+                (VersionChangeKind.Deletion, null) => DeleteAsync(to, rule, token),
                 (VersionChangeKind.Attributes, { } version) => UpdateOriginalAsync(to, version, token),
                 (VersionChangeKind.ReceivedAttributes, { } version) => ConfirmAsync(to, version, token),
                 _ => Task.FromResult(false),
@@ -116,7 +116,7 @@ internal sealed record VersionChange(
         return false;
     }
 
-    private async Task<bool> DeleteAsync(ReplicaDestination to, CancellationToken token)
+    private async Task<bool> DeleteAsync(ReplicaDestination to, ReplicationRule rule, CancellationToken token)
     {
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
         List<string> ids = await both.FindAsync(Version, token);
@@ -126,7 +126,34 @@ internal sealed record VersionChange(
             await to.Target.SendAsync(new(HttpMethod.Delete, to.Path) { Query = [("versionId", id)] }, token);
         }
 
-        return ids.Count > 0;
+        both.There.RemoveAll(one => ids.Contains(one.Id));
+        return await RestoreCurrentAsync(to, rule, both, token) || ids.Count > 0;
+    }
+
+    /// <summary>
+    /// A version that was sent late lies above newer ones there, so a deletion can uncover it. The current version then
+    /// goes again. One that has not arrived yet will cover it anyway.
+    /// </summary>
+    private static async Task<bool> RestoreCurrentAsync(
+        ReplicaDestination to, ReplicationRule rule, KeyHistories both, CancellationToken token)
+    {
+        var sender = new VersionSender(to);
+        if (both is not { Here: [var listed, ..], There: [var top, ..] } || !both.Claimed.Contains(top.Id)
+            || to.CopyOf(listed)?.VersionId is not { } id || id == top.Id
+            || (listed.IsDeleteMarker && top.IsDeleteMarker)
+            || await sender.FindAsync(VersionRef.Of(listed), token) is not { } current)
+        {
+            return false;
+        }
+
+        try
+        {
+            return await sender.SendAsync(current, rule, mayHaveArrived: false, token);
+        }
+        finally
+        {
+            await sender.AbortAsync();
+        }
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Ambry.Feed.Replication;
 /// Makes single attempts to send the versions of a key to one destination, and stores the outcomes with them. A further
 /// attempt at a version goes on with its next part. One caller at a time.
 /// </summary>
-internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, ObjectKey key, string destination)
+internal sealed class VersionSender(ReplicaDestination to)
 {
     /// <summary>Larger versions need one of the target's slots, which bound the read buffers.</summary>
     private const int SmallBytesMax = 256 * 1024;
@@ -25,17 +25,16 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         "SlowDown",
     ];
 
-    private readonly ulong _hash = ReplicationRules.DestinationOf(route.Known, destination);
     private (Guid Version, ulong Attributes, VersionUpload Upload)? _tried;
     private bool _hasFailed;
 
-    public string Bucket => destination;
+    public string Bucket => to.Bucket;
 
-    private FeedServices Services => route.Services;
+    private FeedServices Services => to.Services;
 
-    private S3Target Target => route.Target;
+    private S3Target Target => to.Target;
 
-    private string Path => $"{destination}/{key}";
+    private string Path => to.Path;
 
     /// <summary>Adds S3's code to a fault, and makes a refusal of the version a rejection.</summary>
     public static Exception Classify(Exception fault)
@@ -51,11 +50,11 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         };
     }
 
-    public RemoteCopy? CopyOf(ObjectVersion version) => ReplicationState.Of(version).Find(_hash);
+    public RemoteCopy? CopyOf(ObjectVersion version) => to.CopyOf(version);
 
     /// <summary>Returns the version as it is now; null if it is gone.</summary>
     public async Task<ObjectVersion?> FindAsync(VersionRef version, CancellationToken token) =>
-        (await Services.Metadata.FindVersionAsync(bucket, key, version, token)).OrAbsent();
+        (await Services.Metadata.FindVersionAsync(to.Source, to.Key, version, token)).OrAbsent();
 
     /// <summary>Returns false if the version is gone.</summary>
     /// <param name="mayHaveArrived">Whether an earlier worker may have sent it without storing that.</param>
@@ -69,12 +68,12 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         var current = looks ? (await FindCurrentAsync(token)).Answer : null;
         var headers = ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow());
         var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
-        var upload = new VersionUpload(Services, Target, bucket.Name, key, version, put);
+        var upload = new VersionUpload(Services, Target, to.Source.Name, to.Key, version, put);
         string? id = current is not null && await upload.IsCopyAsync(current, token) ? current.VersionId : null;
         if (id is not null && !isResumed)
         {
             // An earlier attempt has sent the attributes of its time.
-            await StoreAsync(version, new RemoteCopy(_hash, id, ~attributes, null), token);
+            await to.StoreAsync(version, new RemoteCopy(to.Hash, id, ~attributes, null), token);
             return await UpdateAsync(version, id, token);
         }
 
@@ -87,7 +86,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         id ??= version.IsDeleteMarker ? await DeleteAsync(token) : await UploadAsync(version, token);
         if (id is not null)
         {
-            await StoreAsync(version, new RemoteCopy(_hash, id, attributes, null), token);
+            await to.StoreAsync(version, new RemoteCopy(to.Hash, id, attributes, null), token);
         }
 
         _hasFailed = false;
@@ -106,7 +105,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
             : current is { VersionId: not ("" or "null") } && current.VersionId == CopyOf(version)?.VersionId;
         if (isCurrent)
         {
-            await StoreAsync(version, new(_hash, null, ~ReplicationRules.AttributesOf(version), null), token);
+            await to.StoreAsync(version, new(to.Hash, null, ~ReplicationRules.AttributesOf(version), null), token);
         }
 
         return isCurrent;
@@ -130,7 +129,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
             await Target.SendAsync(put, token);
         }
 
-        await StoreAsync(version, new RemoteCopy(_hash, id, ReplicationRules.AttributesOf(version), null), token);
+        await to.StoreAsync(version, new RemoteCopy(to.Hash, id, ReplicationRules.AttributesOf(version), null), token);
         return true;
     }
 
@@ -143,9 +142,9 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
             return;
         }
 
-        if ((CopyOf(present) ?? new RemoteCopy(_hash, null, 0, null)) is { IsSkipped: false } copy)
+        if ((CopyOf(present) ?? new RemoteCopy(to.Hash, null, 0, null)) is { IsSkipped: false } copy)
         {
-            await StoreAsync(version, Failed(copy), token);
+            await to.StoreAsync(version, Failed(copy), token);
         }
 
         RemoteCopy Failed(RemoteCopy former) => (isOvertaken || former.IsOvertaken) && !former.HasArrived
@@ -158,14 +157,11 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         && ((int)refusal.Status is (>= 400 and < 500 and not (408 or 429)) or 501
             || refusal.Code is "ContentRejected" or "EntityTooLarge");
 
-    private ValueTask StoreAsync(ObjectVersion version, RemoteCopy copy, CancellationToken token) =>
-        Services.Feed.Replication.SetAsync(bucket, key, version, copy, token);
-
     /// <summary>An object without the mark, or a hidden one, is the version's if no other was written here.</summary>
     private async Task<bool> IsCurrentThereAsync(ObjectVersion version, CancellationToken token) =>
         (await FindCurrentAsync(token)).Answer?.Source is { } mark
             ? mark == ReplicaHeaders.MarkOf(version)
-            : (await Services.Metadata.FindObjectAsync(bucket, key, token)).OrAbsent()?.Number == version.Number;
+            : (await Services.Metadata.FindObjectAsync(to.Source, to.Key, token)).OrAbsent()?.Number == version.Number;
 
     /// <summary>A target that hides its objects from these keys counts as having an unknown one.</summary>
     private async Task<(bool Exists, S3Target.Answer? Answer)> FindCurrentAsync(CancellationToken token)
@@ -191,7 +187,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
         try
         {
             // A missing bucket and a proxy without a route answer 404 as well, but then also to this.
-            var listing = new ClientRequest(HttpMethod.Get, destination) { Query = [("max-keys", "0")] };
+            var listing = new ClientRequest(HttpMethod.Get, to.Bucket) { Query = [("max-keys", "0")] };
             await Target.SendAsync(listing, token);
             return "";
         }
@@ -216,7 +212,7 @@ internal sealed class VersionSender(ReplicaRoute route, BucketRecord bucket, Obj
                 await PutAsync();
             }
 
-            Services.Metrics.Replicated(route.Known.Name, version.SizeBytes);
+            Services.Metrics.Replicated(to.Known.Name, version.SizeBytes);
             return id;
         }
         catch (SourceFaultException fault) when (fault.IsGone)
