@@ -240,6 +240,24 @@ def a_deletion_uncovers_no_version_that_was_sent_late(s3):
     yield settles("the current ones", lambda: [there.history(key)[0] for key in newest], ["two", "marker"])
 
 
+@covers("Replication status")
+def a_waiting_deletion_is_counted(s3):
+    here, there = pair(s3, "waits")
+    keys = (there.name, "waitingsecret")
+    there.store.prepare(f"admin user add s3 {' '.join(keys)}", f"admin policy attach s3 guide --user {keys[0]}")
+    yield here.mc("add", f"--remote-bucket {there.url(keys)}").gives("ok")
+    version = here.put("key", "one")
+    yield here.shows("key", "COMPLETED")
+    # MinIO counts only what its workers have in hand.
+    if s3.name == "Ambry":
+        there.store.prepare(f"admin user disable s3 {keys[0]}")
+        here.delete("key", version)
+        assert here.read("status")["replicationstats"]["currStats"]["queued"]["curr"]["count"] == 1
+        there.store.prepare(f"admin user enable s3 {keys[0]}")
+        assert settles("", lambda: here.mc("backlog", "--full").outcome, "ok 0", seconds=60).outcome == "'ok 0'"
+        assert there.history("key") == []
+
+
 @covers("Resync")
 def a_resync_brings_replicas_back(s3):
     here, there = pair(s3, "back")

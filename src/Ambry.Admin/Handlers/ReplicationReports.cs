@@ -47,7 +47,7 @@ internal static class ReplicationReports
         ];
         int uncovered = seen.Count(one => !CopiesOf(one.Key, one.Version).Any() && LacksCopy(one.Version));
         var byStatus = seen.ToLookup(one => one.Status);
-        return new ReplicationPage(
+        var counted = new ReplicationPage(
             byStatus[ReplicationStatus.Completed].Count(),
             byStatus[ReplicationStatus.Pending].Count(),
             byStatus[ReplicationStatus.Pending].Sum(one => one.Version.SizeBytes),
@@ -64,10 +64,21 @@ internal static class ReplicationReports
             Uncovered = uncovered > 0 ? uncovered : null,
             Warnings = warnings is [] ? null : warnings,
         };
+        return source is null || from is not null
+            ? counted
+            : await OpenDeletions.ListAsync(host.Services, source, token).AggregateAsync(counted, Add, token);
 
         IEnumerable<(ReplicationRule Rule, RemoteCopy? Copy)> CopiesOf(ObjectKey key, ObjectVersion version) =>
             rules?.ListCopies(bucket, key, version) ?? [];
     }
+
+    private static ReplicationPage Add(ReplicationPage page, OpenDeletion open) => open.Failure is null
+        ? page with { Pending = page.Pending + 1 }
+        : page with
+        {
+            Failed = page.Failed + 1,
+            Failures = [.. page.Failures.Append(new(open.Key, open.VersionId, open.Failure)).Take(FailuresMax)],
+        };
 
     private static bool LacksCopy(ObjectVersion version) => ReplicationState.Of(version) is { Exemption: null } state
         && !state.Copies.Any(copy => !copy.IsSkipped && !ReplicationStatus.IsOwed(copy, version));

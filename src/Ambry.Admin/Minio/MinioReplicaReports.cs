@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Ambry.Feed.Notifications;
 using Ambry.Feed.Replication;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
@@ -51,35 +50,14 @@ internal static class MinioReplicaReports
             };
         }
 
-        foreach (var rule in source.Rules.All.Where(one => one.SendsDeletions).DistinctBy(one => one.Target))
+        await foreach (OpenDeletion open in OpenDeletions.ListAsync(feed, source, call.Token)
+            .Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            await foreach (Row row in ListFailedDeletionsAsync(call, rule)
-                .Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)))
+            string status = open.Failure is null ? ReplicationStatus.Pending : ReplicationStatus.Failed;
+            yield return new(open.Key, open.VersionId, 0, open.Time)
             {
-                yield return row;
-            }
-        }
-    }
-
-    /// <summary>Reads the target's first dead letters.</summary>
-    private static async IAsyncEnumerable<Row> ListFailedDeletionsAsync(MinioCall call, ReplicationRule rule)
-    {
-        if (await call.Targets.Services.Catalog.FindAsync(rule.Target, call.Token) is not { } target)
-        {
-            yield break;
-        }
-
-        var letters = new DeadLetters(call.Targets.Services, target);
-        foreach (string name in (await letters.ListAsync("", 1000, call.Token)).Names)
-        {
-            if (await letters.ReadAsync(name, call.Token) is { } letter && letter.Bucket == call.Bucket
-                && VersionChangeItem.TryParse(letter)?.Version is { } version)
-            {
-                yield return new Row(letter.Key, version.Id, 0, letter.Message.Time)
-                {
-                    States = [(MinioRemotes.ArnOf(rule), ReplicationStatus.Failed)],
-                };
-            }
+                States = [(MinioRemotes.ArnOf(open.Rule), status)],
+            };
         }
     }
 
@@ -155,7 +133,7 @@ internal static class MinioReplicaReports
         targets = row.States.ToDictionary(one => one.Arn, one => new { rStatus = one.Status }),
         rStatus = new[] { ReplicationStatus.Failed, ReplicationStatus.Pending, ReplicationStatus.Completed }
             .First(status => row.States.Any(one => one.Status == status)),
-        dStatus = row.Version is null ? ReplicationStatus.Failed : null,
+        dStatus = row.Version is null ? row.States[0].Status : null,
         lastModified = row.Time,
         deletemarker = row.Version?.IsDeleteMarker == true,
     };

@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using Ambry.Feed.Delivery;
+using Ambry.Feed.Notifications;
+using Ambry.Gateway.Replication;
+using Ambry.Metadata.Feed;
+
+namespace Ambry.Feed.Replication;
+
+/// <param name="Failure">Null while it waits.</param>
+internal sealed record OpenDeletion(
+    ReplicationRule Rule, string Key, string VersionId, DateTimeOffset Time, string? Failure);
+
+/// <summary>
+/// Lists a bucket's deletions that have not reached their destinations. No version is left to show them, so they come
+/// from each target's backlog and its first dead letters. Stateless.
+/// </summary>
+internal static class OpenDeletions
+{
+    private const int LettersMax = 1000;
+
+    public static async IAsyncEnumerable<OpenDeletion> ListAsync(
+        FeedServices services, ReplicatedBucket source, [EnumeratorCancellation] CancellationToken token)
+    {
+        foreach (var rules in source.Rules.All.Where(rule => rule.SendsDeletions).GroupBy(rule => rule.Target))
+        {
+            if (await services.Catalog.FindAsync(rules.Key, token) is not { } target)
+            {
+                continue;
+            }
+
+            await foreach (FeedRecord record in ListBacklogAsync(services.Feed, target.Name, token))
+            {
+                if (record.Bucket == source.Bucket.Id && record.IsOfVersion
+                    && VersionChange.Of(record) is { Kind: VersionChangeKind.Deletion } change
+                    && source.Rules.Select(record.Key, [])
+                        .FirstOrDefault(one => one.Target == target.Name && change.Concerns(one)) is { } rule)
+                {
+                    yield return new(rule, change.Key, change.Version.Id, record.Time, Failure: null);
+                }
+            }
+
+            var letters = new DeadLetters(services, target);
+            foreach (string name in (await letters.ListAsync("", LettersMax, token)).Names)
+            {
+                if (await letters.ReadAsync(name, token) is { } letter && letter.Bucket == source.Bucket.Name
+                    && VersionChangeItem.TryParse(letter)?.Version is { } version)
+                {
+                    yield return new(rules.First(), letter.Key, version.Id, letter.Message.Time, letter.Reason);
+                }
+            }
+        }
+    }
+
+    private static async IAsyncEnumerable<FeedRecord> ListBacklogAsync(
+        ChangeFeed feed, string target, [EnumeratorCancellation] CancellationToken token)
+    {
+        FeedCursor head = await feed.GetHeadAsync(token);
+        for (int shard = 0; shard < feed.ShardCount; shard++)
+        {
+            if (await feed.Readers.FindAsync(shard, target, token) is not { } reader)
+            {
+                continue;
+            }
+
+            var queue = QueueNote.Of(reader);
+            var queued = queue.ListEntries().Where(one => !one.IsRecorded).Select(one => one.Sequence).ToHashSet();
+            foreach (var (_, record) in await feed.FindAsync(shard, queued, token))
+            {
+                yield return record;
+            }
+
+            FeedPosition after = queue.Read;
+            while (after.Sequence < head.Positions[shard].Sequence
+                && await feed.ReadAsync(shard, after, waits: false, token) is { Records: [.., var last] } page)
+            {
+                after = last.Position;
+                foreach (FeedRecord record in page.Records)
+                {
+                    yield return record;
+                }
+            }
+        }
+    }
+}
