@@ -3,6 +3,7 @@ using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Minio;
 using Ambry.Admin.Minio.Import;
+using Ambry.Feed;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
@@ -67,6 +68,7 @@ internal static class MinioSamples
             Plain("update-group-members", """{"group":"team","members":["alice"],"isRemove":false}"""),
             new("quota", """{"size":1024,"quota":0,"rate":0,"quotatype":"hard"}""", ReadQuotaAsync) { Weight = 1 },
             new("envelope", Convert.FromHexString(Envelope), OpenAsync) { Weight = 2, FixedBytes = 80 << 20 },
+            new("config", "notify_webhook:a endpoint=\"http://a.test\" comment=b c enable=on\n# d", ReadConfigAsync),
             new("export", Export("", []), archive => ImportAsync(store, archive)),
             .. Tables.Select(
                 table => new Sample(table.Key, table.Value, json => ImportAsync(store, Export(table.Key, json)))),
@@ -87,6 +89,10 @@ internal static class MinioSamples
 
     private static Task<bool> ReadQuotaAsync(byte[] json) =>
         Task.FromResult(Begin(MinioServer.Operations[^1], null!, "", json).Read<MinioQuota>().IsHard);
+
+    private static Task<bool> ReadConfigAsync(byte[] text) => Task.FromResult(
+        ConfigLine.ParseAll(Encoding.UTF8.GetString(text), FeedOptions.BuiltInTypes)
+            .Sum(line => line.ReadValues().Count) > 0);
 
     private static async Task<bool> CallAsync(string route, string accessKey, byte[] body)
     {
