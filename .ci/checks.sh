@@ -14,11 +14,11 @@ samples     2     3     shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
-disks       1.5   18    shared  disk sets, clusters from URLs, coding
+disks       1.5   20    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
-minio       1     8     shared  MinIO's command line, variables and admin API
+minio       1     18    shared  MinIO's command line, variables, extensions and admin API
 published   0.2   1     shared  the access to the admin listener and the handle API
 rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
@@ -152,6 +152,7 @@ run_disks() {
     COMPAT_PARTS=recovery suites "disks in pairs of four" --suite disks
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
+    COMPAT_PARTS=alerts suites "disks under MinIO's alert rules" --suite disks
   else
     suites disks --suite disks
   fi
@@ -178,7 +179,11 @@ run_events() {
 }
 
 run_minio() {
-  if is_long; then suites minio --suite mc --suite miniogo --suite differential; else suites minio --suite mc; fi
+  if is_long; then
+    COMPAT_SUITE_SECONDS=2400 suites minio --suite mc --suite miniogo --suite differential
+  else
+    suites minio --suite mc
+  fi
 }
 
 # The cluster is spared the suites that test only a client's dialect.
