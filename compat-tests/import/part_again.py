@@ -210,7 +210,7 @@ def a_refused_rule_is_named_in_the_plan_and_a_forced_finish_sets_the_quota():
     _, refused, _ = (mc(minio, f"ilm rule add s3/kept --noncurrent-expire-newer {count}")[0]["id"] for count in (5, 500, 2))
     mc(minio, "quota set s3/kept --size 1MiB")
     for flag in ("--dry-run", "--fallback"):
-        ambry.import_bucket(minio, "kept", flag).fails_with(f"rule '{refused}' is refused")
+        ambry.import_bucket(minio, "kept", flag).fails_with(f"rule '{refused}' is refused", "an earlier rule keeps")
     rules = new.send("GET", "kept", query={"lifecycle": ""}).body
     assert b"<NewerNoncurrentVersions>5<" in rules and b"<NewerNoncurrentVersions>2<" not in rules, rules
     assert "kept: given up" in ambry.ctl("import", "finish", "kept", "--force").exits(0).output()
