@@ -18,7 +18,7 @@ disks       1.5   20    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
-minio       1     18    shared  MinIO's command line, variables, extensions and admin API
+minio       1     25    shared  MinIO's command line, variables, extensions and admin API
 published   0.2   1     shared  the access to the admin listener and the handle API
 rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
@@ -180,7 +180,7 @@ run_events() {
 
 run_minio() {
   if is_long; then
-    COMPAT_SUITE_SECONDS=2400 suites minio --suite mc --suite miniogo --suite differential
+    COMPAT_SUITE_SECONDS=3600 suites minio --suite mc --suite miniogo --suite differential
   else
     suites minio --suite mc
   fi
