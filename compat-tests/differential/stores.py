@@ -7,6 +7,7 @@ import os
 import re
 import shlex
 import ssl
+import shutil
 import subprocess
 import tempfile
 import time
@@ -73,7 +74,7 @@ class Program:
         self.folder = Path(scratch) / name
         self.folder.mkdir()
         self.process = None
-        self.machines, self.peers = 1, []
+        self.machines, self.peers, self.data = 1, [], None
         self.log = self.folder / "log"
 
     def launch(self, arguments, variables, folder):
@@ -97,12 +98,14 @@ class Program:
         for process in filter(None, [self.process, *self.peers]):
             process.kill()
             process.wait()
-        self.process, self.peers = None, []
+        if self.data:
+            shutil.rmtree(self.data, ignore_errors=True)
+        self.process, self.peers, self.data = None, [], None
 
     def start(self, variables):
         """In a cluster, `process` is the machine that clients ask, and `peers` are the others."""
         data, ports = tempfile.mkdtemp(dir=self.folder), [self.port + 10 * number for number in range(self.machines)]
-        drives, host = [data], "127.0.0.1"
+        self.data, drives, host = data, [data], "127.0.0.1"
         if self.machines > 1:
             # In a container, MinIO takes no loopback address for a peer. This one exists only in the suite's namespace.
             subprocess.run(["ip", "address", "replace", "10.64.0.1/32", "dev", "lo"], check=True)
