@@ -60,7 +60,8 @@ def a_script_defines_a_target_and_restarts(s3):
         yield s3.mc("admin config set s3 api requests_max=1000").differs("Configuration", "NotImplemented")
         yield s3.mc("admin config reset s3 notify_webhook:one").gives("ok")
         yield restart(s3).gives("ok [null")
-        yield s3.mc("admin config get s3 notify_webhook:one").gives("XMinioConfigError")
+        # MinIO's old process may still pass the check of --wait.
+        yield settles("the target", lambda: s3.mc("admin config get s3 notify_webhook:one").outcome, "fails XMinioConfigError")
         hook.shutdown()
 
 
