@@ -205,7 +205,7 @@ def status_backlog_and_resync(s3):
         return stats.get("replicationCount"), stats.get("completedReplicationSize"), stats["failed"]["totals"]["count"]
 
     yield settles("the counts", counts, (5, 15, 0))
-    for flags, text in ([], "5 objects"), (["--nodes"], "127.0.0.1"):
+    for flags, text in ([], "5 objects"), (["--nodes"], f":{s3.port}"):
         yield Step(f"as text {flags}", str(text in s3.run(["mc", "replicate", "status", f"s3/{here.name}", *flags])[1])).gives("True")
     yield here.mc("backlog").gives("ok 0")
     if s3.name == "Ambry":
