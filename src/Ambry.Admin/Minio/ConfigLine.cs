@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Ambry.Configuration;
 using Ambry.Feed.Targets;
@@ -11,6 +12,8 @@ namespace Ambry.Admin.Minio;
 internal sealed partial record ConfigLine(TargetType Type, string? Id, string Rest)
 {
     public const string Enable = "enable";
+
+    private const int WordsMax = 500;
 
     public string Name => $"{Type.Name}-{Id ?? MinioTargets.DefaultId}";
 
@@ -50,19 +53,24 @@ internal sealed partial record ConfigLine(TargetType Type, string? Id, string Re
     /// </summary>
     public Dictionary<string, string> ReadValues()
     {
-        Dictionary<string, string> values = [];
+        Dictionary<string, StringBuilder> values = [];
         string? last = null;
+        if (WordPattern().Count(Rest) > WordsMax)
+        {
+            throw Error($"A line has at most {WordsMax} words.");
+        }
+
         foreach (Match word in WordPattern().Matches(Rest))
         {
             var (key, value) = (word.Groups["key"].Value, word.Groups["value"].Value);
             if (IsKnown(key))
             {
-                values[last = key] = value;
+                values[last = key] = new(value);
             }
             else if (last is "connection_string" or "comment"
                 || (last is not null && (key is "" || (last == "auth_token" && value is "" or "="))))
             {
-                values[last] += word.Value;
+                values[last].Append(word.ValueSpan);
             }
             else
             {
@@ -71,7 +79,7 @@ internal sealed partial record ConfigLine(TargetType Type, string? Id, string Re
             }
         }
 
-        return values.ToDictionary(pair => pair.Key, pair => Unquote(pair.Value));
+        return values.ToDictionary(pair => pair.Key, pair => Unquote($"{pair.Value}"));
     }
 
     public string Format(IEnumerable<KeyValuePair<string, string>> values) => Label + string.Concat(
