@@ -107,7 +107,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
         await CycleAsync(
             new("BucketTagging", "tagging", "NoSuchTagSet", WriteSteps.TagDocument([$"canary={dice.Word()}"]))
             {
-                PutStatus = 204,
+                PutStatuses = [204],
             });
         await CycleAsync(
             new("BucketLifecycleConfiguration", "lifecycle", "NoSuchLifecycleConfiguration",
@@ -147,6 +147,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
             {
                 IsOptional = true,
                 Id = id,
+                PutStatuses = [204, 200],
             },
             async () => (await session.ExpectAsync(Call("ListBucketInventoryConfigurations").Query("inventory"), 200))
                 .ExpectField("Id", id));
@@ -197,7 +198,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
             return;
         }
 
-        put.Expect(setting.PutStatus);
+        put.Expect(setting.PutStatuses.Contains(put.Status) ? put.Status : setting.PutStatuses[0]);
         CanaryAnswer read = await session.ExpectAsync(Of($"Get{setting.Name}"), 200);
         string[] sent = [.. LeavesOf(XElement.Parse(setting.Document))];
 
@@ -212,7 +213,8 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
     /// <param name="Name">The operations' name without Put, Get or Delete.</param>
     private sealed record Setting(string Name, string Selector, string AbsenceCode, string Document)
     {
-        public int PutStatus { get; init; } = 200;
+        /// <summary>The first is this release's, and any other that of an earlier one.</summary>
+        public int[] PutStatuses { get; init; } = [200];
 
         public string? Deletion { get; init; }
 
