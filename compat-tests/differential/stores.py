@@ -6,8 +6,8 @@ import json
 import os
 import re
 import shlex
-import ssl
 import shutil
+import ssl
 import subprocess
 import tempfile
 import time
