@@ -54,7 +54,7 @@ internal static class OpenDeletions
     private static async IAsyncEnumerable<FeedRecord> ListBacklogAsync(
         ChangeFeed feed, string target, [EnumeratorCancellation] CancellationToken token)
     {
-        FeedCursor head = await feed.GetHeadAsync(token);
+        var (tail, head) = (await feed.GetTailAsync(token), await feed.GetHeadAsync(token));
         for (int shard = 0; shard < feed.ShardCount; shard++)
         {
             if (await feed.Readers.FindAsync(shard, target, token) is not { } reader)
@@ -69,7 +69,9 @@ internal static class OpenDeletions
                 yield return record;
             }
 
-            FeedPosition after = queue.Read;
+            // After an overrun, the reader's position is older than the feed.
+            FeedPosition oldest = tail.Positions[shard];
+            FeedPosition after = queue.Read.Sequence < oldest.Sequence ? oldest : queue.Read;
             while (after.Sequence < head.Positions[shard].Sequence
                 && await feed.ReadAsync(shard, after, waits: false, token) is { Records: [.., var last] } page)
             {
