@@ -152,6 +152,7 @@ run_disks() {
     COMPAT_PARTS=recovery suites "disks in pairs of four" --suite disks
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
+    COMPAT_PARTS=small suites "disks that are small" --suite disks
     COMPAT_PARTS=alerts suites "disks under MinIO's alert rules" --suite disks
   else
     suites disks --suite disks

@@ -129,7 +129,8 @@ start("default buckets", variables=f"{KEYS} MINIO_DEFAULT_BUCKETS=first", row="B
 start("a folder with a name of the store", before="mkdir -p data/mapping", row="Buckets", gives="with ['made']")
 start("a folder with files", before="mkdir -p data/old; touch data/old/file", row="Buckets", gives="with ['made']")
 start("two drives", "server data{1...2}", f"{KEYS} MINIO_CI_CD=1", row="Drives", gives="exits")
-start("a small disk", before="mkdir data; mount -t tmpfs -o size=300m none data", row="Drives", gives="exits")
+start("a small disk", before="mkdir data; mount -t tmpfs -o size=48m none data", row="Drives", gives="exits")
+start("a volume of 200 MB", before="mkdir data; mount -t tmpfs -o size=200000000 none data")
 start("half a certificate", before=CERTIFICATE.format(".minio/certs") + "; rm .minio/certs/private.key", row="Protections", gives="exits")
 start("a comment after the folder", "server", f"{KEYS} MINIO_CI_CD=1 MINIO_CONFIG_ENV_FILE=env", gives="exits",
       before="echo 'MINIO_VOLUMES=data # big disk' >env")

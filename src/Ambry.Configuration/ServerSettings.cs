@@ -116,7 +116,12 @@ internal static class ServerSettings
     };
 
     public static readonly SettingsKey<long> SegmentSize = SettingsKeys.Bytes(
-        "segmentSize", "128MiB", "8MiB", "1GiB", "The unit in which a partition allocates and frees space.");
+        "segmentSize",
+        "128MiB",
+        "8MiB",
+        "1GiB",
+        "The unit in which a partition allocates and frees space. Its first segments are smaller, and so are those of "
+        + "a [small disk](operations/space.md#a-store-starts-small).");
 
     public static readonly SettingsKey<bool> ReserveSpace = SettingsKeys.Switch(
         "reserveSpace",
@@ -226,6 +231,7 @@ internal static class ServerSettings
             Durability = settings.Get(Durability),
             CachesUploads = settings.Get(CacheUploads),
             SegmentBytes = settings.Get(SegmentSize),
+            IsSegmentSizeFixed = settings.IsGiven(SegmentSize.Name),
             ReserveSpace = settings.Get(ReserveSpace),
             Storage = StorageSettings.Read(settings),
             Replication = PeerSettings.ReadReplication(settings),

@@ -44,6 +44,7 @@ internal static class ObjectErrorMap
             "The first use of this feature needs every metadata replica to be up and to run a release that has it.",
         ObjectError.OwnerQuotaExceeded =>
             "The write would exceed the quota of the bucket's owner. Delete objects, versions or unfinished uploads.",
+        ObjectError.InsufficientCapacity => "The store is full. Delete objects or add disk space.",
         ObjectError.Locked => "Access Denied because object protected by object lock.",
         ObjectError.InvalidBucketState => "Object Lock needs versioning to be enabled on the bucket, and to stay so.",
         _ => ToS3Error(error).Message,

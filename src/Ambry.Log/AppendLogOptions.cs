@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Protocol;
 
 namespace Ambry.Log;
@@ -11,8 +12,14 @@ public sealed class AppendLogOptions
     /// <summary>Largest <see cref="SegmentBytes"/>: a record fits one array.</summary>
     public const long MaxSegmentBytes = 1L << 30;
 
-    /// <summary>Size of a new segment. 256 MiB: a roll costs two syncs and a few files hold a partition.</summary>
+    /// <summary>Full size of a segment. 256 MiB: a roll costs two syncs and a few files hold a partition.</summary>
     public long SegmentBytes { get; init; } = 256L << 20;
+
+    /// <summary>
+    /// Size of a new log's first segment, which must hold the largest record. Each later one doubles, up to
+    /// <see cref="SegmentBytes"/>. It does not apply above half of that, or to a log with a reserve.
+    /// </summary>
+    public long FirstSegmentBytes { get; init; } = MaxSegmentBytes;
 
     /// <summary>
     /// The total size limit of all segments. An append beyond it fails with <see cref="LogFullException"/>.
@@ -70,6 +77,17 @@ public sealed class AppendLogOptions
     /// <summary>Generates the id of a new log.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 
+    /// <summary>The least size of a new segment, which bounds a record.</summary>
+    internal long SmallestSegmentBytes =>
+        ReserveBytes == 0 && FirstSegmentBytes <= SegmentBytes / 2 ? FirstSegmentBytes : SegmentBytes;
+
+    /// <summary>On a tight disk a log starts at full size, because the headroom would stop its growth.</summary>
+    internal long FirstSegmentBytesOn(IDisk disk) =>
+        disk.FreeBytes / 2 >= SegmentBytes + HeadroomBytes ? SmallestSegmentBytes : SegmentBytes;
+
+    internal long SegmentBytesAfter(LogSegment tail) =>
+        Math.Clamp(2 * tail.SizeBytes, SmallestSegmentBytes, SegmentBytes);
+
     /// <summary>
     /// The capacity that a sealed segment uses. A compacted segment has released its unused space, unless the log has a
     /// reserve.
@@ -82,6 +100,7 @@ public sealed class AppendLogOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(SegmentBytes, MinSegmentBytes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SegmentBytes, MaxSegmentBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(CapacityBytes, MinSegmentBytes);
+        ArgumentOutOfRangeException.ThrowIfLessThan(FirstSegmentBytes, MinSegmentBytes);
         ArgumentOutOfRangeException.ThrowIfNegative(ReserveBytes);
         ArgumentOutOfRangeException.ThrowIfNegative(HeadroomBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxQueuedAppends, 1);

@@ -29,7 +29,7 @@ internal sealed class AppendQueue(IDisk disk, string folder, AppendLogOptions op
     {
         token.ThrowIfCancellationRequested();
         ThrowIfClosed();
-        PendingAppend pending = PendingAppend.Create(record, options.SegmentBytes - SegmentHeader.Bytes);
+        PendingAppend pending = PendingAppend.Create(record, options.SmallestSegmentBytes - SegmentHeader.Bytes);
         Interlocked.Increment(ref _unanswered);
         return EnqueueAsync(pending, token);
     }

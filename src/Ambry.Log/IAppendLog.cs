@@ -3,7 +3,7 @@ using Ambry.Disks;
 namespace Ambry.Log;
 
 /// <summary>
-/// One append-only log: numbered segments of equal size in one folder. A record never spans two segments. One append
+/// One append-only log: numbered segments in one folder. A record never spans two segments. One append
 /// loop writes and syncs for all concurrent appenders. Thread safe.
 /// </summary>
 /// <remarks>

@@ -39,6 +39,25 @@ public static class LogInspector
     }
 
     /// <summary>
+    /// The size of the largest of the newest segments, ordinary or compacted; 0 when the folder holds no log.
+    /// </summary>
+    public static async ValueTask<long> ReadSegmentBytesAsync(IDisk disk, string folder, CancellationToken token)
+    {
+        // Two of each kind, because a crash may have left the last one without a header.
+        IEnumerable<uint> newest = SegmentRecovery.SegmentNumbers(disk, folder)
+            .GroupBy(number => number >= LogSegmentState.FirstCompactedNumber)
+            .SelectMany(kind => kind.TakeLast(2));
+        long bytes = 0;
+        foreach (uint number in newest)
+        {
+            var segment = await InspectSegmentAsync(disk, folder, number, InspectedSegmentRole.Live, 0, token);
+            bytes = Math.Max(bytes, segment.SizeBytes);
+        }
+
+        return bytes;
+    }
+
+    /// <summary>
     /// Reads every record of a segment from its start, including damaged ones, until no record follows.
     /// </summary>
     /// <param name="verifyParts">Reads whole records; else only headers are read.</param>

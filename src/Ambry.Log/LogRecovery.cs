@@ -92,7 +92,7 @@ internal sealed class LogRecovery(
         }
 
         await disk.SyncDirectoryAsync("", token);
-        SegmentHeader header = new(options.Ids.NextId(), 0, options.SegmentBytes, options.FirstLsn);
+        SegmentHeader header = new(options.Ids.NextId(), 0, options.FirstSegmentBytesOn(disk), options.FirstLsn);
         return await SegmentFiles.CreateAsync(disk, folder, header, options.Preallocate, null, token);
     }
 

@@ -224,7 +224,7 @@ internal sealed class LogWriter(
     {
         Protocol.Invariant.Check(!_dirty && _gathered == 0);
         Protocol.Invariant.Check(_tail.Number + 1 < LogSegmentState.FirstCompactedNumber);
-        SegmentHeader header = new(recovered.LogId, _tail.Number + 1, options.SegmentBytes, LastLsn + 1);
+        SegmentHeader header = new(recovered.LogId, _tail.Number + 1, options.SegmentBytesAfter(_tail), LastLsn + 1);
         LogSegment next = await SegmentFiles.CreateAsync(
             disk, folder, header, options.Preallocate, recovered.Pool, CancellationToken.None);
         (LogSegment left, long end) = (_tail, _offset);

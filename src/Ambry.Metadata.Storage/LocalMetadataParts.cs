@@ -50,7 +50,12 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         int shardCount = options.IsRestoring
             ? options.ShardCount
             : await MetadataManifest.ReadOrCreateAsync(disk, folder, options.ShardCount, token);
-        var logOptions = new AppendLogOptions { SegmentBytes = options.LogSegmentBytes, Mode = options.Durability };
+        var logOptions = new AppendLogOptions
+        {
+            SegmentBytes = options.LogSegmentBytes,
+            FirstSegmentBytes = MetadataOptions.FirstLogSegmentBytes,
+            Mode = options.Durability,
+        };
         _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);
         options.OnLogOpened?.Invoke(_log);
         _logGauge = options.Metrics.Watch(MetadataGauge.LogBytes, () => _log.UsedBytes);

@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 
@@ -6,6 +7,12 @@ namespace Ambry.Metadata;
 /// <summary>Options for a node's part of the metadata store. Immutable.</summary>
 public sealed record MetadataOptions
 {
+    /// <summary>The node log's first segment. Three quarters of it hold the largest command.</summary>
+    public const int FirstLogSegmentBytes = 10 * 1024 * 1024;
+
+    /// <summary>A log segment, and the retained log, each take at most this part of a small disk.</summary>
+    private const int LogDivisor = 128;
+
     /// <summary>
     /// The shard count; fixed when the folder is created, ignored afterwards. 4 serve one process well.
     /// </summary>
@@ -18,6 +25,9 @@ public sealed record MetadataOptions
 
     /// <summary>The segment size of the node log, which is the unit in which flushed entries are freed.</summary>
     public int LogSegmentBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>Limits the log that a Raft member retains only so that others catch up without a snapshot.</summary>
+    public long LogRetainBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The queue limit of a shard, about a tenth of a second of work. Further commands get Busy.</summary>
     public int QueueMaxCommands { get; init; } = 4096;
@@ -67,6 +77,13 @@ public sealed record MetadataOptions
 
     /// <summary>Set by a restore, which alone may open the folder that it has not finished.</summary>
     internal bool IsRestoring { get; init; }
+
+    /// <summary>Returns these options with a node log that leaves a small or nearly full disk room to roll.</summary>
+    public MetadataOptions FitTo(IDisk disk) => this with
+    {
+        LogSegmentBytes = (int)Math.Min(LogSegmentBytes, Math.Max(disk.FreeBytes / LogDivisor, FirstLogSegmentBytes)),
+        LogRetainBytesMax = disk.TotalBytes / LogDivisor,
+    };
 
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     internal void Validate()

@@ -14,6 +14,9 @@ public static class BlobLimits
     /// </summary>
     public const int MaxUserMetadataBytes = 64 * 1024;
 
+    /// <summary>4.25 MiB: the smallest log segment, which holds the largest blob with its metadata.</summary>
+    public const long SmallestSegmentBytes = MaxContentBytes + (256 * 1024);
+
     /// <summary>The limit of stored user metadata. A fragment's includes its header of up to 1 KiB.</summary>
     public static int MaxStoredMetadataBytes(bool isFragment) => MaxUserMetadataBytes + (isFragment ? 1024 : 0);
 }

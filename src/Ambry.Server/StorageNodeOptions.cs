@@ -61,7 +61,8 @@ public sealed class StorageNodeOptions
 
     internal void Validate()
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(SegmentBytesMax, SegmentBytesMin);
+        ArgumentOutOfRangeException.ThrowIfLessThan(
+            SegmentBytesMax, Math.Min(SegmentBytesMin, BlobLimits.SmallestSegmentBytes));
         ArgumentOutOfRangeException.ThrowIfLessThan(RequestsInFlightMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(BytesInFlightMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(ReplicationRequestsInFlightMax, 1);

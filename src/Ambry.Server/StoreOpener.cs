@@ -363,8 +363,8 @@ internal sealed class StoreOpener(
         }
     }
 
-    private long SegmentBytesOf(Replica replica) => Math.Clamp(
-        replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin, _options.SegmentBytesMax);
+    private long SegmentBytesOf(Replica replica) => Math.Min(
+        Math.Max(replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin), _options.SegmentBytesMax);
 
     /// <summary>
     /// A full disk keeps space for one segment per store for deletes, one for a compaction target, and one for

@@ -21,7 +21,7 @@ public sealed class BlobStoreOptions
     /// <summary>Bytes of records, headers and wasted segment tails that the replica may hold.</summary>
     public required long CapacityBytes { get; init; }
 
-    /// <summary>Bytes of one log segment; at least the largest record.</summary>
+    /// <summary>The size that log segments grow to; at least the largest record.</summary>
     public required long SegmentBytes { get; init; }
 
     public DurabilityMode DurabilityMode { get; init; } = DurabilityMode.Group;

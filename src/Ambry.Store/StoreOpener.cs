@@ -130,6 +130,7 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         var logOptions = new AppendLogOptions
         {
             SegmentBytes = services.Options.SegmentBytes,
+            FirstSegmentBytes = BlobLimits.SmallestSegmentBytes,
             CapacityBytes = services.Options.CapacityBytes,
             ReserveBytes = services.Options.ReserveSpace ? ReserveBytes() : 0,
             HeadroomBytes = services.Options.ReserveSpace ? 0 : services.Options.HeadroomBytes,

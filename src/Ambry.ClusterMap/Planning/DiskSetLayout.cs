@@ -14,20 +14,24 @@ public static class DiskSetLayout
     /// <summary>Two disks have no majority for the metadata store.</summary>
     public const int DisksMin = 3;
 
-    /// <summary>The first segments, the headroom and the metadata log take half of this.</summary>
-    public const long DiskBytesMin = 400_000_000;
+    /// <summary>A file system on 200 MB has more. First segments, headroom and metadata take half of it.</summary>
+    public const long DiskBytesMin = 160_000_000;
 
     private const string NoDiskSet = "the cluster is no disk set; it grows by add-node and add-partitions";
 
     private const long SegmentBytesMin = 8L << 20;
     private const long SegmentBytesMax = 1L << 30;
 
+    /// <summary>A smaller disk has room for its replicas only with the smallest segments.</summary>
+    private const long SmallDiskBytes = 400_000_000;
+
     /// <summary>Every replica keeps two segments from the others, so ten replicas cost 4 % of the disk.</summary>
     private const int SegmentsPerDisk = 512;
 
     /// <summary>The largest log segment that suits a disk of this size.</summary>
-    public static long SegmentBytesFor(long diskBytes) =>
-        Math.Clamp(diskBytes / SegmentsPerDisk >> 20 << 20, SegmentBytesMin, SegmentBytesMax);
+    public static long SegmentBytesFor(long diskBytes) => diskBytes < SmallDiskBytes
+        ? BlobLimits.SmallestSegmentBytes
+        : Math.Clamp(diskBytes / SegmentsPerDisk >> 20 << 20, SegmentBytesMin, SegmentBytesMax);
 
     /// <param name="parity">The parity fragments of a coded partition; null for 1 on three disks, else 2.</param>
     public static ClusterLayoutResult Create(IReadOnlyList<SetDisk> disks, int? parity, string clusterName = "ambry") =>

@@ -3,6 +3,7 @@ using Ambry.Disks;
 using Ambry.Node.Cluster;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
+using Ambry.Node.Local;
 
 namespace Ambry.Host.Dev;
 
@@ -42,7 +43,8 @@ internal static class DevFolder
 
         if (!HoldsStore(options.DataFolder))
         {
-            NewStoreSpace.Require(disk, options.SegmentBytes, options.MetadataStore.SegmentBytes);
+            int metadataSegmentBytes = options.MetadataStore.ToOptions().FitTo(disk).LogSegmentBytes;
+            NewStoreSpace.Require(disk, SegmentSizes.ForNewStore(disk, options), metadataSegmentBytes);
         }
 
         // Create it through the data folder's disk: the mount path's own disk would not know the folder's permissions.

@@ -69,6 +69,7 @@ internal sealed partial class RaftLogs
     public static AppendLogOptions LogOptions(MetadataOptions options) => new()
     {
         SegmentBytes = options.LogSegmentBytes,
+        FirstSegmentBytes = MetadataOptions.FirstLogSegmentBytes,
         Mode = options.Durability,
         // Reserved for the short records that truncation needs.
         HeadroomBytes = options.LogSegmentBytes,

@@ -18,8 +18,11 @@ internal sealed class PageFile : IDisposable
     /// <summary>New slots are buffered up to 1 MiB, because LiteDB writes single pages.</summary>
     private const int TailPages = 128;
 
+    private const int JournalStepBytes = 1 << 20;
+
     private readonly IDiskFile _data;
     private readonly IDiskFile _journal;
+    private readonly long _journalReserveMax;
     private readonly Dictionary<long, int> _slotOfPage = [];
     private readonly List<JournalSlot> _slots = [];
     private byte[]? _tail;
@@ -32,10 +35,11 @@ internal sealed class PageFile : IDisposable
     private Dictionary<long, int> _unapplied = [];
     private List<JournalSlot> _unappliedSlots;
 
-    private PageFile(IDiskFile data, IDiskFile journal, List<JournalSlot> unapplied)
+    private PageFile(IDiskFile data, IDiskFile journal, long journalReserveMax, List<JournalSlot> unapplied)
     {
         _data = data;
         _journal = journal;
+        _journalReserveMax = journalReserveMax;
         _unappliedSlots = unapplied;
         _committedPages = data.LengthBytes / PageBytes;
         for (var slot = 0; slot < unapplied.Count; slot++)
@@ -83,7 +87,7 @@ internal sealed class PageFile : IDisposable
         IDiskFile data, IDiskFile journal, long journalPreallocateBytes, CancellationToken token)
     {
         // Best effort: the flush that needs the space reserves it again.
-        _ = TryReserve(journal, journalPreallocateBytes);
+        _ = TryReserve(journal, JournalBytesFor(data.LengthBytes, journalPreallocateBytes));
         if (data.LengthBytes > 0)
         {
             // A copy of the folder may share its blocks with the original: overwriting them would take room later.
@@ -93,17 +97,17 @@ internal sealed class PageFile : IDisposable
         var slots = await DoubleWriteFormat.ReadSealedAsync(journal, token).ConfigureAwait(false);
         if (slots is null)
         {
-            return new PageFile(data, journal, []);
+            return new PageFile(data, journal, journalPreallocateBytes, []);
         }
 
         try
         {
             await ApplyAsync(data, journal, slots, token).ConfigureAwait(false);
-            return new PageFile(data, journal, []);
+            return new PageFile(data, journal, journalPreallocateBytes, []);
         }
         catch (DiskFullException full) when (!full.IsOfSync)
         {
-            return new PageFile(data, journal, slots);
+            return new PageFile(data, journal, journalPreallocateBytes, slots);
         }
     }
 
@@ -253,6 +257,12 @@ internal sealed class PageFile : IDisposable
         await DoubleWriteFormat.EraseHeaderAsync(journal, token).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Room for every page of the data file, and for their table. A commit of more pages needs free space anyway.
+    /// </summary>
+    private static long JournalBytesFor(long dataBytes, long bytesMax) =>
+        Math.Min(bytesMax, (dataBytes + (3 * JournalStepBytes / 2)) / JournalStepBytes * JournalStepBytes);
+
     private static bool TryReserve(IDiskFile file, long bytes)
     {
         try
@@ -272,6 +282,11 @@ internal sealed class PageFile : IDisposable
         if (_pages > _committedPages)
         {
             _data.Preallocate(LengthBytes);
+            long journalBytes = JournalBytesFor(LengthBytes, _journalReserveMax);
+            if (journalBytes > JournalBytesFor(_committedPages * PageBytes, _journalReserveMax))
+            {
+                _ = TryReserve(_journal, journalBytes);
+            }
         }
 
         var tail = _tail.AsMemory(0, (_slots.Count - _tailStart) * PageBytes);

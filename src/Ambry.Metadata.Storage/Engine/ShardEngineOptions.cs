@@ -55,6 +55,7 @@ internal sealed record ShardEngineOptions
     /// <summary>The most reads queued for the engine thread. Further callers wait.</summary>
     public int QueueMax { get; init; } = 1024;
 
+    /// <summary>The space reserved for the journal grows with the data file, up to this size.</summary>
     public long JournalPreallocateBytes { get; init; } = 16 << 20;
 
     /// <summary>A key or value above its limit is a bug in the caller.</summary>

@@ -60,6 +60,7 @@ internal sealed class RestoreFolder(IDisk disk, string folder)
         var logOptions = new AppendLogOptions
         {
             SegmentBytes = options.LogSegmentBytes,
+            FirstSegmentBytes = MetadataOptions.FirstLogSegmentBytes,
             FirstLsn = summary.NewestIndex + 1,
         };
         var log = await AppendLog.OpenAsync(disk, $"{folder}/{LogFolder}", logOptions, time, logger, token)

@@ -21,7 +21,7 @@ internal static class DevLayout
 
     public static readonly DataNodeId Node = ModeSettings.SingleNode;
 
-    /// <summary>The smallest log segment: the largest record is a little over 4 MiB.</summary>
+    /// <summary>The smallest segment size that can be set.</summary>
     public const long SegmentBytesMin = 8L * 1024 * 1024;
 
     private const int MaxFileBytes = 1024 * 1024;

@@ -41,8 +41,13 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
     {
         _mounts = _options.Plan.HasOwnMap ? await MountRegister.OpenAsync(folder, node.Ids, token) : null;
         ILogger logger = node.Logs.CreateLogger<StorageNode>();
-        var setup = new StorageNodeSetup(
-            view, _options.Node!.Value, ToOptions(folder, view), node.Ids, node.Time, logger)
+        StorageNodeOptions options = ToOptions(folder, view);
+        if (_options.Plan == NodePlan.OneDisk)
+        {
+            options.SegmentBytesMax = await SegmentSizes.FindAsync(folder, _options, token);
+        }
+
+        var setup = new StorageNodeSetup(view, _options.Node!.Value, options, node.Ids, node.Time, logger)
         {
             MountPrefix = _options.Plan.HasSet ? _options.DataFolder : "",
             ReplicationMetrics = local.ReplicationMetrics,

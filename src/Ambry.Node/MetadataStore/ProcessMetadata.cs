@@ -101,8 +101,9 @@ internal sealed class ProcessMetadata
     public async ValueTask<LocalMetadataStore> OpenOwnAsync(
         ComponentLifetime lifetime, IDisk disk, MetadataCheck? check, CancellationToken token)
     {
+        MetadataOptions options = ToOptions(check).FitTo(disk);
         _local = lifetime.Own(
-            await LocalMetadataStore.OpenAsync(disk, Folder, ToOptions(check), _setup.Time, _setup.Logs, token));
+            await LocalMetadataStore.OpenAsync(disk, Folder, options, _setup.Time, _setup.Logs, token));
         _opened.SetResult(_local);
         return _local;
     }
@@ -135,7 +136,7 @@ internal sealed class ProcessMetadata
     {
         Disk = disk,
         Folder = Folder,
-        Options = ToOptions(check),
+        Options = ToOptions(check).FitTo(disk),
         Self = self,
         FirstMembers = _settings.Members,
         MembershipIndexMin = check?.MembershipIndexMin ?? 0,

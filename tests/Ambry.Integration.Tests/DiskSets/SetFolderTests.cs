@@ -110,7 +110,7 @@ public sealed class SetFolderTests : IDisposable
     [InlineData(true, 1, 1L << 50, null)]
     [InlineData(false, 1, 1L << 50, "no disk is mounted there")]
     [InlineData(true, 2, 1L << 50, "is not filled because 2 of the 3 disks")]
-    [InlineData(true, 1, 1L << 20, "a disk of a set needs 400 MB")]
+    [InlineData(true, 1, 1L << 20, "a disk of a set needs 160 MB")]
     [InlineData(true, 1, 420_000_000L, "less than half of the former disk")]
     public async Task A_running_set_fills_an_empty_folder_only_when_that_is_safe(
         bool isMounted, int lost, long bytes, string? fault)
