@@ -8,4 +8,9 @@ if (profile != RuntimeProfile.Default)
 }
 
 ProcessRuntime.Apply(profile);
+if (profile == RuntimeProfile.SingleProcess)
+{
+    CodePreload.Start();
+}
+
 return await CommandLine.InvokeAsync(parsed, error);

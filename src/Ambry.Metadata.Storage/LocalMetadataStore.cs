@@ -107,6 +107,9 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
     }
 
+    /// <summary>Runs the storage library once in memory, so that the first opening finds its code loaded.</summary>
+    public static void PreloadCode() => LeafStore.PreloadCode();
+
     /// <summary>Completes the queued commands, flushes the shards and closes the log.</summary>
     public override async ValueTask DisposeAsync()
     {

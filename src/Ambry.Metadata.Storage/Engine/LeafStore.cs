@@ -26,7 +26,7 @@ internal sealed class LeafStore : IDisposable
 
     // Created once, with the id as a parameter. LiteDB parses an expression on every use, takes a millisecond to
     // compile each new one, and never frees the code.
-    private readonly BsonExpression _byId = BsonExpression.Create("$._id = @0", new BsonValue(0));
+    private readonly BsonExpression _byId = CreateIdFilter();
     private readonly LiteEngine _lite;
 
     private LeafStore(PageFile pages)
@@ -70,6 +70,16 @@ internal sealed class LeafStore : IDisposable
             store.Dispose();
             throw;
         }
+    }
+
+    /// <inheritdoc cref="LocalMetadataStore.PreloadCode"/>
+    public static void PreloadCode()
+    {
+        _ = CreateIdFilter();
+        using MemoryStream data = new(), log = new();
+        using var lite = new LiteEngine(
+            new EngineSettings { DataStream = data, LogStream = log, Collation = Collation.Binary });
+        lite.Upsert(Root, [new BsonDocument { ["_id"] = RootId }], BsonAutoId.Int32);
     }
 
     public int TakeLeafId() => NextLeafId++;
@@ -144,6 +154,8 @@ internal sealed class LeafStore : IDisposable
     public void Checkpoint() => _lite.Checkpoint();
 
     public void Dispose() => _lite.Dispose();
+
+    private static BsonExpression CreateIdFilter() => BsonExpression.Create("$._id = @0", new BsonValue(0));
 
     private LeafDirectory Create()
     {

@@ -52,7 +52,7 @@ internal static class DevLayout
         return new ClusterView(layout, DataCenter);
     }
 
-    private static ClusterLayout Create(int partitions) =>
+    public static ClusterLayout Create(int partitions) =>
         EmbeddedLayout.Create(DataCenter, Node, MountPath, partitions, partitions * PartitionBytes);
 
     /// <summary>Without a map the folders count too: the store may have come from a larger file system.</summary>
