@@ -53,8 +53,8 @@ public sealed class GarbageScanWorker(
         bool isDue = false;
         try
         {
-            bool isClockRight = await IsClockRightAsync(token);
-            isDue = await FindDueAsync(token) is not null && isClockRight;
+            bool hasPass = await FindDueAsync(token) is not null;
+            isDue = await IsClockRightAsync(isNeeded: hasPass, token) && hasPass;
             if (isDue)
             {
                 await _lease.TryRunAsync(RunPassAsync, token);
@@ -75,7 +75,7 @@ public sealed class GarbageScanWorker(
     }
 
     /// <summary>To a clock that is a day ahead, the uploads in flight on other gateways look abandoned.</summary>
-    private async ValueTask<bool> IsClockRightAsync(CancellationToken token)
+    private async ValueTask<bool> IsClockRightAsync(bool isNeeded, CancellationToken token)
     {
         if (_clock is null)
         {
@@ -83,7 +83,7 @@ public sealed class GarbageScanWorker(
         }
 
         bool wasDisputed = _clock.IsDisputed;
-        bool agrees = await _clock.AgreesAsync(token);
+        bool agrees = await _clock.AgreesAsync(isNeeded, token);
         if (_clock.IsDisputed && !wasDisputed)
         {
             Log.ClocksDiffer(logger);
@@ -132,7 +132,7 @@ public sealed class GarbageScanWorker(
                 {
                     await SaveAsync(pass with { Position = ScanPosition.Of(reached) }, stop);
                     savedAt = time.GetTimestamp();
-                    if (!await IsClockRightAsync(stop))
+                    if (!await IsClockRightAsync(isNeeded: true, stop))
                     {
                         throw new IOException("A gateway's clock has changed.");
                     }

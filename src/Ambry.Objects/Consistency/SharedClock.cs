@@ -20,15 +20,22 @@ internal sealed class SharedClock(ISystemSettings settings, TimeProvider time)
     private static readonly TimeSpan WritePeriod = TimeSpan.FromMinutes(10);
 
     private long? _differedAt;
+    private ulong? _comparedVersion;
 
     /// <summary>Whether another gateway has replaced this one's time by a wrong one. A pause causes none.</summary>
     public bool IsDisputed { get; private set; }
 
     /// <summary>Returns whether the stored time has been close to this clock for <see cref="AnswerTime"/>.</summary>
     /// <exception cref="IOException">The system shard is unavailable.</exception>
-    public async ValueTask<bool> AgreesAsync(CancellationToken token)
+    /// <param name="isNeeded">False only answers another gateway's new time, so an idle store writes nothing.</param>
+    public async ValueTask<bool> AgreesAsync(bool isNeeded, CancellationToken token)
     {
         var stored = await settings.FindAsync(SettingName, token);
+        if (!isNeeded && stored is not null && stored.Version == _comparedVersion)
+        {
+            return false;
+        }
+
         var now = time.GetUtcNow();
         TimeSpan? difference = (now - WorkJson.TryRead(stored?.Value, WorkJson.Default.ClockRecord)?.Time)?.Duration();
         bool isWaiting = _differedAt is { } at && time.GetElapsedTime(at) < AnswerTime;
@@ -44,6 +51,7 @@ internal sealed class SharedClock(ISystemSettings settings, TimeProvider time)
             }
         }
 
+        _comparedVersion = stored?.Version;
         _differedAt = differs ? time.GetTimestamp() : _differedAt;
         return !differs && !isWaiting;
     }

@@ -165,6 +165,22 @@ public sealed class GarbageScanWorkerTests
         world.Objects.LiveBlobs.Count.ShouldBe(before.Count - 4);
     }
 
+    [Fact]
+    public async Task Gateways_store_no_time_between_passes()
+    {
+        await using var world = await StartAsync();
+        GarbageScanWorker[] gateways = [Create(world), Create(world)];
+        HashSet<ulong> versions = [];
+        for (int poll = 0; poll < 40; poll++)
+        {
+            await gateways[poll % 2].RunOnceAsync(default);
+            versions.Add((await world.Objects.Metadata.Settings.FindAsync("mapping/scan/clock", default))!.Version);
+            world.Objects.Routing.Time.Advance(TimeSpan.FromMinutes(5));
+        }
+
+        versions.ShouldHaveSingleItem();
+    }
+
     private static async Task<BackupWorld> StartAsync()
     {
         var world = await BackupWorld.CreateAsync();
