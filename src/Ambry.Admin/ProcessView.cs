@@ -3,6 +3,7 @@ using Ambry.Admin.Metrics;
 using Ambry.Admin.Status;
 using Ambry.Configuration;
 using Ambry.Metadata;
+using Ambry.Protocol;
 
 namespace Ambry.Admin;
 
@@ -26,6 +27,9 @@ internal sealed class ProcessView(ReadinessState readiness, MetricsText metrics,
     public MetricsText Metrics { get; } = metrics;
 
     public TimeProvider Time { get; } = time;
+
+    /// <summary>Null until the node is open.</summary>
+    public ProcessActivity? Activity { get; set; }
 
     public TimeSpan Uptime => Time.GetElapsedTime(_startedAt);
 

@@ -35,6 +35,11 @@ internal readonly record struct StorageSettings(
     public static readonly SettingsKey<bool> HardDeleteKey = SettingsKeys.Switch(
         "hardDelete", false, "Whether deleted content is overwritten with zeros once its retention is over.");
 
+    public static readonly SettingsKey<TimeSpan> IdleProbeKey = SettingsKeys.Duration(
+        "idleProbeInterval", "6h", "10s", "30d", "How often an idle process tests its disks by a write.");
+
+    public TimeSpan IdleProbeInterval { get; init; } = IdleProbeKey.Absent;
+
     public TimeSpan DeletedRetentionMin { get; init; } = RetentionMinKey.Absent;
 
     /// <summary>Whether the operator has set the scrub rate, which then does not rise.</summary>
@@ -47,6 +52,7 @@ internal readonly record struct StorageSettings(
         settings.Get(HardDeleteKey))
     {
         DeletedRetentionMin = settings.Get(RetentionMinKey),
+        IdleProbeInterval = settings.Get(IdleProbeKey),
         IsScrubRateFixed = settings.IsGiven(ScrubRateKey.Name),
     };
 

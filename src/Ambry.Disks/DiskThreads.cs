@@ -27,6 +27,7 @@ internal sealed class DiskThreads : IDisposable
     private readonly Worker[] _workers;
     private readonly int _hungMax;
     private bool _ends;
+    private bool _isClockRunning;
     private int _hung;
     private long _progressAt;
 
@@ -44,9 +45,12 @@ internal sealed class DiskThreads : IDisposable
         }
 
         Array.ForEach(_workers, worker => worker.Start());
-        TimeSpan look = limit / LooksPerLimit;
-        _clock = time.CreateTimer(static threads => ((DiskThreads)threads!).Look(), this, look, look);
+        _clock = time.CreateTimer(
+            static threads => ((DiskThreads)threads!).Look(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>Called on the caller's thread before a call is queued.</summary>
+    public Action? OnCall { get; init; }
 
     /// <summary>The number of threads still blocked in a call that timed out.</summary>
     public int Hung => Volatile.Read(ref _hung);
@@ -130,6 +134,7 @@ internal sealed class DiskThreads : IDisposable
     private LinkedListNode<DiskCall>? TryEnqueue(DiskCall call)
     {
         ThrowIfRefused();
+        OnCall?.Invoke();
         call.AskedAt = _time.GetTimestamp();
         return _places.Wait(0, CancellationToken.None) ? Enqueue(call) : null;
     }
@@ -191,6 +196,7 @@ internal sealed class DiskThreads : IDisposable
                 throw new ObjectDisposedException(nameof(DiskThreads));
             }
 
+            RunClockLocked(true);
             _waiting.AddLast(queued);
             _idle.TryPop(out idle);
         }
@@ -225,6 +231,19 @@ internal sealed class DiskThreads : IDisposable
             {
                 FailQueuedLocked(first, NotAnswering());
             }
+
+            RunClockLocked(_waiting.Count > 0 || BusySince != Idle);
+        }
+    }
+
+    /// <summary>The timer runs only while there are calls to watch.</summary>
+    private void RunClockLocked(bool runs)
+    {
+        if (_isClockRunning != runs && !_ends)
+        {
+            _isClockRunning = runs;
+            TimeSpan period = runs ? _limit / LooksPerLimit : Timeout.InfiniteTimeSpan;
+            _clock.Change(period, period);
         }
     }
 

@@ -57,7 +57,10 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
             $"{name} reads", reads, reads, DiskRead.PieceBytes, queued, options.ReadLimit, time);
         int pieceBytes = _direct is null ? 0 : options.DirectBufferBytes;
         _writers = new DiskThreads(
-            $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes, queued, options.WriteLimit, time);
+            $"{name} writes", options.WriteThreads, hungMax: 1, pieceBytes, queued, options.WriteLimit, time)
+        {
+            OnCall = options.OnWrite,
+        };
         (_time, _inline) = (time, new InlineReads(_readers, new CacheStatus(isWanted: true)));
     }
 
@@ -85,6 +88,8 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
     public TimeSpan ReadBacklog => _readers.Backlog;
 
     public bool IsMounted => OperatingSystem.IsLinux() && LibC.IsMountRoot(_root);
+
+    public string ReadDeviceState() => DeviceState.Read(_root);
 
     public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
 

@@ -44,6 +44,9 @@ public sealed record FileDiskOptions
     /// <summary>The limit on this disk's idle open files; null uses the process-wide limit.</summary>
     public int? OpenFilesMax { get; init; }
 
+    /// <summary>Called before each call of the write threads. It must not block.</summary>
+    public Action? OnWrite { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     internal void Validate()

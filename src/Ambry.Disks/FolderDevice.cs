@@ -52,7 +52,7 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
     }
 
     /// <summary>Follows a partition to its disk, and a logical volume or an array to its members.</summary>
-    private static IEnumerable<string> DisksOf(string link)
+    internal static IEnumerable<string> DisksOf(string link)
     {
         string device = Resolve(link);
         device = File.Exists($"{device}/partition") ? Path.GetDirectoryName(device)! : device;

@@ -38,6 +38,11 @@ public interface IDisk
     /// <summary>Whether a file system is mounted right at the root folder; false when unknown.</summary>
     bool IsMounted { get; }
 
+    /// <summary>
+    /// Returns a text that changes when the kernel learns of a fault of the device, without a command to the device.
+    /// </summary>
+    string ReadDeviceState() => "";
+
     bool FileExists(string path);
 
     /// <summary>

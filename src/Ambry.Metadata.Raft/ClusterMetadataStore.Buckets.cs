@@ -75,6 +75,7 @@ public sealed partial class ClusterMetadataStore
             while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
                 using var run = status.BeginRun();
+                _timer.Period = status.Activity.Align(_setup.Options.MaintenancePeriod);
                 await MaintainOnceAsync().ConfigureAwait(false);
             }
         }

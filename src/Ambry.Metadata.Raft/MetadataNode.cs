@@ -292,6 +292,13 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
             while (await _timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
                 using var run = status.BeginRun();
+                _timer.Period = status.Activity.Align(_setup.Timing.SupervisionPeriod);
+                if (status.Activity.IsIdle)
+                {
+                    // Heartbeats count from the last round, so those of all shards now share their wake-ups.
+                    _shards.ForEach(shard => shard.Group.Reads.Renew());
+                }
+
                 await SuperviseSafelyAsync().ConfigureAwait(false);
             }
         }

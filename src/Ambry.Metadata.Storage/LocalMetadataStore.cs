@@ -97,7 +97,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
             parts.Shards.ForEach(shard => shard.Start());
             store = new LocalMetadataStore(parts, options, disk, folder, time, logger);
             await store.EndDeletionsAsync();
-            store._loop = store.MaintainAsync(options.Workers.Add("metadata maintenance"));
+            store._loop = store.MaintainAsync(options.Workers.Add("metadata maintenance"), options.MaintenancePeriod);
             return store;
         }
         catch
@@ -177,13 +177,14 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
     }
 
-    private async Task MaintainAsync(WorkerStatus status)
+    private async Task MaintainAsync(WorkerStatus status, TimeSpan period)
     {
         try
         {
             while (await _timer.WaitForNextTickAsync(_stop.Token))
             {
                 using var run = status.BeginRun();
+                _timer.Period = status.Activity.Align(period);
                 await MaintainOnceAsync();
             }
         }

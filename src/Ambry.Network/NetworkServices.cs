@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Network;
@@ -9,6 +10,9 @@ namespace Ambry.Network;
 /// <param name="Metrics">Null: nothing is counted.</param>
 public sealed record NetworkServices(TimeProvider Time, ILogger Logger, NetworkMetrics? Metrics = null)
 {
+    /// <summary>Null if the process is never idle.</summary>
+    public ProcessActivity? Activity { get; init; }
+
     /// <summary>The pool for received content.</summary>
     public MemoryPool<byte> Pool { get; init; } = MemoryPool<byte>.Shared;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Ambry.Configuration;
+using Ambry.Disks;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -20,7 +21,11 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     public IMeterFactory? Meters { get; } = meters;
 
     public ComponentLifetime Lifetime { get; private set; } =
-        new(new WorkerRegistry(TimeProvider.System), logs.CreateLogger("Ambry.Host.Components"));
+        new(
+            new WorkerRegistry(TimeProvider.System) { Activity = new(TimeProvider.System, ProcessActivity.IdleAfter) },
+            logs.CreateLogger("Ambry.Host.Components"));
+
+    public ProcessActivity Activity => Lifetime.Workers.Activity;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -49,6 +54,10 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
     /// <summary>Runs a worker until shutdown.</summary>
     public void Drive(string name, Func<CancellationToken, ValueTask<int>> runOnce, LoopInterval interval) =>
         Lifetime.Drive(name, runOnce, interval, Time, WorkerLog);
+
+    /// <summary>Opens a node's folder until shutdown. Every write to it makes the process active.</summary>
+    public FileDisk OpenFolder(bool writesDirectly) => Lifetime.Own(new FileDisk(
+        Options.DataFolder, MemoryBudget.OfProcess.DiskOptions(writesDirectly) with { OnWrite = Activity.Note }));
 
     private static MemoryBudget MemoryOf(ServerOptions options) =>
         MemoryBudget.OfProcess with { Disks = options.DiskSet?.Folders.Count ?? 0 };

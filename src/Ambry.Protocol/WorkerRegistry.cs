@@ -8,8 +8,11 @@ public sealed class WorkerRegistry(TimeProvider time)
     private WorkerRegistry? _parent;
     private string _place = "";
 
+    /// <summary>Paces the workers. By default the process is never idle.</summary>
+    public ProcessActivity Activity { get; init; } = new(time);
+
     /// <summary>Returns a registry whose workers are listed here too, with the place after their names.</summary>
-    public WorkerRegistry For(string place) => new(time) { _parent = this, _place = place };
+    public WorkerRegistry For(string place) => new(time) { _parent = this, _place = place, Activity = Activity };
 
     /// <summary>Lists a worker. A name that is taken gets a number.</summary>
     /// <param name="backlog">Counts the waiting items. Any thread calls it, so it must not block.</param>
@@ -28,7 +31,7 @@ public sealed class WorkerRegistry(TimeProvider time)
                 unique = $"{name} {number}";
             }
 
-            return _workers[unique] = new WorkerStatus(unique, time, backlog);
+            return _workers[unique] = new WorkerStatus(unique, time, backlog) { Activity = Activity };
         }
     }
 

@@ -16,6 +16,11 @@ public sealed class WorkerStatus(string name, TimeProvider time, Func<long?>? ba
 
     public string Name => name;
 
+    public ProcessActivity Activity { get; init; } = new(time);
+
+    /// <summary>Keeps the process active while the caller's run has unfinished work. Does nothing outside.</summary>
+    public static void KeepActive() => Current.Value?.Activity.Note();
+
     /// <summary>
     /// Marks the caller's run as failed. A worker calls this where it handles a fault and goes on, for example with the
     /// next bucket. Does nothing outside a run, so requests may share the code.
@@ -46,6 +51,7 @@ public sealed class WorkerStatus(string name, TimeProvider time, Func<long?>? ba
 
     private void OnFailed(string cause)
     {
+        Activity.Note();
         lock (_gate)
         {
             _report = _report with

@@ -7,7 +7,7 @@ namespace Ambry.Replication;
 /// note a change after it is visible. A peer takes a mark before it pulls, so any change that its pull missed comes
 /// after that mark. Thread safe, under <c>_gate</c>.
 /// </summary>
-internal sealed class ChangeFeed(Guid epoch)
+internal sealed class ChangeFeed(Guid epoch, ProcessActivity? activity = null)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<(PartitionId Partition, long Count)> _order = new();
@@ -17,6 +17,7 @@ internal sealed class ChangeFeed(Guid epoch)
 
     public void Note(PartitionId partition)
     {
+        activity?.Note();
         lock (_gate)
         {
             if (_nodes.TryGetValue(partition, out LinkedListNode<(PartitionId, long)>? node))
@@ -34,6 +35,7 @@ internal sealed class ChangeFeed(Guid epoch)
 
     public void NoteAll()
     {
+        activity?.Note();
         lock (_gate)
         {
             _allAt = ++_count;

@@ -62,6 +62,7 @@ internal sealed class PullRound(
 
     private RoundOutcome Failed(PeerError error)
     {
+        services.Setup.Activity?.Note();
         services.Metrics.Failed(link.Scope, error);
         Log.AskFailed(services.Logger, link.Node, error);
         return new RoundOutcome(error);
@@ -150,6 +151,7 @@ internal sealed class PullRound(
         asked.Pull.IsIdle = isIdle;
         if (!isIdle)
         {
+            services.Setup.Activity?.Note();
             link.Activate(partition);
             services.Unsaved.Add(partition);
         }

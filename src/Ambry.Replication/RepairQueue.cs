@@ -6,7 +6,7 @@ namespace Ambry.Replication;
 /// The locally damaged blobs and their retry times. Bounded. No I/O; the caller supplies the time. Thread safe, under
 /// <c>_gate</c>.
 /// </summary>
-internal sealed class RepairQueue(Backoff backoff)
+internal sealed class RepairQueue(Backoff backoff, ProcessActivity? activity = null)
 {
     /// <summary>More damaged blobs indicate a bad disk, which must be replaced, rather than a bad sector.</summary>
     public const int MaxBlobs = 1024;
@@ -34,6 +34,7 @@ internal sealed class RepairQueue(Backoff backoff)
     /// <summary>Returns false if the queue is full. A blob that is already queued counts as accepted.</summary>
     public bool TryAdd(BlobId id, TimeSpan dueAt)
     {
+        activity?.Note();
         lock (_gate)
         {
             if (_blobs.ContainsKey(id))

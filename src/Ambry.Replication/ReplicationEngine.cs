@@ -30,7 +30,7 @@ public sealed class ReplicationEngine
         ReplicationOptions options = setup.Options;
         _services = new ReplicationServices(setup);
         _answers = new ReplicaAnswers(_services);
-        _repairs = new RepairQueue(_services.Backoff);
+        _repairs = new RepairQueue(_services.Backoff, setup.Activity);
         _fetches = new FetchAnswers(Find, id => RequestRepair(id), id => RequestRepairOfUnread(id));
         _repairer = new Repairer(_services, _repairs, Find);
         _checker = new ConversionChecker(_services, id => RequestRepair(id));
@@ -74,6 +74,8 @@ public sealed class ReplicationEngine
 
     /// <summary>Peers' blobs that could not be replicated so far.</summary>
     public IReadOnlyList<ReplicaGap> Gaps => [.. _services.Links.SyncStates.Values.SelectMany(GapsOf)];
+
+    private bool IsIdle => _services.Setup.Activity is { IsIdle: true };
 
     /// <summary>Applies a changed map or replica set. Remaining replicas and peers keep their state.</summary>
     public void SetReplicas(ClusterView view, IReadOnlyList<ILocalReplica> replicas)
@@ -269,26 +271,44 @@ public sealed class ReplicationEngine
 
     /// <summary>The workers of a scope share their work, so only the first reports it.</summary>
     private ReplicationWorker Puller(string name, int number, PullScope scope) =>
-        new($"{name} {number}", token => PullAsync(scope, token))
+        new(
+            $"{name} {number}",
+            token => number == 0 && IsIdle ? PollAllAsync(scope, token) : PullAsync(scope, null, token))
         {
+            PollsPeers = number == 0,
             Backlog = number > 0 ? null : () => Lags
                 .Where(lag => LinkOf(lag.Peer)?.Scope == name)
                 .Sum(lag => Math.Max(0, (lag.PeerLastLsn ?? 0) - lag.Pulled.Lsn)),
         };
 
+    /// <summary>An idle process runs rarely, so one run asks all peers that are due before the next tick.</summary>
+    private async ValueTask<int> PollAllAsync(PullScope scope, CancellationToken token)
+    {
+        (HashSet<DataNodeId> asked, int applied) = ([], 0);
+        for (int rounds = 0; rounds == asked.Count && IsIdle; rounds++)
+        {
+            applied += await PullAsync(scope, asked, token);
+        }
+
+        return applied;
+    }
+
     /// <summary>Pulls from the most urgent idle peer.</summary>
-    private async ValueTask<int> PullAsync(PullScope scope, CancellationToken token)
+    /// <param name="asked">Collects the peers of a <see cref="PollAllAsync"/>; null otherwise.</param>
+    private async ValueTask<int> PullAsync(PullScope scope, HashSet<DataNodeId>? asked, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         Links links = _services.Links;
         if (scope.Schedule.TryTake(
-                _services.Now,
-                peer => links.Peers.TryGetValue(peer, out PeerLink? link) && !_paused.IsPaused(link.DataCenter))
+                _services.Now + (asked is null ? TimeSpan.Zero : ProcessActivity.Tick),
+                peer => asked?.Contains(peer) != true
+                    && links.Peers.TryGetValue(peer, out PeerLink? link) && !_paused.IsPaused(link.DataCenter))
             is not { } node)
         {
             return 0;
         }
 
+        asked?.Add(node);
         PeerLink peer = links.Peers[node];
         var round = new PullRound(_services, peer, scope.Throttle, IsLeader);
         var outcome = new RoundOutcome(PeerError.Internal);

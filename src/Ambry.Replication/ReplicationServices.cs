@@ -29,7 +29,7 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
     }
 
     /// <summary>The local changes, for the peers.</summary>
-    public ChangeFeed Changes { get; } = new(setup.Ids.NextId());
+    public ChangeFeed Changes { get; } = new(setup.Ids.NextId(), setup.Activity);
 
     /// <summary>Replicas whose tokens or gaps may differ from their file, for the <see cref="Checkpointer"/>.</summary>
     public PartitionSet Unsaved { get; } = new();

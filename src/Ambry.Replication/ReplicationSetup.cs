@@ -16,6 +16,9 @@ public sealed record ReplicationSetup
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>Null if the process is never idle.</summary>
+    public ProcessActivity? Activity { get; init; }
+
     /// <summary>The source of jitter.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 

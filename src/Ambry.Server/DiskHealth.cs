@@ -1,5 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.Disks;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
@@ -17,6 +18,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
     private volatile DiskState _state;
     private volatile string? _reason;
     private volatile bool _suspect;
+    private volatile bool _isUnprobed;
     private int _readErrors;
     private int _writeErrors;
 
@@ -31,6 +33,16 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
 
     /// <summary>Whether a fault has occurred since the last probe began.</summary>
     public bool IsSuspect => _suspect;
+
+    /// <summary>Whether the process was idle since the last probe. The device may then sleep, or have failed.</summary>
+    public bool IsUnprobed => _isUnprobed;
+
+    public ProcessActivity? Activity { get; init; }
+
+    /// <summary>Records the start of a store's call that needs the device.</summary>
+    public void OnUse() => Activity?.Note();
+
+    public void OnIdle() => _isUnprobed = true;
 
     public bool Refuses(ReplicaOperation operation) => _state switch
     {
@@ -69,6 +81,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
             return;
         }
 
+        OnUse();
         lock (_gate)
         {
             if (fault == DiskFault.Full)
@@ -118,6 +131,8 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
                 Volatile.Write(ref _writeErrors, 0);
                 SetLocked(DiskState.Healthy, null);
             }
+
+            _isUnprobed = false;
         }
     }
 

@@ -6,6 +6,12 @@ public sealed class DiskHealthOptions
     /// <summary>A fault that no request hits is detected within this time.</summary>
     public TimeSpan ProbeInterval { get; set; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>The same in an idle process. A probe wakes a sleeping disk.</summary>
+    public TimeSpan IdleProbeInterval { get; set; } = TimeSpan.FromHours(6);
+
+    /// <summary>Replaces <see cref="ProbeLimit"/> after an idle time. A hard disk spins up within it.</summary>
+    public TimeSpan SpinUpLimit { get; set; } = TimeSpan.FromSeconds(30);
+
     /// <summary>The probe interval of an unhealthy disk; short, so that recovery is detected quickly.</summary>
     public TimeSpan ProbeIntervalWhenBad { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -48,6 +54,8 @@ public sealed class DiskHealthOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeInterval, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeIntervalWhenBad, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ProbeLimit, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(IdleProbeInterval, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(SpinUpLimit, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReadBacklogMax, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ReadBacklogMaxWithPeers, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(ConsecutiveErrorsMax, 1);

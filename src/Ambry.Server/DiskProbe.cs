@@ -12,7 +12,7 @@ namespace Ambry.Server;
 /// The data is evicted from the page cache before the read, if the file system supports that. Otherwise a disk that
 /// accepts writes but cannot read would pass.
 /// </remarks>
-internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
+internal sealed class DiskProbe(TimeProvider time)
 {
     public const string FileName = "disk.probe";
 
@@ -22,10 +22,15 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
     private Task _running = Task.CompletedTask;
     private long _rounds;
 
+    // As of the start of the last probe.
+    private string? _deviceState;
+
     /// <param name="expectedFolder">A folder that existed before. If it is missing, the mount has changed or is
     /// gone.</param>
     /// <param name="mark">The id expected in the disk's root.</param>
-    public async ValueTask<DiskProbeResult> RunAsync(IDisk disk, string? expectedFolder, Guid? mark)
+    /// <param name="isPassive">Looks only at the kernel's memory, and writes only if that shows a change.</param>
+    public async ValueTask<DiskProbeResult> RunAsync(
+        IDisk disk, string? expectedFolder, Guid? mark, TimeSpan limit, bool isPassive)
     {
         if (!_running.IsCompleted)
         {
@@ -38,7 +43,7 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
             DiskFault.Hung, $"a probe was not answered, and the disk completed no call for {limit.TotalSeconds} s");
         await using ITimer timer = time.CreateTimer(
             _ => _ = !(disk.Stall < limit) && answer.TrySetResult(late), null, limit, limit / LooksPerLimit);
-        _running = ProbeAsync(disk, expectedFolder, mark, ++_rounds, answer);
+        _running = ProbeAsync(disk, expectedFolder, mark, isPassive, answer);
         return await answer.Task;
     }
 
@@ -46,18 +51,25 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
         IDisk disk,
         string? expectedFolder,
         Guid? mark,
-        long round,
+        bool isPassive,
         TaskCompletionSource<DiskProbeResult> answer)
     {
         try
         {
             // The mark is opened on this thread, so a disk thread first finds out whether the folder answers.
-            await disk.CallAsync(calls => calls.ListDirectories(""));
+            bool isUnchanged = false;
+            await disk.CallAsync(calls =>
+            {
+                bool isThere = calls.ListDirectories("").Contains(expectedFolder) || expectedFolder is null;
+                string state = calls.ReadDeviceState();
+                (isUnchanged, _deviceState) = (isThere && state == _deviceState, state);
+            });
             bool isAnother = mark is not null
                 && await MountRegister.ReadMarkAsync(disk, CancellationToken.None) != mark;
             answer.TrySetResult(isAnother
                 ? new DiskProbeResult(DiskFault.Gone, $"disk {mark} is not mounted there")
-                : await ProbeAsync(disk, expectedFolder, round));
+                : isPassive && isUnchanged ? new DiskProbeResult { WasPassive = true }
+                : await ProbeAsync(disk, expectedFolder, ++_rounds));
         }
         catch (FileNotFoundException missing)
         {
@@ -120,4 +132,8 @@ internal sealed class DiskProbe(TimeProvider time, TimeSpan limit)
 }
 
 /// <param name="Fault">Null if the disk is healthy.</param>
-internal readonly record struct DiskProbeResult(DiskFault? Fault, string? Reason);
+internal readonly record struct DiskProbeResult(DiskFault? Fault, string? Reason)
+{
+    /// <summary>Whether the device itself was not tested.</summary>
+    public bool WasPassive { get; init; }
+}

@@ -20,6 +20,7 @@ public sealed class DiskWorker
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly DiskProbe _probe;
+    private readonly ProcessActivity _activity;
     private readonly Dictionary<HostedReplica, ReopenPause> _pauses = [];
     private readonly ReopenPause _diskPause;
     private readonly HashSet<HostedReplica> _stale = [];
@@ -33,7 +34,8 @@ public sealed class DiskWorker
     {
         (_disk, _all, _opener, _node) = (disk, all, opener, setup.Node);
         (_options, _time, _logger) = (setup.Options.Disks, setup.Time, setup.Logger);
-        _probe = new DiskProbe(_time, _options.ProbeLimit);
+        _probe = new DiskProbe(_time);
+        _activity = setup.Activity;
 
         // Retries as often as a bad disk is probed: the check is cheap, and an operator who mounts it is waiting.
         _diskPause = new ReopenPause(_options.ReopenPauseMin, _options.ProbeIntervalWhenBad, _time);
@@ -54,6 +56,11 @@ public sealed class DiskWorker
             }
 
             int done = _disk.Disk is null ? await OpenDiskAsync(token) : await ProbeWhenDueAsync();
+            if (_disk.Health.State != DiskState.Healthy || _disk.Replicas.Any(NeedsOpening))
+            {
+                _activity.Note();
+            }
+
             return done + await ReopenAsync(token);
         }
         finally
@@ -77,6 +84,12 @@ public sealed class DiskWorker
     private async ValueTask<int> ProbeWhenDueAsync()
     {
         DateTimeOffset now = _time.GetUtcNow();
+        if (_activity.IsIdle && _disk.Health is { State: DiskState.Healthy, IsSuspect: false })
+        {
+            _disk.Health.OnIdle();
+            return await ProbeAsync(isPassive: now >= _probedAt && now - _probedAt < _options.IdleProbeInterval);
+        }
+
         TimeSpan interval = _disk.Health.State == DiskState.Healthy
             ? _options.ProbeInterval
             : _options.ProbeIntervalWhenBad;
@@ -89,17 +102,18 @@ public sealed class DiskWorker
         }
 
         // A time before the last probe means that the clock was set back.
-        bool isDue = now - _probedAt >= interval || now < _probedAt;
+        bool isDue = now - _probedAt >= interval || now < _probedAt || _disk.Health.IsUnprobed;
         return isDue || (_disk.Health.IsSuspect && _disk.Health.State == DiskState.Healthy) ? await ProbeAsync() : 0;
     }
 
-    private async ValueTask<int> ProbeAsync()
+    private async ValueTask<int> ProbeAsync(bool isPassive = false)
     {
         IDisk disk = _disk.Unobserved!;
         _disk.Health.OnProbing();
         bool hasReplica = _disk.Replicas.Any(r => r.Store is not null);
+        TimeSpan limit = _disk.Health.IsUnprobed ? _options.SpinUpLimit : _options.ProbeLimit;
         DiskProbeResult result = await _probe.RunAsync(
-            disk, hasReplica ? StoreOpener.PartitionsFolder : null, _disk.Mark);
+            disk, hasReplica ? StoreOpener.PartitionsFolder : null, _disk.Mark, limit, isPassive);
         if (result.Fault is null)
         {
             await _disk.MeasureAsync();
@@ -108,6 +122,11 @@ public sealed class DiskWorker
         {
             // Open files belong to the previous mount, where writes would be invisible.
             _stale.UnionWith(_disk.Replicas);
+        }
+
+        if (result.WasPassive)
+        {
+            return 0;
         }
 
         bool wasFull = _disk.Health.State == DiskState.Full;

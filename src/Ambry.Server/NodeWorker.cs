@@ -14,6 +14,9 @@ public sealed class NodeWorker(NodeWorkerKind kind, string name, Func<Cancellati
     /// <summary>Counts the waiting items; null for a worker without a queue.</summary>
     public Func<long?>? Backlog { get; init; }
 
+    /// <summary>Whether it asks all peers of its scope for changes while the process is idle.</summary>
+    public bool PollsPeers { get; init; }
+
     /// <summary>Runs the due work and returns its amount; 0 if there was none.</summary>
     public ValueTask<int> RunOnceAsync(CancellationToken token) => runOnce(token);
 }

@@ -21,6 +21,7 @@ internal sealed class NodeWorkers(
             new NodeWorker(NodeWorkerKind.Replication, $"replication {worker.Name}", worker.RunOnceAsync)
             {
                 Backlog = worker.Backlog,
+                PollsPeers = worker.PollsPeers,
             }),
     ];
 

@@ -137,6 +137,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         {
             try
             {
+                health.OnUse();
+
                 // Success is not reported: a write reaches only the page cache. A sync tests the device.
                 await file.WriteAsync(offset, parts, token);
             }
@@ -166,6 +168,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         {
             try
             {
+                health.OnUse();
                 await file.AppendAndSyncAsync(offset, parts, bounds, token);
                 health.OnWritten();
             }
@@ -187,6 +190,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         {
             try
             {
+                health.OnUse();
                 int count = await file.ReadAsync(offset, destination, token);
                 health.OnRead();
                 return countBefore + count;

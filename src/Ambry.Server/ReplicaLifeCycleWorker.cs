@@ -72,6 +72,7 @@ public sealed class ReplicaLifeCycleWorker
             if (replica.IsBehind || replica.IsProvisional || replica.IsOutrun
                 || replica.Place.State == ReplicaState.Inactive)
             {
+                WorkerStatus.KeepActive();
                 moved += await MoveOnAsync(replica, token) ? 1 : 0;
                 isAnyBehind |= replica.IsBehind;
             }

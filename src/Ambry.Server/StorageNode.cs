@@ -91,6 +91,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     /// <summary>State of every disk.</summary>
     public IReadOnlyList<DiskStatus> Disks => [.. _state.Hosted.Disks.Select(d => d.ToStatus())];
 
+    /// <summary>Whether a disk has missed its regular probes, because the process is or just was idle.</summary>
+    public bool HasUnprobedDisk => _state.Hosted.Disks.Any(disk => disk.Health.IsUnprobed);
+
     /// <summary>State of every replica.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas => [.. _state.Hosted.Replicas.Values.Select(StatusOf)];
 
@@ -266,5 +269,6 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
             Metrics = setup.ReplicationMetrics
                 ?? (setup.Meters is { } meters ? new ReplicationMetrics(meters) : ReplicationMetrics.None),
             Observer = setup.Observer,
+            Activity = setup.Activity,
         });
 }

@@ -20,6 +20,9 @@ public sealed record StorageNodeSetup(
     /// <summary>Shared by the nodes of one process. Without it, the node creates its own.</summary>
     public ReplicationMetrics? ReplicationMetrics { get; init; }
 
+    /// <summary>By default the node is never idle.</summary>
+    public ProcessActivity Activity { get; init; } = new(Time);
+
     /// <summary>The pool for read buffers.</summary>
     public MemoryPool<byte> Pool { get; init; } = MemoryPool<byte>.Shared;
 

@@ -60,7 +60,8 @@ internal sealed class StoreOpener(
     /// <summary>A replica's folder on its disk.</summary>
     public static string FolderOf(PartitionId partition) => $"{PartitionsFolder}/{partition}";
 
-    public HostedDisk Host(string mountPath) => new(mountPath, new DiskHealth(mountPath, _options.Disks, _logger));
+    public HostedDisk Host(string mountPath) =>
+        new(mountPath, new DiskHealth(mountPath, _options.Disks, _logger) { Activity = setup.Activity });
 
     public HostedReplica Host(Replica place, HostedDisk disk) =>
         new(place, View.FindPartition(place.Partition)!.State, disk, _options.DurabilityMode)

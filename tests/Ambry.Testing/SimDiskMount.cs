@@ -30,6 +30,10 @@ public sealed class SimDiskMount(IDisk first) : IDisk
 
     public TimeSpan ReadBacklog => _mounted.ReadBacklog;
 
+    public string DeviceState { get; set; } = "running";
+
+    public string ReadDeviceState() => DeviceState;
+
     public void RequireFree(long bytes) => _mounted.RequireFree(bytes);
 
     public ValueTask CallAsync(Action<IDisk> calls) => _mounted.CallAsync(_ => calls(this));

@@ -56,6 +56,7 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
         AdminResult result = await AnswerAsync(_handlers[operation], exchange, call);
         if (operation.Action.Right == OperatorRight.Operate)
         {
+            process.Activity?.Note();
             bool isCutOff = call.IsCutOff || token.IsCancellationRequested;
             _audit.Note(caller, address, exchange.Request, (int)result.Status, call.Note, isCutOff);
             recorder.Note(result.Status, call.Note);

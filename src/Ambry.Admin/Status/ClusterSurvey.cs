@@ -23,6 +23,9 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>Replicas poll twice a second, so one that keeps up has a record long before this.</summary>
     private static readonly TimeSpan ProofLimit = TimeSpan.FromSeconds(3);
 
+    /// <summary>Most hard disks spin up within it, and `ambryctl health` waits 15 s in all.</summary>
+    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan ProofPause = TimeSpan.FromMilliseconds(300);
 
     /// <summary>A silent node keeps its last figures, so that an outage does not look like deleted data.</summary>
@@ -60,19 +63,20 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     public async Task<StatusSummary> SummarizeAsync(CancellationToken token)
     {
         ClusterLayout layout = view.Node.Maps.Live.Current.Layout;
-        Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
+        Task<NodeSummary[]> asking = AskProbedAsync(token);
         Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
         Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
         Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
         Task<string[]?> plain = TryInTimeAsync(limit => IdentityRules.FindPlainSecretsAsync(view.Node, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
+        NodeSummary[] others = await asking;
         var own = new NodeSummary(OwnName, NodeSummary.Up, reporter.Describe(hasDetails: false));
         NodeSummary[] answers =
-            [own, .. OwnNodes.Skip(1).Select(id => own with { Name = $"{id}" }), .. await asking, .. members];
+            [own, .. OwnNodes.Skip(1).Select(id => own with { Name = $"{id}" }), .. others, .. members];
         ClusterCondition condition = ClusterConditions.Of(answers, layout);
         IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(metadata);
-        FaultTolerance tolerance = (await ProveAsync(layout, condition, metadata, token)).Tolerance;
+        FaultTolerance tolerance = (await ProveAsync(layout, OnlyProbed(condition), metadata, token)).Tolerance;
         LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups);
         NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
         List<StatusFinding> findings =
@@ -119,17 +123,19 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     /// <summary>Keeps <see cref="Tolerance"/> and the capacities of the other nodes current.</summary>
     public async ValueTask<int> RefreshToleranceAsync(CancellationToken token)
     {
-        await ProveAsync(token);
+        await ProveAsync(probesDisks: false, token);
         return 1;
     }
 
     /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
-    public async Task<Protection> ProveAsync(CancellationToken token)
+    /// <param name="probesDisks">False lets the disks of idle processes sleep, and trusts their last probes.</param>
+    public async Task<Protection> ProveAsync(bool probesDisks, CancellationToken token)
     {
-        Task<NodeSummary[]> asking = AskAllAsync(DataNodes(), token);
+        Task<NodeSummary[]> asking = probesDisks ? AskProbedAsync(token) : AskAllAsync(DataNodes(), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         ClusterCondition condition = ConditionOf(await asking);
         NoteMachines(await asking, condition);
+        condition = probesDisks ? OnlyProbed(condition) : condition;
         return await ProveAsync(view.Node.Maps.Live.Current.Layout, condition, metadata, token);
     }
 
@@ -234,7 +240,42 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             Task<NodeSummary[]> asking = AskAllAsync(behind, token);
             members = isMemberBehind ? await TryAskMetadataAsync(token) : members;
             ClusterCondition again = ClusterConditions.Of(await asking, layout, reporter.ReadConditions());
-            last = new(again.Nodes.Concat(last.Nodes.ExceptBy(behind.Select(id => $"{id}"), node => node.Node)));
+
+            // A disk that was left out for its missing probe stays out.
+            last = new(again.Nodes.Where(node => !node.Unprobed || first.Nodes.Any(one => one.Node == node.Node))
+                .Concat(last.Nodes.ExceptBy(behind.Select(id => $"{id}"), node => node.Node)));
+        }
+    }
+
+    private static ClusterCondition OnlyProbed(ClusterCondition condition) =>
+        new(condition.Nodes.Where(node => !node.Unprobed));
+
+    /// <summary>Asks the data nodes. It wakes idle processes, also this one, and waits for their probes.</summary>
+    private async Task<NodeSummary[]> AskProbedAsync(CancellationToken token)
+    {
+        long began = view.Time.GetTimestamp();
+        view.Activity?.Note();
+        NodeSummary[] others = await Task.WhenAll(OthersOf(DataNodes()).Select(AskUntilProbedAsync));
+        while (view.Node.StorageNodes.Any(node => node.HasUnprobedDisk) && HasTime())
+        {
+            await Task.Delay(ProofPause / 10, view.Time, token);
+        }
+
+        return others;
+
+        bool HasTime() => view.Time.GetElapsedTime(began) < ProbeLimit;
+
+        async Task<NodeSummary> AskUntilProbedAsync(DataNodeId node)
+        {
+            NodeSummary answer = await AskAsync(node, hasDetails: false, token);
+            while (answer.Report?.DataNodes?.Any(one => one.Condition.Unprobed) == true && HasTime())
+            {
+                await AskAsync(node, hasDetails: true, token);
+                await Task.Delay(ProofPause, view.Time, token);
+                answer = await AskAsync(node, hasDetails: false, token);
+            }
+
+            return answer;
         }
     }
 
@@ -278,8 +319,10 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         .FirstOrDefault(summary);
 
     private Task<NodeSummary[]> AskAllAsync(IEnumerable<DataNodeId> nodes, CancellationToken token) =>
-        Task.WhenAll(nodes.Except(OwnNodes).Where(node => node.ToString() != OwnName)
-            .Select(node => AskAsync(node, hasDetails: false, token)));
+        Task.WhenAll(OthersOf(nodes).Select(node => AskAsync(node, hasDetails: false, token)));
+
+    private IEnumerable<DataNodeId> OthersOf(IEnumerable<DataNodeId> nodes) =>
+        nodes.Except(OwnNodes).Where(node => node.ToString() != OwnName);
 
     private async Task<NodeSummary> AskAsync(DataNodeId node, bool hasDetails, CancellationToken token)
     {

@@ -21,6 +21,9 @@ internal sealed class HistoryFile(IDisk disk, ILogger logger) : IAsyncDisposable
     private bool _isWritten;
     private bool _hasFailed;
 
+    /// <summary>Whether the last write failed. Only the writer reads it.</summary>
+    public bool HasFailed => _hasFailed;
+
     public Task<HistoryRings> OpenAsync(CancellationToken token)
     {
         lock (_gate)

@@ -104,6 +104,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             Device = SharedDevices.Of(view.Node.Local.All)
                 .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
             SharesSpace = !OnePerFileSystem().Contains(storage),
+            Unprobed = storage.HasUnprobedDisk,
         };
 
     private IEnumerable<StorageNode> OnePerFileSystem() =>

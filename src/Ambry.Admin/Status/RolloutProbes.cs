@@ -46,6 +46,6 @@ internal sealed class RolloutProbes(ProcessView view)
             (_turn, _waiting) = (Task.WhenAll(_waiting!, Task.Delay(Spacing, view.Time)), null);
         }
 
-        return await view.Monitor.Survey.ProveAsync(CancellationToken.None);
+        return await view.Monitor.Survey.ProveAsync(probesDisks: true, CancellationToken.None);
     }
 }

@@ -23,16 +23,19 @@ internal sealed class StatusMonitor
     /// <summary>The usual interval of scrapes.</summary>
     private static readonly LoopInterval ToleranceInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(15));
 
-    private static readonly LoopInterval AuditInterval = LoopInterval.AfterEveryRun(ClusterAudit.AgeMinDefault);
+    private static readonly LoopInterval AuditInterval =
+        LoopInterval.AfterEveryRun(ClusterAudit.AgeMinDefault).OrUntilWork();
 
     private readonly ProcessView _view;
     private readonly ProcessReporter _reporter;
     private HistorySample? _totals;
     private long _runs;
+    private bool _hasTraffic = true;
 
     private StatusMonitor(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         _view = view;
+        view.Activity = node.Activity;
         _reporter = new ProcessReporter(view, node.Options, folder);
         History = node.Lifetime.Own(new HistoryFile(folder, node.WorkerLog));
         Survey = new ClusterSurvey(view, _reporter, node.Options.Node, network);
@@ -82,8 +85,16 @@ internal sealed class StatusMonitor
         return monitor;
     }
 
-    private PeerReport AnswerPeer(bool hasDetails) =>
-        new(PeerError.None, AdminJson.Write(_reporter.Describe(hasDetails)));
+    /// <summary>Only an operator's question asks for details, and it has the disks of an idle process probed.</summary>
+    private PeerReport AnswerPeer(bool hasDetails)
+    {
+        if (hasDetails)
+        {
+            _view.Activity?.Note();
+        }
+
+        return new(PeerError.None, AdminJson.Write(_reporter.Describe(hasDetails)));
+    }
 
     private async ValueTask<int> SampleAsync(CancellationToken token)
     {
@@ -93,12 +104,18 @@ internal sealed class StatusMonitor
             Milliseconds = (long)_view.Uptime.TotalMilliseconds,
             Capacity = _view.Node.ServesS3 ? Survey.ReadCapacity() : _reporter.ReadCapacity(),
         };
-        rings.Add(_view.Time.GetUtcNow(), totals.Minus(_totals ?? HistorySample.Empty));
+        HistorySample sample = totals.Minus(_totals ?? HistorySample.Empty);
+        rings.Add(_view.Time.GetUtcNow(), sample);
+
+        // Samples without traffic wait in memory for the next write. The bytes of a gateway include its heartbeats.
+        _hasTraffic |= sample.Durations.Sum() > 0
+            || (_view.Node.StorageNodes.Count > 0 && sample.WrittenBytes + sample.ReadBytes > 0);
         _totals = totals;
         _reporter.Observe(rings);
-        if (_runs % RunsBetweenWrites == 0)
+        if (_runs % RunsBetweenWrites == 0 && _hasTraffic)
         {
             await History.WriteAsync();
+            _hasTraffic = History.HasFailed;
         }
 
         return 1;

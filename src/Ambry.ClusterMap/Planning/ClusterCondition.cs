@@ -60,6 +60,10 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     /// <summary>Whether another node of its process reports the same file system.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesSpace { get; init; }
+
+    /// <summary>Whether a disk has had no probe since its process was idle.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Unprobed { get; init; }
 }
 
 /// <param name="InSync">Whether it serves, has caught up with its peers and has no gaps.</param>

@@ -110,6 +110,7 @@ public sealed class BucketLogs
             var finished = 0;
             foreach (var (batch, isDue) in CloseOlderThan(age))
             {
+                WorkerStatus.KeepActive();
                 if (await AdvanceAsync(batch, isDue, token) is { } outcome)
                 {
                     _metrics.BucketLogLines(outcome, batch.LineCount);

@@ -37,7 +37,7 @@ internal static class S3Component
     /// The threshold is below a page, so that a few failing items do not slow down a long queue.
     /// </summary>
     private static readonly LoopInterval GarbageInterval =
-        LoopInterval.WhenFewerThan(GarbageCollector.PageItems / 4, TimeSpan.FromSeconds(1));
+        LoopInterval.WhenFewerThan(GarbageCollector.PageItems / 4, TimeSpan.FromSeconds(1)).OrUntilWork();
 
     /// <summary>Uploads are abandoned after days.</summary>
     private static readonly LoopInterval SweepInterval = LoopInterval.AfterEveryRun(TimeSpan.FromHours(1));
@@ -106,7 +106,7 @@ internal static class S3Component
         ILogger workerLog = logs.CreateLogger("Ambry.Host.Workers");
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
-        parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval, time, workerLog);
+        parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval.OrUntilWork(), time, workerLog);
         return new OpenS3(gateway, query, consistency, lifecycle, inventories, imports, targets, sites);
     }
 

@@ -22,7 +22,8 @@ internal sealed record ClusterMachine(
     ILogger Logger)
 {
     private static readonly LoopInterval AskInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
-    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250));
+    private static readonly LoopInterval Interval =
+        LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)).OrUntilWork();
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns once the folders belong to a cluster. Returns null for a process without URLs.</summary>

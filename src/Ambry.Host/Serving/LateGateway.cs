@@ -24,6 +24,7 @@ internal sealed class LateGateway : IAsyncDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ComponentLifetime _lifetime;
+    private readonly ProcessActivity _activity;
     private readonly Task _opening;
     private volatile OpenS3? _s3;
 
@@ -38,6 +39,7 @@ internal sealed class LateGateway : IAsyncDisposable
         Func<ComponentLifetime, OpenS3, CancellationToken, Task>? prepare = null)
     {
         _lifetime = new ComponentLifetime(workers, logger);
+        _activity = workers.Activity;
         _opening = OpenAsync(metadataStore, open, prepare, logger);
     }
 
@@ -52,16 +54,16 @@ internal sealed class LateGateway : IAsyncDisposable
 
     /// <summary>Serves S3, IAM and STS.</summary>
     public Task InvokeAsync(HttpContext context) =>
-        _s3 is not { } s3 ? RefuseAsync(context)
+        Enter() is not { } s3 ? RefuseAsync(context)
         : s3.Gateway.IsServiceRequest(context) ? s3.Query.InvokeAsync(context)
         : s3.Gateway.InvokeAsync(context);
 
     /// <summary>Serves only IAM and STS.</summary>
     public Task InvokeQueryAsync(HttpContext context) =>
-        _s3 is { } s3 ? s3.Query.InvokeAsync(context) : RefuseAsync(context);
+        Enter() is { } s3 ? s3.Query.InvokeAsync(context) : RefuseAsync(context);
 
     public Task InvokeWebsiteAsync(HttpContext context, IReadOnlyList<string> domains) =>
-        _s3 is { } s3 ? s3.Gateway.InvokeWebsiteAsync(context, domains) : RefuseAsync(context);
+        Enter() is { } s3 ? s3.Gateway.InvokeWebsiteAsync(context, domains) : RefuseAsync(context);
 
     public async ValueTask DisposeAsync()
     {
@@ -88,6 +90,12 @@ internal sealed class LateGateway : IAsyncDisposable
         return HttpMethods.IsHead(context.Request.Method)
             ? Task.CompletedTask
             : context.Response.Body.WriteAsync(NotYet, context.RequestAborted).AsTask();
+    }
+
+    private OpenS3? Enter()
+    {
+        _activity.Note();
+        return _s3;
     }
 
     private async Task OpenAsync(

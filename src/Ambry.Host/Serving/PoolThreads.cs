@@ -13,7 +13,7 @@ internal sealed class PoolThreads
     /// <summary>Twice the reads that a disk's own threads have in flight.</summary>
     internal const int BlockedThreadsMax = 16;
 
-    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
 
     private bool _hasGrown;
 

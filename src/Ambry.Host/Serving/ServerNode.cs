@@ -185,6 +185,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// </summary>
     public async Task DrainPeersAsync()
     {
+        _node.Activity.Note();
+
         // A job would take the drain for a fault of the store.
         await Jobs.DisposeAsync();
         await DeliverBucketLogsAsync();

@@ -40,6 +40,15 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseCl
         return ValueTask.FromResult(true);
     }
 
+    /// <summary>Starts a round of heartbeats now, if this member leads.</summary>
+    public void Renew()
+    {
+        if (group is { IsLeader: true, Cluster: { } cluster })
+        {
+            _ = ConfirmLeadershipAsync(cluster, group.State.Term, CancellationToken.None).AsTask();
+        }
+    }
+
     public void OnConfirmed(Heartbeat heartbeat)
     {
         _confirmed.Add(heartbeat);

@@ -38,7 +38,8 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
                     _asking = AskLeadersAsync(token);
                 }
 
-                await Task.Delay(AllLed() ? period : Min(period, Urgent), caller.Time, token).ConfigureAwait(false);
+                TimeSpan pause = AllLed() ? status.Activity.Align(period) : Min(period, Urgent);
+                await Task.Delay(pause, caller.Time, token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (token.IsCancellationRequested)
             {

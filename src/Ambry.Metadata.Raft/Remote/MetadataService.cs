@@ -246,24 +246,18 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
 
     private async ValueTask<SystemChangePage> WaitAsync(WatchRequest request, CancellationToken token)
     {
+        Task changed = setup.Changes.NextChange;
         var page = setup.Changes.Read(request.Since);
         if (!page.IsEmpty || request.WaitMilliseconds == 0)
         {
             return page;
         }
 
-        using var limit = new CancellationTokenSource(
-            TimeSpan.FromMilliseconds(request.WaitMilliseconds), setup.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, token);
-        try
-        {
-            return await setup.Changes.WaitAsync(request.Since, either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            // An empty page is a valid response.
-            return setup.Changes.Read(request.Since);
-        }
+        // Most waits end with an empty page, so the timeout throws nothing.
+        await changed.WaitAsync(TimeSpan.FromMilliseconds(request.WaitMilliseconds), setup.Time, token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+        return setup.Changes.Read(request.Since);
     }
 
     private async ValueTask<MetadataReply> ChangeAsync(MemberRequest request, CancellationToken token)

@@ -52,7 +52,7 @@ internal sealed class SystemView(
             using var run = status.BeginRun();
             try
             {
-                var error = await FollowAsync(period, token).ConfigureAwait(false);
+                var error = await FollowAsync(status.Activity.Align(period), token).ConfigureAwait(false);
                 NoteAge();
                 if (error != MetadataError.None)
                 {

@@ -33,6 +33,9 @@ internal sealed class SystemChanges
     private ulong _floor;
     private bool _isStarted;
 
+    /// <summary>Completes at the next change or restart. Take it before a <see cref="Read"/>.</summary>
+    public Task NextChange => Volatile.Read(ref _next).Task;
+
     /// <summary>The position of the newest change, or of the journal's start.</summary>
     public ulong Position
     {

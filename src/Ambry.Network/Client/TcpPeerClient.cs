@@ -24,7 +24,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     /// </summary>
     private readonly ConcurrentDictionary<(DataNodeId Node, bool IsAudit), PeerChannel> _metadataChannels = new();
     private readonly TcpPeerClientOptions _metadataArguments;
-    private readonly ITimer _sweeps;
+    private readonly SweepTimer _sweeps;
     private volatile bool _isDisposed;
 
     /// <exception cref="System.Security.Cryptography.CryptographicException">A certificate cannot be used.</exception>
@@ -38,8 +38,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         };
         _services = services;
         _dialer = new PeerDialer(options, services);
-        _sweeps = services.Time.CreateTimer(
-            static state => ((TcpPeerClient)state!).Sweep(), this, SweepPeriod, SweepPeriod);
+        _sweeps = new SweepTimer(services, SweepPeriod, Sweep);
     }
 
     public async ValueTask<PeerError> PutAsync(DataNodeId node, PutBlobRequest request, CancellationToken token)

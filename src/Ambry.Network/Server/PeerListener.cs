@@ -32,7 +32,7 @@ public sealed class PeerListener : IAsyncDisposable
     private readonly Socket _socket;
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<ServerConnection, Task> _connections = new();
-    private readonly ITimer _sweeps;
+    private readonly SweepTimer _sweeps;
     private Task _accepting = Task.CompletedTask;
     private int _open;
     private bool _isFull;
@@ -67,8 +67,7 @@ public sealed class PeerListener : IAsyncDisposable
         };
         _dispatcher = new RequestDispatcher(_listener, _gate, services, _stopping.Token);
         _socket = new Socket(options.Listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        _sweeps = services.Time.CreateTimer(
-            static state => ((PeerListener)state!).Sweep(), this, SweepPeriod, SweepPeriod);
+        _sweeps = new SweepTimer(services, SweepPeriod, Sweep);
     }
 
     /// <summary>Where it listens, once it was started.</summary>

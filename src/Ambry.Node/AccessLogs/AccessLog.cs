@@ -21,7 +21,8 @@ internal sealed class AccessLog(
     /// <summary>Holds about 40,000 lines, which is 200,000 requests a second at the worker's interval.</summary>
     private const long BufferBytes = 16 << 20;
 
-    private static readonly LoopInterval Interval = LoopInterval.WhenFewerThan(10_000, TimeSpan.FromMilliseconds(200));
+    private static readonly LoopInterval Interval =
+        LoopInterval.WhenFewerThan(10_000, TimeSpan.FromMilliseconds(200)).OrUntilWork();
     private static readonly TimeSpan FlushLimit = TimeSpan.FromSeconds(3);
 
     private readonly SemaphoreSlim _writing = new(1, 1);
@@ -37,6 +38,9 @@ internal sealed class AccessLog(
     private long _reportedDrops;
     private DateTimeOffset _reportedAt;
     private string? _fault;
+
+    /// <summary>Wakes the worker; null without one.</summary>
+    public ProcessActivity? Activity { get; private set; }
 
     public AccessLogMode Mode => settings.Mode;
 
@@ -55,6 +59,7 @@ internal sealed class AccessLog(
 
         if (log.Mode != AccessLogMode.Off)
         {
+            log.Activity = node.Activity;
             node.Drive("access log", log.RunOnceAsync, Interval);
         }
 
@@ -79,6 +84,7 @@ internal sealed class AccessLog(
 
     public void Add(AccessCategory category, AccessRecord record)
     {
+        Activity?.Note();
         Traces.Offer(record);
         if (Stores(category) && !_categories[(int)category].Buffer.TryAdd(AccessLines.Format(record)))
         {

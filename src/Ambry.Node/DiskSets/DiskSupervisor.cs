@@ -12,7 +12,7 @@ namespace Ambry.Node.DiskSets;
 /// </summary>
 internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes local)
 {
-    public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+    public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
 
     /// <summary>A failed disk is probed again within this time, so a short stall closes nothing.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7);
@@ -47,6 +47,11 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
+        if (slot.Open is null && slot.Fault != SetRules.Retired)
+        {
+            WorkerStatus.KeepActive();
+        }
+
         // A closing node may still write by path, so not even a new disk is admitted before it has ended.
         if (!_change.IsCompleted)
         {
@@ -60,6 +65,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
         }
         else if (FindFault(node, facts) is { } fault)
         {
+            WorkerStatus.KeepActive();
             Report(fault);
             slot.Open = null;
             _change = OnOwnThreadAsync(() => CloseAsync(node));
@@ -102,6 +108,11 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
 
         string? fault = node.Fault ?? facts.Fault;
         _failingSince = fault is null ? null : _failingSince ?? _time.GetTimestamp();
+        if (fault is not null)
+        {
+            WorkerStatus.KeepActive();
+        }
+
         return _failingSince is { } since && _time.GetElapsedTime(since) >= Grace ? fault : null;
     }
 

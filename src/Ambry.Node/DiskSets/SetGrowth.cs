@@ -56,8 +56,10 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
 
     public void Drive()
     {
-        local.Process.Drive("set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)));
-        local.Process.Drive("set members", RecordMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)));
+        local.Process.Drive(
+            "set map", EditMapAsync, LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)).OrUntilWork());
+        local.Process.Drive(
+            "set members", RecordMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)).OrUntilWork());
     }
 
     /// <summary>The nodes that every shard has; null while a shard has no leader.</summary>

@@ -22,7 +22,7 @@ internal sealed class NodeFence : IAsyncDisposable
     /// <summary>After a crash, a rollback by less goes unnoticed. A write costs two syncs on each disk.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
-    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
 
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly NodeContext _node;

@@ -16,13 +16,13 @@ namespace Ambry.Node.Layout;
 internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
 {
     /// <summary>A disk takes longer than this to fill the room that its open partitions have.</summary>
-    private static readonly LoopInterval Interval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval Interval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(1)).OrUntilWork();
 
     /// <summary>Two loops, because a new member may copy for minutes while replicas move.</summary>
     public void Drive(NodeContext node)
     {
         node.Drive("layout", EditMapAsync, Interval);
-        node.Drive("layout members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(3)));
+        node.Drive("layout members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(3)).OrUntilWork());
     }
 
     /// <summary>Returns 1 if it changed the map.</summary>
@@ -45,6 +45,12 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
         }
 
         LayoutStep step = LayoutPlanner.Next(layout, condition, members);
+        if (step.Text.Length > 0 && !step.IsBlocked)
+        {
+            // The step may wait for other machines, whose progress does not wake this one.
+            WorkerStatus.KeepActive();
+        }
+
         if (step.Layout is not { } next)
         {
             return 0;

@@ -25,8 +25,10 @@ internal sealed class LocalNode : IMetadataService
     /// <summary>The content of a few calls with the largest blob.</summary>
     private const long CopyBytesMin = 16 << 20;
 
-    private static readonly LoopInterval MapInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
-    private static readonly LoopInterval StallInterval = LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250));
+    private static readonly LoopInterval MapInterval =
+        LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
+    private static readonly LoopInterval StallInterval =
+        LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)).OrEveryTick();
 
     /// <summary>A disk that has completed no call for this long gets no calls that cannot be abandoned.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(2);
@@ -116,7 +118,7 @@ internal sealed class LocalNode : IMetadataService
         });
         try
         {
-            FileDisk disk = own.Lifetime.Own(new FileDisk(folder, MemoryBudget.OfProcess.DiskOptions(false)));
+            FileDisk disk = own.OpenFolder(writesDirectly: false);
             var node = new LocalNode(local, own, disk);
             await node.OpenAsync(onMetadata: () => Task.CompletedTask, token);
             return node;

@@ -184,7 +184,7 @@ internal sealed class LocalNodes
         // Followers read the log of a Raft member, so it keeps the page cache.
         ServerOptions options = process.Options;
         bool isDirect = !options.CachesUploads && options.MetadataStore.Place == MetadataPlace.Local;
-        var disk = process.Lifetime.Own(new FileDisk(options.DataFolder, MemoryBudget.OfProcess.DiskOptions(isDirect)));
+        var disk = process.OpenFolder(isDirect);
         process.Lifetime.Own(
             disk.TryLock(LockFile) ?? throw new StartupException($"{options.DataFolder} is held by {owner}."));
         return disk;

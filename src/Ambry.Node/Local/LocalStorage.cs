@@ -52,6 +52,7 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
             MountPrefix = _options.Plan.HasSet ? _options.DataFolder : "",
             ReplicationMetrics = local.ReplicationMetrics,
             Meters = node.Meters,
+            Activity = node.Activity,
             Pool = node.Content,
             Mounts = _mounts,
             Positions = positions,
@@ -59,7 +60,8 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
             ReplicationOptions = _options.Replication,
         };
         Node = node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));
-        _loops = new StorageLoops(Node, node.Lifetime.Workers, node.Time, node.WorkerLog, _closing);
+        _loops = new StorageLoops(
+            Node, _options.Plan.HasPeers, node.Lifetime.Workers, node.Time, node.WorkerLog, _closing);
         node.Lifetime.Own(this);
         return Node;
     }
@@ -127,6 +129,7 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
             Maintenance = _options.Storage.ToMaintenance(),
             Disks = new DiskHealthOptions { CapacityIsUpperBound = !_options.Plan.HasOwnMap },
         };
+        options.Disks.IdleProbeInterval = _options.Storage.IdleProbeInterval;
         if (!_options.Plan.HasSet)
         {
             int disks = view.ReplicasOf(_options.Node!.Value).DistinctBy(replica => replica.MountPath).Count();

@@ -28,6 +28,7 @@ internal sealed class SettingsFollower(ISystemSettings settings, ILogger logger)
         {
             await RefreshAsync(token);
             SettingChanges changes = await settings.WaitForChangeAsync(_position, token);
+            WorkerStatus.KeepActive();
             foreach (Follower follower in _followers)
             {
                 follower.Note(changes.Names);

@@ -23,6 +23,7 @@ internal sealed class NodeNetwork
             node.Time, node.Logs.CreateLogger("Ambry.Network"), new NetworkMetrics(node.Meters!))
         {
             Pool = node.Content,
+            Activity = node.Activity,
         };
         var options = new TcpPeerClientOptions
         {

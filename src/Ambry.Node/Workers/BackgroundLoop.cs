@@ -19,6 +19,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _loop;
+    private bool _wasIdle;
 
     /// <param name="runOnce">Returns the amount of work done; 0 when idle.</param>
     /// <param name="stopping">Stops all loops together. One loop may wait on another, so they cannot be stopped
@@ -60,7 +61,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
                 failures = 0;
                 if (_interval.PausesAfter(done))
                 {
-                    await Task.Delay(_interval.Pause, _time, _stop.Token);
+                    await PauseAsync();
                 }
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -88,6 +89,23 @@ internal sealed class BackgroundLoop : IAsyncDisposable
             WorkerStatus.Fail(fault.Message);
             throw;
         }
+    }
+
+    private Task PauseAsync()
+    {
+        ProcessActivity activity = Status.Activity;
+        bool isIdle = activity.IsIdle;
+        if (isIdle && !_wasIdle && Status.ToReport().Backlog > 0)
+        {
+            // The items wait for a retry. Later items come with a note, so one count is enough.
+            activity.Note();
+            isIdle = false;
+        }
+
+        _wasIdle = isIdle;
+        return !isIdle ? Task.Delay(_interval.Pause, _time, _stop.Token)
+            : _interval.IdleWait is { } limit ? activity.WaitForWorkAsync(_interval.Pause, limit, _stop.Token)
+            : activity.PauseAsync(_interval.Pause, _stop.Token);
     }
 
     private async Task PauseAfterFailureAsync(int failures)

@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Node.Workers;
 
 /// <summary>When a <see cref="BackgroundLoop"/> pauses after a run that did not fail, and for how long.</summary>
@@ -13,6 +15,9 @@ internal readonly record struct LoopInterval
 
     public TimeSpan Pause { get; }
 
+    /// <summary>How long the loop waits for work in an idle process; null if it keeps its pause.</summary>
+    public TimeSpan? IdleWait { get; private init; }
+
     /// <summary>Continues immediately while there is work. For queues, which each run shortens.</summary>
     public static LoopInterval WhenIdle(TimeSpan pause) => WhenFewerThan(1, pause);
 
@@ -21,6 +26,12 @@ internal readonly record struct LoopInterval
 
     /// <summary>Pauses after every run. For periodic work that traffic keeps generating.</summary>
     public static LoopInterval AfterEveryRun(TimeSpan pause) => new(pause, long.MaxValue);
+
+    /// <summary>For a worker whose work always follows a <see cref="ProcessActivity.Note"/>.</summary>
+    public LoopInterval OrUntilWork() => this with { IdleWait = ProcessActivity.WaitMax };
+
+    /// <summary>The same for a worker that must also look for work at every tick.</summary>
+    public LoopInterval OrEveryTick() => this with { IdleWait = ProcessActivity.Tick };
 
     public bool PausesAfter(int done) => done < _continuesFrom;
 }

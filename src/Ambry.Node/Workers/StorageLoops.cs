@@ -9,8 +9,12 @@ namespace Ambry.Node.Workers;
 /// ones. One caller at a time.
 /// </summary>
 internal sealed class StorageLoops(
-    StorageNode node, WorkerRegistry registry, TimeProvider time, ILogger logger, CancellationToken stopping)
-    : IAsyncDisposable
+    StorageNode node,
+    bool hasRemotePeers,
+    WorkerRegistry registry,
+    TimeProvider time,
+    ILogger logger,
+    CancellationToken stopping) : IAsyncDisposable
 {
     private readonly Dictionary<NodeWorker, BackgroundLoop> _loops = [];
 
@@ -22,6 +26,7 @@ internal sealed class StorageLoops(
         {
             WorkerStatus status = registry.Add(worker.Name, worker.Backlog);
             LoopInterval interval = IntervalOf(worker.Kind);
+            interval = worker.PollsPeers && hasRemotePeers ? interval.OrEveryTick() : interval;
             _loops.Add(worker, new BackgroundLoop(status, worker.RunOnceAsync, interval, time, logger, stopping));
         }
 
@@ -33,10 +38,10 @@ internal sealed class StorageLoops(
     private static LoopInterval IntervalOf(NodeWorkerKind kind) => kind switch
     {
         // Bounds the reaction time to a disk fault; an idle check costs nothing.
-        NodeWorkerKind.Disk => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)),
+        NodeWorkerKind.Disk => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork(),
 
         // Short, because callers wait for a replica to catch up; a check costs nothing.
-        NodeWorkerKind.LifeCycle => LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)),
+        NodeWorkerKind.LifeCycle => LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(250)).OrUntilWork(),
 
         // The original Ambry's interval; it bounds the log scan after a crash. Under load every flush has work, so the
         // loop must always pause.
@@ -50,7 +55,7 @@ internal sealed class StorageLoops(
         NodeWorkerKind.Space => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10)),
 
         // The worker schedules its peers itself; this bounds the scheduling delay.
-        NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)),
+        NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)).OrUntilWork(),
 
         // The rate limit paces a running pass; starting the next one is not urgent.
         NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete => LoopInterval.WhenIdle(TimeSpan.FromMinutes(1)),

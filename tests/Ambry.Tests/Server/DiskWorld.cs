@@ -75,6 +75,8 @@ internal sealed class DiskWorld : IAsyncDisposable
 
     public ReplicaPositions? Positions { get; set; }
 
+    public ProcessActivity? Activity { get; set; }
+
     public void Replace(int disk, IDisk by) => _mounts[Mount(disk)] = by;
 
     public async Task OpenAsync()
@@ -84,6 +86,7 @@ internal sealed class DiskWorld : IAsyncDisposable
         {
             Mounts = Mounts,
             Positions = Positions,
+            Activity = Activity ?? new(Time),
         };
         _node = await StorageNode.OpenAsync(
             setup, mount => mount == Unopenable ? throw new IOException("gone") : _mounts[mount], default);

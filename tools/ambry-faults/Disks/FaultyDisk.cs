@@ -22,6 +22,8 @@ internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisp
 
     public bool IsMounted => disk.IsMounted;
 
+    public string ReadDeviceState() => disk.ReadDeviceState();
+
     public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
 
     public bool FileExists(string path) => disk.FileExists(path);
