@@ -21,10 +21,16 @@ internal sealed record FeedServices(
     TimeProvider Time,
     ILogger Logger)
 {
+    /// <summary>A changed reader is free after two seconds, and workers look at it every second.</summary>
+    private static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(6);
+
     public ChangeFeed Feed => Metadata.Feed;
 
     /// <summary>False if no other process uses the store. A restart then does not wait for leases.</summary>
     public bool IsShared { get; init; } = true;
+
+    /// <summary>By default the process is never idle.</summary>
+    public ProcessActivity Activity { get; init; } = new(Time);
 
     /// <summary>For the messages that name a key.</summary>
     public ILogger Audit { get; init; } = Logger;
@@ -40,6 +46,18 @@ internal sealed record FeedServices(
 
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, GatewayOptions.OwnerId, GatewayOptions.OwnerDisplayName));
+
+    /// <summary>Whether a living process runs a target. It ends a suspended lease, and waits for a new claim.</summary>
+    public async Task<bool> IsClaimedAsync(string name, CancellationToken token)
+    {
+        if ((await Feed.Readers.FindAsync(0, name, token))?.LeaseEnd == FeedReader.Suspended)
+        {
+            await Feed.Readers.ChangeNotesAsync(name, (shard, one) => shard == 0 ? one.Note.ToArray() : null, token);
+            await Task.Delay(ClaimTime, Time, token);
+        }
+
+        return (await Feed.Readers.FindAsync(0, name, token))?.LeaseEnd > Time.GetUtcNow();
+    }
 
     /// <summary>Also drops the target's backlog.</summary>
     public async Task RemoveTargetAsync(string name, CancellationToken token)

@@ -54,9 +54,7 @@ internal static class TargetHandlers
             }
 
             // That gateway would begin anew, and send all kept events again.
-            if (target.Type is null
-                && (await services.Feed.Readers.FindAsync(0, request.Name, call.Token))?.LeaseEnd
-                    > services.Time.GetUtcNow() && services.IsShared)
+            if (target.Type is null && services.IsShared && await services.IsClaimedAsync(request.Name, call.Token))
             {
                 return AdminError.Conflict("the variables of another gateway define this target");
             }

@@ -27,6 +27,8 @@ internal sealed class DeliveryQueue(
 
     public bool IsFull => _count >= _capacity;
 
+    public bool IsEmpty => _count == 0;
+
     public bool HasFailures => _failing > 0;
 
     public bool HasManyFailures => _failing >= _capacity / 4;

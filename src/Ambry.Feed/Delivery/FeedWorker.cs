@@ -20,6 +20,8 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     /// <summary>Lets a few batches gather at the head, so that a busy shard is not read for each one.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(10);
 
+    private readonly LeaseWatch _others = new(services.Time, Lease);
+    private volatile bool _isAtHead;
     private volatile FeedReader _claimed = null!;
     private volatile string? _fault;
     private int _failingTicks;
@@ -28,6 +30,8 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     public string? Fault => _fault;
 
     private ChangeFeed Feed => services.Feed;
+
+    private ulong SystemPosition => services.Metadata.Control.KnownPosition;
 
     private string Name => target.Definition.Name;
 
@@ -52,7 +56,7 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
             TimeSpan pause = _failingTicks >= FailingTicksMax ? 3 * Tick : Tick;
             _failingTicks = 0;
-            await Task.Delay(pause, services.Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await services.Activity.PauseAsync(pause, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -64,8 +68,10 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
             return null;
         }
 
+        bool hasRecords = stored?.LeaseEnd == FeedReader.Suspended
+            && (await Feed.ReadAsync(shard, stored.Position, waits: false, token)).Head != stored.Position;
         var now = services.Time.GetUtcNow();
-        if (services.IsShared && Leases.IsHeld(stored?.LeaseEnd, Lease, now))
+        if (services.IsShared && _others.IsHeld(stored, SystemPosition, hasRecords))
         {
             return null;
         }
@@ -76,10 +82,10 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
     private async Task RunLeasedAsync(FeedReader reader, CancellationToken token)
     {
-        _claimed = reader;
+        (_claimed, _isAtHead) = (reader, false);
         using var leased = CancellationTokenSource.CreateLinkedTokenSource(token);
         var (consumer, queue) = await ResumeAsync(reader, leased.Token);
-        Task keeping = KeepAsync(() => Snapshot(consumer, queue), leased);
+        Task keeping = KeepAsync(consumer, queue, leased);
         try
         {
             for (bool isScanning = true; ; _fault = null)
@@ -89,6 +95,8 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                 var scanned = await consumer.ScanAsync(leased.Token);
                 await queue.AddAsync(scanned ?? [], queue.Read);
                 isScanning = scanned is not null;
+                _isAtHead &= !isScanning;
+                await (isScanning ? Task.CompletedTask : PauseAsync(TimeSpan.Zero, leased.Token));
             }
         }
         catch (OperationCanceledException) when (leased.IsCancellationRequested)
@@ -145,7 +153,15 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
     private async Task ReadPageAsync(IFeedConsumer consumer, DeliveryQueue queue, bool waits, CancellationToken token)
     {
-        var page = await Feed.ReadAsync(shard, queue.Read, waits, token);
+        // An idle process on its own waits in PauseAsync instead.
+        bool polls = waits && (services.IsShared || !services.Activity.IsIdle);
+        var page = await Feed.ReadAsync(shard, queue.Read, polls, token);
+        _isAtHead = waits && page.Head == queue.Read;
+        if (!_isAtHead)
+        {
+            services.Activity.Note();
+        }
+
         if (page.Fault != CursorFault.None)
         {
             NoteOverrun(consumer, queue.Read, page.Tail);
@@ -174,6 +190,11 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
         return items;
     }
 
+    /// <summary>Without other processes, every change is a write of this one, which ends the wait.</summary>
+    private Task PauseAsync(TimeSpan pause, CancellationToken token) => services.IsShared
+        ? services.Activity.PauseAsync(pause, token)
+        : services.Activity.WaitForWorkAsync(pause, ProcessActivity.WaitMax, token);
+
     private void NoteOverrun(IFeedConsumer consumer, FeedPosition after, FeedPosition tail)
     {
         Log.TargetOverrun(services.Logger, Name, shard, after.Sequence, tail.Sequence);
@@ -182,17 +203,27 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     }
 
     /// <summary>Stores the progress and renews the lease. Cancels the source once the reader is another's.</summary>
-    private async Task KeepAsync(Func<FeedReader> snapshot, CancellationTokenSource leased)
+    private async Task KeepAsync(IFeedConsumer consumer, DeliveryQueue queue, CancellationTokenSource leased)
     {
+        (ulong system, long workedAt) = (SystemPosition, services.Time.GetTimestamp());
         for (FeedReader stored = _claimed; !leased.IsCancellationRequested;)
         {
             try
             {
-                await Task.Delay(Tick, services.Time, leased.Token);
-                var (next, now) = (snapshot(), services.Time.GetUtcNow());
-                bool isDue = next.Position != stored.Position || !next.Note.Span.SequenceEqual(stored.Note.Span)
-                    || (services.IsShared && stored.LeaseEnd - now < Lease / 2);
-                next = isDue ? next with { LeaseEnd = now + Lease } : stored;
+                await PauseAsync(Tick, leased.Token);
+                var (next, now) = (Snapshot(consumer, queue), services.Time.GetUtcNow());
+                bool hasMoved = next.Position != stored.Position || !next.Note.Span.SequenceEqual(stored.Note.Span);
+                if (hasMoved || !_isAtHead || !queue.IsEmpty || system != SystemPosition || consumer.HasRetries)
+                {
+                    (system, workedAt) = (SystemPosition, services.Time.GetTimestamp());
+                    services.Activity.Note();
+                }
+
+                // Renewals would keep the disks of an idle cluster awake.
+                bool suspends = services.Time.GetElapsedTime(workedAt) >= Lease;
+                bool isDue = hasMoved || (services.IsShared
+                    && (suspends ? stored.LeaseEnd != FeedReader.Suspended : stored.LeaseEnd - now < Lease / 2));
+                next = isDue ? next with { LeaseEnd = suspends ? FeedReader.Suspended : now + Lease } : stored;
                 bool isKept = isDue
                     ? await Feed.Readers.AdvanceAsync(shard, next, leased.Token)
                     : (await Feed.Readers.FindAsync(shard, Name, leased.Token))?.Generation == stored.Generation;

@@ -11,6 +11,9 @@ internal interface IFeedConsumer
     /// <summary>A JSON object with the progress beside the records, or nothing. Any thread may read it.</summary>
     ReadOnlyMemory<byte> Note => default;
 
+    /// <summary>Whether a later scan has failed or deferred keys to repeat. Any thread may read it.</summary>
+    bool HasRetries => false;
+
     /// <summary>Keeps the order of the records. The bucket cache is at least as new as they are.</summary>
     ValueTask<IReadOnlyList<TargetItem>> SelectAsync(IReadOnlyList<FeedRecord> page, CancellationToken token);
 

@@ -25,6 +25,8 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
     public ReadOnlyMemory<byte> Note => _scans.Encode(_resync?.Progress);
 
+    public bool HasRetries => _scans.HasRescans;
+
     private FeedServices Services => route.Services;
 
     public void OnOverrun() => _scans.Clear();

@@ -27,6 +27,17 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
     /// <summary>Only the scanning caller uses it.</summary>
     public BucketScan? Running { get; private set; } = stored.Running;
 
+    public bool HasRescans
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _rescans.Count > 0;
+            }
+        }
+    }
+
     public byte[] Encode(ResyncProgress? resync = null)
     {
         lock (_gate)

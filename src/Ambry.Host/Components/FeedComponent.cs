@@ -18,12 +18,14 @@ internal static class FeedComponent
     private const string Category = "Ambry.Feed";
 
     /// <summary>How soon a gateway starts a new target.</summary>
-    private static readonly LoopInterval TargetInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
+    private static readonly LoopInterval TargetInterval =
+        LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
 
     /// <summary>The feed exceeds its size by the records of this time.</summary>
-    private static readonly LoopInterval TrimInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(5));
+    private static readonly LoopInterval TrimInterval = LoopInterval.WhenIdle(TimeSpan.FromSeconds(5)).OrUntilWork();
 
-    private static readonly LoopInterval BlobInterval = LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250));
+    private static readonly LoopInterval BlobInterval =
+        LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(250)).OrEveryTick();
 
     /// <summary>
     /// Learns whether the feed is on, so that the first requests describe themselves. If the store does not answer now,
@@ -52,6 +54,7 @@ internal static class FeedComponent
             node.Logs.CreateLogger(Category))
         {
             IsShared = node.Options.SharesMetadata,
+            Activity = node.Activity,
             Audit = node.Logs.CreateLogger(AuditLog.Category),
         });
     }

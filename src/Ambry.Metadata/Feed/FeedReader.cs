@@ -9,6 +9,9 @@ public sealed record FeedReader(string Name, FeedPosition Position)
     public const int CountMax = 64;
     public const int NoteBytesMax = 256 * 1024;
 
+    /// <summary>The <see cref="LeaseEnd"/> of a reader whose worker renews the lease only when it has work.</summary>
+    public static readonly DateTimeOffset Suspended = DateTimeOffset.UnixEpoch.AddSeconds(1);
+
     /// <summary>Set by the shard, and 0 for a reader that is not stored. A change must name the present one.</summary>
     public ulong Generation { get; init; }
 

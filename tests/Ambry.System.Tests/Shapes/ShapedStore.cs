@@ -22,7 +22,7 @@ public enum Shape
 /// <summary>A store of any shape, used as an operator would: by command lines, S3 and the admin API.</summary>
 internal sealed class ShapedStore : IAsyncDisposable
 {
-    private const string Bucket = "objects";
+    public const string Bucket = "objects";
 
     private readonly string _root = Directory.CreateTempSubdirectory("ambry-shape-").FullName;
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -204,7 +204,7 @@ internal sealed class ShapedStore : IAsyncDisposable
 
     private static string NodeOf(StoreMachine machine) => $"127.0.0.1:{machine.Port + NodePorts.Distance}";
 
-    private static AmazonS3Client Connect(StoreMachine machine) => new(
+    public static AmazonS3Client Connect(StoreMachine machine) => new(
         new BasicAWSCredentials(AmbryProcess.AccessKey, AmbryProcess.SecretKey),
         new AmazonS3Config { ServiceURL = machine.Url, ForcePathStyle = true, MaxErrorRetry = 0 });
 
