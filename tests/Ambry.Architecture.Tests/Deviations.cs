@@ -137,6 +137,11 @@ internal static class Deviations
             "Returned as `StartAfter`; the token decides",
             "AWS's API reference promises it, and Ceph's s3-tests demand it"),
         new(
+            "The status of PutBucketInventoryConfiguration",
+            "204",
+            "200",
+            "AWS's API model has 200, and the canary of release 0.3.0 demands it"),
+        new(
             "Deleting a missing key without versioning",
             "DeleteObjects sends an event for it",
             "No event",

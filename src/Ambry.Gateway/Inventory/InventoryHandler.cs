@@ -85,7 +85,7 @@ internal sealed class InventoryHandler(S3OperationKind kind, IObjectStore store,
 
         var document = BucketDocument.ToBytes(asked.Xml);
         (await store.SetBucketSettingAsync(call.Bucket, setting, document, call.Aborted)).Require(call);
-        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
+        await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status200OK);
     }
 
     private void CheckFormat(string format)

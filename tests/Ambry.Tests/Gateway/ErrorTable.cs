@@ -164,7 +164,6 @@ internal static class ErrorTable
         new(S3OperationKind.PutBucketInventoryConfiguration)
         {
             Body = Inventory.InventoryTests.Configuration(destination: "bucket"),
-            Allowed = "204",
             Malformed = BadXml,
         },
         new(S3OperationKind.GetBucketLogging),

@@ -107,7 +107,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
         await CycleAsync(
             new("BucketTagging", "tagging", "NoSuchTagSet", WriteSteps.TagDocument([$"canary={dice.Word()}"]))
             {
-                PutStatuses = [204],
+                PutStatus = 204,
             });
         await CycleAsync(
             new("BucketLifecycleConfiguration", "lifecycle", "NoSuchLifecycleConfiguration",
@@ -147,7 +147,6 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
             {
                 IsOptional = true,
                 Id = id,
-                PutStatuses = [204, 200],
             },
             async () => (await session.ExpectAsync(Call("ListBucketInventoryConfigurations").Query("inventory"), 200))
                 .ExpectField("Id", id));
@@ -198,7 +197,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
             return;
         }
 
-        put.Expect(setting.PutStatuses.Contains(put.Status) ? put.Status : setting.PutStatuses[0]);
+        put.Expect(setting.PutStatus);
         CanaryAnswer read = await session.ExpectAsync(Of($"Get{setting.Name}"), 200);
         string[] sent = [.. LeavesOf(XElement.Parse(setting.Document))];
 
@@ -213,8 +212,7 @@ internal sealed class SettingsScenario(CanarySession session, CanaryBuckets buck
     /// <param name="Name">The operations' name without Put, Get or Delete.</param>
     private sealed record Setting(string Name, string Selector, string AbsenceCode, string Document)
     {
-        /// <summary>The first is this release's, and any other that of an earlier one.</summary>
-        public int[] PutStatuses { get; init; } = [200];
+        public int PutStatus { get; init; } = 200;
 
         public string? Deletion { get; init; }
 

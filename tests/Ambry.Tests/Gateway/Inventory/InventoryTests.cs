@@ -39,11 +39,11 @@ public sealed class InventoryTests : AccessTest
     {
         string[] ids = [.. Enumerable.Range(10, 32).Select(number => $"{number}")];
         await Task.WhenAll(ids.Select(
-            id => ExpectAsync("204", Owner, $"PUT /bucket?inventory&id={id}", Configuration(id))));
+            id => ExpectAsync("200", Owner, $"PUT /bucket?inventory&id={id}", Configuration(id))));
 
         (await ExpectAsync("200", Owner, "GET /bucket?inventory")).Values("Id").ShouldBe(ids);
         await ExpectAsync("400 TooManyConfigurations", Owner, Put, Configuration());
-        await ExpectAsync("204", Owner, "PUT /bucket?inventory&id=10", Configuration("10"));
+        await ExpectAsync("200", Owner, "PUT /bucket?inventory&id=10", Configuration("10"));
         await ExpectAsync("204", Owner, "DELETE /bucket?inventory&id=10");
         await ExpectAsync("404 NoSuchConfiguration", Owner, "GET /bucket?inventory&id=10");
     }
@@ -76,7 +76,7 @@ public sealed class InventoryTests : AccessTest
         static string With(string name) =>
             Configuration().Replace("<Schedule>", $"<OptionalFields><Field>{name}</Field></OptionalFields><Schedule>");
 
-        await ExpectAsync("204", Ann, Put, With("Size"));
+        await ExpectAsync("200", Ann, Put, With("Size"));
         await ExpectAsync(Denied, Ann, Put, With("ObjectOwner"));
     }
 
@@ -140,7 +140,7 @@ public sealed class InventoryTests : AccessTest
     [Fact]
     public async Task A_refused_report_is_tried_again_after_an_hour()
     {
-        await ExpectAsync("204", Owner, Put, Configuration());
+        await ExpectAsync("200", Owner, Put, Configuration());
         await Worker.RunOnceAsync(default);
         (await StateAsync()).Failure!.Message.ShouldStartWith("AccessDenied");
         (await KeysAsync()).ShouldBeEmpty();
@@ -157,7 +157,7 @@ public sealed class InventoryTests : AccessTest
     [Fact]
     public async Task Another_account_that_takes_the_name_of_the_destination_receives_nothing()
     {
-        await ExpectAsync("204", Owner, Put, Configuration());
+        await ExpectAsync("200", Owner, Put, Configuration());
         await ExpectAsync("204", Owner, "DELETE /reports");
         await ExpectAsync("200", Other, "PUT /reports");
         await AllowAsync(Other);
@@ -259,7 +259,7 @@ public sealed class InventoryTests : AccessTest
     private async Task EnableAsync(string configuration)
     {
         await AllowAsync(Owner);
-        await ExpectAsync("204", Owner, Put, configuration);
+        await ExpectAsync("200", Owner, Put, configuration);
     }
 
     private async Task<InventoryState> StateAsync() =>
