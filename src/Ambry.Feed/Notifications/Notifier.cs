@@ -85,7 +85,7 @@ internal sealed class Notifier(FeedServices services, RunningTarget target, Even
         BucketEvent found, BucketRecord? bucket, bool isOvertaken, CancellationToken token)
     {
         FeedRecord record = found.Record;
-        if (found.IsMinio && EventMetadata.Of(record) is { } kept)
+        if (found.IsMinio && await services.Feed.FindMetadataAsync(record, token) is { } kept)
         {
             found = found with { Metadata = kept };
         }

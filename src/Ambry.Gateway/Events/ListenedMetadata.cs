@@ -10,16 +10,32 @@ namespace Ambry.Gateway.Events;
 internal sealed class ListenedMetadata(IObjectStore store, BucketAccessCache buckets)
 {
     /// <param name="events">Of this bucket. Their versions are looked up concurrently.</param>
-    public async Task<BucketEvent[]> AddAsync(S3Call call, BucketRecord bucket, BucketEvent[] events)
+    public async Task<BucketEvent[]> AddAsync(S3Call call, ChangeFeed feed, BucketRecord bucket, BucketEvent[] events)
     {
         var access = await buckets.FindAsync(bucket, call.Aborted);
-        var targets = await Task.WhenAll(events.Select(one => InspectAsync(call, bucket, access, one.Record)));
+        var kept = await Task.WhenAll(events.Select(one => FindKeptAsync(feed, one.Record, call.Aborted)));
+        var targets = await Task.WhenAll(
+            events.Select((one, at) => InspectAsync(call, bucket, access, one.Record, isKept: kept[at] is not null)));
         return
         [
-            .. events.Zip(targets, (one, target) => target is { } known && MayRead(call, known)
-                ? one with { Metadata = EventMetadata.Of(one.Record) ?? EventMetadata.Of(known.Version!) }
+            .. events.Select((one, at) => targets[at] is { } known && MayRead(call, known)
+                ? one with { Metadata = kept[at] ?? EventMetadata.Of(known.Version!) }
                 : one),
         ];
+    }
+
+    /// <inheritdoc cref="FindAsync"/>
+    private static async Task<IReadOnlyDictionary<string, string>?> FindKeptAsync(
+        ChangeFeed feed, FeedRecord record, CancellationToken token)
+    {
+        try
+        {
+            return await feed.FindMetadataAsync(record, token);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     private static bool MayRead(S3Call call, AccessTarget target)
@@ -31,7 +47,7 @@ internal sealed class ListenedMetadata(IObjectStore store, BucketAccessCache buc
 
     /// <summary>Returns null if the metadata or the right to it cannot be known.</summary>
     private async Task<AccessTarget?> InspectAsync(
-        S3Call call, BucketRecord bucket, BucketAccess access, FeedRecord record)
+        S3Call call, BucketRecord bucket, BucketAccess access, FeedRecord record, bool isKept)
     {
         if (record is not { Kind: RecordKind.Added or RecordKind.Updated, IsDeleteMarker: false })
         {
@@ -47,7 +63,7 @@ internal sealed class ListenedMetadata(IObjectStore store, BucketAccessCache buc
         }
 
         return version?.ReferenceId == record.ReferenceId ? target with { Version = version }
-            : EventMetadata.Of(record) is not null && !access.DependsOnObject(call.Caller) ? target
+            : isKept && !access.DependsOnObject(call.Caller) ? target
             : null;
     }
 

@@ -152,7 +152,7 @@ internal sealed class ListenHandler(
                     };
                 foreach (BucketEvent[] group in found.Chunk(GroupSize))
                 {
-                    yield return bucket is null ? group : await _metadata.AddAsync(call, bucket, group);
+                    yield return bucket is null ? group : await _metadata.AddAsync(call, feed, bucket, group);
                 }
             }
         }

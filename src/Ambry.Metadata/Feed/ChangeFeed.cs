@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Ambry.Metadata.Operations;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
@@ -171,6 +172,14 @@ public sealed class ChangeFeed
     /// <summary>The name of a record's bucket; empty if it has none, or if the name is lost with the bucket.</summary>
     public string NameOf(FeedRecord record) =>
         record.BucketName.Length > 0 ? record.BucketName : FindBucket(record.Bucket)?.Name ?? "";
+
+    /// <summary>Returns the <see cref="EventMetadata"/> of a new version; null unless its record has kept it.</summary>
+    public async ValueTask<IReadOnlyDictionary<string, string>?> FindMetadataAsync(
+        FeedRecord record, CancellationToken token) =>
+        record is { Kind: RecordKind.Added, IsDeleteMarker: false, Origin.Metadata: [var first, ..] text }
+        && (first == '{' ? Encoding.UTF8.GetBytes(text) : await _shards.Cipher.DecryptAsync(text, token)) is { } json
+            ? JsonSerializer.Deserialize<Dictionary<string, string>>(json)
+            : null;
 
     internal static void Require(MetadataError error)
     {

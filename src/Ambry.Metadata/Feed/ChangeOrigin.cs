@@ -18,7 +18,7 @@ public sealed record ChangeOrigin(
     /// <summary>Asks for <see cref="Metadata"/>, because an event may outlive its version. Not stored.</summary>
     public bool KeepsMetadata { get; init; }
 
-    /// <summary>See <see cref="EventMetadata"/>.</summary>
+    /// <summary><see cref="EventMetadata"/>, encrypted by <see cref="MetadataCipher"/>.</summary>
     internal string Metadata { get; init; } = "";
 
     /// <summary>The origin of all changes that the setting async method makes from here on, until it returns.</summary>

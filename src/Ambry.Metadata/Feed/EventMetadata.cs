@@ -1,6 +1,6 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
 using System.Text.Json;
-using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 
 namespace Ambry.Metadata.Feed;
@@ -10,8 +10,8 @@ public static class EventMetadata
 {
     public const string UserPrefix = "x-amz-meta-";
 
-    /// <summary>Leaves room in the text for the host id and the user agent.</summary>
-    private const int BytesMax = RecordLimits.TextBytes - 1024;
+    private static readonly JsonSerializerOptions Short =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Returns the values by the names of their headers, in lower case.</summary>
     public static IReadOnlyDictionary<string, string> Of(ObjectVersion version)
@@ -43,14 +43,8 @@ public static class EventMetadata
         return values;
     }
 
-    /// <summary>Returns the values that a new version had; null unless its record has kept them.</summary>
-    public static IReadOnlyDictionary<string, string>? Of(FeedRecord record) =>
-        record is { Kind: RecordKind.Added, IsDeleteMarker: false, Origin.Metadata: { Length: > 0 } text }
-            ? JsonSerializer.Deserialize<Dictionary<string, string>>(text)
-            : null;
-
-    /// <summary>Returns ASCII; nothing for a command without a new version, or with too much for a record.</summary>
-    internal static string Encode(Command command)
+    /// <summary>Returns JSON; null for a command without a new version, or with too much for a record.</summary>
+    internal static byte[]? Encode(Command command)
     {
         var version = command switch
         {
@@ -61,8 +55,9 @@ public static class EventMetadata
             _ => null,
         };
         return version is { IsDeleteMarker: false }
-            && JsonSerializer.Serialize(Of(version)) is { Length: <= BytesMax } text
-                ? text
-                : "";
+            && JsonSerializer.SerializeToUtf8Bytes(Of(version), Short)
+                is { Length: <= MetadataCipher.PlainBytesMax } json
+                ? json
+                : null;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class FeedSwitch(TimeProvider time)
     }
 
     /// <summary>Returns the command with its context, or unchanged if no shard would use one.</summary>
-    public Command Wrap(Command command, string bucketName = "", bool isVersioned = false)
+    public Command Wrap(Command command, string bucketName = "", bool isVersioned = false, string metadata = "")
     {
         // A replica needs its mark also where nothing is recorded yet.
         var origin = ChangeOrigin.Current;
@@ -31,7 +31,7 @@ internal sealed class FeedSwitch(TimeProvider time)
         origin = origin is null || cause is ChangeCause.Import or ChangeCause.Site ? new ChangeOrigin(cause)
             : origin.Cause == ChangeCause.Other || !IsOfObject(command) ? origin with { Cause = cause }
             : origin;
-        origin = origin.KeepsMetadata ? origin with { Metadata = EventMetadata.Encode(command) } : origin;
+        origin = origin.KeepsMetadata ? origin with { Metadata = metadata } : origin;
         return new InContextCommand(new ChangeContext(origin, time.GetUtcNow(), bucketName, isVersioned), command);
     }
 

@@ -20,6 +20,8 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
 
     public FeedSwitch Feed => settings.Feed;
 
+    public MetadataCipher Cipher { get; } = new(settings);
+
     public QuotaForecast Forecast { get; } = new();
 
     public bool IsReady => shards.All(shard => shard.IsOpen);
@@ -71,7 +73,10 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
             return new(command is MergeVersionCommand ? MetadataError.NoSuchBucket : MetadataError.Busy, null);
         }
 
-        command = Feed.Wrap(command, bucket.Name, isVersioned: Feed.IsOn && ModeOf(bucket) != VersioningMode.Off);
+        string metadata = ChangeOrigin.Current is { KeepsMetadata: true } && EventMetadata.Encode(command) is { } json
+            ? await Cipher.EncryptAsync(json, token)
+            : "";
+        command = Feed.Wrap(command, bucket.Name, Feed.IsOn && ModeOf(bucket) != VersioningMode.Off, metadata);
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);
