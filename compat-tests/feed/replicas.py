@@ -115,6 +115,6 @@ def _describe(s3, bucket, entry):
     until = headers.get("x-amz-object-lock-retain-until-date")
     # Metadata that is not ASCII travels in the encoding of RFC 2047. The replica's mark is no metadata of the user.
     metadata = {name: str(make_header(decode_header(value))) if value.startswith("=?") else value
-                for name, value in headers.items() if name.startswith("x-amz-meta-") and name != "x-amz-meta-ambry-source"}
+                for name, value in headers.items() if name.startswith("x-amz-meta-") and not name.startswith("x-amz-meta-ambry-")}
     return {name: headers.get(name) for name in HEADERS} | metadata | {
         "body": response.body, "until": until and milliseconds(until), "tags": s3.tags(bucket, entry.key, entry.version)}

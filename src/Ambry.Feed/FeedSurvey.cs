@@ -11,7 +11,7 @@ internal sealed record FeedSurvey(FeedBacklog All, IReadOnlyList<ReaderSurvey> R
 {
     private const int LettersMax = 1000;
 
-    /// <summary>Also counts the first dead letters of each target.</summary>
+    /// <summary>Also counts the first dead letters and the gaps of each target.</summary>
     public static async Task<FeedSurvey> TakeAsync(FeedServices services, CancellationToken token)
     {
         FeedSurvey survey = await TakeAsync(services.Feed, services.Options.BytesMax, token);
@@ -23,7 +23,8 @@ internal sealed record FeedSurvey(FeedBacklog All, IReadOnlyList<ReaderSurvey> R
             // An S3 target has letters only for deletions and for changes of replicas.
             long ofKeys = survey.Readers.Where(one => one.Name == target.Name && target.Type == KnownTarget.S3Type)
                 .Sum(one => one.SetAside);
-            letters[target.Name] = Math.Max(names.Length, ofKeys);
+            var gaps = await new MissedChanges(services, target).ListGapsAsync(token);
+            letters[target.Name] = Math.Max(names.Length, ofKeys) + gaps.DistinctBy(gap => gap.Source).Count();
         }
 
         return survey with { Readers = [.. survey.Readers.Select(WithLetters)] };

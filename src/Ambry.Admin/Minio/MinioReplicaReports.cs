@@ -51,7 +51,7 @@ internal static class MinioReplicaReports
         }
 
         await foreach (OpenDeletion open in OpenDeletions.ListAsync(feed, source, call.Token)
-            .Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)))
+            .Where(one => one.Key is "" || one.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
             string status = open.Failure is null ? ReplicationStatus.Pending : ReplicationStatus.Failed;
             yield return new(open.Key, open.VersionId, 0, open.Time)

@@ -1,3 +1,4 @@
+using Ambry.Feed.Replication;
 using Ambry.Metadata.Feed;
 using Ambry.Protocol;
 
@@ -77,6 +78,7 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
         }
 
         stored ??= new FeedReader(Name, (await Feed.GetTailAsync(token)).Positions[shard]);
+        stored = await new MissedChanges(services, target.Definition).RewindAsync(shard, stored, token);
         return await Feed.Readers.TakeAsync(shard, stored with { LeaseEnd = now + Lease }, token);
     }
 
@@ -198,7 +200,7 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
     private void NoteOverrun(IFeedConsumer consumer, FeedPosition after, FeedPosition tail)
     {
         Log.TargetOverrun(services.Logger, Name, shard, after.Sequence, tail.Sequence);
-        consumer.OnOverrun();
+        consumer.OnOverrun(tail);
         _claimed = _claimed with { Overruns = _claimed.Overruns + 1 };
     }
 

@@ -21,7 +21,7 @@ internal interface IFeedConsumer
     ValueTask<IReadOnlyList<TargetItem>?> ScanAsync(CancellationToken token) => default;
 
     /// <summary>The feed has dropped records that were not delivered.</summary>
-    void OnOverrun()
+    void OnOverrun(FeedPosition tail)
     {
     }
 }

@@ -20,6 +20,9 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
     /// <summary>The cursor's bucket for the dead letters, which sorts after every name.</summary>
     private const string LettersPlace = "~";
 
+    /// <summary>The same for the gaps, which come last. The cursor's number then counts their rules.</summary>
+    private const string GapsPlace = "~~";
+
     private readonly KnownTarget _known = target.ToKnown(services.GatewayOptions.OwnerId);
 
     /// <summary>An item covers a whole key, and fails at the oldest version that a destination lacks.</summary>
@@ -59,7 +62,12 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
     {
         if (cursor.Bucket == LettersPlace)
         {
-            return await VisitLettersAsync(cursor, token);
+            return await VisitLettersAsync(cursor, token) ?? new(cursor.Shard, Bucket: GapsPlace);
+        }
+
+        if (cursor.Bucket == GapsPlace)
+        {
+            return await VisitGapsAsync(cursor, token);
         }
 
         BucketRecord? bucket = (await Services.Metadata.ListBucketsAsync(token))
@@ -133,13 +141,49 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         return isTruncated ? cursor : null;
     }
 
+    /// <summary>A gap is an item with an empty key. A list for one bucket also compares its destinations.</summary>
+    private async Task<FailureCursor?> VisitGapsAsync(FailureCursor cursor, CancellationToken token)
+    {
+        var missed = new MissedChanges(Services, Target);
+        var gaps = (await missed.ListGapsAsync(token)).FindAll(gap => Query.Matches(gap.Source.Bucket.Name, ""));
+        bool skips = Query.Action == FailureAction.Skip;
+        foreach (var (bucket, _) in cursor is { Number: 0, Key: "" } ? gaps.Select(gap => gap.Source).Distinct() : [])
+        {
+            await (skips ? missed.AcceptAsync(bucket.Id, token) : Task.CompletedTask);
+            ItemState state = skips ? ItemState.Skipped : ItemState.SetAside;
+            Add(new(bucket.Name, "", null, state, missed.DescribeGap(bucket.Name)));
+        }
+
+        if (Query is not { Action: FailureAction.List, Bucket: not null } || cursor.Number >= (ulong)gaps.Count)
+        {
+            return null;
+        }
+
+        var (source, rule) = gaps[(int)cursor.Number];
+        var next = cursor with { Number = cursor.Number + 1, Key = "" };
+        using var objects = new S3Target(Services, Target);
+        try
+        {
+            var (items, last) = await SurplusVersions.ListAsync(
+                new(Services, objects, _known, source.Bucket, default, rule.Bucket), rule, cursor.Key, token);
+            Array.ForEach(items, Add);
+            return last is null ? next : cursor with { Key = last };
+        }
+        catch (Exception fault) when (!token.IsCancellationRequested)
+        {
+            string cause = $"the comparison with {rule.Bucket} ends here: {TargetRetries.Describe(fault)}";
+            Add(new(source.Bucket.Name, cursor.Key, null, ItemState.SetAside, cause));
+            return next;
+        }
+    }
+
     /// <summary>Returns the cause of a failure.</summary>
     private async Task<string?> ResendAsync(VersionChange change, CancellationToken token)
     {
         using var objects = new S3Target(Services, Target);
         try
         {
-            await change.SendAsync(Services, objects, _known, token);
+            await change.SendAsync(Services, objects, _known, inOrderAt: null, token);
             return null;
         }
         catch (Exception fault) when (!token.IsCancellationRequested)

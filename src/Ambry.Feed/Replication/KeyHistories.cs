@@ -5,6 +5,7 @@ using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
+using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Feed.Replication;
@@ -48,6 +49,27 @@ internal sealed class KeyHistories
         return both;
     }
 
+    /// <summary>Sends a ListObjectVersions.</summary>
+    public static async Task<(IEnumerable<(string Key, RemoteVersion Version)> Entries, bool IsTruncated)> ListAsync(
+        S3Target target, ClientRequest request, CancellationToken token)
+    {
+        XElement page = (await target.ReadAsync(request, S3Target.StallLimit, token)).Document;
+        if (page.Name.LocalName != "ListVersionsResult")
+        {
+            throw new IOException("the destination does not list versions");
+        }
+
+        bool isEncoded = page.Text("EncodingType") == "url";
+        var entries = page.Elements().Where(one => one.Name.LocalName is "Version" or "DeleteMarker").Select(one => (
+            (isEncoded ? WebUtility.UrlDecode(one.Text("Key")) : one.Text("Key")) ?? "",
+            new RemoteVersion(
+                one.Text("VersionId") is { Length: > 0 } id ? id : VersionIds.Null,
+                one.Name.LocalName == "DeleteMarker",
+                long.TryParse(one.Text("Size"), out long size) ? size : 0,
+                one.Text("ETag")?.Trim('"'))));
+        return (entries, page.Text("IsTruncated") == "true");
+    }
+
     /// <summary>Returns the place of a version in <see cref="There"/>; -1 if it is not known to be there.</summary>
     public async Task<int> LocateAsync(ObjectVersion version, CancellationToken token)
     {
@@ -74,6 +96,13 @@ internal sealed class KeyHistories
         return found;
     }
 
+    /// <summary>Whether replication has written an unclaimed object there as a copy of the version.</summary>
+    public async Task<bool> IsSpareAsync(RemoteVersion remote, ObjectVersion version, CancellationToken token)
+    {
+        var alike = There.Where(one => !one.IsDeleteMarker && one.SizeBytes == version.SizeBytes);
+        return (await MatchAsync(VersionIdentity.Of(version), alike, token)).Contains(remote.Id);
+    }
+
     private static void CheckCount(int count)
     {
         if (count > VersionsMax)
@@ -83,12 +112,13 @@ internal sealed class KeyHistories
     }
 
     /// <summary>
-    /// A client's CopyObject there keeps the mark. So where no status shows the replicas, only the oldest match counts.
+    /// A client's CopyObject there keeps the mark. So where no status shows the replicas, only the oldest match of
+    /// each <see cref="ReplicaHeaders.Repeat"/> counts.
     /// </summary>
     private async Task<List<string>> MatchAsync(
         VersionIdentity version, IEnumerable<RemoteVersion> candidates, CancellationToken token)
     {
-        var (certain, oldest) = (new List<string>(), (string?)null);
+        var (certain, oldest) = (new List<string>(), new Dictionary<string, string>());
         foreach (RemoteVersion one in candidates)
         {
             if (await _to.FindHeadAsync(one.Id, token) is not { } head)
@@ -103,10 +133,13 @@ internal sealed class KeyHistories
             bool isOriginal = version.Id != VersionIds.Null
                 && head.Headers.GetValueOrDefault(ReplicationStatus.CopiesHeader, "").Split(',').Contains(version.Id);
             certain.AddRange(isOriginal || (isCopy && status == ReplicationStatus.Replica) ? [one.Id] : []);
-            oldest = isCopy && status is null ? one.Id : oldest;
+            if (isCopy && status is null)
+            {
+                oldest[head.Headers.GetValueOrDefault(ReplicaHeaders.Repeat, "")] = one.Id;
+            }
         }
 
-        return certain is [] && oldest is not null ? [oldest] : certain;
+        return certain is [] ? [.. oldest.Values] : certain;
     }
 
     /// <summary>Adds a page, and returns whether more follow. Longer keys with this prefix come last.</summary>
@@ -121,21 +154,10 @@ internal sealed class KeyHistories
                 ("key-marker", last is null ? null : key), ("version-id-marker", last),
             ],
         };
-        XElement page = (await _to.Target.ReadAsync(request, S3Target.StallLimit, token)).Document;
-        if (page.Name.LocalName != "ListVersionsResult")
-        {
-            throw new IOException("the destination does not list versions");
-        }
-
-        bool isEncoded = page.Text("EncodingType") == "url";
-        var isOfKey = page.Elements().Where(one => one.Name.LocalName is "Version" or "DeleteMarker")
-            .ToLookup(one => (isEncoded ? WebUtility.UrlDecode(one.Text("Key")) : one.Text("Key")) == key);
-        There.AddRange(isOfKey[true].Select(one => new RemoteVersion(
-            one.Text("VersionId") is { Length: > 0 } id ? id : VersionIds.Null,
-            one.Name.LocalName == "DeleteMarker",
-            long.TryParse(one.Text("Size"), out long size) ? size : 0,
-            one.Text("ETag")?.Trim('"'))));
-        return page.Text("IsTruncated") == "true" && isOfKey.Contains(true) && !isOfKey.Contains(false);
+        var (entries, isTruncated) = await ListAsync(_to.Target, request, token);
+        var isOfKey = entries.ToLookup(one => one.Key == key, one => one.Version);
+        There.AddRange(isOfKey[true]);
+        return isTruncated && isOfKey.Contains(true) && !isOfKey.Contains(false);
     }
 }
 

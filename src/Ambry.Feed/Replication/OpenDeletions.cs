@@ -6,13 +6,14 @@ using Ambry.Metadata.Feed;
 
 namespace Ambry.Feed.Replication;
 
+/// <param name="Key">Empty for a gap in the feed, like the id.</param>
 /// <param name="Failure">Null while it waits.</param>
 internal sealed record OpenDeletion(
     ReplicationRule Rule, string Key, string VersionId, DateTimeOffset Time, string? Failure);
 
 /// <summary>
 /// Lists a bucket's deletions that have not reached their destinations. No version is left to show them, so they come
-/// from each target's backlog and its first dead letters. Stateless.
+/// from each target's backlog, its gaps and its first dead letters. Stateless.
 /// </summary>
 internal static class OpenDeletions
 {
@@ -21,14 +22,16 @@ internal static class OpenDeletions
     public static async IAsyncEnumerable<OpenDeletion> ListAsync(
         FeedServices services, ReplicatedBucket source, [EnumeratorCancellation] CancellationToken token)
     {
-        foreach (var rules in source.Rules.All.Where(rule => rule.SendsDeletions).GroupBy(rule => rule.Target))
+        var sending = source.Rules.All.Where(rule => rule.SendsDeletions || rule.SendsReplicaChanges);
+        foreach (var rules in sending.GroupBy(rule => rule.Target))
         {
             if (await services.Catalog.FindAsync(rules.Key, token) is not { } target)
             {
                 continue;
             }
 
-            await foreach (FeedRecord record in ListBacklogAsync(services.Feed, target.Name, token))
+            var missed = new MissedChanges(services, target);
+            await foreach (FeedRecord record in ListBacklogAsync(services.Feed, target.Name, missed, token))
             {
                 if (record.Bucket == source.Bucket.Id && record.IsOfVersion
                     && VersionChange.Of(record) is { Kind: VersionChangeKind.Deletion } change
@@ -37,6 +40,12 @@ internal static class OpenDeletions
                 {
                     yield return new(rule, change.Key, change.Version.Id, record.Time, Failure: null);
                 }
+            }
+
+            var gaps = (await missed.ListGapsAsync(token)).Where(gap => gap.Source.Bucket.Id == source.Bucket.Id);
+            foreach (var rule in rules.IntersectBy(gaps.Select(gap => gap.Rule.Bucket), one => one.Bucket))
+            {
+                yield return new(rule, "", "", services.Time.GetUtcNow(), missed.DescribeGap(source.Bucket.Name));
             }
 
             var letters = new DeadLetters(services, target);
@@ -52,7 +61,7 @@ internal static class OpenDeletions
     }
 
     private static async IAsyncEnumerable<FeedRecord> ListBacklogAsync(
-        ChangeFeed feed, string target, [EnumeratorCancellation] CancellationToken token)
+        ChangeFeed feed, string target, MissedChanges missed, [EnumeratorCancellation] CancellationToken token)
     {
         var (tail, head) = (await feed.GetTailAsync(token), await feed.GetHeadAsync(token));
         for (int shard = 0; shard < feed.ShardCount; shard++)
@@ -62,7 +71,7 @@ internal static class OpenDeletions
                 continue;
             }
 
-            var queue = QueueNote.Of(reader);
+            var queue = QueueNote.Of(await missed.RewindAsync(shard, reader, token));
             var queued = queue.ListEntries().Where(one => !one.IsRecorded).Select(one => one.Sequence).ToHashSet();
             foreach (var (_, record) in await feed.FindAsync(shard, queued, token))
             {

@@ -17,8 +17,12 @@ internal static class ReplicaHeaders
     /// <summary>Holds the source's reference id, by which a retry finds out whether the version has arrived.</summary>
     public const string Source = UserPrefix + SourceName;
 
+    /// <summary>Differs for each further copy of a version, which a client's CopyObject does not achieve.</summary>
+    public const string Repeat = UserPrefix + RepeatName;
+
     private const string UserPrefix = "x-amz-meta-";
     private const string SourceName = "ambry-source";
+    private const string RepeatName = "ambry-repeat";
 
     /// <summary>AWS's limit. A version without room for the mark goes without it, and may arrive twice.</summary>
     private const int UserBytesMax = 2048;
@@ -57,14 +61,22 @@ internal static class ReplicaHeaders
         };
 
     /// <summary>For PutObject and CreateMultipartUpload.</summary>
-    public static List<(string, string)> Of(ObjectVersion version, ReplicationRule rule, DateTimeOffset now)
+    /// <param name="repeat">The value of <see cref="Repeat"/>; null for none.</param>
+    public static List<(string, string)> Of(
+        ObjectVersion version, ReplicationRule rule, DateTimeOffset now, Guid? repeat)
     {
-        var user = version.UserMetadata.Where(pair => pair.Key != SourceName)
+        var user = version.UserMetadata.Where(pair => pair.Key is not (SourceName or RepeatName))
             .Select(pair => (UserPrefix + pair.Key, IsPlain(pair.Value)
                 ? pair.Value
                 : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(pair.Value))}?="))
-            .Append((Source, MarkOf(version))).ToList();
-        bool hasRoom = user.Sum(pair => pair.Item1.Length + pair.Item2.Length) <= UserBytesMax;
+            .ToList();
+        (string, string)[] marks = [(Source, MarkOf(version)), (Repeat, $"{repeat:n}")];
+        foreach (var mark in marks.Take(repeat is null ? 1 : 2))
+        {
+            bool hasRoom = user.Append(mark).Sum(pair => pair.Item1.Length + pair.Item2.Length) <= UserBytesMax;
+            user.AddRange(hasRoom ? [mark] : []);
+        }
+
         var (kind, held) = (Envelope.Of(version.Fields)?.Kind, ObjectLock.Of(version));
         var retention = RetentionOf(version, now);
         (string Name, string? Value)[] optional =
@@ -83,7 +95,7 @@ internal static class ReplicaHeaders
         return
         [
             .. version.Headers.Select(header => (header.Key.ToLowerInvariant(), header.Value)),
-            .. user.SkipLast(hasRoom ? 0 : 1),
+            .. user,
             .. optional.Where(header => header.Value is not null).Select(header => (header.Name, header.Value!)),
         ];
     }

@@ -29,7 +29,7 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
     private FeedServices Services => route.Services;
 
-    public void OnOverrun() => _scans.Clear();
+    public void OnOverrun(FeedPosition tail) => _scans.NoteOverrun(tail.Sequence);
 
     public async ValueTask<IReadOnlyList<TargetItem>> SelectAsync(
         IReadOnlyList<FeedRecord> page, CancellationToken token)

@@ -67,9 +67,15 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
             all.Add((version, both.There.ElementAtOrDefault(await both.LocateAsync(version, token))?.Id));
         }
 
-        // Lost versions above an old one go too, or it would be current. A marker without an id may well be there.
-        all = all[..(all.FindLastIndex(one => one.Id is null && one.Version.LastModified < origin.Resync!.Before
-            && (!one.Version.IsDeleteMarker || to.CopyOf(one.Version)?.VersionId is { Length: > 0 })) + 1)];
+        // A marker without an id may well be there, unless an own copy shows in its place.
+        bool isUncovered = all is [(var newest, _), ..] && new CurrentCopy(to, FindRule(newest)!, both) is var current
+            && current.Version == newest && await current.FindObstacleAsync(token) == Obstacle.OwnCopy;
+        all = isUncovered ? [(all[0].Version, null), .. all[1..]] : all;
+
+        // Lost versions above an old one go too, or it would be current.
+        int oldest = all.FindLastIndex(one => one.Id is null && one.Version.LastModified < origin.Resync!.Before
+            && (!one.Version.IsDeleteMarker || to.CopyOf(one.Version)?.VersionId is { Length: > 0 }));
+        all = all[..Math.Max(oldest + 1, isUncovered ? 1 : 0)];
         bool isHidden = false;
         foreach (var (version, id) in all)
         {
@@ -91,9 +97,10 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
         return [.. lost.Select(VersionRef.Of)];
 
         bool IsCovered(ObjectVersion version) => ReplicationState.Of(version).Exemption != ChangeCause.Lifecycle
-            && to.CopyOf(version)?.IsSkipped != true
-            && source.Rules.Select(to.Key, version, route.Shard)
-                .Any(rule => (rule.Target, rule.Bucket) == (to.Known.Name, to.Bucket));
+            && to.CopyOf(version)?.IsSkipped != true && FindRule(version) is not null;
+
+        ReplicationRule? FindRule(ObjectVersion version) => source.Rules.Select(to.Key, version, route.Shard)
+            .FirstOrDefault(rule => (rule.Target, rule.Bucket) == (to.Known.Name, to.Bucket));
     }
 
     public void Finish(TargetItem item, bool hasFailed)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ambry.Feed.Delivery;
@@ -18,13 +19,20 @@ internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ResyncProgress? Resync { get; init; }
 
+    /// <summary>The last sequence that may be lost unread. Null after a worker that sends no deletions.</summary>
+    public ulong? Dropped { get; init; }
+
+    /// <summary>By bucket, the value of <see cref="Dropped"/> that an operator has accepted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableDictionary<uint, ulong>? Accepted { get; init; }
+
     /// <summary>The progress at another server counts for nothing.</summary>
     /// <param name="target">Null for any.</param>
     public static ScanProgress Parse(ReadOnlyMemory<byte> note, Guid? target) =>
-        !note.IsEmpty && JsonSerializer.Deserialize<ScanProgress>(note.Span) is { Done: not null } stored
-        && stored.Target == (target ?? stored.Target)
-            ? stored
-            : new(target ?? default, [], null);
+        note.IsEmpty || JsonSerializer.Deserialize<ScanProgress>(note.Span) is not { Done: not null } stored
+            ? new(target ?? default, [], null)
+        : stored.Target == (target ?? stored.Target) ? stored
+        : new(target!.Value, [], null) { Dropped = stored.Dropped, Accepted = stored.Accepted };
 
     /// <summary>Returns a reader's note by which a bucket is scanned at once.</summary>
     /// <param name="bucket">Null for all.</param>
@@ -36,10 +44,13 @@ internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done,
             Done = [.. stored.Done.Where(Stays)],
             Running = stored.Running is { } running && Stays(running) ? running : null,
         };
-        return QueueNote.Of(reader).AddTo(next.Encode()).ToArray();
+        return next.ToNoteOf(reader);
 
         bool Stays(BucketScan scan) => bucket is { } id && scan.Bucket != id.Value;
     }
+
+    /// <summary>Keeps the reader's queue.</summary>
+    public byte[] ToNoteOf(FeedReader reader) => QueueNote.Of(reader).AddTo(Encode()).ToArray();
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 }

@@ -23,6 +23,7 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
         pair => pair.Key, pair => new Rescan(services.Time.GetUtcNow()) { Failed = pair.Value, IsDeferred = true });
 
     private long _pages;
+    private ulong? _dropped = stored.Dropped;
 
     /// <summary>Only the scanning caller uses it.</summary>
     public BucketScan? Running { get; private set; } = stored.Running;
@@ -53,15 +54,18 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
             {
                 Failed = failed,
                 Resync = resync,
+                Dropped = _dropped,
+                Accepted = stored.Accepted,
             }.Encode();
         }
     }
 
-    /// <summary>Makes all buckets due.</summary>
-    public void Clear()
+    /// <summary>Makes all buckets due, because the feed has dropped the records up to a sequence.</summary>
+    public void NoteOverrun(ulong dropped)
     {
         lock (_gate)
         {
+            _dropped = dropped;
             _done.Clear();
             _open.Clear();
             Running = null;

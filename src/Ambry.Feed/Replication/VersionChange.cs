@@ -17,6 +17,9 @@ namespace Ambry.Feed.Replication;
 internal sealed record VersionChange(
     VersionChangeKind Kind, uint Bucket, string Key, VersionIdentity Version, int Shard, ulong Sequence)
 {
+    /// <summary>Bounds the search for a later deletion. A miss only costs a further copy.</summary>
+    private const int PagesAheadMax = 4;
+
     private ObjectKey ObjectKey => new(Encoding.UTF8.GetBytes(Key));
 
     /// <summary>Returns null for another record. Deletions by lifecycle rules and by replication stay here.</summary>
@@ -46,13 +49,15 @@ internal sealed record VersionChange(
     {
         VersionChangeKind.Deletion => rule.SendsDeletions && Sequence > rule.DeletionsAfter[Shard]
             && (rule.SendsMarkers || !Version.IsDeleteMarker),
-        VersionChangeKind.Attributes => rule.SendsReplicaChanges,
+        VersionChangeKind.Attributes =>
+            rule.SendsReplicaChanges && Sequence > rule.ReplicaChangesAfter.ElementAtOrDefault(Shard),
         _ => true,
     };
 
     /// <summary>Applies the present rules. Returns false if there was nothing to send.</summary>
+    /// <param name="inOrderAt">Its record's position; null if later records of the key may be done already.</param>
     public async Task<bool> SendAsync(
-        FeedServices services, S3Target target, KnownTarget known, CancellationToken token)
+        FeedServices services, S3Target target, KnownTarget known, FeedPosition? inOrderAt, CancellationToken token)
     {
         var source = await ReplicatedBucket.FindAsync(services.Metadata, services.Feed.FindBucket(new(Bucket)), token);
         if (source?.Uses(known) != true)
@@ -69,7 +74,7 @@ internal sealed record VersionChange(
             let to = new ReplicaDestination(services, target, known, source.Bucket, ObjectKey, rule.Bucket)
             select (Kind, present) switch
             {
-                (VersionChangeKind.Deletion, null) => DeleteAsync(to, rule, token),
+                (VersionChangeKind.Deletion, null) => DeleteAsync(to, rule, inOrderAt, token),
                 (VersionChangeKind.Attributes, { } version) => UpdateOriginalAsync(to, version, token),
                 (VersionChangeKind.ReceivedAttributes, { } version) => ConfirmAsync(to, version, token),
                 _ => Task.FromResult(false),
@@ -116,44 +121,57 @@ internal sealed record VersionChange(
         return false;
     }
 
-    private async Task<bool> DeleteAsync(ReplicaDestination to, ReplicationRule rule, CancellationToken token)
+    private async Task<bool> DeleteAsync(
+        ReplicaDestination to, ReplicationRule rule, FeedPosition? inOrderAt, CancellationToken token)
     {
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
         List<string> ids = await both.FindAsync(Version, token);
         ids = ids is [] && Version.IsDeleteMarker ? await FindMarkerAsync(both, token) : ids;
+        bool uncovers = both.There is [var top, ..] && ids.Contains(top.Id);
+        both.There.RemoveAll(one => ids.Contains(one.Id));
+        var current = new CurrentCopy(to, rule, both);
+        bool resends = await current.FindObstacleAsync(token) switch
+        {
+            Obstacle.OwnCopy => true,
+            Obstacle.Leftover when IsAbove(current.Version!) => await IsLastAsync(),
+            Obstacle.Leftover or Obstacle.Marked => uncovers && await IsLastAsync(),
+            _ => false,
+        };
+
+        // An object goes first, so that no wrong one shows meanwhile. A marker is not sent while another is current.
+        await (resends && !current.Version!.IsDeleteMarker ? current.ResendAsync(token) : Task.CompletedTask);
         foreach (string id in ids)
         {
             await to.Target.SendAsync(new(HttpMethod.Delete, to.Path) { Query = [("versionId", id)] }, token);
         }
 
-        both.There.RemoveAll(one => ids.Contains(one.Id));
-        return await RestoreCurrentAsync(to, rule, both, token) || ids.Count > 0;
+        await (resends && current.Version!.IsDeleteMarker ? current.ResendAsync(token) : Task.CompletedTask);
+        return resends || ids.Count > 0;
+
+        // A later deletion may remove the obstacle, and looks again.
+        async Task<bool> IsLastAsync() => inOrderAt is not { } position || !await IsFollowedAsync(
+            to.Services.Feed, position, later => later.Concerns(rule) && later.IsAbove(current.Version!), token);
     }
 
-    /// <summary>
-    /// A version that was sent late lies above newer ones there, so a deletion can uncover it. The current version then
-    /// goes again. One that has not arrived yet will cover it anyway.
-    /// </summary>
-    private static async Task<bool> RestoreCurrentAsync(
-        ReplicaDestination to, ReplicationRule rule, KeyHistories both, CancellationToken token)
+    private bool IsAbove(ObjectVersion other) => VersionOrder.IsNewer(Version.Number, other.Number);
+
+    /// <summary>Whether a matching change of the same kind and key follows soon in the feed.</summary>
+    private async Task<bool> IsFollowedAsync(
+        ChangeFeed feed, FeedPosition after, Func<VersionChange, bool> matches, CancellationToken token)
     {
-        var sender = new VersionSender(to);
-        if (both is not { Here: [var listed, ..], There: [var top, ..] } || !both.Claimed.Contains(top.Id)
-            || to.CopyOf(listed)?.VersionId is not { } id || id == top.Id
-            || (listed.IsDeleteMarker && top.IsDeleteMarker)
-            || await sender.FindAsync(VersionRef.Of(listed), token) is not { } current)
+        for (int pages = 0;
+            pages < PagesAheadMax && (await feed.ReadAsync(Shard, after, waits: false, token)).Records is [_, ..] page;
+            pages++)
         {
-            return false;
+            if (page.Select(Of).Any(one => (one?.Kind, one?.Bucket, one?.Key) == (Kind, Bucket, Key) && matches(one!)))
+            {
+                return true;
+            }
+
+            after = page[^1].Position;
         }
 
-        try
-        {
-            return await sender.SendAsync(current, rule, mayHaveArrived: false, token);
-        }
-        finally
-        {
-            await sender.AbortAsync();
-        }
+        return false;
     }
 
     /// <summary>

@@ -33,7 +33,8 @@ internal sealed class VersionChangeItem(
     {
         try
         {
-            bool hasSent = await change.SendAsync(route.Services, route.Target, route.Known, token);
+            FeedPosition? inOrderAt = isAhead || IsOvertaken || Cause is not null ? null : Record!.Position;
+            bool hasSent = await change.SendAsync(route.Services, route.Target, route.Known, inOrderAt, token);
             if (hasSent)
             {
                 route.Services.Metrics.Attempted(route.Known.Name, "sent");

@@ -66,7 +66,10 @@ internal sealed class VersionSender(ReplicaDestination to)
         bool looks = !version.IsDeleteMarker && (mayHaveArrived || _hasFailed);
         _hasFailed = true;
         var current = looks ? (await FindCurrentAsync(token)).Answer : null;
-        var headers = ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow());
+        bool mayRepeat = CopyOf(version) is { Failure: null }
+            || (rule.SendsDeletions && ReplicationState.Of(version).Copies is not []);
+        var headers =
+            ReplicaHeaders.Of(version, rule, Services.Time.GetUtcNow(), mayRepeat ? Services.Ids.NextId() : null);
         var put = new ClientRequest(HttpMethod.Put, Path) { Headers = headers };
         var upload = new VersionUpload(Services, Target, to.Source.Name, to.Key, version, put);
         string? id = current is not null && await upload.IsCopyAsync(current, token) ? current.VersionId : null;

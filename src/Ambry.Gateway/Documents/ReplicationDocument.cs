@@ -78,6 +78,9 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
             Start = former.FirstOrDefault(rule.Continues)?.Start ?? now,
             DeletionsAfter = !rule.SendsDeletions ? []
                 : former.FirstOrDefault(old => old.SendsDeletions && rule.Continues(old))?.DeletionsAfter ?? head,
+            ReplicaChangesAfter = !rule.SendsReplicaChanges ? []
+                : former.FirstOrDefault(old => old.SendsReplicaChanges && rule.Continues(old))?.ReplicaChangesAfter
+                    ?? head,
             Author = former.FirstOrDefault(rule.Repeats) is { } same ? same.Author : RuleAuthor.Of(call.Caller),
         });
         ReplicationRule.Check(

@@ -40,6 +40,9 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     /// <summary>Whether a client's change of a replica's tags or lock is sent.</summary>
     public bool SendsReplicaChanges { get; private init; }
 
+    /// <summary>Like <see cref="DeletionsAfter"/>; empty if it is unknown.</summary>
+    public IReadOnlyList<ulong> ReplicaChangesAfter { get; init; } = [];
+
     /// <summary>Null keeps the class of the source.</summary>
     public string? StorageClass { get; private init; }
 

@@ -33,10 +33,8 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
         foreach (var element in xml.All("Switches"))
         {
             int index = int.Parse(element.Require("Rule").Text, CultureInfo.InvariantCulture);
-            var after = element.Require("DeletionsAfter").Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            rules[index] = rules[index].WithSwitches(
-                [.. after.Select(number => ulong.Parse(number, CultureInfo.InvariantCulture))],
-                element.Require("ReplicaChanges").Text == "1");
+            rules[index] = (rules[index] with { ReplicaChangesAfter = NumbersOf(element["ReplicaChangesAfter"]) })
+                .WithSwitches(NumbersOf(element["DeletionsAfter"]), element.Require("ReplicaChanges").Text == "1");
         }
 
         return new(role, rules, Hash(stored.Span));
@@ -106,6 +104,7 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
                     new("Rule", $"{rule.Index}", []),
                     new("DeletionsAfter", string.Join(' ', rule.Item.DeletionsAfter), []),
                     new("ReplicaChanges", rule.Item.SendsReplicaChanges ? "1" : "0", []),
+                    new("ReplicaChangesAfter", string.Join(' ', rule.Item.ReplicaChangesAfter), []),
                 ]);
         return BucketDocument.ToBytes(xml with { Children = [.. xml.Children, .. authors, .. switches] });
     }
@@ -115,6 +114,10 @@ public sealed record ReplicationRules(string Role, IReadOnlyList<ReplicationRule
 
     private static IEnumerable<ReplicationRule> FirstOfEach(IEnumerable<ReplicationRule> rules) =>
         rules.GroupBy(rule => (rule.Target, rule.Bucket), (_, same) => same.MaxBy(rule => rule.Priority)!);
+
+    private static ulong[] NumbersOf(XmlTree? element) => Array.ConvertAll(
+        element?.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [],
+        number => ulong.Parse(number, CultureInfo.InvariantCulture));
 
     private static ulong Hash(ReadOnlySpan<byte> bytes) => BitConverter.ToUInt64(SHA256.HashData(bytes));
 }

@@ -13,6 +13,8 @@ public sealed class InProcessServer(string? dataFolder = null) : TestServer(data
     private readonly CancellationTokenSource _stop = new();
     private Task _serving = Task.CompletedTask;
 
+    internal ServerNode Node { get; private set; } = null!;
+
     public override async Task StartAsync(params string[] moreWords)
     {
         var (parsed, error) = CommandLine.Parse([.. DevWords, .. moreWords]);
@@ -23,8 +25,9 @@ public sealed class InProcessServer(string? dataFolder = null) : TestServer(data
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var server = new ServerProcess(ServerOptionsReader.Read(settings).Require())
         {
-            OnReady = (_, _) =>
+            OnReady = (node, _) =>
             {
+                Node = node;
                 ready.SetResult();
                 return Task.CompletedTask;
             },

@@ -79,8 +79,8 @@ internal static class ReplicationCommand
         + Formats.Count(sum.Replicas, "replica");
 
     private static string Describe(ReplicationPage sum) => Summarize(sum)
-        + string.Concat(sum.Failures.Select(
-            one => $"\nfailed: {(PlainText)one.Key} version {(PlainText)one.VersionId}: {(PlainText)one.Reason}"))
+        + string.Concat(sum.Failures.Select(one => one.Key is "" ? $"\nfailed: {(PlainText)one.Reason}"
+            : $"\nfailed: {(PlainText)one.Key} version {(PlainText)one.VersionId}: {(PlainText)one.Reason}"))
         + (sum.Failed > sum.Failures.Count ? $"\nand {sum.Failed - sum.Failures.Count} more" : "")
         + (sum.Uncovered is { } count ? $"\nwarning: no rule sends {Formats.Count(count, "version")}" : "")
         + string.Concat((sum.Warnings ?? []).Select(warning => $"\nwarning: {(PlainText)warning}"));

@@ -93,7 +93,7 @@ function scopeOf(rule) {
 }
 
 const FAILURE_COLUMNS = [
-    ["Failed version", (one) => [userText(one.key), detail(one.versionId)]],
+    ["Failed version", (one) => (one.key ? [userText(one.key), detail(one.versionId)] : "Unknown")],
     ["Reason", (one) => userText(one.reason)],
 ];
 
