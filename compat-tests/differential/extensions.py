@@ -81,6 +81,22 @@ def listings_show_what_the_caller_may_read(s3):
     yield s3.mc("find s3/shown --tags k=", keys=cleaner).differs("Listings with metadata", "fails")
 
 
+@covers("Listings with metadata")
+def a_mirror_copies_what_its_user_may_read(s3):
+    s3.prepare("mb s3/partly")
+    put(s3, "partly", "open", "shut", body="x", headers={"x-amz-tagging": "k=v", "x-amz-meta-job": "1"})
+    reads = [allow("s3:ListBucket s3:GetBucketLocation", "partly"), allow("s3:GetObject", "partly/open")]
+
+    def mirror(name, *more):
+        (s3.folder / name).mkdir()
+        s3.run(["mc", "mirror", "--preserve", "--exclude", "shut", "s3/partly", name], keys=user(s3, name, *reads, *more))
+        return Step(f"the mirror of {name}", str([path.name for path in (s3.folder / name).iterdir()]))
+
+    yield mirror("fetcher").gives("['open']")
+    yield mirror("mover", allow("s3:DeleteObject", "partly/open")).differs("Listings with metadata", "[]")
+    yield mirror("tagmover", allow("s3:DeleteObject s3:GetObjectTagging", "partly/open")).gives("['open']")
+
+
 @covers("Forced deletion of a prefix", "Forced deletion of a bucket")
 def forced_deletions_remove_every_version(s3):
     s3.prepare("mb s3/flat", "mb --with-versioning s3/deep", "mb --with-lock s3/held")

@@ -240,6 +240,22 @@ def a_deletion_uncovers_no_version_that_was_sent_late(s3):
     yield settles("the current ones", lambda: [there.history(key)[0] for key in newest], ["two", "marker"])
 
 
+@covers("Resync", "Deletions of versions")
+def an_undeleted_object_shows_after_a_resync(s3):
+    here, there = pair(s3, "spare", "MinIO")
+    yield here.mc("add", f"--remote-bucket {there.url()}").gives("ok")
+    old, _ = here.put("key", "one"), here.put("key", "two")
+    yield there.has("key", "two", "one")
+    marker = here.delete("key")
+    yield there.has("key", "marker", "two", "one")
+    there.delete("key", there.ids("key")[-1])
+    yield here.mc("resync start", f"--remote-bucket {here.arn()}").gives("ok")
+    yield settles("its end", lambda: here.read("resync status")["resyncInfo"]["target"][0]["resyncStatus"], "Completed")
+    here.delete("key", old)
+    here.delete("key", marker)
+    yield settles("the current one", lambda: there.history("key")[0], "two")
+
+
 @covers("Replication status")
 def a_waiting_deletion_is_counted(s3):
     here, there = pair(s3, "waits")

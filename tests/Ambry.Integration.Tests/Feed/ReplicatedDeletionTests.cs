@@ -16,15 +16,16 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
-    /// <summary>AMBRY_REPLICATION_SEEDS asks for more histories.</summary>
+    /// <summary>The first seeds leave a spare marker and a spare copy. AMBRY_REPLICATION_SEEDS asks for more.</summary>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Random_histories_end_with_the_same_current_object_and_no_deleted_content(bool hidesStatus)
+    [InlineData(false, 5)]
+    [InlineData(true, 1)]
+    public async Task Random_histories_end_with_the_same_current_object_and_no_deleted_content(
+        bool hidesStatus, int first)
     {
         _pair.Relay.HidesStatus = hidesStatus;
-        int seeds = int.TryParse(Environment.GetEnvironmentVariable("AMBRY_REPLICATION_SEEDS"), out int n) ? n : 4;
-        for (int seed = 0; seed < seeds; seed++)
+        int seeds = int.TryParse(Environment.GetEnvironmentVariable("AMBRY_REPLICATION_SEEDS"), out int n) ? n : 2;
+        foreach (int seed in Enumerable.Range(first, seeds))
         {
             var (key, dice, story) = ($"seed-{seed}.", new Random(seed), new List<string>());
             await PlayAsync(key, dice, story);
@@ -92,7 +93,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         await _pair.ReadAsync("a");
 
         _pair.Relay.LosesAnswer = () => true;
-        await _pair.DefineAsync();
+        await _pair.DefineAsync(isOfThisRelease: false);
 
         (await FeedStores.ControlAsync(stores.Here, 0, "replication", "status", _pair.Name)).ShouldContain("1 pending");
         _pair.Relay.LosesAnswer = () => false;
@@ -117,11 +118,15 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
 
         await pair.DeleteAsync("a", ids[1]);
         pair.Relay.LosesAnswer = () => true;
-        await pair.DefineAsync();
+        await pair.DefineAsync(isOfThisRelease: true);
 
         (await RunAsync(1, "replication", "status")).ShouldMatch("1 pending .* 1 failed");
         pair.Relay.LosesAnswer = () => false;
         await Poll.UntilAsync(async () => await pair.ListAsync(there, "a") is [_, _], Poll.Limit, "a copy stays");
+        await Poll.UntilAsync(
+            async () => (await RunAsync(1, "replication", "status")).Contains("0 pending", StringComparison.Ordinal),
+            Poll.Limit,
+            "the reader is not stored");
         await RunAsync(0, "replication", "resync");
         await RunAsync(1, "target", "retry");
         (await RunAsync(1, "replication", "status")).ShouldContain("may not have arrived");

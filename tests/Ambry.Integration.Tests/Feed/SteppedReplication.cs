@@ -92,10 +92,11 @@ internal sealed class SteppedReplication(AmbryFixture here, AmbryFixture there) 
         }
     }
 
-    /// <summary>Starts the real workers, with readers and notes as release 0.3.0 leaves them.</summary>
-    public async Task DefineAsync()
+    /// <summary>Starts the real workers, with the readers that a worker of this release or of 0.3.0 has left.</summary>
+    public async Task DefineAsync(bool isOfThisRelease)
     {
-        byte[] note = Encoding.UTF8.GetBytes($$"""{"Target":"{{Guid.Empty}}","Done":[],"Running":null}""");
+        string more = isOfThisRelease ? ",\"Dropped\":0" : "";
+        byte[] note = Encoding.UTF8.GetBytes($$"""{"Target":"{{Guid.Empty}}","Done":[]{{more}},"Running":null}""");
         foreach (var (shard, position) in _read.Positions.Index())
         {
             await Feed.Readers.TakeAsync(shard, new FeedReader(Name, position) { Note = note }, default);

@@ -27,6 +27,24 @@ public sealed class FeedRecordTests : FeedTest
     }
 
     [Fact]
+    public async Task The_text_that_an_earlier_gateway_shows_does_not_reveal_the_metadata()
+    {
+        ChangeOrigin.Current = new ChangeOrigin(ChangeCause.Put) { KeepsMetadata = true };
+        var version = Sample.Version() with { UserMetadata = [new("pin", "top secret")] };
+
+        var record = await OneAsync(
+            RecordKind.Added,
+            ChangeCause.Put,
+            async () => await Store.CommitObjectAsync(Bucket, Key, version, default, Token));
+
+        FeedRecordCodec.Encode(record).AsSpan().IndexOf("top secret"u8).ShouldBe(-1);
+        (await Feed.FindMetadataAsync(record, Token))!["x-amz-meta-pin"].ShouldBe("top secret");
+        (await new MetadataCipher(Sharded.Settings).DecryptAsync(record.Origin.Metadata, Token)).ShouldNotBeNull();
+        await Sharded.Settings.PutAsync("feed-key", new byte[32], null, Token);
+        (await new MetadataCipher(Sharded.Settings).DecryptAsync(record.Origin.Metadata, Token)).ShouldBeNull();
+    }
+
+    [Fact]
     public async Task Each_change_of_an_unversioned_key_makes_one_record()
     {
         await CommitAsync("k");
