@@ -16,23 +16,37 @@ public sealed class IdleStoreTests
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(6);
 
-    /// <summary>The shapes run side by side, because they mostly wait.</summary>
+    /// <summary>The shapes run side by side, since they mostly wait, and in step, since they share meters.</summary>
     [Fact]
-    public Task An_idle_store_writes_nothing_and_wakes_for_a_status_and_an_upload() =>
-        Task.WhenAll(Enum.GetValues<Shape>().Select(RunAsync));
-
-    private static async Task RunAsync(Shape shape)
+    public async Task An_idle_store_writes_nothing_and_wakes_for_a_status_and_an_upload()
     {
         await using EventReceiver hook = await EventReceiver.StartAsync();
-        await using var store = new ShapedStore(shape);
+        var stores = Enum.GetValues<Shape>().ToDictionary(shape => shape, shape => new ShapedStore(shape));
+        try
+        {
+            await Task.WhenAll(stores.Values.Select(store => FillAsync(store, hook)));
+            await Task.WhenAll(stores.Select(one => UntilSilentAsync(one.Value, one.Key)));
+            await Task.WhenAll(stores.Select(one => WakeAsync(one.Value, one.Key, hook)));
+        }
+        finally
+        {
+            await Task.WhenAll(stores.Values.Select(store => store.DisposeAsync().AsTask()));
+        }
+    }
+
+    private static async Task FillAsync(ShapedStore store, EventReceiver hook)
+    {
+        // An election writes, and a busy test machine must cause none.
+        store.Machines.ToList().ForEach(machine => machine.ElectionTimeout = TimeSpan.FromSeconds(3));
         await store.StartAsync();
         await store.PutAsync("first");
         await AddRulesAsync(store, hook);
         await store.PutAsync("second");
         await store.UntilWholeAsync();
+    }
 
-        await UntilSilentAsync(store, shape);
-
+    private static async Task WakeAsync(ShapedStore store, Shape shape, EventReceiver hook)
+    {
         if (shape is Shape.DiskSet or Shape.Urls)
         {
             // Only a probe shows this fault, and the very first status must know it.
@@ -40,8 +54,8 @@ public sealed class IdleStoreTests
             (await store.StatusAsync()).Tolerance!.InSync.ShouldBeFalse($"{shape}");
         }
 
-        await store.PutAsync("third");
-        await hook.WaitAsync(one => one.Events.Distinct().Count() == 6);
+        await store.PutAsync($"{shape}");
+        await hook.WaitAsync(one => one.Events.Distinct().Count(name => name.Contains($"{shape}")) == 3);
         await store.ShouldReadAllAsync();
     }
 

@@ -45,6 +45,8 @@ internal sealed class StoreMachine(string root, int disks)
     /// <summary>Whether the server sees that its folders are on one device.</summary>
     public bool SeesDevices { get; set; }
 
+    public TimeSpan ElectionTimeout { get; set; } = TestNode.ElectionTimeout;
+
     public DiskSwitch SwitchOf(string folder) => _switches.GetOrAdd(folder, _ => new DiskSwitch());
 
     /// <param name="programs">Null to serve in this process.</param>
@@ -86,7 +88,7 @@ internal sealed class StoreMachine(string root, int disks)
             ServerOptionsReader.Read(await ServerStart.ReadAsync(mode, parsed, Variables, stop)).Require();
         ServerOptions options = read with
         {
-            MetadataStore = read.MetadataStore with { ElectionTimeout = TestNode.ElectionTimeout },
+            MetadataStore = read.MetadataStore with { ElectionTimeout = ElectionTimeout },
             DiskSet = read.DiskSet is { } set && !SeesDevices
                 ? set with { FindDevice = folder => new FolderDevice(folder, [folder]) }
                 : read.DiskSet,
