@@ -53,8 +53,9 @@ class SmallStore:
 
     def fill(self):
         """Returns the bytes of all objects."""
-        while sum(self.put(size) for size in SIZES * 2):
-            pass
+        for sizes in (SIZES, [MIB], [60_000]):
+            while all(self.put(size) for size in sizes):
+                pass
         return sum(self.sizes.values())
 
     def restart(self):
