@@ -31,7 +31,8 @@ class SmallStore:
             else:
                 run("mount", "-t", "tmpfs", "-o", f"size={size}", "none", folder)
             stack.callback(run, "umount", folder)
-        self.server = stack.enter_context(Server(self.name, [*self.folders, "--address", f"127.0.0.1:{port}"], admin=f"127.0.0.1:{port + 1}"))
+        line = [*self.folders, "--address", f"127.0.0.1:{port}"]
+        self.server = stack.enter_context(Server(self.name, line, admin=f"127.0.0.1:{port + 1}"))
         assert self.server.comes_up(port), self.server.last_words()
         self.s3 = connect(f"http://127.0.0.1:{port}", retries=3)
         self._once = connect(f"http://127.0.0.1:{port}", retries=0)
