@@ -16,9 +16,10 @@ internal static class DirectSend
     private static readonly string[] Tested = ["10.0.12"];
 
     /// <exception cref="StartupException">The variable has an unknown value.</exception>
-    public static bool IsOn => Decide(
-        Environment.GetEnvironmentVariable(Variable),
-        OperatingSystem.IsLinux() && IsTested(VersionOf(typeof(object)), VersionOf(typeof(KestrelServerOptions))));
+    public static bool IsOn =>
+        Decide(Environment.GetEnvironmentVariable(Variable), OperatingSystem.IsLinux() && IsRuntimeTested);
+
+    public static bool IsRuntimeTested => IsTested(VersionOf(typeof(object)), VersionOf(typeof(KestrelServerOptions)));
 
     /// <exception cref="StartupException">The setting has an unknown value.</exception>
     public static bool Decide(string? setting, bool isTested) => setting?.Trim().ToUpperInvariant() switch
@@ -29,9 +30,10 @@ internal static class DirectSend
         _ => throw new StartupException($"{Variable} must be on, off or auto."),
     };
 
-    /// <param name="versions">Informational versions, such as 10.0.12+commit.</param>
+    /// <param name="versions">Informational versions, such as 10.0.12+commit. The core library of a released
+    /// patch has the form 10.0.12-servicing.build+commit.</param>
     public static bool IsTested(params string?[] versions) =>
-        Array.TrueForAll(versions, version => version is not null && Tested.Contains(version.Split('+')[0]));
+        Array.TrueForAll(versions, version => Tested.Contains(version?.Split('+')[0].Split("-servicing.")[0]));
 
     private static string? VersionOf(Type type) =>
         type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;

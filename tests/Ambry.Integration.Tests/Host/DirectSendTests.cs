@@ -1,5 +1,6 @@
 using Ambry.Host.Connections;
 using Ambry.Integration.Tests.Support;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Ambry.Integration.Tests.Host;
 
@@ -7,6 +8,7 @@ public sealed class DirectSendTests
 {
     [Theory]
     [InlineData("10.0.12+abc", "10.0.12", true)]
+    [InlineData("10.0.12-servicing.26422.108+abc", "10.0.12+abc", true)]
     [InlineData("10.0.12", "10.0.120", false)]
     [InlineData("10.0.99", "10.0.12", false)]
     [InlineData("10.0.12-rc.1+abc", "10.0.12", false)]
@@ -22,6 +24,15 @@ public sealed class DirectSendTests
     [InlineData("on", false, true)]
     public void The_variable_overrides_the_list_of_tested_runtimes(string? setting, bool isTested, bool isOn) =>
         DirectSend.Decide(setting, isTested).ShouldBe(isOn);
+
+    [Fact]
+    public void The_running_framework_is_recognized_by_the_names_of_its_folders()
+    {
+        static string? FolderOf(Type type) => Path.GetFileName(Path.GetDirectoryName(type.Assembly.Location));
+
+        DirectSend.IsRuntimeTested.ShouldBe(
+            DirectSend.IsTested(FolderOf(typeof(object)), FolderOf(typeof(KestrelServerOptions))));
+    }
 
     [Fact]
     public async Task An_unknown_value_stops_the_start_and_names_the_known_ones()
