@@ -4,7 +4,7 @@ LEGEND="SHORT and FULL are minutes on two cores, after up to seven for the insta
 A check without SHORT runs only with --full or by name, and one with equal minutes has one form. Three shared checks run at once."
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
-tests       11    11    alone   anything: these are README's tests
+tests       9     12    alone   anything: these are README's tests
 system      5     30    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
@@ -49,7 +49,7 @@ suites() {
 
 tool() { "tools/$1/bin/Release/net10.0/$1" "${@:2}"; }
 
-run_tests() { count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAnalyzers=false --tl:off --no-build; }
+run_tests() { AMBRY_TEST_FORM=$form count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAnalyzers=false --tl:off --no-build; }
 
 run_system() {
   local filter=()
@@ -117,10 +117,10 @@ run_console() {
   suites "console over TLS" --tls --suite console
 }
 
-# The system tests open the samples of format 1. The long form opens the disk set again, degraded and restored.
+# The system tests open the samples of format 1. The long form adds the sites, and the disk set degraded and restored.
 run_samples() {
-  local parts="cluster set sites"
-  if is_long; then parts+=" restored degraded"; fi
+  local parts="cluster set"
+  if is_long; then parts+=" sites restored degraded"; fi
   COMPAT_PARTS=$parts count samples compat-tests/run --suite format2 --suite release3
 }
 

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Ambry.Integration.Tests.Support;
+using Ambry.Testing;
 
 namespace Ambry.Integration.Tests;
 
@@ -12,7 +13,7 @@ namespace Ambry.Integration.Tests;
 /// </summary>
 public sealed class KillTests
 {
-    private const int Rounds = 5;
+    private static readonly int Rounds = TestForm.Count(2, 5);
     private const int Writers = 8;
     private const int Seed = 20_261;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Testing;
 using Ambry.Testing.Simulation;
 using Ambry.Testing.Simulation.Cluster;
 using Shouldly;
@@ -18,7 +19,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     private const int Jobs = 2;
     private const int MapSeedFrom = 1;
-    private const int MapSeedTo = 30;
+    private static readonly int MapSeedTo = TestForm.Count(10, 30);
 
     [Fact]
     public void What_is_acknowledged_stays_and_the_replicas_become_level_whatever_fails()
@@ -149,7 +150,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     {
         if (Environment.GetEnvironmentVariable(SeedsVariable) is not { Length: > 0 } text)
         {
-            return (1, 60);
+            return (1, TestForm.Count(20, 60));
         }
 
         int[] seeds = [.. text.Split('-').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Testing;
 using Ambry.Testing.Simulation;
 using Shouldly;
 using Xunit;
@@ -44,7 +45,7 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
     [Fact]
     public void Without_a_stop_not_one_blob_is_left_over()
     {
-        for (int seed = 1; seed <= 40; seed++)
+        for (int seed = 1; seed <= TestForm.Count(10, 40); seed++)
         {
             var result = ObjectSimulation.Run(new SimulationOptions(seed) { Epochs = 1, OperationsPerClient = 40 });
             result.Leaks.ShouldBe(0, $"seed {seed}");
@@ -96,7 +97,7 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
     {
         if (Environment.GetEnvironmentVariable(SeedsVariable) is not { Length: > 0 } text)
         {
-            return (1, 60);
+            return (1, TestForm.Count(20, 60));
         }
 
         int[] seeds = [.. text.Split('-').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];

@@ -10,6 +10,7 @@ namespace Ambry.SystemTests.Shapes;
 public sealed class MachineLifeTests
 {
     [Fact]
+    [Trait("Form", "Long")]
     public async Task A_cluster_takes_new_hosts_and_ports_but_no_swapped_folders()
     {
         await using var store = new ShapedStore(Shape.Urls, disks: 1);
@@ -89,6 +90,7 @@ public sealed class MachineLifeTests
     }
 
     [Fact]
+    [Trait("Form", "Long")]
     public async Task The_former_majority_follows_a_store_that_was_recovered_without_it()
     {
         await using var store = new ShapedStore(Shape.Urls, disks: 1, machines: 4);

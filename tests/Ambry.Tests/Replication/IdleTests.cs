@@ -1,6 +1,7 @@
 using Ambry.Network;
 using Ambry.Protocol;
 using Ambry.Replication;
+using Ambry.Testing;
 using Ambry.Testing.Replication;
 using Shouldly;
 using Xunit;
@@ -18,12 +19,12 @@ public sealed class IdleTests(ITestOutputHelper output)
     private static readonly PartitionId Late = new(599);
 
     [Fact]
-    public async Task Idle_replication_costs_the_same_for_12_partitions_as_for_2800()
+    public async Task Idle_replication_costs_the_same_for_12_partitions_as_for_many()
     {
         Cost few = await IdleCostAsync(12);
-        Cost many = await IdleCostAsync(2800);
+        Cost many = await IdleCostAsync(TestForm.Count(600, 2800));
 
-        output.WriteLine($"12: {few}; 2,800: {many}");
+        output.WriteLine($"12: {few}; many: {many}");
         few.Requests.ShouldBeInRange(200, 300, "Two nodes poll twice a second.");
         many.Requests.ShouldBe(few.Requests, tolerance: few.Requests / 10);
         many.Bytes.ShouldBe(few.Bytes, tolerance: few.Bytes / 10);

@@ -16,7 +16,7 @@ namespace Ambry.Tests.Store;
 [Trait("Speed", "Slow")]
 public class BlobStoreCrashTests(ITestOutputHelper output)
 {
-    private const int Seeds = 3;
+    private static readonly int Seeds = TestForm.Count(1, 3);
 
     [Fact]
     public void Nothing_acknowledged_is_lost_wherever_the_power_is_cut()
