@@ -83,7 +83,7 @@ internal sealed class PeerProcess : IAsyncDisposable
                     throw new InvalidOperationException(await File.ReadAllTextAsync(_log, token), fault);
                 }
 
-                await Task.Delay(TimeSpan.FromMilliseconds(200), token);
+                await Task.Delay(TimeSpan.FromMilliseconds(20), token);
             }
         }
     }

@@ -35,11 +35,29 @@ internal sealed class ServerGroup(S3Context context) : IAsyncDisposable
         return isInstalled;
     }
 
+    /// <summary>The builds and MinIO, which all take MinIO's command line.</summary>
+    public (string Name, string Program)[] FindPrograms() =>
+        Has("minio") ? [.. context.Builds, ("MinIO", "minio")] : context.Builds;
+
+    /// <summary>Starts one process on empty folders, and returns once it has stored an object.</summary>
+    public async Task<(Server Server, string Folder)> StartDisksAsync(
+        string name, string program, int disks, CancellationToken token)
+    {
+        string folder = NewFolder();
+        for (int disk = 1; disk <= disks; disk++)
+        {
+            Directory.CreateDirectory($"{folder}/data{disk}");
+        }
+
+        string line = disks == 1 ? $"{folder}/data1" : $"{folder}/data{{1...{disks}}}";
+        return (await PrepareAsync(name, [Own(Minio.Start(program, folder, FreePort(), line))], token), folder);
+    }
+
     /// <summary>Starts each build and MinIO on one folder, with TLS.</summary>
     public async Task<Server[]> StartSecureAsync(CancellationToken token)
     {
         List<Server> servers = [];
-        foreach (var (name, program) in Has("minio") ? [.. context.Builds, ("MinIO", "minio")] : context.Builds)
+        foreach (var (name, program) in FindPrograms())
         {
             string folder = NewFolder();
             var (certificate, key) = await TestCertificate.WriteAsync(folder, token);

@@ -16,7 +16,7 @@ internal sealed class SyncCase(int files) : IS3Case
         await using var group = new ServerGroup(context);
         var servers = await group.StartSecureAsync(token);
         string tree = context.NewFolder("tree");
-        long bytes = await WriteTreeAsync(tree, token);
+        long bytes = await FolderCopies.WriteTreeAsync(tree, files, LengthOf, token);
         context.Report.Note($"The mixed tree has {files:N0} files with {bytes >> 20} MiB.");
         foreach (string client in ((string[])["rclone", "aws"]).Where(group.Has))
         {
@@ -25,10 +25,11 @@ internal sealed class SyncCase(int files) : IS3Case
             {
                 foreach (var server in servers)
                 {
-                    string remote = $"{(client == "aws" ? "s3://" : ":s3:")}{S3Context.Bucket}/{client}-{round}";
+                    string remote = FolderCopies.Remote(client, $"{client}-{round}");
                     string copy = context.NewFolder("copy");
-                    double up = await SyncAsync(client, server.Target, tree, remote, token);
-                    times[server.Name].Add((up, await SyncAsync(client, server.Target, remote, copy, token)));
+                    double up = await FolderCopies.CopyAsync(context, client, server.Target, (tree, remote), token);
+                    double down = await FolderCopies.CopyAsync(context, client, server.Target, (remote, copy), token);
+                    times[server.Name].Add((up, down));
                     await PeerProcess.RunAsync(["diff", "-r", tree, copy], token);
                     Directory.Delete(copy, recursive: true);
                 }
@@ -39,45 +40,9 @@ internal sealed class SyncCase(int files) : IS3Case
         }
     }
 
-    /// <summary>Returns the seconds that it took. The client reads none of the user's configuration.</summary>
-    private static async Task<double> SyncAsync(
-        string client, S3Target target, string from, string to, CancellationToken token)
-    {
-        string endpoint = target.Endpoint.ToString();
-        string[] words = client == "aws"
-            ? ["s3", "sync", "--only-show-errors", "--endpoint-url", endpoint, "--ca-bundle", target.Certificate!]
-            : [
-                "sync", "--config=", "--s3-provider=Minio", "--s3-env-auth", "--s3-endpoint", endpoint,
-                "--ca-cert", target.Certificate!,
-            ];
-        string[] environment =
-        [
-            "env", "-i", $"PATH={Environment.GetEnvironmentVariable("PATH")}", "AWS_EC2_METADATA_DISABLED=true",
-            "AWS_CONFIG_FILE=/dev/null", "AWS_SHARED_CREDENTIALS_FILE=/dev/null", $"AWS_DEFAULT_REGION={target.Region}",
-            $"AWS_ACCESS_KEY_ID={target.AccessKey}", $"AWS_SECRET_ACCESS_KEY={target.SecretKey}",
-        ];
-        long began = TimeProvider.System.GetTimestamp();
-        await PeerProcess.RunAsync([.. environment, client, .. words, from, to], token);
-        return TimeProvider.System.GetElapsedTime(began).TotalSeconds;
-    }
-
     /// <summary>One file in 200 has up to 32 MiB, one in ten up to 2 MiB, and the others up to 32 KiB.</summary>
-    private async Task<long> WriteTreeAsync(string tree, CancellationToken token)
-    {
-        var random = new Random(1);
-        long bytes = 0;
-        for (int number = 0; number < files; number++)
-        {
-            int bytesMax = number % 200 == 0 ? 32 << 20 : number % 10 == 0 ? 2 << 20 : 32 << 10;
-            byte[] content = new byte[random.Next(bytesMax)];
-            random.NextBytes(content);
-            var folder = Directory.CreateDirectory($"{tree}/{number / 100}/{number / 20 % 5}");
-            await File.WriteAllBytesAsync($"{folder}/{number}.bin", content, token);
-            bytes += content.Length;
-        }
-
-        return bytes;
-    }
+    private static int LengthOf(int number, Random random) =>
+        random.Next(number % 200 == 0 ? 32 << 20 : number % 10 == 0 ? 2 << 20 : 32 << 10);
 
     private void Report(S3Context context, string load, Server[] servers, Func<Server, IEnumerable<double>> seconds)
     {

@@ -41,6 +41,10 @@ internal readonly record struct ProcessUse(TimeSpan Processor, double ResidentMe
         return peak;
     }
 
+    /// <summary>What the process has sent towards its disks.</summary>
+    public static long WrittenBytesOf(int process) => (long)Number(File.ReadLines($"/proc/{process}/io")
+        .First(line => line.StartsWith("write_bytes:", StringComparison.Ordinal)).Split(' ')[1]);
+
     private static ProcessUse Read(int process)
     {
         string text = File.ReadAllText($"/proc/{process}/stat");

@@ -95,10 +95,16 @@ internal static class S3Command
 
     public static Command CreatePeers()
     {
-        var only = BenchOptions.Only(["peers", "tls", "cluster", "first", "encryption", "sync", "keys"]);
+        var only = BenchOptions.Only(["peers", "tls", "cluster", "first", "encryption", "sync", "jobs", "rest", "keys"]);
+        string[] known = ["mc", "rclone", "aws"];
+        var clients = new Option<string[]>("--client")
+        {
+            Description = "A client of the case 'jobs'; may be repeated.",
+            DefaultValueFactory = _ => known,
+        }.AcceptOnlyFromAmong(known);
         var command = new Command("peers", "Ambry beside MinIO, SeaweedFS, Garage and nginx. Needs wrk.")
         {
-            Dir, Binary, Baseline, Quick, only, Rounds, Seconds, OneCore, GrownKeys, Stores, Json,
+            Dir, Binary, Baseline, Quick, only, clients, Rounds, Seconds, OneCore, GrownKeys, Stores, Json,
         };
         command.SetAction((parsed, token) =>
         {
@@ -106,7 +112,9 @@ internal static class S3Command
             IS3Case[] cases =
             [
                 new PeersCase(), new SecureCase(), new NodesCase(), new FirstSecondsCase(), new EncryptionCase(),
-                new SyncCase(quick ? 20 : 600), new KeysCase(parsed.GetValue(Stores)),
+                new SyncCase(quick ? 20 : 600),
+                new JobsCase(parsed.GetValue(clients)!, quick ? 20 : 2_000, quick ? 20 : 512),
+                new RestCase(TimeSpan.FromSeconds(quick ? 4 : 240)), new KeysCase(parsed.GetValue(Stores)),
             ];
             var context = ContextOf(parsed) with
             {
