@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Numerics;
-using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
 
@@ -19,9 +18,6 @@ public static class Crc32C
     // Folding has a setup cost: the plain loop measured faster below this length.
     private const int FoldingFromBytes = 256;
 
-    // Four stripes make 16 KiB, which divides the blocks of content.
-    private const int StripeBytes = 4096;
-
     // Factors[k] multiplies by x^(2^k): enough for lengths of up to 2^60 bytes.
     private static readonly uint[] Factors = MakeFactors();
 
@@ -33,9 +29,7 @@ public static class Crc32C
             return ~Loop(~0u, data);
         }
 
-        return Crc32CFolding.IsSupported ? ~Fold(~0u, data)
-            : Sse42.X64.IsSupported && data.Length >= 4 * StripeBytes ? ~Interleave(~0u, data)
-            : Crc32.HashToUInt32(Crc32ParameterSet.Crc32C, data);
+        return Crc32CFolding.IsSupported ? ~Fold(~0u, data) : Crc32.HashToUInt32(Crc32ParameterSet.Crc32C, data);
     }
 
     /// <summary>The checksum of what <paramref name="crc"/> covers followed by <paramref name="data"/>.</summary>
@@ -87,33 +81,6 @@ public static class Crc32C
     {
         state = Crc32CFolding.Update(state, data, out int taken);
         return Loop(state, data[taken..]);
-    }
-
-    /// <summary>
-    /// The CRC instruction takes three cycles, but a processor starts one in each. Four stripes at once keep it busy.
-    /// </summary>
-    private static uint Interleave(uint state, ReadOnlySpan<byte> data)
-    {
-        const int Words = StripeBytes / sizeof(ulong);
-        uint overStripe = Factors[BitOperations.Log2(StripeBytes * 8)];
-        for (; data.Length >= 4 * StripeBytes; data = data[(4 * StripeBytes)..])
-        {
-            ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(data)[..(4 * Words)];
-            (ulong a, ulong b, ulong c, ulong d) = (state, 0, 0, 0);
-            for (int at = 0; at < Words; at++)
-            {
-                a = Sse42.X64.Crc32(a, words[at]);
-                b = Sse42.X64.Crc32(b, words[at + Words]);
-                c = Sse42.X64.Crc32(c, words[at + (2 * Words)]);
-                d = Sse42.X64.Crc32(d, words[at + (3 * Words)]);
-            }
-
-            state = MultiplyBy(overStripe, (uint)a) ^ (uint)b;
-            state = MultiplyBy(overStripe, state) ^ (uint)c;
-            state = MultiplyBy(overStripe, state) ^ (uint)d;
-        }
-
-        return Loop(state, data);
     }
 
     private static uint Loop(uint state, ReadOnlySpan<byte> data)
