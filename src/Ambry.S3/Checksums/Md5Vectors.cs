@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
+using static Ambry.S3.Checksums.LaneWords;
 
 namespace Ambry.S3.Checksums;
 
@@ -24,12 +24,7 @@ internal static class Md5Vectors
         for (int at = 0; at < m0.Length; at++)
         {
             Span<Vector256<uint>> half = words.Slice(at % 2 * Lanes, Lanes);
-            var (a0, a1, a2, a3) = Transpose(m0[at], m1[at], m2[at], m3[at]);
-            var (b0, b1, b2, b3) = Transpose(m4[at], m5[at], m6[at], m7[at]);
-            (half[0], half[4]) = (Avx2.Permute2x128(a0, b0, 0x20), Avx2.Permute2x128(a0, b0, 0x31));
-            (half[1], half[5]) = (Avx2.Permute2x128(a1, b1, 0x20), Avx2.Permute2x128(a1, b1, 0x31));
-            (half[2], half[6]) = (Avx2.Permute2x128(a2, b2, 0x20), Avx2.Permute2x128(a2, b2, 0x31));
-            (half[3], half[7]) = (Avx2.Permute2x128(a3, b3, 0x20), Avx2.Permute2x128(a3, b3, 0x31));
+            Transpose(half, m0[at], m1[at], m2[at], m3[at], m4[at], m5[at], m6[at], m7[at]);
             if (at % 2 == 1)
             {
                 Md5Rounds.Compress(ref vector, words);
@@ -55,23 +50,5 @@ internal static class Md5Vectors
         }
 
         return vector;
-    }
-
-    /// <summary>A lane's message in half blocks. An unused lane repeats the first.</summary>
-    private static ReadOnlySpan<Vector256<uint>> Halves(ReadOnlySpan<ReadOnlyMemory<byte>> blocks, int lane) =>
-        MemoryMarshal.Cast<byte, Vector256<uint>>(blocks[lane < blocks.Length ? lane : 0].Span);
-
-    /// <summary>Transposes the lower and the upper four words of four rows.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Md5Words<Vector256<uint>> Transpose(
-        Vector256<uint> a, Vector256<uint> b, Vector256<uint> c, Vector256<uint> d)
-    {
-        Vector256<ulong> lowAb = Avx2.UnpackLow(a, b).AsUInt64(), highAb = Avx2.UnpackHigh(a, b).AsUInt64();
-        Vector256<ulong> lowCd = Avx2.UnpackLow(c, d).AsUInt64(), highCd = Avx2.UnpackHigh(c, d).AsUInt64();
-        return new(
-            Avx2.UnpackLow(lowAb, lowCd).AsUInt32(),
-            Avx2.UnpackHigh(lowAb, lowCd).AsUInt32(),
-            Avx2.UnpackLow(highAb, highCd).AsUInt32(),
-            Avx2.UnpackHigh(highAb, highCd).AsUInt32());
     }
 }

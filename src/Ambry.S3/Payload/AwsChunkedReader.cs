@@ -1,5 +1,6 @@
 using System.Buffers;
 using Ambry.S3.Auth;
+using Ambry.S3.Checksums;
 
 namespace Ambry.S3.Payload;
 
@@ -26,6 +27,8 @@ internal sealed class AwsChunkedReader : BodyReader
     private int _start;
     private int _end;
     private Expect _expect = Expect.ChunkHeader;
+    private ChunkBatch? _batch;
+    private long _chunkSize;
     private long _chunkRest;
     private long _lengthRest;
     private int _trailerBytes;
@@ -51,6 +54,9 @@ internal sealed class AwsChunkedReader : BodyReader
         End,
     }
 
+    /// <summary>Needs <see cref="Sha256Vectors.IsSupported"/>.</summary>
+    public bool HashesInLanes { get; init; } = Sha256Vectors.IsFaster;
+
     public override string? TrailingChecksum => _trailers.Checksum;
 
     private ReadOnlySpan<byte> Buffered => _buffer.AsSpan(_start, _end - _start);
@@ -61,7 +67,9 @@ internal sealed class AwsChunkedReader : BodyReader
         {
             if (_expect == Expect.ChunkBytes)
             {
-                return await ReadChunkBytesAsync(buffer, cancellationToken);
+                return await (StartsBatch(buffer.Length)
+                    ? ReadBatchAsync(buffer, cancellationToken)
+                    : ReadAndHashAsync(buffer, cancellationToken));
             }
 
             if (!TryReadLine())
@@ -84,6 +92,52 @@ internal sealed class AwsChunkedReader : BodyReader
         }
     }
 
+    private bool StartsBatch(int roomBytes) =>
+        _signatures is not null
+        && _chunkRest == _chunkSize
+        && _chunkSize % Sha256Vectors.BlockBytes == 0
+        && Math.Min(roomBytes, _lengthRest) / _chunkSize >= ChunkBatch.ChunksMin
+        && HashesInLanes;
+
+    // Reads whole chunks while they have one size. It stops before the header of the last, empty chunk, whose signature
+    // needs those of the batch.
+    private async ValueTask<int> ReadBatchAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        _batch ??= new ChunkBatch(_signatures!);
+        var (size, read) = ((int)_chunkSize, 0);
+        while (_chunkSize == size && !_batch.IsFull && Math.Min(buffer.Length - read, _lengthRest) >= size)
+        {
+            if (_expect == Expect.ChunkBytes)
+            {
+                while (_chunkRest > 0)
+                {
+                    read += await ReadChunkBytesAsync(buffer[read..], cancellationToken);
+                }
+
+                _batch.Add(buffer.Slice(read - size, size), _signature);
+            }
+            else if (!TryReadLine())
+            {
+                await FillAsync(cancellationToken);
+            }
+        }
+
+        _batch.Verify();
+        return read;
+    }
+
+    private async ValueTask<int> ReadAndHashAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        var read = await ReadChunkBytesAsync(buffer, cancellationToken);
+        _signatures?.Append(buffer.Span[..read]);
+        if (_chunkRest == 0)
+        {
+            _signatures?.VerifyChunk(_signature);
+        }
+
+        return read;
+    }
+
     private async ValueTask<int> ReadChunkBytesAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         buffer = buffer[..(int)Math.Min(buffer.Length, _chunkRest)];
@@ -104,15 +158,9 @@ internal sealed class AwsChunkedReader : BodyReader
             throw BodyErrors.BrokenFraming();
         }
 
-        _signatures?.Append(buffer.Span[..read]);
         _chunkRest -= read;
         _lengthRest -= read;
-        if (_chunkRest == 0)
-        {
-            _signatures?.VerifyChunk(_signature);
-            _expect = Expect.ChunkEnd;
-        }
-
+        _expect = _chunkRest == 0 ? Expect.ChunkEnd : _expect;
         return read;
     }
 
@@ -203,7 +251,7 @@ internal sealed class AwsChunkedReader : BodyReader
         if (size != 0)
         {
             signature.CopyTo(_signature);
-            _chunkRest = size;
+            (_chunkSize, _chunkRest) = (size, size);
             _expect = Expect.ChunkBytes;
             return;
         }

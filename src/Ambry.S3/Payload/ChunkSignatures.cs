@@ -44,6 +44,12 @@ internal sealed class ChunkSignatures : IDisposable
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         _chunk.GetCurrentAndReset(digest);
+        VerifyChunk(digest, provided);
+    }
+
+    /// <summary>The same for a chunk that was hashed elsewhere.</summary>
+    public void VerifyChunk(ReadOnlySpan<byte> digest, ReadOnlySpan<byte> provided)
+    {
         WriteHex(digest, _chunkText.AsSpan(_chunkText.Length - HexSize));
         Span<byte> expected = stackalloc byte[HexSize];
         Sign(_chunkText, expected);

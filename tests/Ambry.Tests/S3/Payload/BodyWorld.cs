@@ -28,12 +28,15 @@ internal sealed class BodyWorld
         payloadHash, [("x-amz-decoded-content-length", Text(length)), .. headers]);
 
     /// <summary>The body of a request on the wire; the trailer is <c>name:value</c>.</summary>
-    public byte[] Frame(S3Request request, byte[] body, int chunkSize, string? trailer = null)
+    public byte[] Frame(S3Request request, byte[] body, int chunkSize, string? trailer = null) =>
+        Frame(request, body.Chunk(chunkSize), trailer);
+
+    public byte[] Frame(S3Request request, IEnumerable<byte[]> chunks, string? trailer = null)
     {
         var isSigned = request.Headers["x-amz-content-sha256"] != UnsignedTrailer;
         var previous = request.Headers["Authorization"]![^64..];
         var wire = new MemoryStream();
-        foreach (var chunk in body.Chunk(chunkSize).Append([]))
+        foreach (var chunk in chunks.Append([]))
         {
             previous = SignText("PAYLOAD", $"{previous}\n{RequestSigner.EmptyHash}\n{RequestSigner.Sha256Hex(chunk)}");
             wire.Write(Latin($"{chunk.Length:x}{(isSigned ? $";chunk-signature={previous}" : "")}\r\n"));
@@ -50,6 +53,14 @@ internal sealed class BodyWorld
 
         wire.Write("\r\n"u8);
         return wire.ToArray();
+    }
+
+    /// <summary>Uses the lanes also on a processor where they are not faster.</summary>
+    public AwsChunkedReader OpenInLanes(S3Request request, Stream wire)
+    {
+        var authentication = _auth.Verifier.Authenticate(request);
+        var head = BodyHead.Read(request, authentication, BodyRules.Object);
+        return new AwsChunkedReader(wire, head, authentication) { HashesInLanes = Sha256Vectors.IsSupported };
     }
 
     public S3BodyStream Open(S3Request request, Stream wire, BodyRules? rules = null) =>
