@@ -15,6 +15,9 @@ namespace Ambry.Router;
 internal sealed class FragmentFetch(
     RouterServices services, Partition partition, IReadOnlyList<Replica> pool, FetchRequest fetch)
 {
+    /// <summary>Joining shorter pieces costs less than sending each.</summary>
+    private const int PieceBytesMin = 128 * 1024;
+
     private readonly ErasureCode _code = partition.Coding!.Value;
     private readonly FragmentEvidence _evidence = new(partition, fetch.Get.IncludeDeleted);
     private readonly List<FragmentResponse> _received = [];
@@ -60,8 +63,9 @@ internal sealed class FragmentFetch(
         await ReadDirectlyAsync(ranges.FindAll(IsMissing), token);
         List<FragmentRange> missing = ranges.FindAll(IsMissing);
         return _evidence.IsFinal ? _evidence.Failure
-            : missing.Count == 0 ? Assemble(ranges, [], 0)
-            : await DecodeAsync(ranges, missing, token);
+            : missing.Count > 0 ? await DecodeAsync(ranges, missing, token)
+            : fetch.TakesPieces && ranges.Count > 1 && header.FragmentBytes >= PieceBytesMin ? Lend(ranges)
+            : Assemble(ranges, [], 0);
     }
 
     /// <summary>The ranges before a header has told the blob's size. A blob's start is always in fragment 0.</summary>
@@ -200,6 +204,19 @@ internal sealed class FragmentFetch(
         _evidence.Report(answer.Replica, error == PeerError.None ? PeerError.Corrupt : error);
         answer.Response.Dispose();
         return false;
+    }
+
+    /// <summary>Hands the ranges over without joining them.</summary>
+    private FetchResult Lend(List<FragmentRange> ranges)
+    {
+        var pieces = new FragmentPieces();
+        foreach (FragmentRange range in ranges)
+        {
+            FragmentResponse answer = _received.Find(one => one.Covers(range))!;
+            pieces.Add(answer.Slice(range), answer.Response.DetachOwner());
+        }
+
+        return Succeed(default, pieces) with { Pieces = pieces };
     }
 
     /// <summary>Joins the ranges. It never waits, so the second copy of the bytes needs no reservation.</summary>

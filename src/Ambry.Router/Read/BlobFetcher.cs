@@ -149,7 +149,14 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
 /// <param name="IsAbsent">Whether enough replicas voted "not found".</param>
 /// <param name="WasBusy">Whether it failed and a replica refused for overload.</param>
 internal readonly record struct FetchResult(
-    RouterError Error, GetBlobResponse? Response, bool IsAbsent = false, bool WasBusy = false);
+    RouterError Error, GetBlobResponse? Response, bool IsAbsent = false, bool WasBusy = false)
+{
+    /// <summary>The content in place of the response's, if it lies in several fragments. The response owns it.
+    /// </summary>
+    public FragmentPieces? Pieces { get; init; }
+
+    public int Length => Pieces?.Length ?? Response?.Content.Length ?? 0;
+}
 
 /// <param name="IsAbsent">Whether enough replicas voted "not found" for the list.</param>
 /// <param name="SkippedBytes">The content before the first of the parts.</param>

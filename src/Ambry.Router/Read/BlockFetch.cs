@@ -68,7 +68,7 @@ internal sealed class BlockFetch
                 IsUnderWay = true,
             };
             FetchResult result = await fetcher.FetchAsync(
-                new FetchRequest(request, Step.Length, Step.Length) { BlobBytes = Step.BlobBytes }, token);
+                new(request, Step.Length, Step.Length) { BlobBytes = Step.BlobBytes, TakesPieces = true }, token);
             var block = new FetchedBlock(_services.Budget, reservedBytes, result);
             reservedBytes = 0;
             Exchange(block)?.Dispose();

@@ -34,7 +34,6 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     // Whether the newest fetch ended without a wait. Never in a cluster, where the next chunk may be on another node.
     private bool _isCached;
     private bool _isPriming;
-    private bool _primed;
     private bool _ended;
     private bool _disposed;
 
@@ -43,7 +42,7 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     {
         _isPriming = true;
         RouterError error = await AdvanceAsync(token);
-        (_isPriming, _primed) = (false, error == RouterError.None);
+        _isPriming = false;
         return error;
     }
 
@@ -51,15 +50,14 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
         token.ThrowIfCancellationRequested();
-        if (TakeOffer() is { Length: > 0 } rest)
+        if (TakeRest() is { Length: > 0 } rest)
         {
             return rest;
         }
 
-        RouterError error = _primed ? RouterError.None : await AdvanceAsync(token);
-        _primed = false;
+        RouterError error = await AdvanceAsync(token);
         return error == RouterError.None
-            ? _current?.Content ?? ReadOnlyMemory<byte>.Empty
+            ? _current?.Read() ?? ReadOnlyMemory<byte>.Empty
             : throw new BlobReadException(error, error == RouterError.Busy
                 ? "No memory became free in time for the next block of the blob."
                 : "A block of the blob could not be had from any replica.");
@@ -96,12 +94,12 @@ internal sealed class CompositeBlobReader(RouterServices services, BlobFetcher f
         _abort.Dispose();
     }
 
-    /// <summary>Returns the rest of the offered block; empty if the next block is due.</summary>
-    private ReadOnlyMemory<byte> TakeOffer()
+    /// <summary>Returns the rest of the current block; empty if the next block is due.</summary>
+    private ReadOnlyMemory<byte> TakeRest()
     {
         if (_offered is not { } offered)
         {
-            return ReadOnlyMemory<byte>.Empty;
+            return _current?.Read() ?? ReadOnlyMemory<byte>.Empty;
         }
 
         if (offered.TryTakeRest(out ReadOnlyMemory<byte> rest))

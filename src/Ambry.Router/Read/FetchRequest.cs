@@ -11,6 +11,9 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
     /// <summary>The blob's size, if the caller knows it. It saves a read of fragments one round trip.</summary>
     public int? BlobBytes { get; init; }
 
+    /// <summary>Whether the caller accepts <see cref="FetchResult.Pieces"/>.</summary>
+    public bool TakesPieces { get; init; }
+
     public ReadSize Size => ReadLatencies.SizeOf(AnswerBytes);
 
     /// <summary>The extra time allowed for a large response.</summary>

@@ -19,7 +19,7 @@ internal sealed class OfferedBlock(FetchedBlock block, TimeProvider time)
     private bool _isOffered;
 
     /// <summary>The bytes that the client has consumed.</summary>
-    public int ConsumedBytes { get; private set; }
+    public int ConsumedBytes => block.ConsumedBytes;
 
     /// <summary>The fetch size for the rest of a reclaimed block.</summary>
     public int NextStepBytes => ConsumedBytes < RateBytesMin
@@ -32,7 +32,7 @@ internal sealed class OfferedBlock(FetchedBlock block, TimeProvider time)
     /// <summary>Adds consumed bytes and offers the memory for reclaiming.</summary>
     public void Offer(int consumedBytes)
     {
-        ConsumedBytes += consumedBytes;
+        block.Consume(consumedBytes);
         if (IsOver)
         {
             block.Dispose();
@@ -47,19 +47,9 @@ internal sealed class OfferedBlock(FetchedBlock block, TimeProvider time)
     /// <param name="rest">Empty if the client has consumed the whole block.</param>
     public bool TryTakeRest(out ReadOnlyMemory<byte> rest)
     {
-        rest = default;
-        if (!_isOffered)
-        {
-            return true;
-        }
-
+        bool isKept = !_isOffered || block.TryTakeBack();
         _isOffered = false;
-        if (!block.TryTakeBack())
-        {
-            return false;
-        }
-
-        rest = block.Content[ConsumedBytes..];
-        return true;
+        rest = isKept ? block.Read() : default;
+        return isKept;
     }
 }

@@ -80,8 +80,8 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
         int reservedBytes = wanted;
         try
         {
-            FetchResult result = await fetcher.FetchAsync(
-                new GetBlobRequest(id, offset, wanted, includeDeleted, includeDeleted), null, wanted, token);
+            var request = new GetBlobRequest(id, offset, wanted, includeDeleted, includeDeleted);
+            FetchResult result = await fetcher.FetchAsync(new(request, null, wanted) { TakesPieces = true }, token);
             if (result.Response is null)
             {
                 Remember(id, result.IsAbsent);
@@ -89,7 +89,7 @@ internal sealed class ReadOperation(RouterServices services, BlobFetcher fetcher
             }
 
             // The reservation for the range beyond the content's end is released at once.
-            int fetchedBytes = result.Response.Content.Length;
+            int fetchedBytes = result.Length;
             reservedBytes = wanted - fetchedBytes;
             var blob = new BlobPart(id, result.Response.Properties!.SizeBytes);
             long left = Math.Max(0, blob.SizeBytes - offset);

@@ -12,7 +12,6 @@ internal sealed class SimpleBlobReader(
 {
     // Null if the caller consumes the block whole, as most do.
     private OfferedBlock? _offered;
-    private bool _isBegun;
     private CompositeBlobReader? _rest;
 
     public ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token)
@@ -23,13 +22,7 @@ internal sealed class SimpleBlobReader(
             return _rest.ReadAsync(token);
         }
 
-        if (!_isBegun)
-        {
-            _isBegun = true;
-            return ValueTask.FromResult(block.Content);
-        }
-
-        ReadOnlyMemory<byte> left = default;
+        ReadOnlyMemory<byte> left = _offered is null ? block.Read() : default;
         bool isWhole = _offered?.TryTakeRest(out left) ?? true;
         if (left.Length > 0)
         {

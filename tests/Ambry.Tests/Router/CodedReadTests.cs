@@ -64,6 +64,23 @@ public sealed class CodedReadTests
             .ShouldBe([_world.Nodes[1], _world.Nodes[2]]);
     }
 
+    [Theory]
+    [InlineData(600_000)]
+    [InlineData(1_400_002)]
+    public async Task Large_fragments_reach_the_reader_without_a_copy(int size)
+    {
+        RouterWorld world = CodedWorld.Create(Code, configure: options => options.ChunkSizeBytes = 700_001);
+        byte[] content = RouterWorld.Bytes(size);
+        BlobId id = await world.PutAsync(content);
+        await world.ShouldSoonHoldNothingAsync();
+        long rented = world.Pool.Rented;
+
+        await world.ShouldReadAsync(id, content);
+
+        world.Pool.Rented.ShouldBe(rented);
+        await world.ShouldSoonHoldNothingAsync();
+    }
+
     [Fact]
     public async Task Properties_need_one_fragment_and_show_no_header()
     {

@@ -16,9 +16,13 @@ public sealed class OfferedBlockTests
     [InlineData(1)]
     [InlineData(3 * Mebi)]
     [InlineData((9 * Mebi) + 77)]
-    public async Task Whatever_others_take_each_reader_gets_its_bytes(int size)
+    [InlineData(3 * Mebi, true)]
+    [InlineData((5 * Mebi) + 77, true)]
+    public async Task Whatever_others_take_each_reader_gets_its_bytes(int size, bool isCoded = false)
     {
-        var world = new RouterWorld(configure: UseRealChunks);
+        var world = isCoded
+            ? CodedWorld.Create(new ErasureCode(4, 2), configure: UseRealChunks)
+            : new RouterWorld(configure: UseRealChunks);
         byte[] content = RouterWorld.Bytes(size);
         BlobId id = await world.PutAsync(content);
         await world.ShouldSoonHoldNothingAsync();
