@@ -4,7 +4,7 @@ LEGEND="SHORT and FULL are minutes on two cores, after up to seven for the insta
 A check without SHORT runs only with --full or by name, and one with equal minutes has one form. Three shared checks run at once."
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
-tests       9     12    alone   anything: these are README's tests
+tests       9     15    alone   anything: these are README's tests
 system      5     30    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
@@ -14,7 +14,7 @@ samples     2     3     shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
-disks       1.5   20    shared  disk sets, clusters from URLs, coding
+disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
@@ -153,6 +153,7 @@ run_disks() {
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
     COMPAT_PARTS=small suites "disks that are small" --suite disks
+    COMPAT_PARTS=idle suites "disks of an idle set" --suite disks
     COMPAT_PARTS=alerts suites "disks under MinIO's alert rules" --suite disks
   else
     suites disks --suite disks

@@ -2,6 +2,7 @@ using Amazon.S3.Model;
 using Ambry.Feed.Delivery;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata.Quotas;
+using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Feed;
 
@@ -16,7 +17,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
-    /// <summary>The first seeds leave a spare marker and a spare copy. AMBRY_REPLICATION_SEEDS asks for more.</summary>
+    /// <summary>The first seeds leave a spare marker and a spare copy.</summary>
     [Theory]
     [InlineData(false, 5)]
     [InlineData(true, 1)]
@@ -24,8 +25,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         bool hidesStatus, int first)
     {
         _pair.Relay.HidesStatus = hidesStatus;
-        int seeds = int.TryParse(Environment.GetEnvironmentVariable("AMBRY_REPLICATION_SEEDS"), out int n) ? n : 2;
-        foreach (int seed in Enumerable.Range(first, seeds))
+        foreach (int seed in Enumerable.Range(first, TestForm.Count(2, 150)))
         {
             var (key, dice, story) = ($"seed-{seed}.", new Random(seed), new List<string>());
             await PlayAsync(key, dice, story);
