@@ -41,7 +41,7 @@ public interface IDisk
     /// <summary>
     /// Returns a text that changes when the kernel learns of a fault of the device, without a command to the device.
     /// </summary>
-    string ReadDeviceState() => "";
+    string ReadDeviceState();
 
     bool FileExists(string path);
 

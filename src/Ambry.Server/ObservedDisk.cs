@@ -22,6 +22,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
 
     public bool IsMounted => disk.IsMounted;
 
+    public string ReadDeviceState() => disk.ReadDeviceState();
+
     public void RequireFree(long bytes)
     {
         try

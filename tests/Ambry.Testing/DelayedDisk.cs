@@ -20,6 +20,8 @@ public abstract class DelayedDisk(IDisk disk) : IDisk
 
     public bool IsMounted => disk.IsMounted;
 
+    public string ReadDeviceState() => disk.ReadDeviceState();
+
     public void RequireFree(long bytes) => disk.RequireFree(bytes);
 
     public ValueTask CallAsync(Action<IDisk> calls) => disk.CallAsync(_ => calls(this));

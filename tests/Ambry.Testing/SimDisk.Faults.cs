@@ -29,6 +29,8 @@ public sealed partial class SimDisk
     /// <summary>Whether the root folder is where a file system is mounted.</summary>
     public bool IsMounted { get; set; }
 
+    public string ReadDeviceState() => "";
+
     /// <summary>A read waits for it: a device that does not answer.</summary>
     public Task? ReadBarrier { get; set; }
 

@@ -28,6 +28,8 @@ internal sealed class HomeDisk(Func<string?> home) : IDisk, IDisposable
 
     public bool IsMounted => Current.IsMounted;
 
+    public string ReadDeviceState() => Current.ReadDeviceState();
+
     private FileDisk Current
     {
         get

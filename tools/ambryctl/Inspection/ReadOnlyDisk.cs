@@ -19,6 +19,8 @@ internal sealed class ReadOnlyDisk(string root) : IDisk
 
     public bool IsMounted => false;
 
+    public string ReadDeviceState() => "";
+
     public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
 
     public ValueTask CallAsync(Action<IDisk> calls)

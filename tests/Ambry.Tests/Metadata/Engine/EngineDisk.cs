@@ -91,6 +91,8 @@ internal sealed class EngineDisk : MemoryDisk, IDisk
 
     public bool IsMounted => false;
 
+    public string ReadDeviceState() => "";
+
     public bool FileExists(string path)
     {
         lock (_gate)

@@ -26,6 +26,8 @@ internal sealed class ForgetfulDisk(SimDisk disk, Func<string, bool> ignoresFile
 
     public bool IsMounted => disk.IsMounted;
 
+    public string ReadDeviceState() => disk.ReadDeviceState();
+
     public void RequireFree(long bytes) => disk.RequireFree(bytes);
 
     public ValueTask CallAsync(Action<IDisk> calls) => disk.CallAsync(_ => calls(this));
