@@ -111,9 +111,6 @@ internal sealed record ServerOptions
 
     public required long SegmentBytes { get; init; }
 
-    /// <summary>Whether the operator has set the size of segments.</summary>
-    public bool IsSegmentSizeFixed { get; init; }
-
     public required bool ReserveSpace { get; init; }
 
     public required StorageSettings Storage { get; init; }

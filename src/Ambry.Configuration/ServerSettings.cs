@@ -231,7 +231,6 @@ internal static class ServerSettings
             Durability = settings.Get(Durability),
             CachesUploads = settings.Get(CacheUploads),
             SegmentBytes = settings.Get(SegmentSize),
-            IsSegmentSizeFixed = settings.IsGiven(SegmentSize.Name),
             ReserveSpace = settings.Get(ReserveSpace),
             Storage = StorageSettings.Read(settings),
             Replication = PeerSettings.ReadReplication(settings),

@@ -40,6 +40,9 @@ internal readonly record struct StorageSettings(
 
     public TimeSpan IdleProbeInterval { get; init; } = IdleProbeKey.Absent;
 
+    /// <summary>Whether the operator has set the size of segments.</summary>
+    public bool IsSegmentSizeFixed { get; init; }
+
     public TimeSpan DeletedRetentionMin { get; init; } = RetentionMinKey.Absent;
 
     /// <summary>Whether the operator has set the scrub rate, which then does not rise.</summary>
@@ -53,6 +56,7 @@ internal readonly record struct StorageSettings(
     {
         DeletedRetentionMin = settings.Get(RetentionMinKey),
         IdleProbeInterval = settings.Get(IdleProbeKey),
+        IsSegmentSizeFixed = settings.IsGiven(ServerSettings.SegmentSize.Name),
         IsScrubRateFixed = settings.IsGiven(ScrubRateKey.Name),
     };
 

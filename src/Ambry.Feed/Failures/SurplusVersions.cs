@@ -2,7 +2,6 @@ using System.Text;
 using Ambry.Feed.Replication;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Feed.Failures;

@@ -5,7 +5,6 @@ using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
-using Ambry.Objects.Consistency;
 using Ambry.S3.Client;
 
 namespace Ambry.Feed.Replication;

@@ -3,7 +3,6 @@ using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Metadata.Shards;
 
 namespace Ambry.Feed.Replication;
 

@@ -20,7 +20,7 @@ internal static class SegmentSizes
     public static long ForNewStore(IDisk folder, ServerOptions options)
     {
         long chunks = Math.Max(1, folder.FreeBytes / SegmentsPerDiskMin / BlobLimits.SmallestSegmentBytes);
-        return options.IsSegmentSizeFixed
+        return options.Storage.IsSegmentSizeFixed
             ? options.SegmentBytes
             : Math.Min(options.SegmentBytes, chunks * BlobLimits.SmallestSegmentBytes);
     }

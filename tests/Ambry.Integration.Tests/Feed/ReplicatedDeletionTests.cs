@@ -1,7 +1,6 @@
 using Amazon.S3.Model;
 using Ambry.Feed.Delivery;
 using Ambry.Integration.Tests.Support;
-using Ambry.Metadata.Quotas;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Feed;

@@ -8,7 +8,6 @@ using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
-using Ambry.Objects.Consistency;
 
 namespace Ambry.Integration.Tests.Feed;
 

@@ -17,7 +17,9 @@ public sealed class SegmentSizesTests
     [InlineData(10_000_000_000, false, 128)]
     [InlineData(2_000_000_000, true, 128)]
     public void A_new_store_follows_the_free_space_unless_the_size_is_set(long free, bool isSet, double mebibytes) =>
-        SegmentSizes.ForNewStore(new SimDisk { CapacityBytes = free }, Defaults with { IsSegmentSizeFixed = isSet })
+        SegmentSizes.ForNewStore(
+                new SimDisk { CapacityBytes = free },
+                Defaults with { Storage = Defaults.Storage with { IsSegmentSizeFixed = isSet } })
             .ShouldBe((long)(mebibytes * (1 << 20)));
 
     [Theory]

@@ -95,7 +95,8 @@ internal static class S3Command
 
     public static Command CreatePeers()
     {
-        var only = BenchOptions.Only(["peers", "tls", "cluster", "first", "encryption", "sync", "jobs", "rest", "keys"]);
+        var only = BenchOptions.Only(
+            ["peers", "tls", "cluster", "first", "encryption", "sync", "jobs", "rest", "keys"]);
         string[] known = ["mc", "rclone", "aws"];
         var clients = new Option<string[]>("--client")
         {

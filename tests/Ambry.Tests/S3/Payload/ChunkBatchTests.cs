@@ -2,6 +2,8 @@ using Ambry.S3.Checksums;
 using Ambry.S3.Errors;
 using Ambry.S3.Requests;
 using Ambry.Testing;
+using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.S3.Payload;
 
