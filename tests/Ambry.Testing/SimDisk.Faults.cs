@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Ambry.Disks;
 
 namespace Ambry.Testing;
@@ -5,15 +6,15 @@ namespace Ambry.Testing;
 /// <content>A device that fails as a whole, and heals when the property is taken back.</content>
 public sealed partial class SimDisk
 {
-    private volatile Box? _broken;
+    private volatile StrongBox<DiskFault>? _broken;
     private volatile bool _isReadOnly;
     private int _hungCalls;
 
     /// <summary>Every call fails so: the device reports errors, is gone, or does not answer.</summary>
     public DiskFault? Broken
     {
-        get => _broken?.Fault;
-        set => _broken = value is { } fault ? new Box(fault) : null;
+        get => _broken?.Value;
+        set => _broken = value is { } fault ? new(fault) : null;
     }
 
     /// <summary>Every call that changes something fails; reads go on.</summary>
@@ -78,7 +79,7 @@ public sealed partial class SimDisk
     {
         if (_broken is { } broken)
         {
-            throw new DiskException(broken.Fault, $"The simulated disk is broken: {broken.Fault}.", null);
+            throw new DiskException(broken.Value, $"The simulated disk is broken: {broken.Value}.", null);
         }
     }
 
@@ -89,6 +90,4 @@ public sealed partial class SimDisk
             throw new DiskException(DiskFault.ReadOnly, "The simulated disk is mounted read-only.", null);
         }
     }
-
-    private sealed record Box(DiskFault Fault);
 }
