@@ -63,6 +63,9 @@ def minios_rules_fire_in_prometheus_when_disks_die():
         wait_for(OF_DRIVES, online=3)
         assert [row["metric"]["drive"] for row in query("minio_system_drive_health == 0")] == [str(disks[1].folder)]
 
+        until(lambda: [row["value"][1] for row in query('ambry_server_disks{job="v2",state="Failed"}')] == ["1"]
+              and not query(f'ambry_server_disk_size_bytes{{mount="{disks[1].folder}/disk0"}}'), lambda: "a closed disk counts as failed")
+
         # The scrapes must go on without the metadata store.
         disks[0].fail()
         wait_for(OF_DRIVES | {"QuorumLost"}, online=2)

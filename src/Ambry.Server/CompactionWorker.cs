@@ -153,7 +153,7 @@ public sealed class CompactionWorker
         else if (round.BytesFreed > 0 && _retention < _loggedRetention)
         {
             _loggedRetention = _retention;
-            Log.RetentionShortened(_logger, MountPath, _retention, _options.DeletedRetention);
+            Log.RetentionShortened(_logger, _disk.Disk?.Name ?? MountPath, _retention, _options.DeletedRetention);
         }
     }
 

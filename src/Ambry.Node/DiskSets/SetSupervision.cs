@@ -58,7 +58,9 @@ internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncD
         }
 
         process.Drive("shared files", ShareFilesAsync, FilesInterval);
-        process.Meters?.Create(ServerMetrics.MeterName).CreateObservableGauge(
+        Meter? meter = process.Meters?.Create(ServerMetrics.MeterName);
+        meter?.CreateObservableUpDownCounter("ambry.server.disks", CountClosed, "{disk}", "Disks by their state");
+        meter?.CreateObservableGauge(
             "ambry.server.disk.state", ClosedDisks, null, "1 for the state that a disk is in, 0 for the others");
     }
 
@@ -73,6 +75,9 @@ internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncD
             state == DiskState.Failed ? 1 : 0,
             new("mount", slot.Folder.Path + DiskSetLayout.MountPath),
             new("state", state.ToString()));
+
+    private Measurement<long> CountClosed() => new(
+        ClosedDisks().Sum(state => state.Value), new KeyValuePair<string, object?>("state", nameof(DiskState.Failed)));
 
     /// <summary>The node's own worker repeats and reports a failure.</summary>
     private async ValueTask FollowAsync(CancellationToken token) =>
