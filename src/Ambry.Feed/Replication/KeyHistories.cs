@@ -18,7 +18,14 @@ internal sealed class KeyHistories
     /// <summary>Bounds the memory and the requests for one key.</summary>
     private const int VersionsMax = 10_000;
 
+    /// <summary>A copy has another ETag only after other parts or encryption, and each candidate costs a request.
+    /// </summary>
+    private const int OtherETagsMax = 16;
+
     private readonly ReplicaDestination _to;
+
+    // The matches without a replica's status, which a client may have made.
+    private readonly HashSet<string> _uncertain = [];
 
     private KeyHistories(ReplicaDestination to) => _to = to;
 
@@ -95,6 +102,24 @@ internal sealed class KeyHistories
         return found;
     }
 
+    /// <summary>Like <see cref="FindAsync"/>, for a deletion that may run again when these ids are gone.</summary>
+    public async Task<List<string>> FindDeletableAsync(VersionIdentity version, CancellationToken token)
+    {
+        _uncertain.Clear();
+        List<string> ids = await FindAsync(version, token);
+        if (ids is [] || version.IsDeleteMarker)
+        {
+            return ids;
+        }
+
+        var newer = There.Take(There.FindLastIndex(one => ids.Contains(one.Id))).Where(one => !one.IsDeleteMarker
+            && !Claimed.Contains(one.Id) && one.SizeBytes == version.SizeBytes && one.ETag != version.ETag);
+        await MatchAsync(version, newer.Take(OtherETagsMax), token);
+        return _uncertain.Count == 0
+            ? ids
+            : await SparedCopies.ExceptAsync(_to, version, ids, [.. _uncertain.Except(ids)], token);
+    }
+
     /// <summary>Whether replication has written an unclaimed object there as a copy of the version.</summary>
     public async Task<bool> IsSpareAsync(RemoteVersion remote, ObjectVersion version, CancellationToken token)
     {
@@ -135,6 +160,7 @@ internal sealed class KeyHistories
             if (isCopy && status is null)
             {
                 oldest[head.Headers.GetValueOrDefault(ReplicaHeaders.Repeat, "")] = one.Id;
+                _uncertain.Add(one.Id);
             }
         }
 

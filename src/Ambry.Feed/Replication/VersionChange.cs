@@ -125,7 +125,7 @@ internal sealed record VersionChange(
         ReplicaDestination to, ReplicationRule rule, FeedPosition? inOrderAt, CancellationToken token)
     {
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
-        List<string> ids = await both.FindAsync(Version, token);
+        List<string> ids = await both.FindDeletableAsync(Version, token);
         ids = ids is [] && Version.IsDeleteMarker ? await FindMarkerAsync(both, token) : ids;
         bool uncovers = both.There is [var top, ..] && ids.Contains(top.Id);
         both.There.RemoveAll(one => ids.Contains(one.Id));

@@ -70,6 +70,24 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
             .ShouldBe([own.VersionId, before[1].VersionId]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_repeated_deletion_spares_the_copy_of_a_client(bool hidesStatus)
+    {
+        _pair.Relay.HidesStatus = hidesStatus;
+        string id = await _pair.PutAsync("a", "copied");
+        await SendAsync("a");
+        string replica = (await _pair.ListAsync(stores.There, "a"))[0].VersionId;
+        var own = await stores.There.S3.CopyObjectAsync(_pair.Name, "a", replica, _pair.Name, "a");
+        await _pair.DeleteAsync("a", id);
+        var items = await _pair.ReadAsync("a");
+
+        await SteppedReplication.SendAsync([.. items, .. items]);
+
+        (await _pair.ListAsync(stores.There, "a")).ShouldHaveSingleItem().VersionId.ShouldBe(own.VersionId);
+    }
+
     [Fact]
     public async Task A_row_of_deletions_sends_nothing_again()
     {
