@@ -13,6 +13,7 @@ UNTIL = strftime("%Y-%m-%dT%H:%M:%SZ", gmtime(time() + 86400))
 LATER = strftime("%Y-%m-%dT%H:%M:%SZ", gmtime(time() + 2 * 86400))
 SAMPLE = 200
 
+MARKS = ("x-amz-meta-ambry-source", "x-amz-meta-ambry-repeat")
 HEADERS = ("content-type", "cache-control", "content-disposition", "x-amz-server-side-encryption", "x-amz-object-lock-mode",
            "x-amz-object-lock-legal-hold")
 
@@ -115,6 +116,6 @@ def _describe(s3, bucket, entry):
     until = headers.get("x-amz-object-lock-retain-until-date")
     # Metadata that is not ASCII travels in the encoding of RFC 2047. The replica's mark is no metadata of the user.
     metadata = {name: str(make_header(decode_header(value))) if value.startswith("=?") else value
-                for name, value in headers.items() if name.startswith("x-amz-meta-") and not name.startswith("x-amz-meta-ambry-")}
+                for name, value in headers.items() if name.startswith("x-amz-meta-") and name not in MARKS}
     return {name: headers.get(name) for name in HEADERS} | metadata | {
         "body": response.body, "until": until and milliseconds(until), "tags": s3.tags(bucket, entry.key, entry.version)}
