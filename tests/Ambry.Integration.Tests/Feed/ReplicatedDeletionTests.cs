@@ -126,7 +126,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         await pair.StartAsync();
         string[] ids = [await pair.PutAsync("a", "1"), await pair.PutAsync("a", "2"), await pair.PutAsync("a", "3")];
         await SteppedReplication.SendAsync(await pair.ReadAsync("a"));
-        string orphan = (await pair.ListAsync(there, "a"))[^1].VersionId;
+        string surplus = (await pair.ListAsync(there, "a"))[^1].VersionId;
         await pair.DeleteAsync("a", ids[0]);
         for (int shard = 0; shard < pair.Feed.ShardCount;)
         {
@@ -149,7 +149,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         (await RunAsync(1, "replication", "status")).ShouldContain("may not have arrived");
         (await RunAsync(1, "target", "items", "--bucket", pair.Name)).Split('\n')
             .Where(line => line.Contains("only the destination", StringComparison.Ordinal))
-            .ShouldHaveSingleItem().ShouldContain(orphan);
+            .ShouldHaveSingleItem().ShouldContain(surplus);
         await RunAsync(0, "target", "skip", "--bucket", pair.Name);
         await RunAsync(0, "replication", "status");
         (await pair.ListAsync(there, "a")).Count.ShouldBe(2);
