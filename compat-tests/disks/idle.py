@@ -1,5 +1,7 @@
 """An idle set sends its devices no request, and still finds a disk that dies."""
 
+import hashlib
+import json
 import os
 import re
 import threading
@@ -28,6 +30,14 @@ def drives_online():
         run("curl", "-s", f"{URL}/minio/{path}")
     metrics = run("curl", "-sf", f"{URL}/minio/v2/metrics/cluster")
     return int(re.search(r"^minio_cluster_drive_online_total\S* (\d+)", metrics, re.MULTILINE)[1])
+
+
+def drive_states():
+    """The call of `mc admin info`."""
+    keys = f"{os.environ['AWS_ACCESS_KEY_ID']}:{os.environ['AWS_SECRET_ACCESS_KEY']}"
+    signed = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", keys, "-H", f"x-amz-content-sha256: {hashlib.sha256().hexdigest()}"]
+    info = json.loads(run("curl", "-sf", *signed, f"{URL}/minio/admin/v3/info"))
+    return sorted(drive["state"] for drive in info["servers"][0]["drives"])
 
 
 def wait_for_silence(disks, seconds):
@@ -59,6 +69,14 @@ def idle_disks_get_no_requests_may_spin_up_and_are_missed_when_they_die():
             run("fsfreeze", "--freeze", str(disk.folder))
             threading.Timer(9, run, ["fsfreeze", "--unfreeze", str(disk.folder)]).start()
         load.s3.put_object(Bucket="load", Key="after", Body=b"the disks have spun up")
+        wait_for_silence(disks, seconds=20)
+
+        # Only a write shows that a disk hangs.
+        run("fsfreeze", "--freeze", str(disks[2].folder))
+        try:
+            assert (states := drive_states()) == ["offline", "ok", "ok", "ok"], states
+        finally:
+            run("fsfreeze", "--unfreeze", str(disks[2].folder))
         wait_for_silence(disks, seconds=20)
 
         disks[3].fail()

@@ -24,7 +24,7 @@ public sealed class DiskWorker
     private readonly Dictionary<HostedReplica, ReopenPause> _pauses = [];
     private readonly ReopenPause _diskPause;
     private readonly HashSet<HostedReplica> _stale = [];
-    private DateTimeOffset _probedAt;
+    private long _probedTicks;
     private bool _loggedAllOut;
     private Task _measuring = Task.CompletedTask;
 
@@ -39,10 +39,13 @@ public sealed class DiskWorker
 
         // Retries as often as a bad disk is probed: the check is cheap, and an operator who mounts it is waiting.
         _diskPause = new ReopenPause(_options.ReopenPauseMin, _options.ProbeIntervalWhenBad, _time);
-        _probedAt = _time.GetUtcNow();
+        Volatile.Write(ref _probedTicks, _time.GetUtcNow().UtcTicks);
     }
 
     public string MountPath => _disk.MountPath;
+
+    /// <summary>The time since the device was last tested by a write. Any thread may read it.</summary>
+    public TimeSpan ProbeAge => TimeSpan.FromTicks(_time.GetUtcNow().UtcTicks - Volatile.Read(ref _probedTicks));
 
     /// <summary>Runs the due probes and openings and returns their number.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -83,11 +86,11 @@ public sealed class DiskWorker
 
     private async ValueTask<int> ProbeWhenDueAsync()
     {
-        DateTimeOffset now = _time.GetUtcNow();
+        TimeSpan age = ProbeAge;
         if (_activity.IsIdle && _disk.Health is { State: DiskState.Healthy, IsSuspect: false })
         {
             _disk.Health.OnIdle();
-            return await ProbeAsync(isPassive: now >= _probedAt && now - _probedAt < _options.IdleProbeInterval);
+            return await ProbeAsync(isPassive: age >= TimeSpan.Zero && age < _options.IdleProbeInterval);
         }
 
         TimeSpan interval = _disk.Health.State == DiskState.Healthy
@@ -102,7 +105,7 @@ public sealed class DiskWorker
         }
 
         // A time before the last probe means that the clock was set back.
-        bool isDue = now - _probedAt >= interval || now < _probedAt || _disk.Health.IsUnprobed;
+        bool isDue = age >= interval || age < TimeSpan.Zero || _disk.Health.IsUnprobed;
         return isDue || (_disk.Health.IsSuspect && _disk.Health.State == DiskState.Healthy) ? await ProbeAsync() : 0;
     }
 
@@ -140,7 +143,7 @@ public sealed class DiskWorker
             }
         }
 
-        _probedAt = _time.GetUtcNow();
+        Volatile.Write(ref _probedTicks, _time.GetUtcNow().UtcTicks);
         bool allOut = _all().All(d => d.Health.State == DiskState.Failed);
         if (allOut && !_loggedAllOut)
         {

@@ -53,6 +53,8 @@ public sealed class ServerMetrics
         meter.CreateObservableGauge(
             "ambry.server.disk.state", DiskStates, null, "1 for the state that a disk is in, 0 for the others");
         meter.CreateObservableGauge(
+            "ambry.server.disk.probe.age", ProbeAges, "s", "Time since a write tested the disk's state");
+        meter.CreateObservableGauge(
             "ambry.server.disk.retention", Retentions, "s", "How long a disk retains deleted objects at its fill");
         meter.CreateObservableGauge(
             "ambry.server.partition.used", () => OfReplicas(r => r.UsedBytes), "By",
@@ -117,6 +119,10 @@ public sealed class ServerMetrics
         from state in Enum.GetValues<DiskState>()
         select new Measurement<long>(
             disk.State == state ? 1 : 0, Mount(disk.MountPath), new("state", state.ToString()));
+
+    private IEnumerable<Measurement<long>> ProbeAges() =>
+        from disk in _node?.DiskWorkers ?? []
+        select new Measurement<long>((long)disk.ProbeAge.TotalSeconds, Mount(disk.MountPath));
 
     private IEnumerable<Measurement<long>> Retentions() =>
         from disk in _node?.Maintenance.Compaction ?? []

@@ -30,7 +30,7 @@ internal sealed class MinioMetrics(ProcessView process, string server)
         {
             // The paths may be public, so a scrape uses the last survey and does not ask the peers.
             ClusterSurvey survey = process.Monitor.Survey;
-            StoreMachines machines = survey.Machines ?? await survey.ListMachinesAsync(token);
+            StoreMachines machines = survey.Machines ?? await survey.ListMachinesAsync(probesDisks: false, token);
             AddMachines(scrape, machines);
             AddDrives(scrape, machines);
             AddHealth(scrape, machines, survey.Tolerance, node);

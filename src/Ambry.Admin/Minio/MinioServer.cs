@@ -20,7 +20,7 @@ internal static class MinioServer
     /// <summary>A single server has the name under which the client knows it.</summary>
     public static async Task<StoreMachines> ListMachinesAsync(MinioCall call)
     {
-        StoreMachines store = await call.Process.Monitor.Survey.ListMachinesAsync(call.Token);
+        StoreMachines store = await call.Process.Monitor.Survey.ListMachinesAsync(probesDisks: true, call.Token);
         return store.All is [var only] ? store with { All = [only with { Name = call.Host, IsLocal = true }] } : store;
     }
 

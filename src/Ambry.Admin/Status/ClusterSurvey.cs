@@ -140,10 +140,13 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     }
 
     /// <summary>Asks the data nodes, and needs no metadata store.</summary>
-    public async Task<StoreMachines> ListMachinesAsync(CancellationToken token)
+    /// <param name="probesDisks">True wakes idle disks, and counts one whose probe is late as offline.</param>
+    public async Task<StoreMachines> ListMachinesAsync(bool probesDisks, CancellationToken token)
     {
-        NodeSummary[] others = await AskAllAsync(DataNodes(), token);
-        return NoteMachines(others, ConditionOf(others));
+        NodeSummary[] others = await (probesDisks ? AskProbedAsync(token) : AskAllAsync(DataNodes(), token));
+        ClusterCondition condition = ConditionOf(others);
+        StoreMachines machines = NoteMachines(others, condition);
+        return probesDisks ? machines.WithUnprobedOffline(condition) : machines;
     }
 
     /// <summary>Asks the data nodes for the state of their replicas.</summary>

@@ -12,6 +12,14 @@ internal sealed record StoreMachines(IReadOnlyList<StoreMachine> All, int Parity
 {
     public IEnumerable<StoreDrive> Drives => All.SelectMany(machine => machine.Drives);
 
+    public StoreMachines WithUnprobedOffline(ClusterCondition condition)
+    {
+        HashSet<string> unprobed = [.. condition.Nodes.Where(node => node.Unprobed).Select(node => node.Node)];
+        return this with { All = [.. All.Select(one => one with { Drives = [.. one.Drives.Select(Judge)] })] };
+
+        StoreDrive Judge(StoreDrive drive) => unprobed.Contains(drive.Node) ? drive with { IsOnline = false } : drive;
+    }
+
     /// <param name="nodes">Every data node, with its own share of its process's report.</param>
     /// <param name="own">The nodes of this process, also those whose disks have failed.</param>
     /// <param name="paths">The last known folder of each node.</param>

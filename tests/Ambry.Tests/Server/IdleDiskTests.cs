@@ -38,6 +38,7 @@ public sealed class IdleDiskTests : IAsyncLifetime
 
         await PassAsync(TimeSpan.FromHours(5.9));
         (Disk.MutatingCalls, reads, _world.Node.HasUnprobedDisk).ShouldBe((changes, 0, true));
+        _world.Node.DiskWorkers[0].ProbeAge.TotalHours.ShouldBeInRange(5.9, 6);
 
         await PassAsync(TimeSpan.FromHours(0.2));
         (_world.StatusOf(0).State, Activity.IsIdle).ShouldBe((DiskState.Failed, false));
