@@ -38,7 +38,7 @@ export async function newPage() {
     const context = await browser.newContext({ viewport: WIDE, reducedMotion: "reduce", timezoneId: "Europe/Berlin" });
     context.setDefaultTimeout(Number(process.env.CONSOLE_TIMEOUT ?? 60_000));
     if (usesSources) {
-        await context.route(/\/console\/(js\/.*|\w+\.css)$/, (route) =>
+        await context.route(/\/console\/(js\/.*|\w+\.css\?.*)$/, (route) =>
             route.fulfill({
                 path: fileURLToPath(
                     new URL(

@@ -161,7 +161,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Network", "Metadata", "S3", "Gateway", "Identity", "Configuration", "Admin.Api",
                 "Admin",
             ],
-            [])
+            ["Markdig"])
         {
             UsesAspNet = true,
         },

@@ -2,6 +2,7 @@
 import { h, userText } from "../kit/dom.js";
 import { ago, bytes, time } from "../kit/format.js";
 import { badge, card, meter, muted } from "../kit/layout.js";
+import { manualLink } from "../kit/manual.js";
 import { href } from "../kit/routes.js";
 
 /** The step of the server's history, in milliseconds. */
@@ -26,7 +27,7 @@ const findingItem = ({ severity, node, problem, remedy, page }) =>
         h(".actions.mb-1", badge(severity, severity === "failing" ? "danger" : "warning"), node && nodeLink(node)),
         h(".fw-semibold", userText(problem)),
         h("div", withCommands(remedy)),
-        detail(`Manual: docs/${page}`),
+        manualLink("Read more in the manual", page, { class: "small" }),
     );
 
 export const findingsCard = (findings) =>

@@ -1,6 +1,7 @@
 // The parts that pages consist of.
 import { h, icon, refill } from "./dom.js";
 import { failure } from "./feedback.js";
+import { helpPage, manualLink } from "./manual.js";
 
 export const actions = (...controls) => h(".actions", controls);
 
@@ -25,7 +26,14 @@ export const heading = (title, { above, badges, about, controls } = {}) =>
     h(
         ".d-flex.flex-wrap.gap-2.align-items-end.justify-content-between.mb-3",
         h("div", above && trail(above), actions(h("h1", title), badges), about && muted(about)),
-        actions(controls),
+        actions(
+            controls,
+            manualLink(icon("circle-question"), helpPage(), {
+                class: "btn btn-quiet",
+                title: "Help",
+                "aria-label": "Help",
+            }),
+        ),
     );
 
 /** The items are [label, address, isCurrent]; items that are false are left out. */
