@@ -35,6 +35,7 @@ export default {
     async "the overview has a verdict, and plots new requests by itself"(page) {
         await follow(page, "Health");
         await see(page, VERDICT);
+        await see(page, cluster ? /Disks\d of 3/ : "Unprotected: data depends on a single disk");
         await createBucket(Bucket, { large: Buffer.alloc(32 << 20) });
         await assert.rejects(textOf(Bucket, "missing"));
         await see(card(page, "Errors"), /, [1-9][\d,]* client error/);

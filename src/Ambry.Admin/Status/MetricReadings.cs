@@ -23,7 +23,7 @@ internal static class MetricReadings
 
             // 501 answers a request for a missing feature, which is no fault of the server.
             object? status = series.TagOf("status");
-            clientErrors += status is (>= 400 and < 500) or 501 ? count : 0;
+            clientErrors += status is (>= 400 and < 500) or 501 && !IsAbsentSetting(series) ? count : 0;
             serverErrors += status is >= 500 and not 501 ? count : 0;
         }
 
@@ -61,6 +61,13 @@ internal static class MetricReadings
         void Add(long value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
             values.Add((tags is [{ Value: string tag }, ..] ? tag : "", value));
     }
+
+    /// <summary>S3 answers "this bucket has none" with 404.</summary>
+    private static bool IsAbsentSetting(MetricSeries series) =>
+        series.TagOf("status") is 404 && series.TagOf("operation") is "GetBucketPolicy" or "GetBucketCors"
+            or "GetBucketTagging" or "GetBucketWebsite" or "GetBucketEncryption" or "GetBucketReplication"
+            or "GetBucketLifecycle" or "GetBucketLifecycleConfiguration"
+            or "GetObjectLockConfiguration" or "GetPublicAccessBlock";
 
     private static long NetworkBytes(MetricsText metrics, string direction) => (long)metrics
         .SeriesOf("ambry_network_bytes_total")

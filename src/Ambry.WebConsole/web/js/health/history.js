@@ -70,8 +70,7 @@ const CHARTS = [
         title: "Stored data",
         unit: byteUnit(""),
         lines: [["Stored", (point) => point.capacity?.storedBytes, "teal"]],
-        summary: (points) =>
-            latest(points, "capacity", (point) => `${bytes(point.capacity.storedBytes)} in all replicas`),
+        summary: (points) => latest(points, "capacity", (point) => `${bytes(point.capacity.storedBytes)} on all disks`),
     },
     {
         title: "Disk space",

@@ -23,13 +23,29 @@ function banner({ verdict, checkedAt, findings, unchecked }) {
 
 const TOLERANCES = { protected: "success", degraded: "warning", unprotected: "secondary", unavailable: "danger" };
 
+const spare = (disks, machines) =>
+    disks === 0
+        ? "no disk"
+        : machines === 0
+          ? `${count(disks, "disk")}, but no machine,`
+          : `${count(disks, "disk")} or ${count(machines, "machine")}`;
+
+/** The server's own sentence names the weakest partition, which `ambryctl status` shows. */
+const toleranceText = ({ state, disks, machines, plannedDisks, plannedMachines }) =>
+    ({
+        protected: `Protected: ${spare(disks, machines)} may fail.`,
+        degraded: `Degraded: ${spare(disks, machines)} may fail. With all disks up to date, ${spare(plannedDisks, plannedMachines)} may.`,
+        unprotected: "Unprotected: data depends on a single disk, so no disk may fail.",
+        unavailable: "Unavailable: for a part of the data, too few disks are known to be up to date.",
+    })[state];
+
 function protection({ tolerance, progress }) {
     if (!tolerance) return null;
     const work = progress && `In progress: ${bytes(progress.bytesLeft)} left to copy. ${progress.step}`;
     return h(
         `.card.mb-4.p-3.border-${TOLERANCES[tolerance.state]}`,
         h("h2.h6.text-body-secondary.mb-1", "How many more disks or machines may fail"),
-        h(".fs-5", tolerance.text),
+        h(".fs-5", toleranceText(tolerance)),
         work && h(".small.text-body-secondary", work),
     );
 }
@@ -46,18 +62,15 @@ const tile = (label, value, about) =>
     );
 
 function tiles({ nodes, capacity }) {
-    const reports = nodes.map((node) => node.report).filter(Boolean);
-    const disks = reports.flatMap((report) => report.disks);
-    const serving = reports.reduce((sum, { replicas }) => sum + replicas.count - replicas.notServing.length, 0);
+    // A node that does not answer has at least one disk. In a disk set, each disk is a node.
+    const disks = nodes.flatMap(({ report }) => report?.disks ?? [{}]);
+    const machinesOf = (some) => new Set(some.map((node) => node.machine ?? node.name)).size;
+    const outOf = (part, all) => `${number(part)} of ${number(all)}`;
     return h(
         ".row.g-3.mb-4",
-        tile("Nodes", `${reports.length} of ${nodes.length}`, "report their state"),
-        tile(
-            "Healthy disks",
-            number(disks.filter((disk) => disk.state === "healthy").length),
-            `${count(serving, "replica")} in service`,
-        ),
-        tile("Stored", bytes(capacity.storedBytes), "in all replicas"),
+        tile("Machines", outOf(machinesOf(nodes.filter((node) => node.report)), machinesOf(nodes)), "answer"),
+        tile("Disks", outOf(disks.filter((disk) => disk.state === "healthy").length, disks.length), "are healthy"),
+        tile("Stored", bytes(capacity.storedBytes), disks.length > 1 ? "with all copies and parity" : "on one disk"),
         tile("Free", bytes(capacity.totalBytes - capacity.usedBytes), `of ${bytes(capacity.totalBytes)} on the disks`),
     );
 }
