@@ -8,12 +8,14 @@ import { accessPage } from "./access.js";
 import { lifecyclePage } from "./lifecycle.js";
 import { badgesOf, listPage } from "./list.js";
 import { settingsPage } from "./settings.js";
+import { uploadsPage } from "./uploads.js";
 
 /** By path: the label, the page, and the actions of which the tab needs one. */
 const TABS = new Map([
     ["", ["Objects", folderPage]],
     ["access", ["Access", accessPage, "GetBucketPolicy", "GetBucketCORS", "GetBucketPublicAccessBlock"]],
     ["lifecycle", ["Lifecycle", lifecyclePage, "GetLifecycleConfiguration"]],
+    ["uploads", ["Unfinished uploads", uploadsPage, "ListBucketMultipartUploads"]],
     [
         "settings",
         [
@@ -60,7 +62,7 @@ async function page({ path: [name, tab = ""], query, signal }) {
     // A folder's listing starts at once, beside the description.
     const [bucket, content] = await Promise.all([
         described,
-        tab ? described.then(show) : show(name, described, query, signal),
+        tab ? described.then((bucket) => show?.(bucket, query, signal)) : show(name, described, query, signal),
     ]);
     const offered = [...TABS].filter(([path, [, , ...needs]]) => !path || needs.some((action) => bucket.may[action]));
     return (

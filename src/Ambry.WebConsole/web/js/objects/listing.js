@@ -11,7 +11,7 @@ function toItem(element) {
     return {
         key: decode(fields.Key),
         size: Number(fields.Size ?? 0),
-        modified: fields.LastModified,
+        modified: fields.LastModified ?? fields.Initiated,
         etag: fields.ETag,
         versionId: fields.VersionId,
         uploadId: fields.UploadId,
