@@ -194,23 +194,34 @@ async function deletionCard({ name, may }) {
     );
 }
 
-export async function settingsPage(bucket) {
+async function group(title, ...cards) {
+    const shown = (await Promise.all(cards)).filter(Boolean);
+    return shown.length > 0 && [h("h2.h5.mt-3", title), columns(shown)];
+}
+
+export function settingsPage(bucket) {
     const { may } = bucket;
-    return columns(
-        await Promise.all([
+    return Promise.all([
+        group(
+            "General",
             usageCard(bucket),
+            may.GetBucketTagging && tagsCard(bucket.name, undefined, may.PutBucketTagging),
+        ),
+        group(
+            "Protection",
             may.GetBucketVersioning && versioningCard(bucket),
             may.GetBucketObjectLockConfiguration && lockCard(bucket),
             may.GetEncryptionConfiguration && encryptionCard(bucket),
+            scanCard(bucket),
+            may.GetReplicationConfiguration && replicationCard(bucket),
+        ),
+        group("Publishing", may.GetBucketWebsite && websiteCard(bucket), cacheCard(bucket)),
+        group(
+            "Reports",
             may.GetBucketLogging && loggingCard(bucket),
             may.GetInventoryConfiguration && inventoryCard(bucket),
             may.GetBucketNotification && eventsCard(bucket),
-            may.GetReplicationConfiguration && replicationCard(bucket),
-            may.GetBucketWebsite && websiteCard(bucket),
-            cacheCard(bucket),
-            scanCard(bucket),
-            may.GetBucketTagging && tagsCard(bucket.name, undefined, may.PutBucketTagging),
-            deletionCard(bucket),
-        ]),
-    );
+        ),
+        group("Removal", deletionCard(bucket)),
+    ]);
 }
