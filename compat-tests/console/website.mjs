@@ -142,6 +142,7 @@ async function editsInConsole() {
     await submit(own, "Save", { Prefix: "<b>/", "Cache-Control": "max-age=7" });
     await see(card(own, "Cache defaults"), "<b>/");
     await inspect(own, "website");
+    assert.match(await open(await card(own, "Website").getByRole("link").getAttribute("href")), /^home 2/);
     assert.match(ctl("cache", "list", "--bucket", "by-url"), /<b>\/\* {2}max-age=7/);
     ctl("cache", "remove", "--bucket", "by-url", "--prefix", "<b>/");
     assert.doesNotMatch(ctl("cache", "list", "--bucket", "by-url"), /max-age=7/);

@@ -21,6 +21,7 @@ internal sealed class ConsoleServer : IDisposable
     private const string Api = "/api/";
 
     private readonly ConsoleSettings _settings;
+    private readonly WebsiteSettings _website;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ILogger _audit;
@@ -36,7 +37,7 @@ internal sealed class ConsoleServer : IDisposable
     public ConsoleServer(ServerOptions options, AdminDispatcher dispatcher, TimeProvider time, ILoggerFactory logs)
     {
         (_settings, _time, _logger) = (options.Console, time, logs.CreateLogger("Ambry.Console"));
-        _audit = logs.CreateLogger(AuditLog.Category);
+        (_audit, _website) = (logs.CreateLogger(AuditLog.Category), options.Website);
         var sessions = new SessionTable();
         _running = new RunningRequests(time);
         var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
@@ -147,6 +148,7 @@ internal sealed class ConsoleServer : IDisposable
             ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
             ("POST", "allowed") => RightsEndpoints.DecideAsync(call),
             ("POST", "policy-check") => RightsEndpoints.CheckPolicyAsync(call),
+            ("GET", "address") => AddressEndpoint.FindAsync(call, _settings, _website),
             ("POST", "share") => ShareEndpoint.CreateAsync(call, _settings, _audit),
             ("DELETE", "share") => ShareEndpoint.RevokeAsync(call, _audit),
             ("POST", "archive") => _archives.PrepareAsync(call),

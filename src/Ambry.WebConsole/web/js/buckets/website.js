@@ -1,8 +1,9 @@
-import { admin, mayAdmin } from "../kit/api.js";
+import { admin, call, mayAdmin } from "../kit/api.js";
 import { button, field, rowButton } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { actions, card, facts, table } from "../kit/layout.js";
+import { manualLink } from "../kit/manual.js";
 import { getSetting, putSetting } from "../kit/s3.js";
 import { list } from "../kit/xml.js";
 
@@ -11,6 +12,7 @@ const SET = "POST /buckets/{bucket}/cache-defaults";
 
 export async function websiteCard({ name, may }) {
     const site = await getSetting(name, "website");
+    const address = site && (await call("GET", "address", { query: { bucket: name } })).website;
     const [index, error] = [site?.IndexDocument?.Suffix, site?.ErrorDocument?.Key];
     const host = site?.RedirectAllRequestsTo?.HostName;
     const rules = list(site?.RoutingRules?.RoutingRule).length;
@@ -43,6 +45,12 @@ export async function websiteCard({ name, may }) {
         "Website",
         site
             ? facts([
+                  [
+                      "Address",
+                      address
+                          ? h("a.text-break", { href: address, target: "_blank" }, address)
+                          : ["None: this gateway has no ", manualLink("website listener", "websites.md")],
+                  ],
                   ["Redirects to", host && userText(host)],
                   ["Index document", index && userText(index)],
                   ["Error document", error && userText(error)],

@@ -1,6 +1,6 @@
 // The page of one object, or of one of its versions.
 import { copiesCard } from "../health/audit.js";
-import { allowed, mayAdmin } from "../kit/api.js";
+import { allowed, call, mayAdmin } from "../kit/api.js";
 import { button, menu } from "../kit/controls.js";
 import { h, userText } from "../kit/dom.js";
 import { note } from "../kit/feedback.js";
@@ -62,7 +62,7 @@ function controls(place, item, may) {
     ];
 }
 
-function detailsCard(path, headers, size) {
+function detailsCard(path, headers, size, address) {
     const encryption = headers.get("x-amz-server-side-encryption");
     const expiry = /expiry-date="([^"]+)"/.exec(headers.get("x-amz-expiration"))?.[1];
     return card(
@@ -71,6 +71,7 @@ function detailsCard(path, headers, size) {
             ["Size", size < 1024 ? count(size, "byte") : `${bytes(size)} (${count(size, "byte")})`],
             ["Modified", time(headers.get("Last-Modified"))],
             ["URI", h("span.user-select-all", userText(`s3://${path}`))],
+            ["Public address", address && h("a.text-break", { href: address, target: "_blank" }, address)],
             ["ETag", h("code", headers.get("ETag").replaceAll('"', ""))],
             ["Encryption", encryption ? (encryption === "AES256" ? "SSE-S3" : "SSE-KMS") : "None"],
             ["Expires", expiry && time(expiry)],
@@ -80,6 +81,8 @@ function detailsCard(path, headers, size) {
 
 async function content(bucket, path, version, headers, may) {
     const size = Number(headers.get("Content-Length"));
+    const query = { bucket: bucket.name, key: path.slice(bucket.name.length + 1) };
+    const address = !version && (await call("GET", "address", { query })).object;
     const hasLock = bucket.isLocked || [...headers.keys()].some((name) => name.startsWith("x-amz-object-lock-"));
     return h(
         ".row.gx-3",
@@ -92,7 +95,7 @@ async function content(bucket, path, version, headers, may) {
         ),
         h(
             ".col-xl-5",
-            detailsCard(path, headers, size),
+            detailsCard(path, headers, size, address),
             metadataCard(path, headers, may.write && !version),
             may.readTags && (await tagsCard(path, version, may.tag)),
             hasLock && (may.readRetention || may.readHold) && lockCard(path, headers, may),

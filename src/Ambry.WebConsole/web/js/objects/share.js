@@ -12,6 +12,7 @@ const LIVES = [
     [3_600, "1 hour"],
     [86_400, "1 day"],
     [604_800, "7 days"],
+    [0, "Another time"],
 ];
 
 const REVOKE = "POST /sessions/revoke";
@@ -55,9 +56,21 @@ export function share(bucket, { key, versionId }) {
                 ),
         ];
     });
-    const onchange = ({ target }) => {
-        seconds = Number(target.value);
+    const onchange = ({ target: { form } }) => {
+        const life = Number(form.elements.life.value);
+        other.hidden = life > 0;
+        seconds = life || Math.round(3_600 * form.elements.hours.value);
         link.refresh();
     };
-    dialog(["Share ", userText(nameOf(key))], [select("Valid for", "life", LIVES, { value: seconds, onchange }), link]);
+    // Enter would close the dialog before the new link is copied.
+    const onkeydown = (event) => event.key === "Enter" && (event.preventDefault(), event.target.blur());
+    const other = h(
+        "div",
+        { hidden: true },
+        field("Hours", "hours", { type: "number", min: 0, step: "any", value: 12, onchange, onkeydown }),
+    );
+    dialog(
+        ["Share ", userText(nameOf(key))],
+        [select("Valid for", "life", LIVES, { value: seconds, onchange }), other, link],
+    );
 }
