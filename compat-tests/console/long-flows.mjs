@@ -3,13 +3,16 @@
 export default {
     activity: ["a user without the right"],
     audit: ["a user with only S3 rights"],
+    files: ["Help opens"],
     "first-steps": ["the keyboard alone", "it works behind HAProxy"],
     health: ["the keyboard chooses", "a long job", "a lost connection", "a watcher"],
     import: ["an import with fall-back", "a watcher"],
+    "master-keys": ["only an unused key"],
     objects: ["a long folder", "more than a page"],
     oidc: ["an administrator's role", "a person without a role"],
     origins: ["a stored service worker", "without TLS"],
     people: ["a reader of IAM", "a user manages"],
+    publishing: ["a link lasts"],
     sessions: ["a link is revoked"],
     targets: ["a watcher", "a stream of the feed"],
 };

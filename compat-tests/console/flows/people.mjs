@@ -159,7 +159,11 @@ export default {
             /JSON/,
         );
         assert.equal(await versions(), "v5,v4,v3,v2,v1");
-        await submit(page, "Save", { Policy: "", "Add from a template": "A home folder for each user" });
+        await submit(page, "Save", {
+            Policy: "",
+            "Add from a template": "A home folder for each user",
+            "For the bucket": "homes",
+        });
         assert.equal(await versions(), "v6,v5,v4,v3,v1");
         await act(page, "View v1", "Use this version");
         assert.equal((await iam.getPolicy({ PolicyArn })).Policy.DefaultVersionId, "v1");

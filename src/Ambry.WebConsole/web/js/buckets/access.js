@@ -1,13 +1,15 @@
-import { orNull, session } from "../kit/api.js";
+import { session } from "../kit/api.js";
 import { button, check } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h } from "../kit/dom.js";
 import { note } from "../kit/feedback.js";
 import { badge, card } from "../kit/layout.js";
 import { indented, policyEditor } from "../kit/policy-editor.js";
-import { getSetting, putSetting, s3Response } from "../kit/s3.js";
+import { policyInWords } from "../kit/policy-words.js";
+import { getSetting, putSetting } from "../kit/s3.js";
 import { whoCard } from "../people/who.js";
 import { corsCard } from "./cors.js";
+import { publicFoldersCard, readPolicy } from "./public-folders.js";
 
 const BLOCKS = Object.entries({
     BlockPublicPolicy: "Refuse new public policies",
@@ -21,7 +23,7 @@ function templatesFor(arn) {
     const allow = (Principal, Action, Resource) => [{ Effect: "Allow", Principal, Action, Resource }];
     return {
         "Anyone can download": allow("*", "s3:GetObject", `${arn}/*`),
-        "Anyone can download below public/": allow("*", "s3:GetObject", `${arn}/public/*`),
+        "Anyone can download one folder": allow("*", "s3:GetObject", `${arn}/FOLDER/*`),
         "One user can read": allow(user, ["s3:ListBucket", "s3:GetObject"], both),
         "One user can read and write": allow(
             user,
@@ -40,8 +42,7 @@ function templatesFor(arn) {
     };
 }
 
-async function policyCard({ name, may }) {
-    const text = await (await s3Response("GET", name, { query: { policy: "" } }).catch(orNull(404)))?.text();
+function policyCard({ name, may }, text) {
     const arn = `arn:aws:s3:::${name}`;
     const edit = () =>
         change(
@@ -60,7 +61,7 @@ async function policyCard({ name, may }) {
         });
     return card(
         "Bucket policy",
-        text ? h("pre.preview", { tabindex: 0 }, indented(text)) : "This bucket has no policy.",
+        text ? [policyInWords(text), h("pre.preview", { tabindex: 0 }, indented(text))] : "This bucket has no policy.",
         {
             controls: [
                 text && may.DeleteBucketPolicy && button("Remove", remove, { small: true, kind: "warn" }),
@@ -100,7 +101,8 @@ export const accessPage = (bucket) =>
                 "warning",
                 `This bucket is public: its ${bucket.publicBy} gives access to anyone who reaches the server.`,
             ),
-        bucket.may.GetBucketPolicy && policyCard(bucket),
+        bucket.may.GetBucketPolicy &&
+            readPolicy(bucket.name).then((text) => [publicFoldersCard(bucket, text), policyCard(bucket, text)]),
         bucket.may.GetBucketPublicAccessBlock && blockCard(bucket),
         bucket.may.GetBucketCORS && corsCard(bucket),
         whoCard(bucket.name),
