@@ -5,7 +5,8 @@ namespace Ambry.Access;
 /// <summary>
 /// Decides the calls of MinIO's admin API, which works on the root account. An Allow counts only in a policy that is
 /// read as MinIO reads it, so no other policy gains rights; a Deny counts in every policy. Sessions get no access,
-/// and an expiring key of the root gets none without a policy, because they could create keys that outlive them. Pure.
+/// and an expiring key of the root gets none without a policy, because they could create keys that outlive them.
+/// An external user has no other credentials than sessions, so these count like a user's key. Pure.
 /// </summary>
 public static class MinioAdminRules
 {
@@ -25,12 +26,13 @@ public static class MinioAdminRules
     /// </summary>
     public static bool AllowsOwn(Principal who, string action, IRequestContext context, AccessState state) =>
         IsEligible(who, state)
-        && who is { SessionPolicies: null, ExpiresAt: null }
-        && (who.Kind == PrincipalKind.Account || who.HasMinioPolicy)
+        && who.SessionPolicies is null
+        && (who.ExpiresAt is null || who is { External: not null, IsServiceAccount: false })
+        && (who.Kind == PrincipalKind.Account || who.HasMinioPolicy || who is { External: not null, Policies: not [] })
         && Decide(who, action, context, state) is { IsExplicitDeny: false, Denial: not Denial.BudgetExceeded };
 
     private static bool IsEligible(Principal who, AccessState state) =>
-        who is { Kind: PrincipalKind.Account or PrincipalKind.User, IssuedAt: null }
+        who is { Kind: PrincipalKind.Account or PrincipalKind.User, IssuedAt: null } or { External: not null }
         && who.Account == state.RootAccount;
 
     private static bool IsMinio(NamedPolicy named) => named.Policy.IsMinio;

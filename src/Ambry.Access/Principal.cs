@@ -80,6 +80,12 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     public bool IsServiceAccount { get; init; }
 
     /// <summary>
+    /// Set for the sessions and keys of an external user. Its kind is User, and its name is PROVIDER#LOGIN, which no
+    /// IAM user can have.
+    /// </summary>
+    public ExternalName? External { get; init; }
+
+    /// <summary>
     /// Whether MinIO's wider rules apply to the caller: every set of policies that limits it has one that is read as
     /// MinIO reads it. So a caller cannot gain rights by choosing such a session policy.
     /// </summary>

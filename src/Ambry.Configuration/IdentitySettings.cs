@@ -1,3 +1,4 @@
+using Ambry.Identity.External;
 using Ambry.Network;
 
 namespace Ambry.Configuration;
@@ -37,6 +38,9 @@ internal sealed record IdentitySettings
     public TlsFiles? Tls { get; init; }
 
     public IReadOnlyList<string> PrivateOrigins { get; init; } = [];
+
+    /// <summary>The sources of external users.</summary>
+    public IReadOnlyList<ExternalProvider> Providers { get; init; } = [];
 
     /// <summary>The full path of the access file; null for none.</summary>
     public string? AccessFile { get; init; }

@@ -52,7 +52,7 @@ internal readonly ref struct Evaluation
     /// <summary>Neither a request nor a token's claim can override the keys that describe the principal.</summary>
     private ConditionValue LookUp(ConditionKey key) => key.Name switch
     {
-        "aws:username" => Who.Kind == PrincipalKind.User ? Who.Name : null,
+        "aws:username" => Who.Kind == PrincipalKind.User ? Who.External?.UserName ?? Who.Name : null,
         "aws:userid" => Who.UniqueId,
         "aws:principalarn" => Who.Kind == PrincipalKind.RoleSession ? Who.IssuerArn : Who.Arn,
         "aws:principalaccount" => Who.AccountNumber,

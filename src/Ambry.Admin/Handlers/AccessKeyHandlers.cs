@@ -103,7 +103,11 @@ internal static class AccessKeyHandlers
     private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, IamDirectory iam, KeyState state) => new(
         key.AccessKey,
         key.UserId ?? UserService.RootName,
-        key.IamUserId is { } id ? iam.FindAccount(key.UserId ?? iam.Root.Id)?.FindById<IamUser>(id)?.Name ?? id : null,
+        key.IamUserId is not { } id ? null : iam.FindAccount(key.UserId ?? iam.Root.Id)?.FindUser(id) switch
+        {
+            ExternalUser external => external.Identity.FullName,
+            var user => user?.Name ?? id,
+        },
         key.IsEnabled,
         key.CreatedAt,
         key.Note,

@@ -9,7 +9,6 @@ using Ambry.Gateway;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Identity.Iam;
-using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -50,7 +49,7 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public Principal Caller => credential.Principal;
 
-    /// <summary>The IAM user behind the key; null for the root account.</summary>
+    /// <summary>The IAM user or external user behind the key; null for the root account.</summary>
     public string? CallerUserId => Caller.Kind == PrincipalKind.User ? Caller.UniqueId : null;
 
     public string Host => http.Request.Host.Value ?? "";
@@ -115,7 +114,7 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     /// </summary>
     public ValueTask<T> ChangeAsync<T>(Func<IamEdit, T> change) => Iam.Store.ChangeAsync(
         Iam.Keys.Iam.Root.Id,
-        edit => CallerUserId is null || edit.Before.FindById<IamUser>(CallerUserId) is { IsDisabled: not true }
+        edit => CallerUserId is null || edit.Before.FindUser(CallerUserId) is { IsDisabled: not true }
             ? change(edit)
             : throw MinioErrors.Denied(),
         Token);

@@ -18,17 +18,6 @@ internal static class MinioEntities
     public static IamGroup RequireGroup(this IamAccount account, string name) =>
         account.FindExactly<IamGroup>(name) ?? throw MinioErrors.NoSuchGroup(name);
 
-    /// <summary>
-    /// Only a policy of this API overrides a built-in one. Otherwise a user who may only create IAM policies could have
-    /// a script attach its own as "readonly".
-    /// </summary>
-    public static ManagedPolicy? FindPolicy(this IamAccount account, string name)
-    {
-        ManagedPolicy? own = account.FindExactly<ManagedPolicy>(name);
-        ManagedPolicy? builtIn = BuiltInPolicies.Find(name);
-        return own is not { Document.IsMinio: true } && builtIn?.Name == name ? builtIn : own;
-    }
-
     public static ManagedPolicy RequirePolicy(this IamAccount account, string name) =>
         account.FindPolicy(name) ?? throw MinioErrors.NoSuchPolicy(name);
 

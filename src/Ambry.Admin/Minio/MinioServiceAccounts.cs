@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 
@@ -163,18 +164,27 @@ internal static class MinioServiceAccounts
         if (call["all"] == "true")
         {
             call.Authorize(action: "ListUsers");
-            names = [NameOf(call, account, null), .. MinioEntities.Names(account.List<IamUser>())];
+            IReadOnlySet<string> withKeys = call.Iam.Keys.ListUsersWithKeys();
+            names =
+            [
+                NameOf(call, account, null), .. MinioEntities.Names(account.List<IamUser>()),
+                .. account.List<ExternalUser>().Where(user => withKeys.Contains(user.Id)).Select(account.ArnOf),
+            ];
         }
 
         ILookup<string?, CredentialRecord> keys = await ListAsync(call, call.IsAllowed() ? null : call.CallerUserId);
         var found = new Dictionary<string, object>();
-        foreach (string name in names)
+        foreach (string name in names.Distinct())
         {
             if (TryFindParent(call, account, name, out string? id)
                 && (keys.Contains(id) || call["listType"] != "svcacc-only"))
             {
                 var listed = keys[id].Select(key => Describe(call, account, key, isListed: true));
-                found[NameOf(call, account, id)] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
+
+                // Two external users may have one login.
+                string shown = NameOf(call, account, id);
+                shown = found.ContainsKey(shown) && IamArn.IsArn(name) ? name : shown;
+                found[shown] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
             }
         }
 
@@ -198,7 +208,9 @@ internal static class MinioServiceAccounts
         description = key.Note,
         expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,
         userType = "Service Account",
-        userProvider = "builtin",
+        userProvider = account.FindById<ExternalUser>(key.IamUserId ?? "") is not { } user ? "builtin"
+            : user.Identity.IsLdap ? ExternalIdentity.Ldap
+            : ExternalIdentity.OpenId,
     };
 
     /// <summary>The statements of the user and of its enabled groups.</summary>
@@ -206,7 +218,7 @@ internal static class MinioServiceAccounts
     {
         IEnumerable<string> documents = key.IamUserId is null
             ? [BuiltInPolicies.Find("consoleAdmin")!.Document!.Text]
-            : account.FindById<IamUser>(key.IamUserId) is { } user
+            : account.FindUser(key.IamUserId) is { } user
                 ? account.PrincipalOf(user).Policies.Select(named => named.Policy.Text).Distinct()
                 : [];
         var statements = documents.SelectMany(text => JsonElement.Parse(text).EnumerateObject()).Where(HasStatements)
@@ -235,15 +247,26 @@ internal static class MinioServiceAccounts
     /// <summary>Authorizes the call for a user's keys. No name means the caller.</summary>
     private static bool TryFindParent(MinioCall call, IamAccount account, string? name, out string? id)
     {
-        bool isSelf = name is null or "" || name == call.Credential.AccessKey;
-        id = isSelf ? call.CallerUserId : account.FindExactly<IamUser>(name!)?.Id;
+        bool isSelf = name is null or "" || name == call.Credential.AccessKey
+            || (call.Caller.External is not null && name == call.Caller.Name);
+        id = isSelf ? call.CallerUserId : account.FindExactly<IamUser>(name!)?.Id ?? FindExternal(account, name!)?.Id;
         bool exists = isSelf || id is not null || call.Iam.Keys.IsConfigured(name!);
         call.Authorize(isOwn: exists && id == call.CallerUserId);
         return exists;
     }
 
     private static string NameOf(MinioCall call, IamAccount account, string? userId) =>
-        userId is null ? call.RootUser : account.FindById<IamUser>(userId)?.Name ?? userId;
+        userId is null ? call.RootUser : account.FindUser(userId) switch
+        {
+            ExternalUser { Identity: var identity } => identity.IsLdap ? identity.Subject : identity.FullName,
+            var user => user?.Name ?? userId,
+        };
+
+    /// <param name="name">An ARN, PROVIDER#NAME or a DN.</param>
+    private static ExternalUser? FindExternal(IamAccount account, string name) =>
+        account.FindByArn<ExternalUser>(name)
+        ?? account.Find<ExternalUser>(ExternalIdentity.OfLdap(name, name, []).Key)
+        ?? account.FindExternal(name);
 
     /// <summary>MinIO writes "never" as the start of 1970.</summary>
     private static DateTime ExpiryOf(ServiceAccount service) => service.ExpiresAt?.UtcDateTime ?? DateTime.UnixEpoch;

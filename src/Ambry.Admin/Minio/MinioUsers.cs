@@ -21,8 +21,9 @@ internal static class MinioUsers
     /// <summary>Whether a stored key belongs to a user that is gone, or that does not list it.</summary>
     public static bool IsLeftOver(CredentialRecord key, IamAccount root) =>
         key is { UserId: null, IamUserId: { } id }
-        && (root.FindById<IamUser>(id) is not { } user
-            || (key.Service is null && !user.AccessKeys.Contains(key.AccessKey)));
+        && (key.Service is null
+            ? root.FindById<IamUser>(id)?.AccessKeys.Contains(key.AccessKey) != true
+            : root.FindUser(id) is null);
 
     /// <summary>Throws unless the access key and the secret are valid.</summary>
     public static void CheckKeys(string accessKey, string? secretKey)
@@ -56,7 +57,8 @@ internal static class MinioUsers
     private static async Task<object?> AddAsync(MinioCall call)
     {
         string name = call["accessKey"];
-        call.Authorize(isOwn: name == call.Credential.AccessKey && !call.Caller.IsServiceAccount);
+        call.Authorize(
+            isOwn: name == call.Credential.AccessKey && call.Caller is { IsServiceAccount: false, External: null });
         NewUser wanted = await call.OpenAsync<NewUser>();
         CheckKeys(name, wanted.SecretKey);
         IamAccount account = await call.ReadAccountAsync();

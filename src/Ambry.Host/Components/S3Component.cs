@@ -47,11 +47,13 @@ internal static class S3Component
         S3Gateway.ConfigureKestrel(kestrel, new GatewayOptions());
 
     /// <summary>Creates the credential cache with the root account's keys.</summary>
-    public static CredentialCache OpenAccounts(RootCredentials root, SecretSeal seal, ILoggerFactory logs)
+    public static CredentialCache OpenAccounts(
+        RootCredentials root, SecretSeal seal, ILoggerFactory logs, IdentitySettings? identity = null)
     {
         var defaults = new GatewayOptions();
+        ILogger logger = logs.CreateLogger("Ambry.Host.Credentials");
         return new CredentialCache(
-            root, defaults.OwnerId, defaults.OwnerDisplayName, seal, logs.CreateLogger("Ambry.Host.Credentials"));
+            root, defaults.OwnerId, defaults.OwnerDisplayName, seal, logger, identity?.Providers);
     }
 
     /// <summary>Opens the gateway on top of the already open components.</summary>

@@ -41,7 +41,7 @@ internal sealed class NodeSecrets
         if (root is not null)
         {
             ILogger logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
-            Accounts = S3Component.OpenAccounts(root, seal, node.Logs);
+            Accounts = S3Component.OpenAccounts(root, seal, node.Logs, node.Options.Identity);
             Access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
             Credentials = new(Accounts, Accounts.Iam, SessionKeys, Access, MemoryBudget.OfProcess.CredentialBytes);
         }

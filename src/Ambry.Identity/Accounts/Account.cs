@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Gateway;
+using Ambry.Identity.External;
 
 namespace Ambry.Identity.Accounts;
 
@@ -20,6 +21,9 @@ internal sealed record Account(string Id, string Name, string Number, DateTimeOf
     /// account with an old id inherits no entity.
     /// </summary>
     public string Scope { get; private init; } = $"{Id}/{CreatedAt.UtcTicks}";
+
+    /// <summary>Only the root account has any.</summary>
+    public IReadOnlyList<ExternalProvider> Providers { get; init; } = [];
 
     public static Account Root(string id, string name) =>
         new(id, name, GatewayOptions.DefaultAccountId, DateTimeOffset.UnixEpoch) { Scope = RootScope };

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Access.Policies;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.S3.Auth;
@@ -35,15 +36,16 @@ internal sealed class CachedKey(CredentialRecord record, string? secret)
 
     private S3Credential? Open(IamAccount account, S3Credential? previous)
     {
+        IamIdentity? user = record.IamUserId is { } id ? account.FindUser(id) : null;
         Principal? principal = record.IamUserId is null ? account.Owner.Principal
-            : account.FindById<IamUser>(record.IamUserId) is { } user ? account.PrincipalOf(user)
+            : user is not null ? account.PrincipalOf(user)
             : null;
         if (principal is not null && record.Service is { } service)
         {
             principal = principal with
             {
                 IsServiceAccount = true,
-                ExpiresAt = service.ExpiresAt,
+                ExpiresAt = account.ExpiryOf(user, service),
                 SessionPolicies = _policy is null ? null : [new(record.AccessKey, _policy.Compile(PolicyKind.Session))],
             };
         }

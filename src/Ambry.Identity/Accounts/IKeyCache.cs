@@ -29,6 +29,9 @@ internal interface IKeyCache
     /// <param name="userId">Null for the root.</param>
     (int Own, int Free) CountServiceAccounts(string? userId);
 
+    /// <summary>The unique ids of the users that have stored keys.</summary>
+    IReadOnlySet<string> ListUsersWithKeys();
+
     /// <summary>Reloads keys and accounts from the settings.</summary>
     /// <param name="names">The setting names of keys, their blocks and accounts; null for all.</param>
     /// <exception cref="IOException">The settings cannot be read just now.</exception>

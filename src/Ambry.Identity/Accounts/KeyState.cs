@@ -15,6 +15,9 @@ internal enum KeyState
 
     UserDisabled,
 
+    /// <summary>This process's configuration lacks the provider of its external user.</summary>
+    ProviderMissing,
+
     /// <summary>See <see cref="BlockedKeys"/>.</summary>
     Blocked,
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 
@@ -11,23 +12,26 @@ internal static class KeyStates
         CredentialRecord key, IamDirectory iam, bool isBlocked, bool hasSecret, DateTimeOffset now)
     {
         IamAccount? account = iam.FindAccount(key.UserId ?? iam.Root.Id);
-        IamUser? user = key.IamUserId is { } id ? account?.FindById<IamUser>(id) : null;
+        IamIdentity? user = key.IamUserId is { } id ? account?.FindUser(id) : null;
         bool hasUser = key.IamUserId is null
-            || (user is not null && (key.Service is not null || user.AccessKeys.Contains(key.AccessKey)));
+            || (user is not null && key.Service is not null)
+            || (user is IamUser local && local.AccessKeys.Contains(key.AccessKey));
         return !key.IsEnabled ? KeyState.Disabled
             : account is null || !hasUser ? KeyState.OwnerDeleted
             : OfOwner(iam, account.Owner.Id, user) is not KeyState.Enabled and var locked ? locked
             : isBlocked ? KeyState.Blocked
             : !hasSecret ? KeyState.Unreadable
-            : key.Service?.ExpiresAt <= now ? KeyState.Expired
+            : account.ExpiryOf(user, key.Service) <= now ? KeyState.Expired
             : KeyState.Enabled;
     }
 
     /// <summary>The state that all keys and sessions of an identity share.</summary>
     /// <param name="user">Null for the account itself, or for one of its roles.</param>
-    public static KeyState OfOwner(IamDirectory iam, string accountId, IamUser? user) =>
+    public static KeyState OfOwner(IamDirectory iam, string accountId, IamIdentity? user) =>
         iam.IsDisabled(accountId) ? KeyState.AccountDisabled
         : user is { IsDisabled: true } ? KeyState.UserDisabled
+        : user is ExternalUser { Identity: var identity } && iam.FindAccount(accountId)?.ProviderOf(identity) is null
+            ? KeyState.ProviderMissing
         : KeyState.Enabled;
 
     /// <summary>The name in responses and tables, such as "user-disabled".</summary>
@@ -40,6 +44,7 @@ internal static class KeyStates
         KeyState.OwnerDeleted => "because the access key's owner is deleted",
         KeyState.AccountDisabled => "because the account is disabled",
         KeyState.UserDisabled => "because the user is disabled",
+        KeyState.ProviderMissing => "because this gateway's configuration lacks the user's identity provider",
         KeyState.Blocked => "because this site blocks the access key",
         KeyState.Unreadable => "because this gateway cannot unseal the access key's secret",
         KeyState.Expired => "because the access key has expired",

@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Access;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
@@ -9,7 +10,7 @@ using Ambry.Metadata;
 namespace Ambry.Identity.Accounts;
 
 /// <summary>
-/// Disables and enables accounts, IAM users and people of OIDC providers. Their sessions and share links end for good.
+/// Disables and enables accounts, IAM users and external people. Their sessions and share links end for good.
 /// Methods throw an IOException while the settings are unavailable, and can be repeated. Thread safe.
 /// </summary>
 internal sealed class Lockouts(IamServices iam)
@@ -48,6 +49,7 @@ internal sealed class Lockouts(IamServices iam)
 
         await (iam.Keys.Iam.FindPrincipal(name) switch
         {
+            { External: not null } user => SwitchPersonAsync(WebPersons.TryParse(user.Name)!, disables, token),
             { Kind: PrincipalKind.User } user => SwitchUserAsync(user, disables, token),
             { Kind: PrincipalKind.Account } owner => SwitchAccountAsync(owner, disables, token),
             _ => throw Missing(name),
@@ -98,12 +100,27 @@ internal sealed class Lockouts(IamServices iam)
     private async ValueTask SwitchPersonAsync(string person, bool disables, CancellationToken token)
     {
         string name = WebPersons.SettingOf(person);
+        await iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, token);
         if (!WebPersons.HasProvider(person, iam.Keys.Iam) && await iam.Settings.FindAsync(name, token) is null)
         {
             throw IamErrors.NoSuchEntity($"no account has the OIDC provider of '{IamErrors.Quote(person)}'");
         }
 
         Require(await iam.Settings.UpdateAsync(name, _ => disables ? Encoding.UTF8.GetBytes(person) : null, token));
+        await iam.Store.ChangeAsync(iam.Keys.Iam.Root.Id, source: null, FollowMarksAsync, token);
         await (disables ? Sessions.RevokeAsync(WebPersons.SourceOf(person), iam.Time.GetUtcNow(), token) : default);
+
+        // The entity decides on the keys. It stays disabled while any of its names has a mark.
+        async ValueTask<bool> FollowMarksAsync(IamEdit edit)
+        {
+            foreach (ExternalUser user in edit.Before.ListExternal(person))
+            {
+                IEnumerable<string> sources = user.Identity.Names.Select(WebPersons.SourceOf);
+                bool isMarked = await WebPersons.IsDisabledAsync(iam.Settings, sources, token);
+                edit.Put(user with { IsDisabled = isMarked ? true : null });
+            }
+
+            return true;
+        }
     }
 }

@@ -48,6 +48,9 @@ internal sealed class IamAccount
     /// <summary>The stored size of all entities.</summary>
     public long Bytes { get; private init; }
 
+    /// <summary>The part of <see cref="Bytes"/> that external users take.</summary>
+    public long ExternalBytes { get; private init; }
+
     /// <summary>In no particular order, without the built-in policies.</summary>
     public IEnumerable<IamEntity> All => _byId.Values;
 
@@ -78,6 +81,20 @@ internal sealed class IamAccount
             : null;
         return found?.Path == parsed.Path ? found as T : null;
     }
+
+    /// <summary>
+    /// Finds a policy by its exact name, as MinIO does. Only one in MinIO's dialect overrides a built-in one. Otherwise
+    /// a user who may only create IAM policies could have a script attach its own as "readonly".
+    /// </summary>
+    public ManagedPolicy? FindPolicy(string name)
+    {
+        ManagedPolicy? own = Find<ManagedPolicy>(name) is { } found && found.Name == name ? found : null;
+        ManagedPolicy? builtIn = BuiltInPolicies.Find(name);
+        return own is not { Document.IsMinio: true } && builtIn?.Name == name ? builtIn : own;
+    }
+
+    /// <summary>Finds an IAM user or an external user: the entities that can have access keys.</summary>
+    public IamIdentity? FindUser(string id) => FindById<IamUser>(id) ?? (IamIdentity?)FindById<ExternalUser>(id);
 
     public string ArnOf(IamEntity entity) => entity is ManagedPolicy { IsBuiltIn: true }
         ? BuiltInPolicies.ArnPrefix + entity.Name
@@ -116,13 +133,14 @@ internal sealed class IamAccount
     {
         var (byId, byKey, keys) = (_byId.ToBuilder(), _byKey.ToBuilder(), _keys.ToBuilder());
         var referrers = _referrers.ToBuilder();
-        long bytes = Bytes;
+        (long bytes, long external) = (Bytes, ExternalBytes);
 
         // Remove everything first: one entity may take another's name in the same step.
         foreach (IamEntity old in changes.Select(change => _byId.GetValueOrDefault(change.Key)).OfType<IamEntity>())
         {
             string key = KeyOf(old);
-            bytes -= IamCodec.Write(old).Length;
+            int size = IamCodec.Write(old).Length;
+            (bytes, external) = (bytes - size, external - (old is ExternalUser ? size : 0));
             _ = (byId.Remove(old.Id), byKey.Remove(key), keys.Remove(key));
             foreach (string id in old.References)
             {
@@ -135,7 +153,8 @@ internal sealed class IamAccount
         foreach (IamEntity entity in changes.Select(change => change.Value).OfType<IamEntity>())
         {
             string key = KeyOf(entity);
-            bytes += IamCodec.Write(entity).Length;
+            int size = IamCodec.Write(entity).Length;
+            (bytes, external) = (bytes + size, external + (entity is ExternalUser ? size : 0));
             (byId[entity.Id], byKey[key], _) = (entity, entity, keys.Add(key));
             foreach (string id in entity.References)
             {
@@ -146,6 +165,7 @@ internal sealed class IamAccount
         return new(Owner, byId.ToImmutable(), byKey.ToImmutable(), keys.ToImmutable(), referrers.ToImmutable())
         {
             Bytes = bytes,
+            ExternalBytes = external,
         };
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Ambry.Access;
 using Ambry.Access.Policies;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
 using Ambry.Metadata;
@@ -73,6 +74,11 @@ internal sealed class IamDirectory : IPrincipalDirectory
                 : null;
         }
 
+        if (FindAccount(Root.Id) is { } root && root.FindExternal(name) is { } external)
+        {
+            return root.PrincipalOf(external);
+        }
+
         string[] parts = name.Split('/', 2);
         IamAccount? account = FindNamedAccount(parts[0]);
         return parts.Length == 1 ? account?.Owner.Principal
@@ -85,6 +91,7 @@ internal sealed class IamDirectory : IPrincipalDirectory
     public IEnumerable<string> ListPrincipals() => Accounts
         .OrderBy(account => account.Owner.Number, StringComparer.Ordinal)
         .SelectMany(account => account.List<IamUser>().Concat<IamEntity>(account.List<IamRole>())
+            .Concat(account.List<ExternalUser>())
             .Select(entity => account.ArnOf(entity))
             .Prepend(account.Owner.Principal.Arn!));
 

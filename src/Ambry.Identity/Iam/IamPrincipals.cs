@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Access.Policies;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam.Entities;
 
 namespace Ambry.Identity.Iam;
@@ -23,6 +24,11 @@ internal static class IamPrincipals
             Boundary = identity.BoundaryId is { } boundary ? FindManaged(account, boundary) : null,
             Tags = identity.Tags.ToDictionary(tag => tag.Key, tag => tag.Value),
         };
+        if (identity is ExternalUser user)
+        {
+            return ExternalRights.Describe(principal, account, user.Identity);
+        }
+
         return identity is not IamRole ? principal : principal with
         {
             Kind = PrincipalKind.RoleSession,

@@ -43,9 +43,9 @@ internal sealed class IamStore(ISystemSettings settings, IamDirectory directory,
     /// <summary>Precedes the commit, so that no way of enabling a user brings its old sessions back.</summary>
     private async ValueTask RevokeSessionsAsync(IamEdit edit, CancellationToken token)
     {
-        foreach (IamUser user in edit.Changes.Values.OfType<IamUser>())
+        foreach (IamIdentity user in edit.Changes.Values.OfType<IamIdentity>())
         {
-            if (edit.Before.FindById<IamUser>(user.Id) is { } old && old.IsDisabled != user.IsDisabled)
+            if (edit.Before.FindUser(user.Id) is { } old && old.IsDisabled != user.IsDisabled)
             {
                 await new SessionStore(settings, SecretSeal.None)
                     .RevokeForSwitchAsync(user.Id, user.IsDisabled == true, time.GetUtcNow(), token);

@@ -134,7 +134,7 @@ internal sealed class QueryEndpoint(
                 QueryErrors.MissingAuthenticationToken, "Request is missing Authentication Token");
         credentials.NoteUse(credential, action.Service.Name, options.Region, time.GetUtcNow());
         if (action.Service == QueryService.Iam
-            && credential.Principal is { IssuedAt: not null, Kind: not PrincipalKind.RoleSession })
+            && credential.Principal is { IssuedAt: not null, Kind: not PrincipalKind.RoleSession, External: null })
         {
             throw new QueryException(
                 QueryErrors.InvalidClientTokenId,

@@ -9,8 +9,9 @@ namespace Ambry.Identity.Sts;
 /// <summary>GetSessionToken and GetFederationToken: sessions with at most the caller's rights. Thread safe.</summary>
 internal sealed class CallerSessions(IamStore store, SessionKeys keys, ILogger logger)
 {
+    public const int SecondsMax = 36 * 3600;
+
     private const int SecondsDefault = 12 * 3600;
-    private const int SecondsMax = 36 * 3600;
 
     /// <summary>AWS shortens the sessions of an account's own key to this, without an error.</summary>
     private const int AccountSecondsMax = 3600;

@@ -35,7 +35,13 @@ internal sealed record Session
     /// <summary>The unique id of that provider.</summary>
     public string? ProviderId { get; init; }
 
-    /// <summary>The claims of that token. Only the first session of a chain has them.</summary>
+    /// <summary>The unique id of the root account's external user that started the chain.</summary>
+    public string? ExternalId { get; init; }
+
+    /// <summary>The revision of that user at the sign-in.</summary>
+    public long? ExternalRevision { get; init; }
+
+    /// <summary>The claims of the OIDC token. Only the first session of a chain has them.</summary>
     public IReadOnlyDictionary<string, string[]>? Claims { get; init; }
 
     public string? Policy { get; init; }
@@ -87,4 +93,7 @@ internal enum SessionKind
 
     /// <summary>From GetFederationToken.</summary>
     Federation,
+
+    /// <summary>An external user itself. An earlier release refuses the token.</summary>
+    External,
 }

@@ -140,6 +140,12 @@ internal sealed class SessionCredentials(
             await access.RequireAccountAsync(directory.FindAccountByNumber(providerArn.Account)?.Owner.Id, token);
         }
 
+        IamAccount? root = null;
+        if (session.ExternalId is { } id && (root = await AdmitExternalAsync(id, session, token)) is null)
+        {
+            return null;
+        }
+
         S3Credential? parent = await FindParentAsync(session.ParentKey, token);
         var provider = session.ProviderArn is { } arn ? directory.FindByArn<OidcProvider>(arn) : null;
         if (session.ParentProof != (parent is null ? null : SessionTokens.ProofOf(parent, key))
@@ -159,7 +165,23 @@ internal sealed class SessionCredentials(
             parent,
             state.Stamp,
             AccountStamp.Of(account),
-            provider is { Account: var owner } ? AccountStamp.Of(owner) : null);
+            (root ?? provider?.Account) is { } owner ? AccountStamp.Of(owner) : null);
+    }
+
+    /// <summary>Returns the root account if it admits the user, whom another gateway may just have stored.</summary>
+    private async ValueTask<IamAccount?> AdmitExternalAsync(string id, Session session, CancellationToken token)
+    {
+        await access.RequireAccountAsync(directory.Root.Id, token);
+        IamAccount root = directory.FindAccount(directory.Root.Id)!;
+        if (root.FindById<ExternalUser>(id) is not { } known || known.Revision < session.ExternalRevision)
+        {
+            root = await directory.FindCache(root.Owner.Id)!.ReadAsync(sessionKeys.Settings(), token);
+        }
+
+        return root.FindById<ExternalUser>(id) is { } user
+            && KeyStates.OfOwner(directory, root.Owner.Id, user) == KeyState.Enabled
+                ? root
+                : null;
     }
 
     /// <summary>A credential with everything that it was derived from.</summary>

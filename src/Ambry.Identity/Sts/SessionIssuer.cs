@@ -43,10 +43,11 @@ internal sealed class SessionIssuer
 
     /// <summary>Returns the elements that all session responses share.</summary>
     /// <param name="caller">For the log.</param>
-    public QueryResult Issue(Session requested, IamAccount account, string caller)
+    /// <param name="sources">Further names whose revocation ends the session.</param>
+    public QueryResult Issue(Session requested, IamAccount account, string caller, params string[] sources)
     {
         string accessKey = SessionTokens.NewAccessKey();
-        Session session = Link(requested, account, accessKey);
+        Session session = Link(requested, account, [accessKey, .. sources]);
         byte[] packed = SessionTokens.Pack(session);
         int percent = (int)Math.Ceiling(100.0 * packed.Length / SessionTokens.PackedBytesMax);
         if (percent > 100)
@@ -71,7 +72,7 @@ internal sealed class SessionIssuer
             { "Credentials", credentials },
             { "AssumedRoleUser", session.Kind == SessionKind.Role ? Describe(who, "AssumedRoleId") : null },
             { "FederatedUser", session.Kind == SessionKind.Federation ? Describe(who, "FederatedUserId") : null },
-            { "PackedPolicySize", session.Kind == SessionKind.Caller ? null : percent },
+            { "PackedPolicySize", session.Kind is SessionKind.Caller or SessionKind.External ? null : percent },
             { "SourceIdentity", session.SourceIdentity },
         };
     }
@@ -80,13 +81,13 @@ internal sealed class SessionIssuer
         new() { { idName, who.UniqueId }, { "Arn", who.Arn } };
 
     /// <summary>Ties the session to everything that it stems from.</summary>
-    private Session Link(Session session, IamAccount account, string accessKey)
+    private Session Link(Session session, IamAccount account, string[] own)
     {
         S3Credential? parent = Earlier is null ? _call.Credential : null;
         var lineage = Earlier?.ListSources().ToDictionary() ?? [];
         string?[] sources =
         [
-            accessKey, account.Owner.Number, session.RoleId,
+            .. own, account.Owner.Number, session.RoleId, session.ExternalId,
             parent?.AccessKey, parent?.Principal.AccountNumber, parent?.Principal.UniqueId,
         ];
         foreach (string source in sources.OfType<string>())
@@ -105,6 +106,7 @@ internal sealed class SessionIssuer
                 ParentProof = parent is null ? Earlier?.ParentProof : SessionTokens.ProofOf(parent, _key),
                 ProviderArn = session.ProviderArn ?? Earlier?.ProviderArn,
                 ProviderId = session.ProviderId ?? Earlier?.ProviderId,
+                ExternalId = session.ExternalId ?? Earlier?.ExternalId,
             };
     }
 }

@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Access.Policies;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Oidc;
@@ -32,6 +33,7 @@ internal static class SessionPrincipals
             SessionKind.Role => OfRole(session, account),
             SessionKind.Federation when parent is not null => OfFederatedUser(session, parent),
             SessionKind.Caller => parent,
+            SessionKind.External => OfExternalUser(session, account),
             _ => null,
         };
         return who is null ? null : who with
@@ -40,7 +42,7 @@ internal static class SessionPrincipals
             ExpiresAt = session.ExpiresAt,
             SessionPolicies = PoliciesOf(session, account),
             Tags = TagsOf(session, who),
-            Keys = KeysOf(session),
+            Keys = KeysOf(session, who),
             ParentKey = session.ParentKey,
             StartedBy = parent is not null ? CallerId.Of(parent) : new(account.Owner.Number, WebIdentityOf(session)),
         };
@@ -51,7 +53,12 @@ internal static class SessionPrincipals
 
     /// <summary>The later sessions of a chain have no claims, and count as one caller for each provider.</summary>
     private static string WebIdentityOf(Session session) =>
-        $"{session.ProviderId} {session.Claims?.GetValueOrDefault("sub")?.FirstOrDefault()}";
+        session.ExternalId ?? $"{session.ProviderId} {session.Claims?.GetValueOrDefault("sub")?.FirstOrDefault()}";
+
+    private static Principal? OfExternalUser(Session session, IamAccount account) =>
+        account.FindById<ExternalUser>(session.ExternalId!) is not { } user ? null
+        : session.Claims is not { } claims ? account.PrincipalOf(user)
+        : account.PrincipalOf(user) with { Keys = ExternalRights.KeysOf(user.Identity with { Claims = claims }) };
 
     private static Principal? OfRole(Session session, IamAccount account) =>
         account.FindById<IamRole>(session.RoleId!) is { } role
@@ -80,7 +87,8 @@ internal static class SessionPrincipals
         var policies = (session.PolicyIds ?? []).Select(id => IamPrincipals.FindManaged(account, id)).ToList();
         if (session.Policy is { } text)
         {
-            policies.Add(new NamedPolicy("inline", new PolicyDocument(text).Compile(PolicyKind.Session)));
+            var document = new PolicyDocument(text, isMinio: session.Kind == SessionKind.External);
+            policies.Add(new NamedPolicy("inline", document.Compile(PolicyKind.Session)));
         }
 
         return policies.Count == 0 ? null : policies;
@@ -98,11 +106,11 @@ internal static class SessionPrincipals
         return tags;
     }
 
-    private static ConditionValues KeysOf(Session session)
+    private static ConditionValues KeysOf(Session session, Principal who)
     {
         ConditionValues keys = session is { Claims: { } claims, ProviderArn: { } arn }
             ? ConditionValues.Empty.WithClaims(IamArn.TryParse(arn)!.Name, claims).With("aws:FederatedProvider", arn)
-            : ConditionValues.Empty;
+            : who.External is null ? ConditionValues.Empty : who.Keys;
         return keys
             .With("aws:MultiFactorAuthPresent", "false")
             .With("aws:SourceIdentity", session.SourceIdentity is { } source ? [source] : []);

@@ -20,11 +20,12 @@ internal sealed class SessionRequest
     private readonly IReadOnlyList<string> _transitiveKeys;
 
     /// <param name="tagSource">The request's parameters, or the claim of a web identity.</param>
+    /// <param name="isMinio">Whether the policy is read as MinIO reads it.</param>
     /// <exception cref="QueryException">A parameter is invalid.</exception>
-    public SessionRequest(QueryParameters parameters, QueryParameters tagSource)
+    public SessionRequest(QueryParameters parameters, QueryParameters tagSource, bool isMinio = false)
     {
         _policy = parameters.Optional("Policy", 1, PolicyLengthMax) is { } text
-            ? PolicyDocument.Parse(text, PolicyKind.Session).Text
+            ? (isMinio ? PolicyDocument.ParseMinio(text) : PolicyDocument.Parse(text, PolicyKind.Session)).Text
             : null;
         _policyArns = [.. parameters.Members("PolicyArns", PolicyArnsMax).Select(member => ReadArn(member, "arn"))];
         _tags = tagSource.Tags(QueryErrors.InvalidParameterValue);

@@ -47,9 +47,9 @@ internal sealed class WebIdentitySessions(
         SessionIssuer issuer = await SessionIssuer.BeginAsync(call, keys, logger);
 
         // Read after the state: a person who is disabled from now on also gets a later revocation.
-        if (await WebPersons.IsDisabledAsync(keys.Settings(), session, call.Aborted))
+        if (await WebPersons.IsDisabledAsync(keys.Settings(), WebPersons.SourcesOf(session), call.Aborted))
         {
-            throw new QueryException(QueryErrors.AccessDenied, "This person is disabled in this store.");
+            throw WebPersons.Disabled();
         }
 
         QueryResult result = issuer.Issue(session, account, $"{token.Subject} of {provider.Url}");

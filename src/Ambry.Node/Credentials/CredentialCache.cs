@@ -6,6 +6,7 @@ using Ambry.Access;
 using Ambry.Access.Policies;
 using Ambry.Configuration;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Secrets;
@@ -45,10 +46,15 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
     private volatile FrozenDictionary<string, S3Credential> _roots = FrozenDictionary<string, S3Credential>.Empty;
 
     public CredentialCache(
-        RootCredentials root, string ownerId, string displayName, SecretSeal seal, ILogger logger)
+        RootCredentials root,
+        string ownerId,
+        string displayName,
+        SecretSeal seal,
+        ILogger logger,
+        IReadOnlyList<ExternalProvider>? providers = null)
     {
         (_seal, _logger) = (seal, logger);
-        Iam = new IamDirectory(Account.Root(ownerId, displayName));
+        Iam = new IamDirectory(Account.Root(ownerId, displayName) with { Providers = providers ?? [] });
         Uses = new KeyUseLog(this);
         UseRoot(root);
     }
@@ -80,6 +86,10 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         _keys.Count(pair => pair.Value.Record is { Service: not null } key && key.IamUserId == userId),
         MemoryBudget.OfProcess.KeysMax - _keys.Count);
 
+    /// <inheritdoc/>
+    public IReadOnlySet<string> ListUsersWithKeys() =>
+        _keys.Select(pair => pair.Value.Record.IamUserId).OfType<string>().ToHashSet();
+
     /// <summary>
     /// From memory; null when there is no such key, or it is disabled or blocked. A service account whose policy is
     /// not in memory is denied everything; <see cref="FindAsync"/> reads the policy.
@@ -102,7 +112,7 @@ internal sealed class CredentialCache : ICredentialStore, IKeyCache
         Principal? who = Iam.FindPrincipal(name);
         KeyState? state = who is null
             ? StateOf(name, now)
-            : KeyStates.OfOwner(Iam, who.Account, Iam.FindAccount(who.Account)?.FindById<IamUser>(who.UniqueId!));
+            : KeyStates.OfOwner(Iam, who.Account, Iam.FindAccount(who.Account)?.FindUser(who.UniqueId!));
         return state?.ToCause() is { } cause ? (who?.Arn ?? name, cause) : null;
     }
 

@@ -30,7 +30,8 @@ public sealed class S3Credential
     /// "root", so such a key follows its owner's ARN.
     /// </summary>
     public string LogName =>
-        Principal.IsServiceAccount || (Principal.Kind == PrincipalKind.User && !IsGenerated(AccessKey))
+        Principal.External is not null ? $"{Principal.Name}({AccessKey})"
+        : Principal.IsServiceAccount || (Principal.Kind == PrincipalKind.User && !IsGenerated(AccessKey))
             ? $"{Principal.Arn}({AccessKey})"
             : AccessKey;
 

@@ -15,8 +15,11 @@ internal sealed record EntityKind(
     public static readonly EntityKind Role = new("role", "Role", "AROA", 64, 5000, 10_240);
     public static readonly EntityKind Policy = new("policy", "Policy", "ANPA", 128, 5000, 0);
     public static readonly EntityKind Provider = new("oidc-provider", "OpenIDConnectProvider", "AOPA", 255, 700, 0);
+    public static readonly EntityKind External = new("external-user", "ExternalUser", "AXUA", 32, 10_000, 0);
+    public static readonly EntityKind Mapping = new("policy-mapping", "PolicyMapping", "AXMA", 32, 10_000, 0);
 
-    public static readonly IReadOnlyList<EntityKind> All = [User, Group, Role, Policy, Provider];
+    /// <summary>The kinds that an ARN can name.</summary>
+    public static readonly IReadOnlyList<EntityKind> All = [User, Group, Role, Policy, Provider, External];
 
     /// <summary>The kinds that have identity policies.</summary>
     public static readonly IReadOnlyList<EntityKind> Identities = [User, Group, Role];
@@ -30,6 +33,8 @@ internal sealed record EntityKind(
         : typeof(T) == typeof(IamRole) ? Role
         : typeof(T) == typeof(ManagedPolicy) ? Policy
         : typeof(T) == typeof(OidcProvider) ? Provider
+        : typeof(T) == typeof(ExternalUser) ? External
+        : typeof(T) == typeof(PolicyMapping) ? Mapping
         : throw new ArgumentException($"{typeof(T).Name} is not one kind of entity.");
 
     /// <summary>An id of AWS's form with 85 random bits.</summary>

@@ -12,6 +12,8 @@ namespace Ambry.Identity.Iam.Entities;
 [JsonDerivedType(typeof(IamRole), "role")]
 [JsonDerivedType(typeof(ManagedPolicy), "policy")]
 [JsonDerivedType(typeof(OidcProvider), "oidc-provider")]
+[JsonDerivedType(typeof(ExternalUser), "external-user")]
+[JsonDerivedType(typeof(PolicyMapping), "policy-mapping")]
 internal abstract record IamEntity
 {
     public required string Id { get; init; }
