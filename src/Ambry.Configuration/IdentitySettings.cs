@@ -26,6 +26,21 @@ internal sealed record IdentitySettings
         Flag = "--oidc-private-origin",
     };
 
+    public static readonly SettingsKey<IReadOnlyList<OpenIdFields>> ProvidersKey = new()
+    {
+        Name = "oidc.providers",
+        Type = "list",
+        Default = "[]",
+        Range = "objects with configUrl, clientId and further fields",
+        Meaning = "OIDC providers whose users get policies by a claim, without an IAM role.",
+        Absent = [],
+        IsSecret = true,
+        Parse = OpenIdReader.TryRead,
+    };
+
+    public static readonly SettingsKey<TimeSpan> KeyLifeKey = SettingsKeys.Duration(
+        "oidc.keyLife", null, "1d", "3650d", "How long the keys of those users work after their last sign-in.");
+
     public static readonly SettingsKey<string> AccessFileKey = SettingsKeys.Text(
         "accessFile",
         null,
@@ -72,6 +87,7 @@ internal sealed record IdentitySettings
             Listen = listen is null ? null : listen with { IsSecure = tls is not null },
             Tls = tls,
             PrivateOrigins = origins,
+            Providers = [.. OpenIdReader.Read(settings)],
             AccessFile = settings.GetPath(AccessFileKey),
         };
     }

@@ -48,6 +48,7 @@ internal sealed class MinioSetup(
         await ReadUrlsAsync(token);
         ReadOrigins(withKeys);
         ReadBrowser();
+        await OpenIdReader.ReadVariablesAsync(settings, variables, token);
         ReadEncryption();
         await ReadConsoleAsync(token);
         var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);

@@ -33,6 +33,10 @@ internal static class ModeSettings
     public static readonly SettingsKey<IReadOnlyList<TargetDefinition>> Targets =
         SettingsKeys.Unlisted<IReadOnlyList<TargetDefinition>>("targets", []);
 
+    /// <summary>The OIDC providers that MinIO's variables define.</summary>
+    public static readonly SettingsKey<IReadOnlyList<OpenIdFields>> OpenId =
+        SettingsKeys.Unlisted<IReadOnlyList<OpenIdFields>>("openIdVariables", []);
+
     /// <summary>The folders of a disk set, as full paths.</summary>
     public static readonly SettingsKey<IReadOnlyList<string>> Folders =
         SettingsKeys.Unlisted<IReadOnlyList<string>>("folders", null);

@@ -9,6 +9,8 @@ internal static partial class UnsupportedVariables
     /// <summary>By the beginning of the name; the first match applies.</summary>
     private static readonly (string Prefix, string Reason)[] Reasons =
     [
+        ("MINIO_IDENTITY_OPENID_VENDOR", "no provider is asked for removed users; oidc.keyLife ends their keys"),
+        ("MINIO_IDENTITY_OPENID_", "docs/oidc.md has the settings of OIDC providers"),
         ("MINIO_BROWSER_", "docs/console.md has the settings of the console"),
         ("MINIO_CONSOLE_", "docs/console.md has the settings of the console"),
         ("MINIO_PROMETHEUS_", "the console keeps its own history"),

@@ -29,7 +29,7 @@ internal sealed class ConsoleServer : IDisposable
     private readonly Meter _meter = new(ConsoleMetrics.MeterName);
     private readonly SessionCookies _cookies;
     private readonly SignInEndpoints _signIn;
-    private readonly OidcClient? _oidc;
+    private readonly List<OidcClient> _oidc;
     private readonly AdminRelay _admin;
     private readonly ArchiveEndpoints _archives;
     private volatile Func<ConsoleBackend?> _findBackend = () => null;
@@ -42,9 +42,7 @@ internal sealed class ConsoleServer : IDisposable
         _running = new RunningRequests(time);
         var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
         _cookies = new SessionCookies(sessions, _settings, time);
-        _oidc = _settings.Oidc is { } oidc
-            ? new OidcClient(oidc, options.Identity.PrivateOrigins, options.Outbound, time)
-            : null;
+        _oidc = OidcClient.OpenAll(options, time);
         _admin = new AdminRelay(dispatcher, time);
         _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
         _archives = new ArchiveEndpoints(time);
@@ -70,6 +68,14 @@ internal sealed class ConsoleServer : IDisposable
                 : StaticFiles.SendAsync(http, path);
         }
 
+        if (request.Path == OidcClient.MinioCallback)
+        {
+            // Only the API's folder receives the cookie of the sign-in.
+            ResponsePolicy.Apply(http.Response, ResponsePolicy.Data);
+            http.Response.Redirect($"console/api/callback{request.QueryString}");
+            return Task.CompletedTask;
+        }
+
         if (!isOwn && (request.Path != "/" || !request.Headers.Accept.ToString().Contains("text/html")))
         {
             return next(http);
@@ -82,7 +88,7 @@ internal sealed class ConsoleServer : IDisposable
 
     public void Dispose()
     {
-        _oidc?.Dispose();
+        _oidc.ForEach(client => client.Dispose());
         _meter.Dispose();
     }
 

@@ -30,6 +30,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         ["replication-metrics", "replication-reset", "replication-reset-status"];
 
     private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
+        .Append(MinioOpenId.Operation)
         .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
         .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
         .Concat(MinioQuotas.Operations).Concat(MinioConfig.Operations).Append(MinioService.Operation)

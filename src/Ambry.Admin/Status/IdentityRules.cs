@@ -9,8 +9,21 @@ namespace Ambry.Admin.Status;
 /// <summary>What the stored identities leave open. Stateless.</summary>
 internal static class IdentityRules
 {
-    /// <summary>IAM refuses such a role, but an earlier release or the access file may have stored one.</summary>
     public static IEnumerable<StatusFinding> Check(IamDirectory? directory) =>
+        FindOpenRoles(directory).Concat(FindMissingPolicies(directory?.FindAccount(directory.Root.Id)));
+
+    private static IEnumerable<StatusFinding> FindMissingPolicies(IamAccount? root) =>
+        from provider in root?.Owner.Providers.OfType<OpenIdProvider>() ?? []
+        from name in provider.RolePolicies
+        where root!.FindPolicy(name) is null
+        select Findings.Attention(
+            "rolePolicy",
+            $"The OIDC client {provider.ClientId} admits nobody, because its role policy {name} does not exist",
+            "Create the policy, or correct the provider's settings.",
+            "status.md#the-verdict");
+
+    /// <summary>IAM refuses such a role, but an earlier release or the access file may have stored one.</summary>
+    private static IEnumerable<StatusFinding> FindOpenRoles(IamDirectory? directory) =>
         from account in directory?.Accounts ?? []
         from role in account.List<IamRole>()
         let provider = PublicProviders.FindOpen(account, role)

@@ -22,17 +22,30 @@ internal static class QueryComponent
     {
         (IamServices iam, SessionKeys keys) = (setup.Iam, setup.SessionKeys);
         var guard = new OutboundGuard(setup.PrivateOrigins, "oidc.privateOrigins");
-        HttpMessageHandler handler = setup.Network.CreateHandler(guard, IssuerDocuments.TimeLimit);
-        var documents = parts.Own(new IssuerDocuments(handler, guard, iam.Time));
-        var issuers = new IssuerKeys(documents, iam.Time, logs.CreateLogger("Ambry.Identity.Oidc"));
+        ILogger logger = logs.CreateLogger("Ambry.Identity.Oidc");
+        var issuers = new IssuerKeys(OpenDocuments(configUrl: null), iam.Time, logger);
+        ConfiguredIssuer[] configured =
+        [
+            .. iam.Keys.Iam.Root.Providers.OfType<OpenIdProvider>()
+                .Select(one => new ConfiguredIssuer(one, OpenDocuments(one.ConfigUrl), iam.Time, logger)),
+        ];
+
+        // The start waits for no provider. Closing the documents ends a probe.
+        Array.ForEach(configured, issuer => _ = issuer.ProbeAsync());
         var actions = new QueryActions();
         ProviderActions.Register(IamActions.Register(actions, iam), guard);
         CallerIdentity.Register(actions);
         var own = new CallerSessions(iam.Store, keys, iam.Audit);
         own.Register(actions);
         new RoleSessions(iam.Store, keys, iam.Audit) { WithoutRole = options.IsLenient ? own : null }.Register(actions);
-        new WebIdentitySessions(iam.Store.Directory, setup.Access, issuers, keys, iam.Audit).Register(actions);
+        OpenIdSessions? openId = configured is [] ? null : new(configured, new ExternalSessions(iam, keys));
+        openId?.Register(actions);
+        new WebIdentitySessions(iam.Store.Directory, setup.Access, issuers, keys, iam.Audit) { WithoutRole = openId }
+            .Register(actions);
         return new QueryEndpoint(gateway, actions, setup.Credentials, options, iam.Time);
+
+        IssuerDocuments OpenDocuments(Uri? configUrl) =>
+            parts.Own(IssuerDocuments.Open(setup.Network, setup.PrivateOrigins, configUrl, iam.Time));
     }
 }
 

@@ -49,7 +49,8 @@ internal sealed class Lockouts(IamServices iam)
 
         await (iam.Keys.Iam.FindPrincipal(name) switch
         {
-            { External: not null } user => SwitchPersonAsync(WebPersons.TryParse(user.Name)!, disables, token),
+            { External: not null } when iam.Keys.Iam.FindByArn<ExternalUser>(name) is var (_, user) =>
+                SwitchPersonAsync(user.Identity.Names.First(), disables, token),
             { Kind: PrincipalKind.User } user => SwitchUserAsync(user, disables, token),
             { Kind: PrincipalKind.Account } owner => SwitchAccountAsync(owner, disables, token),
             _ => throw Missing(name),

@@ -47,10 +47,10 @@ internal sealed record ExternalIdentity
     internal string FullName => Qualify(
         string.Concat(Login.Take(128).Select(c => char.IsControl(c) || char.IsWhiteSpace(c) || c == '"' ? '_' : c)));
 
-    /// <summary>Every PROVIDER#NAME by which an operator can name the user.</summary>
+    /// <summary>Every PROVIDER#NAME by which an operator can name the user, first that of its subject.</summary>
     internal IEnumerable<string> Names =>
-        (Claims.GetValueOrDefault("email") ?? []).Take(1).Append(Subject).Append(Login).Select(Qualify).Append(FullName)
-        .Select(WebPersons.TryParse).OfType<string>().Distinct();
+        (Claims.GetValueOrDefault("email") ?? []).Take(1).Prepend(Subject).Append(Login).Select(Qualify)
+        .Append(FullName).Select(WebPersons.TryParse).OfType<string>().Distinct();
 
     /// <summary>MinIO's name of the user, which scripts and the keys of objects may contain.</summary>
     internal string MinioName => IsLdap

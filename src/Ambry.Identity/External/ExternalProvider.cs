@@ -5,7 +5,7 @@ namespace Ambry.Identity.External;
 /// other source. Immutable.
 /// </summary>
 /// <param name="Id">"ldap", or "openid:" and the client id.</param>
-internal sealed record ExternalProvider(string Id)
+internal record ExternalProvider(string Id)
 {
     /// <summary>The policies of all its users, instead of those that a claim names.</summary>
     public IReadOnlyList<string> RolePolicies { get; init; } = [];

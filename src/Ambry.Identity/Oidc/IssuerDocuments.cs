@@ -1,11 +1,18 @@
 using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Query;
 using Ambry.Network;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Ambry.Identity.Oidc;
 
-/// <summary>Fetches an issuer's discovery document and the signing keys that it points to. Thread safe.</summary>
+/// <summary>
+/// Fetches the documents of OIDC providers. Methods throw an <see cref="IOException"/> whose message is for the
+/// operator. Thread safe.
+/// </summary>
 /// <param name="handler">Must apply the guard to addresses, and follow no redirect.</param>
 internal sealed class IssuerDocuments(HttpMessageHandler handler, OutboundGuard guard, TimeProvider time) : IDisposable
 {
@@ -14,66 +21,130 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, OutboundGuard 
 
     public const int KeysMax = 100;
 
-    /// <summary>For both documents together.</summary>
+    /// <summary>For the discovery document and the keys together.</summary>
     public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
-    private readonly HttpClient _http = new(handler) { MaxResponseContentBufferSize = BytesMax };
+    private readonly HttpClient _http =
+        new(handler) { MaxResponseContentBufferSize = BytesMax, Timeout = 3 * TimeLimit };
 
-    /// <exception cref="IOException">The keys are unavailable; the message is for the operator.</exception>
+    private volatile Discovery? _latest;
+
+    /// <summary>The last discovery document of a configured provider.</summary>
+    public Discovery? Latest => _latest;
+
+    private Uri? ConfigUrl { get; init; }
+
+    /// <param name="configUrl">
+    /// Confines the instance to one configured provider. The operator has named its origin, so that may be private.
+    /// </param>
+    public static IssuerDocuments Open(
+        OutboundNetwork network, IEnumerable<string> privateOrigins, Uri? configUrl, TimeProvider time)
+    {
+        var guard = new OutboundGuard(
+            configUrl is null ? privateOrigins : privateOrigins.Append(configUrl.AbsoluteUri), "oidc.privateOrigins");
+        return new IssuerDocuments(network.CreateHandler(guard, TimeLimit), guard, time) { ConfigUrl = configUrl };
+    }
+
     public async Task<IReadOnlyList<JsonWebKey>> FetchKeysAsync(string issuer)
     {
         using var limit = new CancellationTokenSource(TimeLimit, time);
         try
         {
-            Uri discovery = Check($"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
-            Uri keySet = Check(KeysUrlOf(await GetAsync(discovery, limit.Token), issuer));
-            if (guard.IsListed(keySet) && !guard.IsListed(discovery))
+            Uri keySet = Check((await DiscoverAsync(issuer, limit.Token))["jwks_uri"]);
+            if (guard.IsListed(keySet) && !guard.IsListed(DiscoveryOf(issuer)))
             {
                 // Otherwise any account's own provider could choose a path on the operator's server.
                 throw new IOException($"{guard.ListKey} lists the origin of the key set, but not the provider's");
             }
 
-            JsonWebKey[] keys = [.. new JsonWebKeySet(await GetAsync(keySet, limit.Token)).Keys.OfType<JsonWebKey>()];
+            JsonElement set = await GetAsync(keySet, limit.Token);
+            JsonWebKey[] keys = [.. new JsonWebKeySet(set.GetRawText()).Keys.OfType<JsonWebKey>()];
             return keys.Length is > 0 and <= KeysMax
                 ? keys
                 : throw new IOException($"the key set must have 1 to {KeysMax} keys");
         }
-        catch (OperationCanceledException late)
+        catch (IOException late) when (limit.IsCancellationRequested)
         {
             throw new IOException($"the provider did not respond within {TimeLimit.TotalSeconds} seconds", late);
         }
-        catch (HttpRequestException fault)
+        catch (Exception fault) when (fault is JsonException or ArgumentException or InvalidOperationException)
         {
-            throw new IOException(fault.GetBaseException().Message, fault);
+            throw new IOException("the key set is malformed", fault);
         }
-        catch (Exception fault) when (
-            fault is JsonException or ArgumentException or InvalidOperationException or KeyNotFoundException)
+    }
+
+    /// <summary>
+    /// OpenID Connect Discovery 1.0, section 4.3, requires the issuers to be identical. A configured URL may be an
+    /// internal address of the provider, so its document decides.
+    /// </summary>
+    public async Task<Discovery> DiscoverAsync(string issuer, CancellationToken token)
+    {
+        var found = new Discovery(await GetAsync(DiscoveryOf(issuer), token));
+        return found.Issuer is "" ? throw new IOException("the discovery document is malformed: it has no issuer")
+            : ConfigUrl is not null ? _latest = found
+            : found.Issuer == issuer ? found
+            : throw new IOException("the discovery document names another issuer");
+    }
+
+    /// <summary>Returns null if the provider has no UserInfo endpoint, or the text is no access token.</summary>
+    public async Task<UserClaims?> FindClaimsAsync(Discovery discovery, string accessToken, CancellationToken token)
+    {
+        if (discovery["userinfo_endpoint"] is not { Length: > 0 } address || accessToken is ""
+            || accessToken.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
-            throw new IOException("the discovery document or the key set is malformed", fault);
+            return null;
+        }
+
+        using var request = new HttpRequestMessage(HttpMethod.Get, Check(address));
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", accessToken);
+        return new UserClaims(await SendAsync(request, token));
+    }
+
+    public Uri Check(string address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && guard.Allows(url)
+        ? url
+        : throw new IOException(address is ""
+            ? "the discovery document is malformed: it lacks an endpoint"
+            : $"the provider's URL {IamErrors.Quote(address)} is not HTTPS, and {guard.ListKey} does not list it");
+
+    /// <summary>Returns the JSON object of the response.</summary>
+    public async Task<JsonElement> SendAsync(HttpRequestMessage request, CancellationToken token)
+    {
+        string url = request.RequestUri!.GetLeftPart(UriPartial.Path);
+        try
+        {
+            using HttpResponseMessage response = await _http.SendAsync(request, token);
+            string body = await response.Content.ReadAsStringAsync(token);
+            if (response.StatusCode != HttpStatusCode.OK)
+            {
+                // The token endpoint names the mistake, such as a wrong client secret.
+                string cause = request.Method == HttpMethod.Post ? $": {body[..Math.Min(body.Length, 200)]}" : "";
+                throw new IOException($"{url} returned status {(int)response.StatusCode}{cause}");
+            }
+
+            // A signed UserInfo response comes over the same connection as a plain one, and is trusted as much.
+            JsonElement answer = response.Content.Headers.ContentType?.MediaType == "application/jwt"
+                ? WebToken.Parse(body).Claims
+                : WebToken.ReadJson(Encoding.UTF8.GetBytes(body), allowsDuplicates: true);
+            return answer.ValueKind == JsonValueKind.Object ? answer : throw new JsonException();
+        }
+        catch (Exception fault) when (fault is HttpRequestException or OperationCanceledException)
+        {
+            throw new IOException($"{url}: {fault.GetBaseException().Message}", fault);
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException or QueryException)
+        {
+            throw new IOException($"the response of {url} is malformed", fault);
         }
     }
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>OpenID Connect Discovery 1.0, section 4.3, requires the issuers to be identical.</summary>
-    private static string KeysUrlOf(string discovery, string issuer)
-    {
-        using var json = JsonDocument.Parse(discovery);
-        string? stated = json.RootElement.GetProperty("issuer").GetString();
-        return stated == issuer
-            ? json.RootElement.GetProperty("jwks_uri").GetString() ?? ""
-            : throw new IOException("the discovery document names another issuer");
-    }
+    private Uri DiscoveryOf(string issuer) =>
+        ConfigUrl ?? Check($"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
 
-    private Uri Check(string address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && guard.Allows(url)
-        ? url
-        : throw new IOException($"a URL of the provider is not HTTPS, and {guard.ListKey} does not list it");
-
-    private async Task<string> GetAsync(Uri url, CancellationToken token)
+    private async Task<JsonElement> GetAsync(Uri url, CancellationToken token)
     {
-        using HttpResponseMessage response = await _http.GetAsync(url, token);
-        return response.StatusCode == HttpStatusCode.OK
-            ? await response.Content.ReadAsStringAsync(token)
-            : throw new IOException($"{url.GetLeftPart(UriPartial.Path)} returned status {(int)response.StatusCode}");
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        return await SendAsync(request, token);
     }
 }

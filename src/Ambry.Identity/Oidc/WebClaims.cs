@@ -69,7 +69,7 @@ internal static class WebClaims
         return QueryParameters.Of(values);
     }
 
-    private static JsonElement Member(JsonElement parent, string name) =>
+    public static JsonElement Member(JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement value)
             ? value
             : default;
@@ -96,7 +96,7 @@ internal static class WebClaims
         }
     }
 
-    private static string[] TextsOf(JsonElement value) => value.ValueKind switch
+    public static string[] TextsOf(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => [value.GetString()!],
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => [value.GetRawText()],

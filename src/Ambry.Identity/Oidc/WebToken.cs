@@ -12,6 +12,8 @@ namespace Ambry.Identity.Oidc;
 /// </summary>
 internal sealed class WebToken
 {
+    public const int LengthMax = 20_000;
+
     /// <summary>The difference between the provider's clock and the gateway's that is tolerated.</summary>
     public static readonly TimeSpan Leeway = TimeSpan.FromMinutes(1);
 
@@ -39,6 +41,11 @@ internal sealed class WebToken
         ? subject
         : throw Invalid($"The token needs a subject (sub) of 1 to {SubjectLengthMax} characters.");
 
+    public string KeyId => _token.Kid;
+
+    /// <summary>Keycloak's access tokens name their client only as the authorized party.</summary>
+    public IEnumerable<string> Clients => _token.Audiences.Prepend(TextOf("azp")).OfType<string>();
+
     /// <summary>Ignores the line break or byte order mark of a token that was read from a file.</summary>
     public static WebToken Parse(string text)
     {
@@ -50,7 +57,7 @@ internal sealed class WebToken
                 throw Invalid($"The token must be signed with one of {string.Join(", ", Algorithms)}.");
             }
 
-            return new WebToken(token, ReadClaims(Base64Url.DecodeFromChars(token.EncodedPayload)));
+            return new(token, ReadJson(Base64Url.DecodeFromChars(token.EncodedPayload), allowsDuplicates: false));
         }
         catch (Exception fault) when (fault is ArgumentException or JsonException or FormatException
             or SecurityTokenException or InvalidOperationException)
@@ -62,33 +69,30 @@ internal sealed class WebToken
     public static QueryException Invalid(string message) => new(QueryErrors.InvalidIdentityToken, message);
 
     /// <summary>Checks the signature, the lifetime and the audience.</summary>
+    /// <param name="keys">Those of the provider; null if they are unavailable.</param>
     /// <returns>The client id that the token is for.</returns>
     public async ValueTask<string> VerifyAsync(
-        IssuerKeys issuers,
-        string account,
-        IReadOnlyList<string> clientIds,
-        DateTimeOffset now,
-        CancellationToken token)
+        IReadOnlyList<JsonWebKey>? keys, IReadOnlyList<string> clientIds, DateTimeOffset now)
     {
-        IReadOnlyList<JsonWebKey> keys = await issuers.FindAsync(account, Issuer, _token.Kid, token)
-            ?? throw new QueryException(
+        if (keys is null)
+        {
+            throw new QueryException(
                 QueryErrors.IdpCommunicationError,
                 "Couldn't retrieve verification key from your identity provider; the gateway's log has the cause. "
                     + "A provider at a private address must be listed in oidc.privateOrigins.");
+        }
+
         if (!await IsSignedAsync(keys))
         {
             throw Invalid("The token's signature does not match any key of the identity provider.");
         }
 
         CheckLifetime(now);
-
-        // Keycloak's access tokens name their client only as the authorized party.
-        return _token.Audiences.Prepend(TextOf("azp")).OfType<string>().FirstOrDefault(clientIds.Contains)
-            ?? throw Invalid("Incorrect token audience");
+        return Clients.FirstOrDefault(clientIds.Contains) ?? throw Invalid("Incorrect token audience");
     }
 
     /// <summary>Decodes every string once, because the parser reports invalid Unicode only then.</summary>
-    private static JsonElement ReadClaims(byte[] payload)
+    public static JsonElement ReadJson(byte[] payload, bool allowsDuplicates)
     {
         var reader = new Utf8JsonReader(payload);
         while (reader.Read())
@@ -96,7 +100,7 @@ internal sealed class WebToken
             _ = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
         }
 
-        return JsonElement.Parse(payload, new JsonDocumentOptions { AllowDuplicateProperties = false });
+        return JsonElement.Parse(payload, new JsonDocumentOptions { AllowDuplicateProperties = allowsDuplicates });
     }
 
     private async Task<bool> IsSignedAsync(IReadOnlyList<JsonWebKey> keys)
@@ -143,7 +147,8 @@ internal sealed class WebToken
         }
     }
 
-    private double? TimeOf(string claim) =>
+    /// <summary>In seconds since 1970.</summary>
+    public double? TimeOf(string claim) =>
         !Claims.TryGetProperty(claim, out JsonElement value) ? null
         : value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out double seconds) ? seconds
         : throw Invalid($"The claim {claim} must be a number.");

@@ -16,4 +16,7 @@ internal static partial class Log
 
     [LoggerMessage(7501, LogLevel.Warning, "The keys of the OIDC provider {Issuer} cannot be fetched: {Reason}")]
     public static partial void IssuerUnavailable(ILogger logger, PlainText issuer, PlainText reason);
+
+    [LoggerMessage(7502, LogLevel.Warning, "The UserInfo of the OIDC provider {Issuer} cannot be fetched: {Reason}")]
+    public static partial void UserInfoUnavailable(ILogger logger, PlainText issuer, PlainText reason);
 }

@@ -19,6 +19,11 @@ internal sealed class RoleRequest(QueryCall call)
 
     public string SessionName { get; } = call.Parameters.Required("RoleSessionName", 2, 64, QueryPatterns.Name);
 
+    /// <summary>A misspelt or deleted role of a real account must not give the caller's wider rights.</summary>
+    public static bool NamesAccount(QueryCall call, IamDirectory directory) =>
+        call.Parameters["RoleArn"]?.Split(':') is [_, _, _, _, var number, ..]
+        && directory.FindAccountByNumber(number) is not null;
+
     /// <summary>The account that the ARN names; null if there is none, or if it is disabled.</summary>
     public IamAccount? FindAccount(IamDirectory directory) => IamArn.TryParse(Arn) is { } arn
         ? directory.FindAccountByNumber(arn.Account) is { } found && !directory.IsDisabled(found.Owner.Id)

@@ -19,12 +19,9 @@ internal sealed partial class RoleSessions(IamStore store, SessionKeys keys, ILo
     public void Register(QueryActions actions) => actions.Add(
         QueryService.Sts,
         "AssumeRole",
-        call => WithoutRole is { } own && !NamesAccount(call) ? own.AssumeNoRoleAsync(call) : AssumeAsync(call));
-
-    /// <summary>A misspelt or deleted role of a real account must not give the caller's wider rights.</summary>
-    private bool NamesAccount(QueryCall call) =>
-        call.Parameters["RoleArn"]?.Split(':') is [_, _, _, _, var number, ..]
-        && store.Directory.FindAccountByNumber(number) is not null;
+        call => WithoutRole is { } own && !RoleRequest.NamesAccount(call, store.Directory)
+            ? own.AssumeNoRoleAsync(call)
+            : AssumeAsync(call));
 
     private async ValueTask<QueryResult?> AssumeAsync(QueryCall call)
     {

@@ -14,23 +14,29 @@ namespace Ambry.Identity.Sts;
 internal sealed class WebIdentitySessions(
     IamDirectory directory, AccessFollower access, IssuerKeys issuers, SessionKeys keys, ILogger logger)
 {
-    private const int TokenLengthMax = 20_000;
+    /// <summary>Serves a request whose ARN is absent or names no account of this store; null refuses it.</summary>
+    public OpenIdSessions? WithoutRole { get; init; }
 
     public void Register(QueryActions actions) =>
         actions.Add(QueryService.Sts, "AssumeRoleWithWebIdentity", AssumeAsync, isSigned: false);
 
     private async ValueTask<QueryResult?> AssumeAsync(QueryCall call)
     {
+        if (WithoutRole is { } configured && !RoleRequest.NamesAccount(call, directory))
+        {
+            return await configured.AssumeAsync(call, "WebIdentityToken");
+        }
+
         var wanted = new RoleRequest(call);
-        var token = WebToken.Parse(call.Parameters.Required("WebIdentityToken", 4, TokenLengthMax));
+        var token = WebToken.Parse(call.Parameters.Required("WebIdentityToken", 4, WebToken.LengthMax));
         await access.RequireAsync(call.Aborted);
         await access.RequireAccountAsync(wanted.FindAccount(directory)?.Owner.Id, call.Aborted);
         (IamAccount account, OidcProvider provider) = FindProvider(wanted, token);
-        string clientId = await token.VerifyAsync(
-            issuers, account.Owner.Id, provider.ClientIds, call.Now, call.Aborted);
+        var published = await issuers.FindAsync(account.Owner.Id, token.Issuer, token.KeyId, call.Aborted);
+        string clientId = await token.VerifyAsync(published, provider.ClientIds, call.Now);
         var request = new SessionRequest(call.Parameters, WebClaims.TagParameters(token.Claims));
         Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, clientId);
-        call.UserClaims?.AddTo(claims, token.Subject, clientId);
+        call.UserClaims?.TryAddTo(claims, token.Subject, clientId);
         var who = new Principal(PrincipalKind.WebIdentity, "", token.Subject)
         {
             Arn = account.ArnOf(provider),

@@ -13,11 +13,10 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.WebConsole.Endpoints;
 
 /// <summary>Sign-in by access key and by OIDC, sign-out, and the description of a session. Thread safe.</summary>
-/// <param name="oidc">Null without a provider.</param>
 internal sealed class SignInEndpoints(
     ConsoleSettings settings,
     SessionCookies cookies,
-    OidcClient? oidc,
+    IReadOnlyList<OidcClient> providers,
     AdminRelay admin,
     ConsoleMetrics metrics,
     ILoggerFactory logs)
@@ -26,9 +25,6 @@ internal sealed class SignInEndpoints(
 
     private readonly SignInLimiter _limiter = new();
     private readonly ILogger _audit = logs.CreateLogger(AuditLog.Category);
-
-    private OidcClient Oidc =>
-        oidc ?? throw new ConsoleException(StatusCodes.Status404NotFound, "No OIDC provider is configured.");
 
     /// <summary>
     /// Any script of the origin can ask, so a caller without the token gets it only where nothing else is served. Other
@@ -50,7 +46,8 @@ internal sealed class SignInEndpoints(
 
         await call.AnswerAsync(new
         {
-            Provider = oidc is null ? null : new Uri(oidc.Settings.Issuer).Host,
+            Provider = providers is [var first, ..] ? first.Name : null,
+            Providers = providers.Select(one => new { one.Id, one.Name }),
             CanResume = session is not null && marksNavigations,
         });
     }
@@ -90,11 +87,12 @@ internal sealed class SignInEndpoints(
 
     public async Task BeginOidcAsync(ConsoleCall call)
     {
-        string verifier = Secrets.Create();
+        OidcClient client = RequireProvider(call.Http.Request.Query["provider"]);
+        string verifier = client.CreateVerifier();
         Admit(call, verifier);
         try
         {
-            string url = await Oidc.BeginAsync(verifier, CallbackOf(call), call.Aborted);
+            string url = await client.BeginAsync(verifier, CallbackOf(call, client), call.Aborted);
             _limiter.Succeed(call.Origin.Address, verifier);
             call.Http.Response.Cookies.Append(
                 SessionCookies.NameOf(call, FlowCookie), verifier, cookies.OptionsOf(call, SameSiteMode.Lax));
@@ -118,7 +116,7 @@ internal sealed class SignInEndpoints(
             && Secrets.AreEqual(OidcClient.StateOf(verifier), call.Http.Request.Query["state"]))
         {
             call.Http.Response.Cookies.Delete(name, cookies.OptionsOf(call, SameSiteMode.Lax));
-            failure = await RedeemAsync(call, Oidc, verifier);
+            failure = await RedeemAsync(call, RequireProvider(OidcClient.ClientOf(verifier)), verifier);
         }
 
         if (failure is null && ResponsePolicy.DestinationOf(call.Http.Request) is null or "document")
@@ -143,8 +141,11 @@ internal sealed class SignInEndpoints(
         {
             string code = query["code"].FirstOrDefault()
                 ?? throw new IOException($"the provider answered '{string.Concat($"{query["error"]}".Take(50))}'");
-            var (id, access) = await client.RedeemAsync(code, verifier, CallbackOf(call), call.Aborted);
-            await AcceptAsync(call, await AssumeAsync(call, id, access), verifier, IdOf(verifier));
+            var (id, access) = await client.RedeemAsync(code, verifier, CallbackOf(call, client), call.Aborted);
+            S3Credential session = await (client.RoleArn is { } arn
+                ? RoleSignIn.AssumeNoRoleAsync(call, arn, id, access, settings.SessionLife)
+                : AssumeAsync(call, client, id, access));
+            await AcceptAsync(call, session, verifier, IdOf(verifier));
             return null;
         }
         catch (Exception fault) when (fault is IOException or QueryException or ConsoleException)
@@ -158,23 +159,26 @@ internal sealed class SignInEndpoints(
     /// Some providers put the claims of scopes only into UserInfo. The ID token alone is the fall-back, and gives no
     /// more than it would at STS.
     /// </summary>
-    private async Task<S3Credential> AssumeAsync(ConsoleCall call, string idToken, string accessToken)
+    private async Task<S3Credential> AssumeAsync(ConsoleCall call, OidcClient oidc, string idToken, string accessToken)
     {
         try
         {
-            UserClaims? user = await Oidc.FindClaimsAsync(accessToken, call.Aborted);
-            return await RoleSignIn.AssumeAsync(call, idToken, user, Oidc.Settings.Roles, settings.SessionLife);
+            UserClaims? user = await oidc.FindClaimsAsync(accessToken, call.Aborted);
+            return await RoleSignIn.AssumeAsync(call, idToken, user, oidc.Settings.Roles, settings.SessionLife);
         }
         catch (Exception fault) when (fault is IOException or QueryException)
         {
             Log.UserInfoUnused(_audit, fault.Message);
-            return await RoleSignIn.AssumeAsync(call, idToken, user: null, Oidc.Settings.Roles, settings.SessionLife);
+            return await RoleSignIn.AssumeAsync(call, idToken, user: null, oidc.Settings.Roles, settings.SessionLife);
         }
     }
 
-    private string CallbackOf(ConsoleCall call) =>
-        (settings.Url?.AbsoluteUri
-            ?? $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}/console/") + "api/callback";
+    /// <param name="id">Null for the first.</param>
+    private OidcClient RequireProvider(string? id) => providers.FirstOrDefault(one => id is null || one.Id == id)
+        ?? throw new ConsoleException(StatusCodes.Status404NotFound, "No OIDC provider is configured.");
+
+    private string CallbackOf(ConsoleCall call, OidcClient client) =>
+        client.CallbackOf(settings.Url, $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}");
 
     private void Admit(ConsoleCall call, string attempt)
     {

@@ -1,9 +1,8 @@
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using Ambry.Configuration;
 using Ambry.Identity.Oidc;
-using Ambry.Network;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Ambry.WebConsole.Sessions;
@@ -15,49 +14,95 @@ namespace Ambry.WebConsole.Sessions;
 /// </summary>
 internal sealed class OidcClient : IDisposable
 {
+    /// <summary>The path of the redirect URI that providers know from MinIO.</summary>
+    public const string MinioCallback = "/oauth_callback";
+
     private static readonly TimeSpan DiscoveryLife = TimeSpan.FromMinutes(10);
 
-    private readonly OutboundGuard _guard;
-    private readonly HttpClient _http;
+    private readonly OpenIdProvider? _configured;
+    private readonly IssuerDocuments _documents;
     private readonly TimeProvider _time;
-    private volatile Discovery? _discovery;
+    private volatile Known? _known;
 
-    public OidcClient(
-        ConsoleOidc settings, IReadOnlyList<string> privateOrigins, OutboundNetwork network, TimeProvider time)
+    private OidcClient(ConsoleOidc settings, OpenIdProvider? configured, ServerOptions options, TimeProvider time)
     {
-        (Settings, _time) = (settings, time);
-        _guard = new OutboundGuard(privateOrigins, IdentitySettings.PrivateOriginsKey.Name);
-        _http = new HttpClient(network.CreateHandler(_guard, IssuerDocuments.TimeLimit))
-        {
-            MaxResponseContentBufferSize = IssuerDocuments.BytesMax,
-            Timeout = 3 * IssuerDocuments.TimeLimit,
-        };
+        (Settings, _configured, _time) = (settings, configured, time);
+        _documents =
+            IssuerDocuments.Open(options.Outbound, options.Identity.PrivateOrigins, configured?.ConfigUrl, time);
     }
 
     public ConsoleOidc Settings { get; }
 
+    /// <summary>The same at every gateway. Empty for the provider of `consoleOidc`.</summary>
+    public string Id => _configured?.RoleId ?? "";
+
+    /// <summary>For the button of the sign-in page.</summary>
+    public string Name => _configured?.DisplayName
+        ?? (_configured is { Name: not OpenIdProvider.DefaultName } ? _configured.Name : new Uri(Settings.Issuer).Host);
+
+    /// <summary>Null if people get the IAM roles of <see cref="Settings"/>.</summary>
+    public string? RoleArn => _configured?.RoleArn;
+
+    public static List<OidcClient> OpenAll(ServerOptions options, TimeProvider time)
+    {
+        List<OidcClient> all = options.Console.Oidc is { } ofRoles ? [new(ofRoles, null, options, time)] : [];
+        foreach (OpenIdProvider one in options.Identity.Providers.OfType<OpenIdProvider>())
+        {
+            var settings = new ConsoleOidc(one.ConfigUrl.AbsoluteUri, one.ClientId, one.ClientSecret, [], "");
+            all.Add(new OidcClient(settings, one, options, time));
+        }
+
+        return all;
+    }
+
     public static string StateOf(string verifier) => Secrets.Hash($"state {verifier}");
 
+    /// <summary>Returns the <see cref="Id"/> of the client that made the verifier.</summary>
+    public static string ClientOf(string verifier) => verifier.Split('.') is [_, var id] ? id : "";
+
+    public string CreateVerifier() => $"{Secrets.Create()}.{Id}".TrimEnd('.');
+
+    /// <param name="console">The configured URL of the console; null for none.</param>
+    /// <param name="origin">The scheme and host that the browser has used.</param>
+    public string CallbackOf(Uri? console, string origin)
+    {
+        string page = console is null || _configured is { HasDynamicRedirect: true }
+            ? origin + (console?.AbsolutePath ?? "/console/")
+            : console.AbsoluteUri;
+        return _configured switch
+        {
+            { RedirectUri: { } given, HasDynamicRedirect: false } => given,
+            { IsMinio: true } when page.EndsWith("/console/", StringComparison.Ordinal) =>
+                page[..^"/console/".Length] + MinioCallback,
+            _ => page + "api/callback",
+        };
+    }
+
     /// <summary>Returns the provider's page for this sign-in.</summary>
-    public async Task<string> BeginAsync(string verifier, string callback, CancellationToken token) =>
-        QueryHelpers.AddQueryString((await DiscoverAsync(token)).SignInPage.AbsoluteUri, new Dictionary<string, string?>
+    public async Task<string> BeginAsync(string verifier, string callback, CancellationToken token)
+    {
+        Discovery discovery = await DiscoverAsync(token);
+        return QueryHelpers.AddQueryString(SignInPageOf(discovery).AbsoluteUri, new Dictionary<string, string?>
         {
             ["response_type"] = "code",
             ["client_id"] = Settings.ClientId,
             ["redirect_uri"] = callback,
-            ["scope"] = Settings.Scope,
+            ["scope"] = _configured?.Scopes is { } scopes
+                ? string.Join(' ', (scopes is [] ? discovery.List("scopes_supported") : scopes).Union(["openid"]))
+                : Settings.Scope,
             ["state"] = StateOf(verifier),
             ["nonce"] = NonceOf(verifier),
             ["code_challenge"] = Secrets.Hash(verifier),
             ["code_challenge_method"] = "S256",
         });
+    }
 
     /// <summary>Returns an ID token that claims this provider, this client and this sign-in.</summary>
     public async Task<(string Id, string Access)> RedeemAsync(
         string code, string verifier, string callback, CancellationToken token)
     {
         Discovery discovery = await DiscoverAsync(token);
-        using var request = new HttpRequestMessage(HttpMethod.Post, discovery.Token);
+        using var request = new HttpRequestMessage(HttpMethod.Post, _documents.Check(discovery["token_endpoint"]));
         var form = new Dictionary<string, string>
         {
             ["grant_type"] = "authorization_code",
@@ -65,37 +110,30 @@ internal sealed class OidcClient : IDisposable
             ["code_verifier"] = verifier,
             ["redirect_uri"] = callback,
         };
-        Authenticate(request, form, discovery.TakesBasic);
+        string[] ways = discovery.List("token_endpoint_auth_methods_supported");
+        Authenticate(request, form, takesBasic: ways is [] || ways.Contains("client_secret_basic"));
         request.Content = new FormUrlEncodedContent(form);
-        JsonObject tokens = await SendAsync(request, token);
-        string text = $"{tokens["id_token"]}";
-        JsonObject claims = JsonObject.Create(WebToken.Parse(text).Claims)!;
-        return $"{claims["iss"]}" == Settings.Issuer && Lists(claims["aud"], Settings.ClientId)
-            && Secrets.AreEqual(NonceOf(verifier), $"{claims["nonce"]}")
-                ? (text, $"{tokens["access_token"]}")
-                : throw new IOException("the ID token has another issuer, audience or nonce");
+        JsonElement tokens = await _documents.SendAsync(request, token);
+        string text = $"{WebClaims.Member(tokens, "id_token")}";
+        var id = WebToken.Parse(text);
+        if (id.Issuer != discovery.Issuer && id.Issuer != _configured?.Issuer)
+        {
+            throw new IOException($"the ID token has the issuer {id.Issuer}, not {discovery.Issuer}");
+        }
+
+        return WebClaims.TextsOf(WebClaims.Member(id.Claims, "aud")).Contains(Settings.ClientId)
+            && Secrets.AreEqual(NonceOf(verifier), $"{WebClaims.Member(id.Claims, "nonce")}")
+                ? (text, $"{WebClaims.Member(tokens, "access_token")}")
+                : throw new IOException("the ID token has another audience or nonce");
     }
 
     /// <summary>Returns null if the provider has no UserInfo endpoint.</summary>
-    public async Task<UserClaims?> FindClaimsAsync(string accessToken, CancellationToken token)
-    {
-        if ((await DiscoverAsync(token)).UserInfo is not { Length: > 0 } address || accessToken is ""
-            || accessToken.AsSpan().ContainsAnyExceptInRange('!', '~'))
-        {
-            return null;
-        }
+    public async Task<UserClaims?> FindClaimsAsync(string accessToken, CancellationToken token) =>
+        await _documents.FindClaimsAsync(await DiscoverAsync(token), accessToken, token);
 
-        using var request = new HttpRequestMessage(HttpMethod.Get, Check(address));
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", accessToken);
-        return new UserClaims(await SendAsync(request, token));
-    }
-
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _documents.Dispose();
 
     private static string NonceOf(string verifier) => Secrets.Hash($"nonce {verifier}");
-
-    private static bool Lists(JsonNode? values, string wanted) =>
-        values is JsonArray list ? list.Any(value => $"{value}" == wanted) : $"{values}" == wanted;
 
     /// <summary>RFC 6749, section 2.3.1.</summary>
     private void Authenticate(HttpRequestMessage request, Dictionary<string, string> form, bool takesBasic)
@@ -115,53 +153,22 @@ internal sealed class OidcClient : IDisposable
         }
     }
 
+    /// <summary>Only browsers go there, and they may know a provider without TLS under another address.</summary>
+    private Uri SignInPageOf(Discovery discovery) =>
+        Uri.TryCreate(discovery["authorization_endpoint"], UriKind.Absolute, out Uri? page)
+        && page.Scheme == _configured?.ConfigUrl.Scheme
+            ? page
+            : _documents.Check(discovery["authorization_endpoint"]);
+
     private async Task<Discovery> DiscoverAsync(CancellationToken token)
     {
-        if (_discovery is { } known && _time.GetElapsedTime(known.ReadAt) < DiscoveryLife)
+        if (_known is not { } known || _time.GetElapsedTime(known.ReadAt) >= DiscoveryLife)
         {
-            return known;
+            _known = known = new Known(await _documents.DiscoverAsync(Settings.Issuer, token), _time.GetTimestamp());
         }
 
-        Uri url = Check($"{Settings.Issuer.TrimEnd('/')}/.well-known/openid-configuration");
-        using var request = new HttpRequestMessage(HttpMethod.Get, url);
-        JsonObject document = await SendAsync(request, token);
-        return _discovery = $"{document["issuer"]}" != Settings.Issuer
-            ? throw new IOException("the discovery document names another issuer")
-            : new Discovery(
-                Check($"{document["authorization_endpoint"]}"),
-                Check($"{document["token_endpoint"]}"),
-                $"{document["userinfo_endpoint"]}",
-                document["token_endpoint_auth_methods_supported"] is not { } ways || Lists(ways, "client_secret_basic"),
-                _time.GetTimestamp());
+        return known.Discovery;
     }
 
-    private Uri Check(string address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) && _guard.Allows(url)
-        ? url
-        : throw new IOException($"a URL of the provider is not HTTPS, and {_guard.ListKey} does not list it");
-
-    private async Task<JsonObject> SendAsync(HttpRequestMessage request, CancellationToken token)
-    {
-        try
-        {
-            using HttpResponseMessage response = await _http.SendAsync(request, token);
-            string body = await response.Content.ReadAsStringAsync(token);
-            if (response.Content.Headers.ContentType?.MediaType == "application/jwt")
-            {
-                // A signed UserInfo response comes over the same connection as a plain one, and is trusted as much.
-                body = WebToken.Parse(body).Claims.GetRawText();
-            }
-
-            return response.IsSuccessStatusCode && JsonNode.Parse(body) is JsonObject answer
-                ? answer
-                : throw new IOException(
-                    $"{request.RequestUri} returned {(int)response.StatusCode}: {body[..Math.Min(body.Length, 200)]}");
-        }
-        catch (Exception fault) when (
-            fault is HttpRequestException or System.Text.Json.JsonException or OperationCanceledException)
-        {
-            throw new IOException($"{request.RequestUri}: {fault.GetBaseException().Message}", fault);
-        }
-    }
-
-    private sealed record Discovery(Uri SignInPage, Uri Token, string UserInfo, bool TakesBasic, long ReadAt);
+    private sealed record Known(Discovery Discovery, long ReadAt);
 }

@@ -4,6 +4,7 @@ using System.Xml.Linq;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Oidc;
+using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -36,20 +37,49 @@ internal static class RoleSignIn
                 ["DurationSeconds"] = $"{Math.Min(role.MaxSessionSeconds, (int)lifeMax.TotalSeconds)}",
                 ["WebIdentityToken"] = idToken,
             });
-            string? Find(string element) => answer.Descendants(answer.Name.Namespace + element).FirstOrDefault()?.Value;
-            if (Find("AccessKeyId") is { } key
-                && await call.Backend.Credentials.FindAsync(key, Find("SessionToken"), call.Aborted) is { } credential)
+            if (await FindSessionAsync(call, answer) is { } credential)
             {
                 return credential;
             }
 
-            causes.Add(Find("Code") == "AccessDenied"
-                ? $"{name}: {Find("Message")}"
-                : throw new IOException($"{name}: {Find("Message")}"));
+            causes.Add(Find(answer, "Code") == "AccessDenied"
+                ? $"{name}: {Find(answer, "Message")}"
+                : throw new IOException($"{name}: {Find(answer, "Message")}"));
         }
 
         throw new ConsoleException(StatusCodes.Status403Forbidden, string.Join("; ", causes));
     }
+
+    /// <summary>Returns a session of the user of a configured provider.</summary>
+    /// <exception cref="ConsoleException">The user has no policy, or is disabled.</exception>
+    public static async Task<S3Credential> AssumeNoRoleAsync(
+        ConsoleCall call, string arn, string idToken, string accessToken, TimeSpan life)
+    {
+        XElement answer = await CallStsAsync(call, user: null, new Dictionary<string, string?>
+        {
+            ["Action"] = "AssumeRoleWithWebIdentity",
+            ["RoleArn"] = arn,
+            ["DurationSeconds"] = $"{(int)life.TotalSeconds}",
+            ["WebIdentityToken"] = idToken,
+            ["WebIdentityAccessToken"] = accessToken,
+        });
+        return await FindSessionAsync(call, answer) ?? throw Find(answer, "Code") switch
+        {
+            "AccessDenied" or "InvalidParameterValue" =>
+                new ConsoleException(StatusCodes.Status403Forbidden, Find(answer, "Message")!),
+            _ => (Exception)new IOException(Find(answer, "Message")),
+        };
+    }
+
+    /// <summary>The text of an element of STS's response.</summary>
+    public static string? Find(XElement answer, string element) =>
+        answer.Descendants(answer.Name.Namespace + element).FirstOrDefault()?.Value;
+
+    /// <summary>Null if the response is an error.</summary>
+    public static ValueTask<S3Credential?> FindSessionAsync(ConsoleCall call, XElement answer) =>
+        Find(answer, "AccessKeyId") is { } key
+            ? call.Backend.Credentials.FindAsync(key, Find(answer, "SessionToken"), call.Aborted)
+            : default;
 
     private static (IamAccount, IamRole)? FindRole(IamDirectory iam, string name) =>
         name.StartsWith("arn:", StringComparison.Ordinal) ? iam.FindByArn<IamRole>(name)
@@ -60,13 +90,11 @@ internal static class RoleSignIn
     private static string SessionNameOf(string idToken)
     {
         JsonObject claims = JsonObject.Create(WebToken.Parse(idToken).Claims)!;
-        string name = $"{claims["preferred_username"] ?? claims["email"] ?? claims["sub"]}";
-        return string.Concat(name.Take(64).Select(c => char.IsAsciiLetterOrDigit(c) || "+=,.@-".Contains(c) ? c : '_'))
-            .PadRight(2, '_');
+        return WebPersons.ToPlainName($"{claims["preferred_username"] ?? claims["email"] ?? claims["sub"]}");
     }
 
     /// <summary>The request has the browser's address and transport, which trust policies may test.</summary>
-    private static async Task<XElement> CallStsAsync(
+    public static async Task<XElement> CallStsAsync(
         ConsoleCall call, UserClaims? user, Dictionary<string, string?> parameters)
     {
         using var answer = new MemoryStream();

@@ -37,7 +37,7 @@ public sealed class EveryKeyTests : IDisposable
           "peerTls.certificate": "/c", "peerTls.key": "/k", "peerTls.authority": "/a",
           "consoleOidc.issuer": "https://sso", "consoleOidc.clientId": "c", "consoleOidc.roles": ["r"],
           "scan.scanners": ["a=clamd://a", "b=clamd://b"], "handle.scanner": "a",
-          "outbound.proxy": "http://base:3128",
+          "outbound.proxy": "http://base:3128", "oidc.providers": [{"configUrl": "https://sso/c", "clientId": "a"}],
           "vault.address": "https://vault", "vault.tokenFile": "/t", "site.listen": "127.0.0.1:5"
         }
         """;
@@ -50,7 +50,8 @@ public sealed class EveryKeyTests : IDisposable
           "routes": [{"to": "a:1", "via": "b:2"}, {"to": "c:1", "via": "d:2"}],
           "handle.accounts": [{"name": "photos", "id": 7, "containers": [{"name": "public", "id": 1}]}],
           "s3.trustedProxies": ["10.0.0.0/8", "::1"], "oidc.privateOrigins": ["http://dex:5556"],
-          "outbound.proxy": "http://proxy:3128",
+          "outbound.proxy": "http://proxy:3128", "oidc.keyLife": "30d",
+          "oidc.providers": [{"configUrl": "https://sso/c", "clientId": "b", "rolePolicy": ["readonly"]}],
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
           "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "scan.scanners": ["a=clamd:///run/a", "c=icap://c/av"], "handle.scanner": "b",

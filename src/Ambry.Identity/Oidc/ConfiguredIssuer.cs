@@ -1,0 +1,91 @@
+using Ambry.Identity.External;
+using Ambry.Identity.Query;
+using Ambry.Identity.Sts;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Identity.Oidc;
+
+/// <summary>Turns the tokens of one configured provider into identities. Thread safe.</summary>
+/// <param name="documents">Confined to that provider.</param>
+internal sealed class ConfiguredIssuer(
+    OpenIdProvider settings, IssuerDocuments documents, TimeProvider time, ILogger logger)
+{
+    /// <summary>These differ at every sign-in, and would make each one a write.</summary>
+    private static readonly string[] OfOneSignIn =
+        ["auth_time", "sid", "session_state", "rat", "aio", "rh", "uti", "origin_jti", "event_id", "rt_hash"];
+
+    private static readonly string[] LoginClaims = ["preferred_username", "email", "sub"];
+
+    private readonly IssuerKeys _keys = new(documents, time, logger);
+
+    public OpenIdProvider Settings => settings;
+
+    private string Url => settings.ConfigUrl.GetLeftPart(UriPartial.Path);
+
+    /// <summary>Warns if the provider is unusable. It bypasses the cache, whose pause would delay sign-ins.</summary>
+    public async Task ProbeAsync()
+    {
+        try
+        {
+            await documents.FetchKeysAsync(Url);
+        }
+        catch (IOException fault)
+        {
+            Log.IssuerUnavailable(logger, Url, fault.Message);
+        }
+    }
+
+    /// <exception cref="QueryException">The token is invalid, or the provider is unavailable.</exception>
+    public async ValueTask<ExternalIdentity> IdentifyAsync(WebToken token, QueryCall call)
+    {
+        await token.VerifyAsync(
+            await _keys.FindAsync(account: "", Url, token.KeyId, call.Aborted), [settings.ClientId], call.Now);
+
+        // The tenants of a large provider share its keys.
+        Discovery discovery = documents.Latest!;
+        if (token.Issuer != discovery.Issuer && token.Issuer != settings.Issuer)
+        {
+            throw WebToken.Invalid($"The token's issuer is {token.Issuer}, but the provider's is {discovery.Issuer}.");
+        }
+
+        Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, settings.ClientId);
+        if (settings.ReadsUserInfo
+            && (await FindClaimsAsync(discovery, call))?.TryAddTo(claims, token.Subject, settings.ClientId) != true)
+        {
+            throw WebToken.Invalid("The provider has no UserInfo of the token's subject for this access token.");
+        }
+
+        // With case, unlike condition keys: a claim "Policy" that users can set must name no policy.
+        var exact = new SortedDictionary<string, string[]>(claims, StringComparer.Ordinal);
+        Array.ForEach(OfOneSignIn, name => exact.Remove(name));
+        IEnumerable<string> policies = ValuesOf(settings.Claim).SelectMany(
+            text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+        return new ExternalIdentity
+        {
+            Provider = settings.Id,
+            Issuer = settings.Issuer ?? discovery.Issuer,
+            Subject = token.Subject,
+            Login = LoginClaims.SelectMany(ValuesOf).First(name => name.Length > 0),
+            PolicyNames = settings.RolePolicies is [] ? [.. policies.Distinct().Order(StringComparer.Ordinal)] : [],
+            Claims = exact,
+        };
+
+        string[] ValuesOf(string claim) => exact.GetValueOrDefault(claim) ?? [];
+    }
+
+    /// <summary>A failure refuses the sign-in, because the missing claims may name a policy with a Deny.</summary>
+    private async Task<UserClaims?> FindClaimsAsync(Discovery discovery, QueryCall call)
+    {
+        string accessToken = call.Parameters.Required("WebIdentityAccessToken", 1, WebToken.LengthMax);
+        try
+        {
+            return await documents.FindClaimsAsync(discovery, accessToken.Trim(), call.Aborted);
+        }
+        catch (IOException fault)
+        {
+            Log.UserInfoUnavailable(logger, Url, fault.Message);
+            throw new QueryException(
+                QueryErrors.IdpCommunicationError, "The provider's UserInfo failed; the gateway's log has the cause.");
+        }
+    }
+}
