@@ -1,6 +1,7 @@
 // A real OpenID Connect provider on the loopback, and a user who signs in to it.
 //   node oidc.mjs serve ISSUER CERTIFICATE KEY RS256|ES256    every start has a new signing key
 //   node oidc.mjs login ISSUER USER                           prints the ID token of an authorization code flow
+//   node oidc.mjs team ISSUER FILE                            plain HTTP; the file has the clients and the present claims
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
@@ -23,6 +24,18 @@ async function serve(issuer, certificate, key, algorithm) {
   });
   const tls = { cert: readFileSync(certificate), key: readFileSync(key) };
   createServer(tls, provider.callback()).listen(new URL(issuer).port, "127.0.0.1");
+}
+
+async function team(issuer, file) {
+  const { default: Provider } = await import("oidc-provider");
+  const read = () => JSON.parse(readFileSync(file));
+  new Provider(issuer, {
+    clients: read().clients,
+    jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" })] },
+    claims: { openid: read().claims },
+    pkce: { required: () => false },
+    findAccount: (_, sub) => ({ accountId: sub, claims: use => ({ sub, ...read().people[sub][use] }) }),
+  }).listen(new URL(issuer).port, "127.0.0.1");
 }
 
 async function login(issuer, user) {
@@ -54,4 +67,4 @@ async function login(issuer, user) {
 }
 
 const [verb, ...words] = process.argv.slice(2);
-await { serve, login }[verb](...words);
+await { serve, team, login }[verb](...words);

@@ -3,6 +3,7 @@
 . "$COMPAT_HERE/lib/check.sh"
 need minio "micromamba create -p DIR -c conda-forge minio-server minio-client"
 need_boto3
+need_node
 [ -x "$COMPAT_HERE/../tools/mc/bin/Release/net10.0/mc" ] || dotnet build "$COMPAT_HERE/../tools/mc" -c Release -v q >&2 || exit
 # The cases use MinIO's default ports, so they get their own network.
 isolate=(unshare --net --mount --uts)

@@ -1,4 +1,5 @@
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -78,12 +79,13 @@ public abstract class SessionWorld : IAsyncLifetime
 
     private protected virtual IEnumerable<string> PrivateOrigins() => [];
 
-    private protected async Task<TestGateway> StartGatewayAsync(KeyRing? ring = null)
+    private protected async Task<TestGateway> StartGatewayAsync(
+        KeyRing? ring = null, params ExternalProvider[] sources)
     {
         var gateway = new TestGateway(
             _objects, new SettingsLine(Settings, Time), new SecretSeal(ring, isAlone: false), Time);
         _gateways.Add(gateway);
-        await gateway.StartAsync(Root, PrivateOrigins(), Logger);
+        await gateway.StartAsync(Root, PrivateOrigins(), Logger, new() { Providers = sources });
         return gateway;
     }
 

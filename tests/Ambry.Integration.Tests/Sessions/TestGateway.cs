@@ -50,11 +50,12 @@ internal sealed class TestGateway(IObjectStore objects, SettingsLine settings, S
 
     public string Host => new Uri(_app.Urls.Single()).Authority;
 
-    public async Task StartAsync(Keys root, IEnumerable<string> privateOrigins, RecordingLogger logs)
+    public async Task StartAsync(
+        Keys root, IEnumerable<string> privateOrigins, RecordingLogger logs, IdentitySettings? identity = null)
     {
         var options = new GatewayOptions { Domains = ["s3.test"] };
         _parts = new ComponentLifetime(new WorkerRegistry(TimeProvider.System), logs);
-        _accounts = S3Component.OpenAccounts(new RootCredentials(root.AccessKey, root.Secret, false), seal, logs);
+        _accounts = S3Component.OpenAccounts(new(root.AccessKey, root.Secret, false), seal, logs, identity);
         _access = new AccessFollower(_accounts, _keys, time, logs);
         Credentials = new SessionCredentials(_accounts, _accounts.Iam, _keys, _access);
         var s3 = _parts.Own(new S3Gateway(objects, Credentials, time, new RandomIdSource(), logs, options));
