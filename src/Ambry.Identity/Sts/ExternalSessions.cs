@@ -43,7 +43,7 @@ internal sealed class ExternalSessions(IamServices iam, SessionKeys keys)
         };
         return user.IsDisabled == true
             ? throw WebPersons.Disabled()
-            : issuer.Issue(session, account, identity.FullName, sources);
+            : issuer.Issue(session, account, $"{identity.Subject} of {identity.Issuer}", sources);
     }
 
     private IamAccount Root => iam.Keys.Iam.FindAccount(iam.Keys.Iam.Root.Id)!;
