@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Gateway;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Secrets;
@@ -85,10 +86,12 @@ internal static class AccessKeyHandlers
     private static CredentialService ServiceOf(AdminContext call) =>
         new(call.Process.Store.Settings, call.Process.Node.Seal, call.Process.Time);
 
-    /// <summary>Only gateways keep the accounts in memory.</summary>
+    /// <summary>Only gateways keep the accounts in memory, and know whether a provider is configured.</summary>
     private static async Task<IamDirectory> ReadAccountsAsync(AdminContext call)
     {
-        var directory = new IamDirectory(Account.Root(GatewayOptions.DefaultOwnerId, UserService.RootName));
+        List<ExternalProvider> providers = [];
+        var directory = new IamDirectory(
+            Account.Root(GatewayOptions.DefaultOwnerId, UserService.RootName) with { Providers = providers });
         foreach (Setting setting in await call.Process.Store.Settings.ListAsync(UserRecord.Prefix, call.Token))
         {
             if (UserRecord.TryParse(setting.Name, setting.Value) is { } user)
@@ -97,6 +100,9 @@ internal static class AccessKeyHandlers
             }
         }
 
+        await directory.RefreshAsync(call.Process.Store.Settings, names: null, call.Token);
+        providers.AddRange(directory.FindAccount(directory.Root.Id)!.List<ExternalUser>()
+            .Select(user => new ExternalProvider(user.Identity.Provider)).Distinct());
         return directory;
     }
 
