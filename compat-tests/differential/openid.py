@@ -73,8 +73,7 @@ class Team:
 
     def start(self, variables):
         console = {"MINIO_CONSOLE_ADDRESS": urlsplit(self.console).netloc, "MINIO_BROWSER_REDIRECT_URL": self.console}
-        self.s3.start({"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1]} | variables
-                      | (console if self.s3.machines == 1 else {"MINIO_BROWSER": "off"}))
+        self.s3.start({"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1]} | variables | console)
         self.s3.prepare("mb s3/sales s3/lab s3/home")
         for name, document in POLICIES.items():
             self.define(name, document)
@@ -107,9 +106,7 @@ class Team:
         return keys
 
     def ask(self, label, keys, method, path):
-        """In a cluster, a session goes to another machine than the one that has just issued it."""
-        port = self.s3.port + (10 if self.s3.machines > 1 and len(keys) == 3 else 0)
-        status, _, text = send(f"http://127.0.0.1:{port}{path}", method, keys)
+        status, _, text = self.s3.send(method, path, keys)
         return Step(label, outcome_of(status, text))
 
     def writes(self, who, keys, allowed, denied=""):
@@ -250,10 +247,9 @@ def a_claim_and_a_role_policy(s3):
                    | team.variables("guests", "_GUESTS", ROLE_POLICY="readonly", DISPLAY_NAME="Guests", REDIRECT_URI_DYNAMIC="on"))
         for part in [claims_name_policies, variables_of_policies, parameters_of_the_call, role_policy, lasting_keys]:
             yield from part(team)
-        if s3.machines == 1:
-            yield team.enters_console("hal", {"policy": "sales"}, "Staff").gives("ok")
-            yield team.enters_console("ida", {}, "Staff").gives("refused")
-            yield team.enters_console("ida", {}, "Guests").gives("ok")
+        yield team.enters_console("hal", {"policy": "sales"}, "Staff").gives("ok")
+        yield team.enters_console("ida", {}, "Staff").gives("refused")
+        yield team.enters_console("ida", {}, "Guests").gives("ok")
 
 
 @case
@@ -270,5 +266,4 @@ def a_prefixed_claim_from_userinfo(s3):
         yield team.exchange("no access token", {"WebIdentityToken": bob["WebIdentityToken"]})[0].gives("refused")
         yield team.exchange("a wrong access token", bob | {"WebIdentityAccessToken": "wrong"})[0].gives("refused")
         yield team.exchange("tokens of two users", ann | {"WebIdentityToken": eve["WebIdentityToken"]})[0].differs("OIDC", "refused")
-        if s3.machines == 1:
-            yield team.enters_console("ann", {}, "Corp", stated).gives("ok")
+        yield team.enters_console("ann", {}, "Corp", stated).gives("ok")
