@@ -1,3 +1,4 @@
+using Ambry.Metadata.Search;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata;
@@ -160,6 +161,9 @@ public interface IMetadataStore
     /// <summary>Lists the keys whose current version is an object. The cost is proportional to the page.</summary>
     /// <remarks>Large version records omit their upload, parts and tags.</remarks>
     ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token);
+
+    /// <summary>Filters the next keys in the shards. NotUpgraded means that the caller must list them.</summary>
+    ValueTask<SearchResult> SearchAsync(BucketRecord bucket, SearchStep step, CancellationToken token);
 
     /// <summary>Lists all versions and delete markers, by key and then newest first.</summary>
     /// <remarks>Large version records omit their upload and parts.</remarks>

@@ -3,6 +3,7 @@ using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Operations;
 using Ambry.Metadata.Quotas;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
@@ -153,6 +154,9 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
 
     public ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token) =>
         _objects.ListObjectsAsync(bucket, query, token);
+
+    public ValueTask<SearchResult> SearchAsync(BucketRecord bucket, SearchStep step, CancellationToken token) =>
+        _objects.SearchAsync(bucket, step, token);
 
     public ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Search;
 
 namespace Ambry.Objects;
 
@@ -100,6 +101,12 @@ public interface IObjectStore : IBucketStore
     /// and parts.
     /// </summary>
     ValueTask<Outcome<ListPage>> ListObjectsAsync(BucketRef bucket, ListQuery query, CancellationToken token);
+
+    /// <summary>
+    /// Filters the next keys in the shards. NotUpgraded means that the caller must list them: a metadata replica is of
+    /// an earlier release, or the bucket falls back to the source of an import.
+    /// </summary>
+    ValueTask<Outcome<SearchedRange>> SearchAsync(BucketRef bucket, SearchStep step, CancellationToken token);
 
     /// <summary>All versions and delete markers, by key and newest first.</summary>
     ValueTask<Outcome<VersionListPage>> ListVersionsAsync(

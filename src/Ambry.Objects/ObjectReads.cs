@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Search;
 using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -83,6 +84,18 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
 
         var page = await metadata.ListObjectsAsync(record, query, token);
         return page.Error == MetadataError.None ? page : ObjectErrorMap.From(page.Error);
+    }
+
+    public async ValueTask<Outcome<SearchedRange>> SearchAsync(
+        BucketRef bucket, SearchStep step, CancellationToken token)
+    {
+        if (await metadata.FindRecordAsync(bucket, token) is not { } record)
+        {
+            return ObjectError.NoSuchBucket;
+        }
+
+        var found = await metadata.SearchAsync(record, step, token);
+        return found.Range is { } range ? range : ObjectErrorMap.From(found.Error);
     }
 
     public async ValueTask<Outcome<VersionListPage>> ListVersionsAsync(

@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.Sites;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -103,6 +104,9 @@ public sealed class ObjectStore : IObjectStore
     public ValueTask<Outcome<ListPage>> ListObjectsAsync(
         BucketRef bucket, ListQuery query, CancellationToken token) =>
         _reads.ListObjectsAsync(bucket, query, token);
+
+    public ValueTask<Outcome<SearchedRange>> SearchAsync(BucketRef bucket, SearchStep step, CancellationToken token) =>
+        _reads.SearchAsync(bucket, step, token);
 
     public ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
         BucketRef bucket, VersionListQuery query, CancellationToken token) =>

@@ -2,6 +2,7 @@ using Ambry.Import.Copying;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
+using Ambry.Metadata.Search;
 using Ambry.Objects;
 
 namespace Ambry.Import.Fallback;
@@ -43,6 +44,11 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
         BucketRef bucket, ListQuery query, CancellationToken token) => await OpenAsync(bucket, token) is { } copier
         ? await _keys.CountAsync(new FallbackListing(_store, copier, token).ListObjectsAsync(query))
         : await _store.ListObjectsAsync(bucket, query, token);
+
+    public async ValueTask<Outcome<SearchedRange>> SearchAsync(
+        BucketRef bucket, SearchStep step, CancellationToken token) => await FindFallingBackAsync(bucket, token) is null
+        ? await _store.SearchAsync(bucket, step, token)
+        : ObjectError.NotUpgraded;
 
     public async ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
         BucketRef bucket, VersionListQuery query, CancellationToken token) =>

@@ -1,3 +1,4 @@
+using Ambry.Metadata.Shards;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +18,9 @@ internal enum CallEnd
 
     /// <summary>The outcome is unknown.</summary>
     Unknown,
+
+    /// <summary>A member of an earlier release does not know the query, and the caller has another way.</summary>
+    Unsupported,
 }
 
 /// <param name="Payload">Set for Done.</param>
@@ -200,6 +204,8 @@ internal sealed class MemberCaller(
                     return null;
                 case ReplyStatus.Busy:
                     return new CallResult(CallEnd.Busy, default);
+                case ReplyStatus.BadRequest when call.Request is ReadRequest { Query: SearchQuery }:
+                    return new CallResult(CallEnd.Unsupported, default);
                 case ReplyStatus.Failed when !call.MayRepeat:
                     return new CallResult(CallEnd.Unknown, default);
                 default:

@@ -79,6 +79,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
             CallEnd.Done => ReplyCodec.TryReadPage(result.Payload) ?? ShardPage.Refused(MetadataError.Unavailable),
             CallEnd.Busy => ShardPage.Refused(MetadataError.Busy),
             CallEnd.NoLeader => ShardPage.Refused(MetadataError.NoLeader),
+            CallEnd.Unsupported => ShardPage.Refused(MetadataError.NotUpgraded),
             _ => ShardPage.Refused(MetadataError.Unavailable),
         };
     }

@@ -18,6 +18,7 @@ internal static class ShardQueryCodec
     private const byte Version = 4;
     private const byte BlobUses = 5;
     private const byte Feed = 6;
+    private const byte Search = 7;
 
     public static void Write(RecordWriter writer, ShardQuery query)
     {
@@ -64,6 +65,10 @@ internal static class ShardQueryCodec
 
                 writer.Bytes(uses.From.Span, MaxKeyBytes);
                 break;
+            case SearchQuery search:
+                writer.Byte(Search);
+                SearchQueryCodec.Write(writer, search);
+                break;
             case FeedQuery feed:
                 writer.Byte(Feed);
                 writer.Number(feed.After);
@@ -90,6 +95,8 @@ internal static class ShardQueryCodec
                 return ReadVersion(ref reader);
             case BlobUses:
                 return ReadUses(ref reader);
+            case Search:
+                return SearchQueryCodec.Read(ref reader);
             case Feed:
                 return new FeedQuery(
                     (ulong)reader.NumberUpTo(long.MaxValue), reader.Count(MetadataRequestCodec.MaxWaitMilliseconds));

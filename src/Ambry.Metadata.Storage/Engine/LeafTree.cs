@@ -46,6 +46,9 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         return run;
     }
 
+    /// <summary>For a search, which leaves nothing in memory.</summary>
+    public SortedBlock FetchUncached(LeafRef leaf) => leaf.Cached ?? Read(leaf);
+
     /// <summary>Replaces the cached leaves that a flush step has rewritten.</summary>
     public void UpdateCache(FlushStep step)
     {
@@ -82,10 +85,15 @@ internal sealed class LeafTree(string name, PageFile pages, LeafStore store, Sha
         Pages.Dispose();
     }
 
-    private SortedBlock Load(LeafRef leaf)
+    private SortedBlock Read(LeafRef leaf)
     {
         options.Metrics.LeafRead();
-        var run = Store.LoadLeaf(leaf.Id);
+        return Store.LoadLeaf(leaf.Id);
+    }
+
+    private SortedBlock Load(LeafRef leaf)
+    {
+        var run = Read(leaf);
         leaf.Filter ??= LeafFilter.Of(run);
         leaf.Fences ??= FenceKeys.Of(run);
         return run;

@@ -127,8 +127,8 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, int limit, CancellationToken token) =>
         (await ScanAsync(new ScanRange(from, to, limit), token).ConfigureAwait(false)).Items;
 
-    public ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token) =>
-        ScanAsync(new ScanRange(scan.From, scan.To, scan.Limit, PageScan.BytesMax, scan.Projection), token);
+    public ValueTask<ScannedPage> ScanPageAsync(PageScan scan, CancellationToken token) => ScanAsync(
+        new ScanRange(scan.From, scan.To, scan.Limit, PageScan.BytesMax, scan.Projection, scan.BypassesCache), token);
 
     public ValueTask<ShardItem?> PeekAsync(
         ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, CancellationToken token)
@@ -222,7 +222,8 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
 
     private ScannedPage ScanOnThread(ScanRange range)
     {
-        ShardReader.TryScan(_memtables.View, range, _leaves.Fetch, out var page);
+        LeafSource source = range.BypassesCache ? _leaves.FetchUncached : _leaves.Fetch;
+        ShardReader.TryScan(_memtables.View, range, source, out var page);
         return page;
     }
 }

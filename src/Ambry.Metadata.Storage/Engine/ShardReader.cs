@@ -258,7 +258,8 @@ internal readonly record struct ScanRange(
     ReadOnlyMemory<byte> To,
     int Limit,
     long BytesMax = long.MaxValue,
-    IScanProjection? Projection = null)
+    IScanProjection? Projection = null,
+    bool BypassesCache = false)
 {
     public bool IsBelowEnd(ReadOnlyMemory<byte> key) => To.IsEmpty || ByteOrder.Compare(key, To) < 0;
 }

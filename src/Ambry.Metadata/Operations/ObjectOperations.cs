@@ -1,6 +1,7 @@
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Listings;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 
@@ -98,6 +99,11 @@ internal sealed class ObjectOperations(ShardSet shards)
             [.. shards.ShardsOf(bucket)], range, query.MaxItems, (key, row) => new ListItem(key, row.Value), token);
         return new ListPage(listed.Error, listed.Error == MetadataError.None ? listed.Items : [], listed.IsTruncated);
     }
+
+    public ValueTask<SearchResult> SearchAsync(BucketRecord bucket, SearchStep step, CancellationToken token) =>
+        shards.CheckBucket(bucket) is not MetadataError.None and var error
+            ? new(new SearchResult(error, null))
+            : BucketSearch.StepAsync([.. shards.ShardsOf(bucket)], bucket.Id, step, token);
 
     public async ValueTask<ObjectResult> FindVersionAsync(
         BucketRecord bucket, ObjectKey key, VersionRef version, CancellationToken token)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Listings;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Shards;
@@ -33,6 +34,8 @@ internal static class ShardQueries
                 return await BlobUseQueries.ListAsync(state, uses, token);
             case KeysQuery names:
                 return await KeyLister.ListAsync(state, names, AnswerBytesMax, token);
+            case SearchQuery search:
+                return await new ShardSearch(search).RunAsync(state, token);
             case FeedQuery feed:
                 return await FeedQueries.AnswerAsync(state, feed, token);
             default:

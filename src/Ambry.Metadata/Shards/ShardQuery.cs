@@ -1,3 +1,4 @@
+using Ambry.Metadata.Search;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Shards;
@@ -31,6 +32,12 @@ internal sealed record KeysQuery(
     ReadOnlyMemory<byte> Delimiter,
     bool WithVersions,
     int Limit) : ShardQuery(Owner);
+
+/// <summary>One step of a search. The next position of its page is an object key.</summary>
+/// <param name="Through">The last key of the range; empty for the end of the prefix.</param>
+/// <param name="Rows">The most rows to examine.</param>
+internal sealed record SearchQuery(BucketId Owner, SearchStep Step, ReadOnlyMemory<byte> Through, int Rows)
+    : ShardQuery(Owner);
 
 /// <summary>
 /// A specific version of a key, or the null version when <paramref name="Version"/> is null; no row when there is none.

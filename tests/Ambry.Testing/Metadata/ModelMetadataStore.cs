@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Search;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata.Model;
 
@@ -154,6 +155,9 @@ public sealed class ModelMetadataStore : IMetadataStore
 
     public ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token) =>
         _listings.ListObjectsAsync(bucket, query, token);
+
+    public ValueTask<SearchResult> SearchAsync(BucketRecord bucket, SearchStep step, CancellationToken token) =>
+        new(new SearchResult(MetadataError.NotUpgraded, null));
 
     public ValueTask<VersionListPage> ListVersionsAsync(
         BucketRecord bucket, VersionListQuery query, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Search;
 using Ambry.Protocol;
 
 namespace Ambry.Testing.Metadata;
@@ -122,6 +123,9 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
 
     public ValueTask<ListPage> ListObjectsAsync(BucketRecord bucket, ListQuery query, CancellationToken token) =>
         inner.ListObjectsAsync(bucket, query, token);
+
+    public ValueTask<SearchResult> SearchAsync(BucketRecord bucket, SearchStep step, CancellationToken token) =>
+        inner.SearchAsync(bucket, step, token);
 
     public ValueTask<MetadataError> CreateUploadAsync(
         BucketRecord bucket, UploadRecord upload, CancellationToken token) =>

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Listings;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Engine;
@@ -87,6 +88,21 @@ public sealed class ListingCostTests
         var page = await engine.ScanPageAsync(new PageScan(default, default, Limit: 512), default);
         page.IsTruncated.ShouldBeTrue();
         page.Items.SkipLast(1).Sum(item => item.Value.Length).ShouldBeInRange(1, PageScan.BytesMax);
+    }
+
+    [Fact]
+    public async Task A_search_leaves_the_cache_as_it_was()
+    {
+        await using var engine = await FillAsync(3000, _ => Live);
+        await engine.ScanAsync(Change(0, null).Key, default, 1, default);
+        var query = new SearchQuery(Bucket, new(default, default, new(), default, 0), default, ShardSearch.RowsMax);
+
+        var page = await ShardQueries.AnswerAsync(engine, query, default);
+
+        ShardSearch.ReadSummary(page, new(default, 0)).Examined.ShouldBe(3000);
+        long before = engine.LeavesRead;
+        await engine.GetAsync(Change(0, null).Key, default);
+        engine.LeavesRead.ShouldBe(before);
     }
 
     private static ShardChange Change(int key, ObjectVersion? version) => new(

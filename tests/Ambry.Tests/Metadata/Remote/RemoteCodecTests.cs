@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft.Remote;
+using Ambry.Metadata.Search;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
@@ -132,6 +133,11 @@ public sealed class RemoteCodecTests
             new BlobUseQuery(bucket, key, samples.Blob(), new byte[] { 7 }),
             new BlobUseQuery(bucket, key, null, ReadOnlyMemory<byte>.Empty),
             new FeedQuery(1UL << 60, 1000),
+            new SearchQuery(
+                bucket,
+                new(key.Bytes, key.Bytes, new() { Name = "ü", Tags = ["a=b"], SizeMin = 3 }, SearchOrder.Largest, 9),
+                key.Bytes,
+                Rows: 100),
         ];
         MetadataRequest[] requests =
         [

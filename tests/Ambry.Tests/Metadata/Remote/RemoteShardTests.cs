@@ -46,6 +46,20 @@ public sealed class RemoteShardTests : IAsyncDisposable
         (_members.Calls - before).ShouldBe(1, "The leader is remembered.");
     }
 
+    [Fact]
+    public async Task A_search_that_a_member_cannot_decode_is_left_to_a_listing_at_once()
+    {
+        var shard = await OpenAsync();
+        var query = new SearchQuery(new BucketId(7), new(default, default, new(), default, 1), default, Rows: 1);
+        (await shard.ReadAsync(query, Token).InTimeAsync()).Error.ShouldBe(MetadataError.None);
+        int before = _members.Calls;
+
+        // A query without rows gets the answer that an earlier release gives to every search.
+        var page = await shard.ReadAsync(query with { Rows = 0 }, Token).InTimeAsync();
+
+        (page.Error, _members.Calls - before).ShouldBe((MetadataError.NotUpgraded, 1));
+    }
+
     [Theory]
     [InlineData(nameof(WireFault.AnswerLost), 1)]
     [InlineData(nameof(WireFault.Hangs), 1)]
