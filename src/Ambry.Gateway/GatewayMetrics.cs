@@ -16,6 +16,9 @@ internal sealed class GatewayMetrics
     private readonly Counter<long> _bucketLogLines;
     private readonly Counter<long> _inventoryReports;
     private readonly Counter<long> _inventoryRows;
+    private readonly Counter<long> _searchPages;
+    private readonly Counter<long> _searched;
+    private readonly Counter<double> _searchPauses;
 
     public GatewayMetrics(Meter meter)
     {
@@ -42,6 +45,11 @@ internal sealed class GatewayMetrics
             "ambry.gateway.inventory.reports", "{report}", "Inventory reports: written, refused or failed");
         _inventoryRows = meter.CreateCounter<long>(
             "ambry.gateway.inventory.rows", "{row}", "Rows of the inventory reports that were written");
+        _searchPages = meter.CreateCounter<long>("ambry.gateway.search.pages", "{page}", "Pages of searches");
+        _searched = meter.CreateCounter<long>(
+            "ambry.gateway.search.objects", "{object}", "Objects that searches examined, in the shards or by listing");
+        _searchPauses = meter.CreateCounter<double>(
+            "ambry.gateway.search.paused", "s", "Time for which searches yielded to requests");
     }
 
     public void Finished(string operation, int status, TimeSpan duration) => _duration.Record(
@@ -65,6 +73,13 @@ internal sealed class GatewayMetrics
         _inventoryReports.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
         _inventoryRows.Add(rows);
     }
+
+    public void SearchPageEnded(int status) => _searchPages.Add(1, new KeyValuePair<string, object?>("status", status));
+
+    public void Searched(string source, long objects) =>
+        _searched.Add(objects, new KeyValuePair<string, object?>("source", source));
+
+    public void SearchPaused(TimeSpan pause) => _searchPauses.Add(pause.TotalSeconds);
 
     public void BucketLogLines(string outcome, int count) =>
         _bucketLogLines.Add(count, new KeyValuePair<string, object?>("outcome", outcome));

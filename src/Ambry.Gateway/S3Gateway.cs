@@ -10,6 +10,7 @@ using Ambry.Gateway.Minio;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Replication;
+using Ambry.Gateway.Search;
 using Ambry.Gateway.Websites;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -96,6 +97,7 @@ public sealed class S3Gateway : IDisposable
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
         _extensions = new(store, rules, call => new(call, calls, RefreshAsync, options), options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
+        Search = new ObjectSearch(store, calls, options, _metrics, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
         Inventories = new(store, rules, buckets, new(InProcess, _owners, ids, options), _metrics);
         var logWriter = new BucketLogWriter(InProcess, rules.Logging, _owners, ids, time);
@@ -113,6 +115,8 @@ public sealed class S3Gateway : IDisposable
     public BucketOverview Overview { get; }
 
     public InProcessS3 InProcess { get; }
+
+    public ObjectSearch Search { get; }
 
     public RootBuckets RootBuckets { get; }
 
@@ -202,6 +206,7 @@ public sealed class S3Gateway : IDisposable
         ApplyStandardHeaders(call);
         ServerTiming.Promise(call, _time, started);
         Proxies.Note(context);
+        Search.Pace.NoteRequest();
         try
         {
             await (visit is null ? RunAsync(call) : _website.RunAsync(call, visit));

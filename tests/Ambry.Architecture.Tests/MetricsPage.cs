@@ -232,6 +232,9 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Throttled("user");
         metrics.BucketLogLines("delivered", 1);
         metrics.InventoryEnded("written", 1);
+        metrics.SearchPageEnded(200);
+        metrics.Searched("shards", 1);
+        metrics.SearchPaused(TimeSpan.FromSeconds(1));
     }
 
     private static void Measure(ScanMetrics metrics)

@@ -1,4 +1,5 @@
 using Ambry.Access;
+using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Operations;
 using Ambry.S3.Xml;
@@ -44,6 +45,8 @@ internal sealed class RequestKeys(OperationCall call, GatewayOptions options, Ti
         return value;
     }
 
+    public bool HasRead(string name) => _found?.ContainsKey(name) == true;
+
     private ConditionValue Compute(ConditionKey key) => key.Name switch
     {
         "aws:sourceip" => Origin.Address?.ToString(),
@@ -54,6 +57,8 @@ internal sealed class RequestKeys(OperationCall call, GatewayOptions options, Ti
         "aws:requestedregion" => options.Region,
         "s3:tlsversion" => Origin.IsForwarded ? null : call.FindTransportKey(key.Name),
         "s3:x-amz-content-sha256" => call.Authentication.PayloadHash,
+        "s3:authtype" when call is InProcessCall { CountsAsSigned: true } => "REST-HEADER",
+        "s3:signatureversion" when call is InProcessCall { CountsAsSigned: true } => "AWS4-HMAC-SHA256",
         "s3:authtype" or "s3:signatureversion" or "s3:signatureage" => OfSignature(key.Name),
         _ => Operation.Find(key),
     };

@@ -14,6 +14,8 @@ internal sealed class InProcessCall(
     /// <summary>Nothing was signed, so the audit log names the principal.</summary>
     public override string AccessKey => who.Principal.Arn ?? who.Principal.Name;
 
+    public bool CountsAsSigned => who.CountsAsSigned;
+
     public override Stream Input => input;
 
     public override ClientOrigin FindOrigin(GatewayOptions options) => who.Origin;

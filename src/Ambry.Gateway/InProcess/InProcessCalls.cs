@@ -15,6 +15,9 @@ internal sealed record CallArguments(S3OperationKind Kind, string Bucket, string
 {
     public string? VersionId { get; init; }
 
+    /// <summary>The escaped parameters of a listing.</summary>
+    public string? Query { get; init; }
+
     public IEnumerable<KeyValuePair<string, string>> Headers { get; init; } = [];
 
     public Stream Body { get; init; } = Stream.Null;
@@ -74,7 +77,8 @@ internal sealed class InProcessCalls(
         }
 
         var query = arguments.VersionId is { } id ? $"versionId={Uri.EscapeDataString(id)}" : operation.Selector;
-        return $"/{Uri.EscapeDataString(arguments.Bucket)}/{Uri.EscapeDataString(arguments.Key)}?{query}";
+        var path = $"/{Uri.EscapeDataString(arguments.Bucket)}/{Uri.EscapeDataString(arguments.Key)}";
+        return $"{path}?{arguments.Query ?? query}";
     }
 
     /// <summary>Parses the names as a request's, so that both have the same limits.</summary>

@@ -24,6 +24,9 @@ public sealed record Requester(Principal Principal, ClientOrigin Origin)
     /// <summary>Gives s3:authType and the other keys of a signature; null if nothing was signed.</summary>
     internal S3Authentication? Signature { get; init; }
 
+    /// <summary>Policies see a signature of version 4 in a header, as in the console's other requests.</summary>
+    public bool CountsAsSigned { get; init; }
+
     public PolicyExemption Exemption { get; init; }
 
     /// <summary>
