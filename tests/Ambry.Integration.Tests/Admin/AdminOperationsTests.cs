@@ -58,6 +58,7 @@ public sealed partial class AdminOperationsTests
     [InlineData("/mapping/backup")]
     [InlineData("/disks/check")]
     [InlineData("/kms/export")]
+    [InlineData("/buckets/{bucket}/find")]
     public void A_read_of_secrets_is_for_operators_alone(string path) =>
         All.Single(operation => operation.Template == path).Action.Right.ShouldBe(OperatorRight.Operate);
 

@@ -56,6 +56,7 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
 
         (await ReadAsync(await New.GetObjectAsync(bucket, "a"))).ShouldBe(TestContent.Text("here"));
         (await ControlAsync(0, "status")).ShouldContain($"{bucket}: 1 buckets");
+        (await RunAsync(1, "find", bucket)).ShouldContain("an import into this bucket has not finished");
         await ControlAsync(1, "finish", bucket);
         await ControlAsync(0, "finish", bucket, "--force");
         (await ControlAsync(0, "status")).ShouldNotContain(bucket);
@@ -79,6 +80,8 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
         var listed = await New.ListObjectsV2Async(new() { BucketName = bucket, Delimiter = "/" });
         listed.S3Objects.Select(one => $"{one.Key}{one.Size}").ShouldBe([$"a{large.Length}", "b1", "e4"]);
         listed.CommonPrefixes.ShouldBe(["d/"]);
+        (await RunAsync(0, "find", bucket, "--name", "/1")).ShouldContain("  d/1\n1 object, 3 bytes; 4 examined");
+        (await RunAsync(1, "find", bucket, "--type", "text")).ShouldContain("are not imported yet");
         (await ReadAsync(await New.GetObjectAsync(new() { BucketName = bucket, Key = "a", ByteRange = new(9, 99) })))
             .ShouldBe(large[9..100]);
         (await Should.ThrowAsync<AmazonS3Exception>(
