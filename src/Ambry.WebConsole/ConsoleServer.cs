@@ -152,6 +152,7 @@ internal sealed class ConsoleServer : IDisposable
             (_, "s3") => GatewayRelay.CallS3Async(call),
             ("POST", "iam") => GatewayRelay.CallIamAsync(call),
             ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
+            ("POST", "search") => SearchEndpoint.FindAsync(call),
             ("POST", "allowed") => RightsEndpoints.DecideAsync(call),
             ("POST", "policy-check") => RightsEndpoints.CheckPolicyAsync(call),
             ("GET", "address") => AddressEndpoint.FindAsync(call, _settings, _website),

@@ -26,7 +26,7 @@ const REPORT = "month,visits\r\n" + "may,1200\r\n".repeat(500_000);
 const open = (page, key, bucket = Bucket) => visit(page, `buckets/${bucket}/object`, { key });
 
 export default {
-    async "folders open, and the search finds by prefix"(page) {
+    async "folders open, and their rows can be filtered"(page) {
         await createBucket(Bucket, {
             "brand/logo.svg": PICTURE,
             "photos/2026/alps.svg": PICTURE,
@@ -43,10 +43,46 @@ export default {
         await follow(page, "photos/");
         await follow(page, "2026/");
         await see(page, "coast.svg");
-        await fillIn(page, { "Find by the start of the name": "al" });
-        await page.keyboard.press("Enter");
-        await see(page, /^1 item$/);
+        await fillIn(page, { "Find by any part of the name": "LP" });
+        await see(page, /^1 of 2 items$/);
         assert.deepEqual(await listed(page), ["alps.svg"]);
+    },
+
+    async "rows sort, and a search finds below the folder, stops and goes on"(page) {
+        await visit(page, `buckets/${Bucket}`);
+        await click(page, "Size");
+        assert.deepEqual((await listed(page)).slice(2, 5), ["reports/", "trailer.mp4", "episode-12.mp3"]);
+        await fillIn(page, { "Find by any part of the name": "S" });
+        await click(page, "Search");
+        await see(page, /^6 objects, 7.7 MiB$/);
+        await page.getByText("Size, time, type").click();
+        await fillIn(page, { "At least": "1.5", "Modified since": "2020-01-31T08:00" });
+        await click(page, "Search");
+        await see(page, /^2 objects, 7.7 MiB$/);
+        assert.deepEqual(await listed(page), ["reports/visits.csv", "episode-12.mp3"]);
+        await inspect(page, "search");
+
+        // The first page ends after "photos/2026/b", and the second one hangs.
+        const cursor = Buffer.from("photos/2026/b").toString("base64url");
+        await page.route("**/api/search", (route) => {
+            const json = { objects: [], cursor, matched: 0, bytes: 0, examined: 7, withheld: 0, pending: 0 };
+            return route.request().postDataJSON().cursor || route.fulfill({ json });
+        });
+        await visit(page, `buckets/${Bucket}`, { find: "*.svg" });
+        await see(page, "7 examined");
+        await click(page, "Stop");
+        await see(page, "Incomplete: 0 objects");
+        assert.equal(await page.getByText("No object matches").count(), 0);
+        await page.unroute("**/api/search");
+        await click(page, "Continue");
+        await see(page, "10 examined");
+        assert.deepEqual(await listed(page), ["photos/2026/coast.svg"]);
+
+        await visit(page, `buckets/${Bucket}`, { prefix: "photos/2026/" });
+        await click(page, "Name");
+        await fromMenu(page, "Folder size");
+        await see(page, new RegExp(`^2 objects, ${2 * PICTURE.length} B$`));
+        await click(page, "Done");
     },
 
     async "images and text have previews"(page) {
@@ -162,6 +198,10 @@ export default {
         await click(page.locator(".card-footer"), "Next");
         await settled(page);
         assert.deepEqual(await listed(page), ["2000", "2001", "2002"]);
+        await fillIn(page, { "Find by any part of the name": "002" });
+        await follow(page, "Apply to the whole folder");
+        await see(page, "1,003 examined");
+        assert.deepEqual(await listed(page), ["1002", "2002"]);
         await visit(page, `buckets/${Bucket}`);
         await tick(page, "long/");
         await click(page, "Delete");

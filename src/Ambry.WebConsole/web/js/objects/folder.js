@@ -1,6 +1,6 @@
 // One folder of a bucket. A `place` is { bucket, folder, view, may, isVersioned }.
 import { allowed } from "../kit/api.js";
-import { button, field, form, menu } from "../kit/controls.js";
+import { button, field, form, menu, submitButton } from "../kit/controls.js";
 import { change, dialog } from "../kit/dialogs.js";
 import { h, refill, userText } from "../kit/dom.js";
 import { failure, note } from "../kit/feedback.js";
@@ -8,14 +8,19 @@ import { count, localInput, time } from "../kit/format.js";
 import { actions, card, empty, muted, trail } from "../kit/layout.js";
 import { go, reload } from "../kit/routes.js";
 import { s3 } from "../kit/s3.js";
-import { askToCopy, askToRestore } from "./copy.js";
-import { askToDelete } from "./delete.js";
-import { download } from "./download.js";
 import { acceptDrops, chooseFiles } from "./files.js";
 import { listView } from "./listing.js";
+import { matches, sorted } from "./order.js";
 import { folderHref, folderOf, objectHref, stepsTo } from "./paths.js";
+import { searchHref, searchPage, showFolderSize } from "./search.js";
+import { selectionBar } from "./selection.js";
 import { objectTable } from "./table.js";
 import { upload } from "./upload.js";
+
+/** The chosen order stays from folder to folder. */
+let order = "name";
+
+const isPresent = (view) => !view.at && !view.deleted;
 
 function newFolder({ bucket, folder }) {
     const submit = ({ name }) => s3("PUT", `${bucket}/${folder}${name.replace(/\/$/, "")}/`, { document: "" });
@@ -38,7 +43,7 @@ function rewind({ bucket, folder, view }) {
     );
 }
 
-function toolbar(place) {
+function toolbar(place, signal) {
     const { bucket, folder, view, may } = place;
     const pick = (isFolder) => () => chooseFiles(isFolder, (files) => upload(place, files));
     const mayAdd = may.write && !view.at;
@@ -47,6 +52,7 @@ function toolbar(place) {
         menu("More", [
             mayAdd && ["Upload a folder", pick(true), "folder-open"],
             mayAdd && ["New folder", () => newFolder(place), "folder-plus"],
+            isPresent(view) && ["Folder size", () => showFolderSize(place, signal), "weight-hanging"],
             may.versions && [
                 "Show deleted objects",
                 () => go(folderHref(bucket, folder, { deleted: 1 })),
@@ -57,38 +63,6 @@ function toolbar(place) {
         mayAdd && button("Upload", pick(false), { kind: "primary", icon: "upload" }),
     );
 }
-
-function selectionBar(place, selection) {
-    const { view, may } = place;
-    const isPresent = !view.at && !view.deleted;
-    return actions(
-        h("strong.me-auto", { role: "status" }, `${selection.length} selected`),
-        may.read && button("Download", () => download(place, selection), { icon: "download" }),
-        may.read && button("Copy", () => askToCopy(place, selection), { icon: "copy" }),
-        may.read &&
-            may.remove &&
-            isPresent &&
-            button("Move", () => askToCopy(place, selection, true), { icon: "arrow-right" }),
-        (view.at ? may.read && may.write : view.deleted && may.purge) &&
-            button("Restore", () => askToRestore(place, selection), { icon: "rotate-left" }),
-        may.remove &&
-            isPresent &&
-            button("Delete", () => askToDelete(place, selection), { kind: "warn", icon: "trash" }),
-    );
-}
-
-const searchForm = ({ bucket, folder, view }, value) =>
-    form(
-        ({ search }) => go(folderHref(bucket, folder + search, view)),
-        h("input.form-control", {
-            type: "search",
-            name: "search",
-            value,
-            autocomplete: "off",
-            placeholder: "Find by the start of the name",
-            "aria-label": "Find by the start of the name",
-        }),
-    );
 
 function refusal({ bucket, folder, may }, prefixes, fault) {
     if (fault.status !== 403) throw fault;
@@ -110,44 +84,104 @@ function refusal({ bucket, folder, may }, prefixes, fault) {
     ]);
 }
 
-/** Holds one page of the listing at a time, and the cursors of those before it. */
+/** Holds one page of the listing at a time, and the cursors of those before it. Filter and order apply to that page. */
 function listingCard(place, prefix, first, read) {
-    const search = searchForm(place, prefix.slice(place.folder.length));
+    const { bucket, folder, view } = place;
+    let [page, cursors] = [first, [{}]];
+    const input = h("input.form-control", {
+        type: "search",
+        value: prefix.slice(folder.length),
+        autocomplete: "off",
+        placeholder: "Find by name",
+        "aria-label": "Find by any part of the name",
+        // A listing of the names with one start cannot be filtered for other names.
+        oninput: () => (prefix === folder || input.value ? show() : go(folderHref(bucket, folder, view))),
+    });
+    const startHref = () => folderHref(bucket, folder + input.value, view);
+    const wholeHref = (shallow) => searchHref(place, { find: input.value, sort: order, shallow });
+    const search = form(
+        () => go(isPresent(view) ? wholeHref() : startHref()),
+        h(
+            ".d-flex.gap-2",
+            input,
+            isPresent(view) &&
+                submitButton("Search", { kind: "plain", icon: "magnifying-glass", class: "flex-shrink-0" }),
+        ),
+    );
     const [bar, body] = [h(".p-3.sticky-top.z-1.bg-body.rounded-top"), h("div")];
-    const onSelect = (selection) => refill(bar, selection.length > 0 ? selectionBar(place, selection) : search);
-    const turnTo = async (cursors) => {
-        show(await read(cursors.at(-1)), cursors);
+    const onSelect = (selection) =>
+        selection.length > 0
+            ? refill(bar, selectionBar(place, selection))
+            : bar.contains(search) || refill(bar, search);
+    const onSort = (chosen) => {
+        order = chosen;
+        show();
+    };
+    const turnTo = async (wanted) => {
+        [page, cursors] = [await read(wanted.at(-1)), wanted];
+        show();
         scrollTo({ top: 0, behavior: "instant" });
     };
 
-    function show({ folders, items, next }, cursors) {
-        const rows = [...folders, ...items.filter((item) => item.key !== place.folder || item.size > 0)];
-        const isPaged = next || cursors.length > 1;
-        const none = isPaged
-            ? "This page of the listing has nothing to show."
-            : prefix !== place.folder
-              ? "No name starts like that. Case matters."
-              : `This folder is empty.${place.may.write && !place.view.at ? " Drop files or folders here to upload them." : ""}`;
+    function partNote(isPaged) {
+        const isNew = input.value && folder + input.value !== prefix;
+        return h(
+            ".alert.alert-info.actions.mx-3.py-2",
+            h(
+                "span.me-auto",
+                isPaged
+                    ? "Filter and order apply to this page only."
+                    : ["Only names that start with ", userText(prefix.slice(folder.length)), " are listed."],
+            ),
+            isPresent(view) && button("Apply to the whole folder", wholeHref("on"), { small: true }),
+            isNew && button("Names that start like this", startHref(), { small: true }),
+        );
+    }
+
+    function show() {
+        const { folders, items, next } = page;
+        const all = [...folders, ...items.filter((item) => item.key !== folder || item.size > 0)];
+        const text = folder + input.value === prefix ? "" : input.value.trim();
+        const rows = sorted(
+            all.filter((item) => matches(item.key.slice(folder.length), text)),
+            order,
+        );
+        const isPaged = Boolean(next) || cursors.length > 1;
+        const none = text
+            ? `No name here matches.${isPresent(view) ? " Search looks in the subfolders too." : ""}`
+            : isPaged
+              ? "This page of the listing has nothing to show."
+              : prefix !== folder
+                ? "No name starts like that. Case matters."
+                : `This folder is empty.${place.may.write && !view.at ? " Drop files or folders here to upload them." : ""}`;
         onSelect([]);
         refill(
             body,
-            rows.length > 0 ? objectTable(place, rows, onSelect) : empty("folder-open", none),
+            (isPaged ? text !== "" || order !== "name" : prefix !== folder) && partNote(isPaged),
+            rows.length > 0
+                ? objectTable(place, rows, onSelect, { order, onSort })
+                : empty("folder-open", none, text.includes("/") && button("Open this path", startHref())),
             (rows.length > 0 || isPaged) &&
                 h(
                     ".card-footer.actions",
                     { class: isPaged && "sticky-bottom z-1 bg-body" },
-                    muted(isPaged && `Page ${cursors.length}: `, count(rows.length, "item")),
+                    muted(
+                        isPaged && `Page ${cursors.length}: `,
+                        text && `${rows.length} of `,
+                        count(all.length, "item"),
+                    ),
                     cursors.length > 1 && button("Previous", () => turnTo(cursors.slice(0, -1)), { small: true }),
                     next && button("Next", () => turnTo([...cursors, next]), { small: true }),
                 ),
         );
     }
 
-    show(first, [{}]);
+    show();
     return card(null, [bar, body], { flush: true });
 }
 
-export async function folderPage(bucket, described, { prefix = "", at, deleted }, signal) {
+export async function folderPage(bucket, described, { prefix = "", at, deleted, ...search }, signal) {
+    const isSearch = "find" in search && isPresent({ at, deleted });
     const [folder, view, any] = [
         folderOf(prefix),
         { at: at || null, deleted: deleted || null },
@@ -155,7 +189,7 @@ export async function folderPage(bucket, described, { prefix = "", at, deleted }
     ];
     const read = (cursor) => listView(bucket, view, { prefix, delimiter: "/", ...cursor }, signal);
     const [first, { prefixes, isVersioned }, may] = await Promise.all([
-        read({}).catch((fault) => ({ fault })),
+        !isSearch && read({}).catch((fault) => ({ fault })),
         described,
         allowed({
             read: [at || deleted ? "s3:GetObjectVersion" : "s3:GetObject", any],
@@ -166,9 +200,14 @@ export async function folderPage(bucket, described, { prefix = "", at, deleted }
         }),
     ]);
     const place = { bucket, folder, view, may, isVersioned };
+    if (isSearch) return searchPage(place, search, signal);
     const page = h(
         "div",
-        h(".actions.justify-content-between.mb-3", trail(stepsTo(bucket, folder, view), "Folder"), toolbar(place)),
+        h(
+            ".actions.justify-content-between.mb-3",
+            trail(stepsTo(bucket, folder, view), "Folder"),
+            toolbar(place, signal),
+        ),
         (at || deleted) &&
             note(
                 "info",

@@ -45,7 +45,7 @@ function row({ bucket, folder, view, may }, item) {
 /** The arrow keys, Home and End move between rows, so that Tab need not pass a thousand of them. */
 function onkeydown(event) {
     const rows = [...event.currentTarget.rows];
-    const cell = event.target.closest("td");
+    const cell = event.target.closest("td, th");
     const position = rows.indexOf(cell.parentElement);
     const next = rows[{ ArrowUp: position - 1, ArrowDown: position + 1, Home: 0, End: rows.length - 1 }[event.key]];
     if (!next) return;
@@ -53,7 +53,23 @@ function onkeydown(event) {
     (next.cells[cell.cellIndex].querySelector("a, button") ?? next.querySelector("input")).focus();
 }
 
-export function objectTable(place, items, onSelect) {
+/** A click chooses the column's descending order, if it has one, and another click the ascending one. */
+function sortHeader(selector, title, { order, onSort }, ascending, descending = ascending) {
+    const direction = order === ascending ? "ascending" : order === descending && "descending";
+    return h(
+        selector,
+        { "aria-sort": direction },
+        h(
+            "button.sort",
+            { type: "button", onclick: () => onSort(order === descending ? ascending : descending) },
+            title,
+            direction && icon(order === ascending ? "arrow-up" : "arrow-down"),
+        ),
+    );
+}
+
+/** The sorting is { order, onSort(order) }. The items are in that order already. */
+export function objectTable(place, items, onSelect, sorting) {
     const all = h("input.form-check-input", { type: "checkbox", "aria-label": "Select all on this page" });
     let anchor = 0;
 
@@ -87,9 +103,9 @@ export function objectTable(place, items, onSelect) {
             h(
                 "tr",
                 h("td", all),
-                h("th", "Name"),
-                h("th.number", "Size"),
-                h("th.number.wide-only", "Modified"),
+                sortHeader("th", "Name", sorting, "name"),
+                sortHeader("th.number", "Size", sorting, "smallest", "largest"),
+                sortHeader("th.number.wide-only", "Modified", sorting, "oldest", "newest"),
                 h("th.wide-only", h("span.visually-hidden", "Actions")),
             ),
         ),
