@@ -18,5 +18,6 @@ var root = new RootCommand(
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
     MetadataChildCommand.Create(), FeedCommand.Create(), SitesCommand.Create(), RateLimitCommand.Create(),
+    S3Command.CreateFind(),
 };
 return await root.Parse(args).InvokeAsync();

@@ -9,6 +9,15 @@ internal static class FolderCopies
     public static string Remote(string client, string folder) =>
         $"{client switch { "aws" => "s3://", "mc" => "store/", _ => ":s3:" }}{S3Context.Bucket}/{folder}";
 
+    /// <summary>The start of a command line that points a client at the target.</summary>
+    public static string[] EnvironmentOf(S3Target target) =>
+    [
+        "env", "-i", $"PATH={Environment.GetEnvironmentVariable("PATH")}", "AWS_EC2_METADATA_DISABLED=true",
+        "AWS_CONFIG_FILE=/dev/null", "AWS_SHARED_CREDENTIALS_FILE=/dev/null", $"AWS_DEFAULT_REGION={target.Region}",
+        $"AWS_ACCESS_KEY_ID={target.AccessKey}", $"AWS_SECRET_ACCESS_KEY={target.SecretKey}", "MC_UPDATE=off",
+        $"MC_HOST_store={target.Endpoint.Scheme}://{target.AccessKey}:{target.SecretKey}@{target.Endpoint.Authority}",
+    ];
+
     /// <summary>Returns the seconds that it took.</summary>
     public static async Task<double> CopyAsync(
         S3Context context, string client, S3Target target, (string From, string To) folders, CancellationToken token)
@@ -24,15 +33,9 @@ internal static class FolderCopies
                 .. Trust("--ca-cert"),
             ],
         };
-        string[] environment =
-        [
-            "env", "-i", $"PATH={Environment.GetEnvironmentVariable("PATH")}", "AWS_EC2_METADATA_DISABLED=true",
-            "AWS_CONFIG_FILE=/dev/null", "AWS_SHARED_CREDENTIALS_FILE=/dev/null", $"AWS_DEFAULT_REGION={target.Region}",
-            $"AWS_ACCESS_KEY_ID={target.AccessKey}", $"AWS_SECRET_ACCESS_KEY={target.SecretKey}", "MC_UPDATE=off",
-            $"MC_HOST_store={url.Scheme}://{target.AccessKey}:{target.SecretKey}@{url.Authority}",
-        ];
         long began = TimeProvider.System.GetTimestamp();
-        await PeerProcess.RunAsync([.. environment, client, .. words, $"{folders.From}/", $"{folders.To}/"], token);
+        await PeerProcess.RunAsync(
+            [.. EnvironmentOf(target), client, .. words, $"{folders.From}/", $"{folders.To}/"], token);
         return TimeProvider.System.GetElapsedTime(began).TotalSeconds;
 
         string[] Trust(string flag) => target.Certificate is { } file ? [flag, file] : [];

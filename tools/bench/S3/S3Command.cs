@@ -42,7 +42,7 @@ internal static class S3Command
 
     private static readonly Option<int> Keys = new("--keys")
     {
-        Description = "Objects of the cases 'many', 'space' and 'console'.",
+        Description = "Objects of the cases 'many', 'space', 'console' and 'find'.",
         DefaultValueFactory = _ => 1_000_000,
     };
 
@@ -59,7 +59,7 @@ internal static class S3Command
 
     private static readonly Option<string?> Stores = new("--stores")
     {
-        Description = "A folder that keeps the filled stores of the case 'keys' for later runs.",
+        Description = "A folder that keeps the filled stores of the cases 'keys' and 'find' for later runs.",
     };
 
     private static readonly Option<int> Gigabytes = new("--gigabytes")
@@ -170,6 +170,20 @@ internal static class S3Command
                 parsed.GetValue(Json),
                 token);
         });
+        return command;
+    }
+
+    public static Command CreateFind()
+    {
+        var command = new Command("find", "`ambryctl find` beside `mc find` on a million keys. Needs mc and wrk.")
+        {
+            Dir, Binary, Quick, Rounds, Seconds, Keys, Stores, Json,
+        };
+        command.SetAction((parsed, token) => RunAsync(
+            [new FindCase(parsed.GetValue(Stores))],
+            ContextOf(parsed) with { Keys = parsed.GetValue(Quick) ? 2_000 : parsed.GetValue(Keys) },
+            parsed.GetValue(Json),
+            token));
         return command;
     }
 
