@@ -24,7 +24,8 @@ internal sealed record ChunkAttempt(
         IReadOnlyList<Replica> replicas,
         int target,
         PutBlobRequest request,
-        ChunkFragments? fragments)
+        ChunkFragments? fragments,
+        RoomCheck? check)
     {
         var responses = new QuorumTracker(replicas.Count, target, ReplicaOperation.Put);
         IAnswerTracker quorum = DomainTracker.Around(responses, partition, replicas, ReplicaOperation.Put);
@@ -33,7 +34,8 @@ internal sealed record ChunkAttempt(
             replicas,
             quorum,
             (replica, token) => services.Peers.PutAsync(
-                replica.Node, fragments?.Blob.ToRequest(request, replica.Fragment!.Value.Number) ?? request, token));
+                replica.Node, fragments?.Blob.ToRequest(request, replica.Fragment!.Value.Number) ?? request, token),
+            check);
         return new ChunkAttempt(partition.Id, fanOut, responses, quorum, fragments?.Scratch);
     }
 

@@ -16,6 +16,8 @@ internal sealed class ChunkWriter(
     /// </summary>
     private const int MaxSealedTries = 16;
 
+    private readonly FullReplicas _full = new(services);
+
     /// <summary>
     /// Stores the filled part of <paramref name="buffer"/> and takes ownership of it. The buffer is released when the
     /// last replica has responded or was abandoned after the quorum. Not cancellable, because an ignored response would
@@ -53,7 +55,7 @@ internal sealed class ChunkWriter(
 
                 if (last is { Quorum.Reached: true } && !(view.IsDiskSet && await IsFullAsync(last, choice.WasSealed)))
                 {
-                    OnStored(id, choice);
+                    OnStored(id, choice, buffer.Length);
                     return new ChunkResult(RouterError.None, id, buffer.Length);
                 }
 
@@ -62,7 +64,7 @@ internal sealed class ChunkWriter(
                 tried = [.. tried, partition.Id];
                 error = last?.Responses.Failure ?? error;
                 Invariant.Check(error != RouterError.None);
-                bool isSealed = last is not null && CleanUp(id, last.Responses, error, choice.WasSealed);
+                bool isSealed = last is not null && CleanUp(id, last.Responses, error, choice.WasSealed, buffer.Length);
                 slips += isSealed && tried.Length <= MaxSealedTries ? 0 : 1;
             }
 
@@ -152,14 +154,15 @@ internal sealed class ChunkWriter(
             // Every attempt has a new id.
             IsOnlyCopy = partition.Redundancy.IsOnlyCopy,
         };
-        return (ChunkAttempt.Start(services, partition, replicas, target, request, fragments), RouterError.None);
+        RoomCheck? check = _full.TryBeginCheck(partition.Id, replicas, target, buffer.Length);
+        return (ChunkAttempt.Start(services, partition, replicas, target, request, fragments, check), RouterError.None);
     }
 
     /// <summary>
     /// Queues a background delete after a missed quorum, because a replica may still have the blob. Runs after all
     /// replicas have responded, or the delete could overtake the put. Returns true if the partition was sealed.
     /// </summary>
-    private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error, bool wasSealed)
+    private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error, bool wasSealed, int bytes)
     {
         // A full store would otherwise log several lines for each refused upload.
         if (!wasSealed || !tracker.ReadOnlySeen)
@@ -173,6 +176,11 @@ internal sealed class ChunkWriter(
             chooser.MarkSealed(id.Partition);
         }
 
+        if (tracker.ReadOnlySeen)
+        {
+            _full.OnRefused(id.Partition, tracker.ReadOnlyNodes, bytes);
+        }
+
         if (!tracker.AllRefused)
         {
             deleter.Enqueue(id);
@@ -181,8 +189,9 @@ internal sealed class ChunkWriter(
         return tracker.ReadOnlySeen;
     }
 
-    private void OnStored(BlobId id, in PartitionChoice choice)
+    private void OnStored(BlobId id, in PartitionChoice choice, int bytes)
     {
+        _full.OnStored(id.Partition, bytes);
         services.NotFounds.OnPut(id);
         if (choice.WasSealed)
         {

@@ -29,20 +29,21 @@ internal sealed class FanOut
     public Task Settled => _several?.Settled.Task ?? _lastSent;
 
     /// <summary>
-    /// Sends to all replicas at once. The data that <paramref name="send"/> uses must stay valid until
-    /// <see cref="Settled"/>.
+    /// Sends to all replicas at once, or as the check allows. The data that <paramref name="send"/> uses must stay
+    /// valid until <see cref="Settled"/>.
     /// </summary>
     public static FanOut Start(
         RouterServices services,
         IReadOnlyList<Replica> replicas,
         IAnswerTracker tracker,
-        Func<Replica, CancellationToken, ValueTask<PeerError>> send)
+        Func<Replica, CancellationToken, ValueTask<PeerError>> send,
+        RoomCheck? check = null)
     {
         Invariant.Check(replicas.Count > 0);
         var fanOut = new FanOut(services, tracker, replicas.Count);
         for (int i = 0; i < replicas.Count; i++)
         {
-            fanOut._lastSent = fanOut.SendAsync(replicas[i], send);
+            fanOut._lastSent = fanOut.SendAsync(replicas[i], send, check);
         }
 
         return fanOut;
@@ -56,8 +57,15 @@ internal sealed class FanOut
         _several?.Abandoned.Cancel();
     }
 
-    private async Task SendAsync(Replica replica, Func<Replica, CancellationToken, ValueTask<PeerError>> send)
+    private async Task SendAsync(
+        Replica replica, Func<Replica, CancellationToken, ValueTask<PeerError>> send, RoomCheck? check)
     {
+        if (check is not null && !await check.MaySendAsync(replica.Node))
+        {
+            _several!.Report(_tracker, replica, PeerError.PartitionReadOnly);
+            return;
+        }
+
         PeerError error;
         bool wasUnderWay = false;
         CancellationToken abandoned = _several?.Abandoned.Token ?? CancellationToken.None;
@@ -93,6 +101,7 @@ internal sealed class FanOut
         else
         {
             _several.Report(_tracker, replica, error);
+            check?.Report(error);
         }
     }
 

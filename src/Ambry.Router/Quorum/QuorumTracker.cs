@@ -28,6 +28,9 @@ internal sealed class QuorumTracker(int sent, int successTarget, ReplicaOperatio
 
     public bool ReadOnlySeen { get; private set; }
 
+    /// <summary>The replicas that took no new blob, in the order of their responses.</summary>
+    public IReadOnlyList<DataNodeId> ReadOnlyNodes { get; private set; } = [];
+
     /// <summary>Whether a replica refused the request because the blob is deleted or expired.</summary>
     public bool GoneSeen { get; private set; }
 
@@ -55,7 +58,11 @@ internal sealed class QuorumTracker(int sent, int successTarget, ReplicaOperatio
         _ => false,
     };
 
-    public void Report(Replica replica, PeerError error) => Report(error);
+    public void Report(Replica replica, PeerError error)
+    {
+        ReadOnlyNodes = error == PeerError.PartitionReadOnly ? [.. ReadOnlyNodes, replica.Node] : ReadOnlyNodes;
+        Report(error);
+    }
 
     public void Report(PeerError error)
     {

@@ -78,6 +78,48 @@ public sealed class DiskSetPutTests
         }
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public async Task Refused_puts_leave_nothing_on_the_disks_that_have_room(bool isSet, int fullDisks)
+    {
+        RouterWorld world = isSet ? WorldOf(Set(3)) : new RouterWorld(nodes: 3, replicas: 3, partitions: 4);
+        List<DataNodeId> full = [.. world.View.Partitions[0].LocalReplicas.Select(one => one.Node).TakeLast(fullDisks)];
+        world.Peers.FaultBefore = call => full.Contains(call.Node) ? PeerError.PartitionReadOnly : PeerError.None;
+        await TryPutAsync(world);
+        world.Peers.ClearCalls();
+        for (int i = 0; i < 3; i++)
+        {
+            (await TryPutAsync(world)).ShouldBe(RouterError.InsufficientCapacity);
+        }
+
+        world.Peers.Calls.Where(call => call.Operation == PeerOperation.Put).Select(call => call.Node).Distinct()
+            .ShouldBe(full, ignoreOrder: true);
+
+        full.RemoveAt(fullDisks - 1);
+        await world.ShouldReadAsync(await world.PutAsync([7]), [7]);
+    }
+
+    [Fact]
+    public void A_full_disk_that_hangs_delays_a_put_only_briefly()
+    {
+        RouterWorld world = WorldOf(Set(3));
+        world.Run(async () =>
+        {
+            world.Peers.FaultBefore = call => call.Node.Port == 1 ? PeerError.PartitionReadOnly : PeerError.None;
+            await TryPutAsync(world);
+            await world.WaitAsync(TimeSpan.FromMinutes(5), default);
+            world.Peers.FaultBefore = _ => PeerError.None;
+            world.Peers.Delay = async (call, token) =>
+            {
+                await world.WaitAsync(TimeSpan.FromSeconds(call.Node.Port == 1 ? 30 : 0), token);
+                return PeerError.None;
+            };
+
+            (await world.TimeAsync(() => world.PutAsync([1]))).ShouldBeLessThan(TimeSpan.FromSeconds(2));
+        });
+    }
+
     [Fact]
     public async Task The_widest_code_takes_the_large_blobs()
     {
