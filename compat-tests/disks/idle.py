@@ -74,7 +74,7 @@ def idle_disks_get_no_requests_may_spin_up_and_are_missed_when_they_die():
         # Only a write shows that a disk hangs.
         run("fsfreeze", "--freeze", str(disks[2].folder))
         try:
-            assert (states := drive_states()) == ["offline", "ok", "ok", "ok"], states
+            assert (states := drive_states()) == ["faulty", "ok", "ok", "ok"], states
         finally:
             run("fsfreeze", "--unfreeze", str(disks[2].folder))
         wait_for_silence(disks, seconds=20)
