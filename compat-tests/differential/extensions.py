@@ -2,6 +2,7 @@
 import io
 import json
 import re
+import shutil
 import tarfile
 import zipfile
 from unittest.mock import patch
@@ -88,6 +89,7 @@ def a_mirror_copies_what_its_user_may_read(s3):
     reads = [allow("s3:ListBucket s3:GetBucketLocation", "partly"), allow("s3:GetObject", "partly/open")]
 
     def mirror(name, *more):
+        shutil.rmtree(s3.folder / name, ignore_errors=True)
         (s3.folder / name).mkdir()
         s3.run(["mc", "mirror", "--preserve", "--exclude", "shut", "s3/partly", name], keys=user(s3, name, *reads, *more))
         return Step(f"the mirror of {name}", str([path.name for path in (s3.folder / name).iterdir()]))
