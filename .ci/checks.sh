@@ -19,6 +19,7 @@ import      1     4     shared  imports, the fall-back
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
+ldap        0.5   3     shared  LDAP, external users
 published   0.2   1     shared  the access to the admin listener and the handle API
 rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
@@ -117,20 +118,20 @@ run_console() {
   suites "console over TLS" --tls --suite console
 }
 
-# The system tests open the samples of format 1. The long form adds the sites, and the disk set degraded and restored.
+# The system tests open the samples of format 1. The long form adds format 2, the sites, and the disk set degraded and restored.
 run_samples() {
-  local parts="cluster set"
-  if is_long; then parts+=" sites restored degraded"; fi
-  COMPAT_PARTS=$parts count samples compat-tests/run --suite format2 --suite release3
+  local parts="cluster set" older=()
+  if is_long; then parts+=" sites restored degraded" older=(--suite format2); fi
+  COMPAT_PARTS=$parts count samples compat-tests/run "${older[@]}" --suite release3
 }
 
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/suites/published.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
+    compat-tests/suites/{published,ldap}.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
       compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
-      compat-tests/suites/{inventory,scan,scan_boot}_suite.py compat-tests/lib
+      compat-tests/suites/{inventory,scan,scan_boot,ldap}_suite.py compat-tests/lib
 }
 
 alert_rules() { promtool check config tools/monitoring/prometheus.yml && promtool test rules tools/monitoring/alerts.test.yml; }
@@ -200,6 +201,8 @@ run_identity() { suites identity --suite iam --suite sts --suite terraform --sui
 run_proxies() { PATH=$programs/proxies/bin:$PATH suites proxies --suite proxies; }
 
 run_published() { PATH=$PATH:$programs/proxies/bin suites published --suite published; }
+
+run_ldap() { suites ldap --suite ldap; }
 
 run_scan() { suites scan --suite scan; }
 
