@@ -25,7 +25,11 @@ def info(s3):
 
 
 def restart(s3, flags="--wait", **how):
-    return s3.mc(f"admin service restart s3 {flags}", lambda rows: [one.get("err") for one in rows[-1]["result"]["results"]], **how)
+    def errors(rows):
+        """mc prints nothing while it waits for a server that has not come back."""
+        return [one.get("err") for row in rows[-1:] for one in row["result"]["results"]]
+
+    return s3.mc(f"admin service restart s3 {flags}", errors, **how)
 
 
 @covers("Configuration", "Restart")
