@@ -87,7 +87,7 @@ internal sealed record IdentitySettings
             Listen = listen is null ? null : listen with { IsSecure = tls is not null },
             Tls = tls,
             PrivateOrigins = origins,
-            Providers = [.. OpenIdReader.Read(settings)],
+            Providers = [.. OpenIdReader.Read(settings), .. LdapSettings.Read(settings)],
             AccessFile = settings.GetPath(AccessFileKey),
         };
     }

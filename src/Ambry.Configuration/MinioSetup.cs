@@ -41,6 +41,7 @@ internal sealed class MinioSetup(
         await ReadAddressAsync(S3Settings.Listen, MinioFlags.Address, "MINIO_ADDRESS", token);
         ReadBitnamiPort();
         ReadDomains();
+        new MinioLdapVariables(settings, variables).Read();
         string[] buckets = variables.FindList(DefaultBuckets.Variable);
         settings.SetDefault(ModeSettings.Buckets, DefaultBuckets.Parse(buckets, settings.Warnings));
         IReadOnlyDictionary<string, string> withKeys = await ReadRootKeysAsync(token);

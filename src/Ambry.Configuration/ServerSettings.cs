@@ -166,6 +166,7 @@ internal static class ServerSettings
         typeof(S3Settings),
         typeof(OwnershipSetting),
         typeof(IdentitySettings),
+        typeof(LdapSettings),
         typeof(WebsiteSettings),
         typeof(OutboundSettings),
         typeof(ImportSettings),

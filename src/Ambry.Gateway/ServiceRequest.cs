@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Ambry.Access;
 using Ambry.Access.Records;
@@ -47,6 +48,8 @@ public sealed class ServiceRequest : IDisposable
     }
 
     public string Id => _call.Ids.RequestId;
+
+    public IPAddress? Address => Origin.Address;
 
     /// <summary>The name in logs and metrics, from a closed set.</summary>
     public string Operation { get; set; } = "UnknownAction";

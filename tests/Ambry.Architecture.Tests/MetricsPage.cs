@@ -9,6 +9,7 @@ using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Scanning;
 using Ambry.Handles;
 using Ambry.Host.Connections;
+using Ambry.Identity.Ldap;
 using Ambry.Import;
 using Ambry.Metadata;
 using Ambry.Network;
@@ -104,6 +105,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         new AccessLog(disk, new(), new RandomIdSource(), TimeProvider.System, NullLogger.Instance)
             .Watch(collected._meters);
         Measure(new ScanMetrics(collected._meters.Create(ScanMetrics.MeterName)));
+        Measure(new LdapMetrics(collected._meters.Create(LdapMetrics.MeterName)));
         Measure(new NetworkMetrics(collected._meters));
         Measure(new HandleMetrics(collected._meters.Create(new MeterOptions(HandleMetrics.MeterName))));
         Measure(new ListenerMetrics(collected._meters));
@@ -235,6 +237,12 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.SearchPageEnded(200);
         metrics.Searched("shards", 1);
         metrics.SearchPaused(TimeSpan.FromSeconds(1));
+    }
+
+    private static void Measure(LdapMetrics metrics)
+    {
+        metrics.CountSignIn("accepted");
+        metrics.CountChecks("confirmed", 1);
     }
 
     private static void Measure(ScanMetrics metrics)

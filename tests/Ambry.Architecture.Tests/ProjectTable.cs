@@ -78,7 +78,7 @@ internal static class ProjectTable
         new(
             "Identity",
             ["Protocol", "Access", "Network", "Metadata", "S3", "Gateway"],
-            ["Microsoft.IdentityModel.*", "YamlDotNet"])
+            ["DnsClient", "Microsoft.IdentityModel.*", "System.DirectoryServices.Protocols", "YamlDotNet"])
         {
             UsesAspNet = true,
         },
@@ -184,7 +184,7 @@ internal static class ProjectTable
             ["Disks", "Log", "Metadata", "S3", "Gateway", "Configuration", "Node", "Admin", "Host"],
             [
                 "DotNext*", "Konscious.*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing",
-                "YamlDotNet",
+                "YamlDotNet", "DnsClient", "System.DirectoryServices.Protocols",
             ])
         {
             UsesAspNet = true,

@@ -2,6 +2,7 @@ using Ambry.Gateway;
 using Ambry.Host.Connections;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Actions;
+using Ambry.Identity.Ldap;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
@@ -35,6 +36,7 @@ internal static class QueryComponent
         var actions = new QueryActions();
         ProviderActions.Register(IamActions.Register(actions, iam), guard);
         CallerIdentity.Register(actions);
+        LdapSessions.Register(actions, iam, keys);
         var own = new CallerSessions(iam.Store, keys, iam.Audit);
         own.Register(actions);
         new RoleSessions(iam.Store, keys, iam.Audit) { WithoutRole = options.IsLenient ? own : null }.Register(actions);

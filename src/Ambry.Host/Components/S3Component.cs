@@ -108,6 +108,7 @@ internal static class S3Component
         ILogger workerLog = logs.CreateLogger("Ambry.Host.Workers");
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
+        LdapComponent.Drive(parts, setup.Query.Iam, workerLog);
         parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval.OrUntilWork(), time, workerLog);
         return new OpenS3(gateway, query, consistency, lifecycle, inventories, imports, targets, sites);
     }

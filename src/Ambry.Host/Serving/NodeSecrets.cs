@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Host.Components;
 using Ambry.Host.Encryption;
 using Ambry.Identity.Iam;
+using Ambry.Identity.Ldap;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
@@ -26,6 +27,7 @@ internal sealed class NodeSecrets
     private readonly NodeContext _node;
     private readonly ISecretFolder _disk;
     private readonly KeyRingFile _ring;
+    private readonly LdapDirectory? _ldap;
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SecretMaintenance? _maintenance;
     private AccessFileWatcher? _deferredFile;
@@ -42,6 +44,7 @@ internal sealed class NodeSecrets
         {
             ILogger logger = node.Logs.CreateLogger("Ambry.Host.Credentials");
             Accounts = S3Component.OpenAccounts(root, seal, node.Logs, node.Options.Identity);
+            _ldap = LdapComponent.TryOpen(node);
             Access = new AccessFollower(Accounts, SessionKeys, node.Time, logger);
             Credentials = new(Accounts, Accounts.Iam, SessionKeys, Access, MemoryBudget.OfProcess.CredentialBytes);
         }
@@ -128,6 +131,9 @@ internal sealed class NodeSecrets
     /// <summary>Null until the metadata store is available, or without an S3 listener.</summary>
     public IamServices? FindIam(ProcessMetadata metadata) => Accounts is not null && metadata.Settings is { } settings
         ? new IamServices(settings, Accounts, Seal, _node.Time, _node.Logs.CreateLogger(AuditLog.Category))
+        {
+            Ldap = _ldap,
+        }
         : null;
 
     /// <summary>Call it with an S3 listener, once the metadata store is available.</summary>

@@ -62,7 +62,7 @@ internal sealed class IamEdit(IamAccount before, string? source = null)
         if (Account.ListReferrers(entity.Id).FirstOrDefault() is { } referrer)
         {
             throw IamErrors.DeleteConflict(
-                $"Cannot delete {entity.Kind.Word} {entity.Name}: {referrer.Kind.Word} {referrer.Name} "
+                $"Cannot delete {entity.Kind.Word} {entity.Name}: {referrer.Kind.Word} {referrer.Label} "
                 + (entity is IamGroup ? "is a member." : "has it attached or as its permissions boundary."));
         }
 

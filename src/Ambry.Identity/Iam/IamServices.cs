@@ -1,4 +1,5 @@
 using Ambry.Identity.Accounts;
+using Ambry.Identity.Ldap;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,9 @@ internal sealed record IamServices(
     public IamStore Store { get; } = new(Settings, Keys.Iam, Time);
 
     public CredentialService Credentials { get; } = new(Settings, Seal, Time);
+
+    /// <summary>Null unless this process is configured for a directory.</summary>
+    public LdapDirectory? Ldap { get; init; }
 
     public KeyState StateOf(CredentialRecord key) =>
         KeyStates.Of(key, Keys.Iam, Keys.IsBlocked(key.AccessKey), Seal.TryOpen(key) is not null, Time.GetUtcNow());

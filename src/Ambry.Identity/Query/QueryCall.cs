@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.Access;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Sts;
@@ -30,6 +31,9 @@ internal sealed class QueryCall(
     public required DateTimeOffset Now { get; init; }
 
     public required CancellationToken Aborted { get; init; }
+
+    /// <summary>The client's, also behind a trusted proxy.</summary>
+    public IPAddress? Address { get; init; }
 
     public Principal Caller => Credential?.Principal ?? Principal.Anonymous;
 

@@ -91,6 +91,7 @@ internal sealed class QueryEndpoint(
             RequestId = request.Id,
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,
+            Address = request.Address,
         };
         request.IsAuthorized = () => call.IsChecked;
         QueryResult? result = await action.Handle(call);

@@ -24,6 +24,7 @@ internal static class QueryErrors
     public static readonly QueryError MalformedQueryString = new("MalformedQueryString", 400);
     public static readonly QueryError MissingAction = new("MissingAction", 400);
     public static readonly QueryError MissingAuthenticationToken = new("MissingAuthenticationToken", 403);
+    public static readonly QueryError MissingParameter = new("MissingParameter", 400);
     public static readonly QueryError NoSuchEntity = new("NoSuchEntity", 404);
     public static readonly QueryError PackedPolicyTooLarge = new("PackedPolicyTooLarge", 400);
     public static readonly QueryError PolicyNotAttachable = new("PolicyNotAttachable", 400);
@@ -31,6 +32,7 @@ internal static class QueryErrors
     public static readonly QueryError ServiceFailure = new("ServiceFailure", 500);
     public static readonly QueryError ServiceUnavailable = new("ServiceUnavailable", 503);
     public static readonly QueryError SignatureDoesNotMatch = new("SignatureDoesNotMatch", 403);
+    public static readonly QueryError Throttling = new("Throttling", 429);
     public static readonly QueryError UnmodifiableEntity = new("UnmodifiableEntity", 400);
     public static readonly QueryError ValidationError = new("ValidationError", 400);
 

@@ -5,6 +5,7 @@ using Ambry.Admin;
 using Ambry.Configuration;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
+using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 using Ambry.WebConsole.Sessions;
 using Microsoft.AspNetCore.Http;

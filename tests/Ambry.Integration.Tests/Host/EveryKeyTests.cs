@@ -37,7 +37,10 @@ public sealed class EveryKeyTests : IDisposable
           "peerTls.certificate": "/c", "peerTls.key": "/k", "peerTls.authority": "/a",
           "consoleOidc.issuer": "https://sso", "consoleOidc.clientId": "c", "consoleOidc.roles": ["r"],
           "scan.scanners": ["a=clamd://a", "b=clamd://b"], "handle.scanner": "a",
-          "outbound.proxy": "http://base:3128", "oidc.providers": [{"configUrl": "https://sso/c", "clientId": "a"}],
+          "outbound.proxy": "http://base:3128",
+          "ldap.servers": ["dc"], "ldap.bindDn": "cn=a", "ldap.userBase": "o=a", "ldap.userFilter": "(uid=%s)",
+          "ldap.groupBase": "o=a", "ldap.groupFilter": "(member=%d)",
+          "oidc.providers": [{"configUrl": "https://sso/c", "clientId": "a"}],
           "vault.address": "https://vault", "vault.tokenFile": "/t", "site.listen": "127.0.0.1:5"
         }
         """;
@@ -55,6 +58,8 @@ public sealed class EveryKeyTests : IDisposable
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
           "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "scan.scanners": ["a=clamd:///run/a", "c=icap://c/av"], "handle.scanner": "b",
+          "ldap.servers": ["dc1", "dc2:636"], "ldap.userBase": "ou=b,o=b;o=c", "ldap.userFilter": "(cn=%s)",
+          "ldap.groupBase": "o=b", "ldap.groupFilter": "(memberUid=%s)",
           "scan.eicarRequired": ["a"], "scan.eicarExempt": ["b"], "joinFrom": ["10.0.0.0/8"],
           "vault.address": "https://other", "handle.publicUrl": "https://other", "handle.chunkTtl": "2h"
         }

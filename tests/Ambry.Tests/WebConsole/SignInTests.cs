@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Identity.Sts;
 using Ambry.S3.Auth;
 using Ambry.WebConsole.Sessions;
 using Shouldly;

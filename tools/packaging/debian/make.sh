@@ -24,6 +24,7 @@ Architecture: $debian_arch
 Maintainer: ${DEBFULLNAME:-Ambry.S3} <${DEBEMAIL:-root@localhost}>
 Installed-Size: $(du -sk --exclude DEBIAN "$tree" | cut -f1)
 Depends: libc6 (>= 2.27), libgcc-s1, libstdc++6, libssl3 | libssl3t64, ca-certificates, adduser, init-system-helpers
+Recommends: libldap2 | libldap-2.5-0
 Section: net
 Priority: optional
 Description: S3-compatible object store

@@ -6,7 +6,7 @@ IMAGE_USER=10001
 # with AVX-512, which that of Debian 12 does not.
 make_base_layer() {
   mmdebstrap --quiet --variant=extract --architectures="$debian_arch" --format=tar \
-    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,ca-certificates,curl,busybox,bash \
+    --include=base-files,libc6,libgcc-s1,libstdc++6,libssl3t64,libldap2,ca-certificates,curl,busybox,bash \
     --extract-hook="sh $(printf %q "$here/image/trim.sh") \"\$1\" $IMAGE_USER" \
     trixie "$1" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
 }

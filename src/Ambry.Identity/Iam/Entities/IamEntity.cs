@@ -32,6 +32,9 @@ internal abstract record IamEntity
 
     internal abstract EntityKind Kind { get; }
 
+    /// <summary>The name for people to read.</summary>
+    internal virtual string Label => Name;
+
     /// <summary>The ids of the groups and managed policies that the entity uses.</summary>
     internal virtual IEnumerable<string> References => [];
 }

@@ -12,6 +12,8 @@ internal sealed record PolicyMapping : IamIdentity
 
     internal override EntityKind Kind => EntityKind.Mapping;
 
+    internal override string Label => $"{(IsGroup ? "group" : "user")} {Dn}";
+
     public static string NameOf(string dn, bool isGroup) =>
         ExternalIdentity.KeyOf(isGroup ? "group" : "user", dn.ToUpperInvariant());
 

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Ambry.Identity.External;
 
-namespace Ambry.WebConsole.Sessions;
+namespace Ambry.Identity.Sts;
 
 /// <summary>
 /// Bounds the failed sign-ins of each minute. An attempt counts before it is checked, so parallel guesses gain
@@ -60,7 +61,7 @@ internal sealed class SignInLimiter
         string network = address?.AddressFamily == AddressFamily.InterNetworkV6
             ? Convert.ToHexString(address.GetAddressBytes(), 0, 8)
             : $"{address}";
-        return (network, $"{network} {Secrets.Hash(accessKey)}");
+        return (network, $"{network} {ExternalIdentity.KeyOf(accessKey)}");
     }
 
     private void SweepLocked(DateTimeOffset now)
