@@ -1,4 +1,5 @@
 using Ambry.Configuration;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
@@ -15,11 +16,11 @@ internal sealed class IamGateway
     public const string Root = "owner";
     public const string RootKey = "ROOTKEY";
 
-    public IamGateway(ISystemSettings settings, SecretSeal? seal = null)
+    public IamGateway(ISystemSettings settings, SecretSeal? seal = null, params ExternalProvider[] providers)
     {
         seal ??= SecretSeal.None;
         var root = new RootCredentials(RootKey, "rootsecret-of-16", FromEnvironment: true);
-        Cache = new CredentialCache(root, Root, "root", seal, NullLogger.Instance);
+        Cache = new CredentialCache(root, Root, "root", seal, NullLogger.Instance, providers);
         Services = new IamServices(settings, Cache, seal, TimeProvider.System, NullLogger.Instance);
     }
 

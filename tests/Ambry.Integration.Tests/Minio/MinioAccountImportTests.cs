@@ -3,8 +3,10 @@ using System.Text.Json;
 using Ambry.Access;
 using Ambry.Admin.Minio.Import;
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Ldap;
 using Ambry.Identity.Secrets;
 using Ambry.Import;
 using Ambry.Integration.Tests.Host;
@@ -25,6 +27,7 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     private readonly SecretSeal _seal = new(KeyRing.Parse(KeyRing.NewKey()), isAlone: true);
     private readonly StubMinio _minio = new();
     private ObservedSettings _settings = new(new MemorySettings());
+    private ExternalProvider[] _providers = [];
 
     public Task InitializeAsync()
     {
@@ -358,6 +361,23 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_mappings_of_a_directory_follow_the_source_and_lose_no_Deny()
+    {
+        _providers = [new LdapOptions()];
+        AddService("anns", "uid=ann,o=a", claim: "ldapUsername");
+        _minio.Put("policies", "odd", Statement("Deny", "s3:PutObject", Unknown));
+        List<string> rights = [];
+        foreach (string policy in (string[])["readwrite,keep", "readwrite,odd", "readwrite", ""])
+        {
+            _minio.Put("stsuser_mappings", "UID=Ann, O=a", JsonSerializer.Serialize(new { policy }));
+            await ImportAsync();
+            rights.Add(await RightsAsync("anns"));
+        }
+
+        rights.ShouldBe(["Get Put", "", "Get Put Delete", ""]);
+    }
+
+    [Fact]
     public async Task A_quota_arrives_and_one_that_exists_stays()
     {
         BucketRecord media = await CreateBucketAsync("media", new Quota(Objects: 7));
@@ -429,7 +449,7 @@ public sealed class MinioAccountImportTests : IAsyncLifetime
     }
 
     /// <summary>A process that has just started.</summary>
-    private Task<IamGateway> FollowAsync() => new IamGateway(_settings, _seal).FollowAsync();
+    private Task<IamGateway> FollowAsync() => new IamGateway(_settings, _seal, _providers).FollowAsync();
 
     /// <summary>The verbs on objects that each key may use, or "off" if it signs nothing.</summary>
     private async Task<string> RightsAsync(params string[] accessKeys)

@@ -43,8 +43,8 @@ internal sealed class AccountChanges(
         : _keys.GetValueOrDefault(accessKey);
 
     /// <summary>Whether the entity stands for the source's, even if it was changed here.</summary>
-    public bool IsImported(IamEntity entity) => ledger.Has(entity.Kind.Word, entity.Name)
-        && (scope.Restores || !ledger.IsUnknown(entity.Kind.Word, entity.Name));
+    public bool IsImported(IamEntity entity) => ledger.Has(entity.Kind.Word, entity.Label)
+        && (scope.Restores || !ledger.IsUnknown(entity.Kind.Word, entity.Label));
 
     /// <summary>Enters what a release without ledgers may have imported.</summary>
     public void SuspectSince(DateTimeOffset since)
@@ -68,7 +68,7 @@ internal sealed class AccountChanges(
 
     /// <summary>Returns whether the entity will be as wanted.</summary>
     public bool Follow(IamEntity? present, IamEntity wanted) => Follow(
-        wanted.Kind.Word, wanted.Name, AccountLedger.StateOf(present), AccountLedger.StateOf(wanted), () =>
+        wanted.Kind.Word, wanted.Label, AccountLedger.StateOf(present), AccountLedger.StateOf(wanted), () =>
         {
             if (Edit.Account.Find(wanted.Kind, wanted.Name) is { } namesake && namesake.Name != wanted.Name)
             {
@@ -106,11 +106,12 @@ internal sealed class AccountChanges(
         where T : IamEntity
     {
         string kind = EntityKind.Of<T>().Word;
+        Dictionary<string, T> present = account.List<T>().ToDictionary(entity => entity.Label);
         foreach (string name in ledger.NamesOf(kind).Except(kept))
         {
             // A group or policy grants nothing by itself, so one of unknown origin is simply forgotten.
             T? here =
-                ledger.IsUnknown(kind, name) && typeof(T) != typeof(IamUser) ? null : account.FindExactly<T>(name);
+                ledger.IsUnknown(kind, name) && typeof(T) != typeof(IamUser) ? null : present.GetValueOrDefault(name);
             try
             {
                 if (Follow(kind, name, AccountLedger.StateOf(here), AccountLedger.Absent, () => Remove(here!))

@@ -47,7 +47,7 @@ internal sealed class AccountWriter(IamServices iam, string origin, IImportRepor
 
         IamAccount account = await iam.Store.ReadAsync(RootId, token);
         await WriteKeysAsync(
-            byIsLast[true].Where(key => key.Next.IamUserId is not { } id || account.FindById<IamUser>(id) is not null),
+            byIsLast[true].Where(key => key.Next.IamUserId is not { } id || account.FindUser(id) is not null),
             token);
         return _refused.Count == 0;
     }
@@ -78,7 +78,7 @@ internal sealed class AccountWriter(IamServices iam, string origin, IImportRepor
             foreach ((int at, IamEntity one) in changed.Index())
             {
                 string kind = batch[at].Next is null ? $"removal of the {one.Kind.Word}" : one.Kind.Word;
-                IamLog.EntityImported(iam.Audit, origin, kind, one.Name);
+                IamLog.EntityImported(iam.Audit, origin, kind, one.Label);
             }
 
             return true;

@@ -20,6 +20,7 @@ internal sealed class MinioAccountPlan(
     private const string Disabled = " It is disabled here until a run can import it.";
 
     private readonly IamEdit _edit = changes.Edit;
+    private readonly LdapImportPlan _ldap = new(source, changes, iam, report);
 
     // By MinIO's name: the ids of the entities that are planned, or that exist and stand for the source's.
     private readonly Dictionary<string, string> _policyIds = [];
@@ -42,6 +43,7 @@ internal sealed class MinioAccountPlan(
         changes.Revoke<IamUser>(source.Users.Keys);
         changes.RevokeServices(source.ServiceAccounts.Keys);
         AddEach("policy", source.Policies, AddPolicy, ClosePolicy);
+        _ldap.AddMappings(_policyIds, _denyingPolicies);
         AddEach("group", source.Groups, AddGroup, CloseGroup);
         AddEach("user", source.Users, (name, user) => AddUser(name, user, [.. groupsOf[name]]), CloseUser);
         AddEach(
@@ -176,6 +178,8 @@ internal sealed class MinioAccountPlan(
         [
             .. Label("user", Attached(source.UserMappings).Where(_userIds.ContainsKey)),
             .. Label("group", Attached(source.GroupMappings).Where(_groupIds.ContainsKey)),
+            .. Label("user", Attached(source.StsUserMappings).Where(_ldap.Covers)),
+            .. Label("group", Attached(source.GroupMappings).Where(_ldap.Covers)),
         ];
         if (attached.Length > 0)
         {
@@ -322,7 +326,8 @@ internal sealed class MinioAccountPlan(
             return;
         }
 
-        string? parentId = key.IsExternal
+        ExternalUser? person = _ldap.FindParent(key);
+        string? parentId = person is not null ? person.Id : key.IsExternal
             ? throw MinioErrors.Invalid($"Its parent {Quote(parent)} signs in through LDAP or another provider.")
             : root is null && !source.Users.ContainsKey(parent) && changes.IsOfRoot(accessKey, key.SecretKey) ? null
             : FindParentId(parent, root);
@@ -351,6 +356,8 @@ internal sealed class MinioAccountPlan(
             {
                 throw MinioErrors.Invalid("A user here has its access key as name.");
             }
+
+            _ldap.AddParent(person);
         });
     }
 
@@ -368,12 +375,12 @@ internal sealed class MinioAccountPlan(
     {
         foreach ((string name, MinioExport.Mapping mapping) in mappings.Where(pair => !isOwn(pair.Key)))
         {
-            if (Label("policy", source.PoliciesOf(mapping)) is { Length: > 0 } policies)
+            if (!_ldap.Covers(name) && Label("policy", source.PoliciesOf(mapping)) is { Length: > 0 } policies)
             {
                 report.Differ(
                     Waivers.Users,
                     $"The {kind} {Quote(name)} with {Join(policies)} is not imported. It belongs to LDAP or another "
-                    + "provider, or no longer exists.");
+                    + "provider, or no longer exists. For LDAP, configure the directory here first.");
             }
         }
     }

@@ -140,7 +140,8 @@ internal sealed class MinioExport
         string? Name,
         string? Description,
         DateTimeOffset? Expiration,
-        Dictionary<string, JsonElement>? Claims)
+        Dictionary<string, JsonElement>? Claims,
+        string?[]? Groups = null)
     {
         /// <summary>Whether the parent signed in through LDAP, OIDC, a certificate or a plugin.</summary>
         public bool IsExternal => Claims is not null && Claims.Keys.Any(key => key is "ldapUser" or "sub" or "roleArn");
