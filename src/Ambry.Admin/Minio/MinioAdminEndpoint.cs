@@ -35,6 +35,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
         .Concat(MinioQuotas.Operations).Concat(MinioConfig.Operations).Append(MinioService.Operation)
         .Concat(MinioRemotes.Operations).Concat(MinioReplicaReports.Operations).Concat(MinioResync.Operations)
+        .Concat(MinioLdap.Operations)
         .ToFrozenDictionary(operation => operation.Route, StringComparer.Ordinal);
 
     private readonly SemaphoreSlim _changing = new(1, 1);

@@ -1,5 +1,6 @@
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Ldap;
 
 namespace Ambry.Admin.Minio;
 
@@ -16,9 +17,8 @@ internal static class MinioAttachments
         new("GET idp/builtin/policy-entities", "ListUserPolicies", ListAsync) { IsSealed = true },
     ];
 
-    private static async Task<object?> ChangeAsync(MinioCall call, bool isAttach)
+    public static async Task<(string Name, bool IsGroup, string[] Policies)> ReadChangeAsync(MinioCall call)
     {
-        call.Authorize(action: call.IsAllowed("UpdatePolicyAssociation") ? "UpdatePolicyAssociation" : null);
         Association wanted = await call.OpenAsync<Association>();
         if (wanted.Policies is null or [] || string.IsNullOrEmpty(wanted.User) == string.IsNullOrEmpty(wanted.Group))
         {
@@ -26,14 +26,29 @@ internal static class MinioAttachments
         }
 
         call.Note = $"{wanted.User}{wanted.Group}: {string.Join(' ', wanted.Policies)}";
+        return (wanted.User + wanted.Group, wanted.User is null or "", [.. wanted.Policies.Select(one => one ?? "")]);
+    }
+
+    public static object DescribeChange(MinioCall call, string[] changed, bool isAttach) => changed.Length == 0
+        ? throw MinioErrors.Of("XMinioAdminPolicyChangeAlreadyApplied", 400, "The change is already in effect.")
+        : new
+        {
+            policiesAttached = isAttach ? changed : null,
+            policiesDetached = isAttach ? null : changed,
+            updatedAt = call.Iam.Time.GetUtcNow(),
+        };
+
+    private static async Task<object?> ChangeAsync(MinioCall call, bool isAttach)
+    {
+        call.Authorize(action: call.IsAllowed("UpdatePolicyAssociation") ? "UpdatePolicyAssociation" : null);
+        (string owner, bool isGroup, string[] names) = await ReadChangeAsync(call);
         string[] changed = await call.ChangeAsync(edit =>
         {
             IamAccount account = edit.Account;
-            IamIdentity identity =
-                wanted.User is { Length: > 0 } user ? account.RequireUser(user) : account.RequireGroup(wanted.Group!);
+            IamIdentity identity = isGroup ? account.RequireGroup(owner) : account.RequireUser(owner);
             ManagedPolicy[] policies =
             [
-                .. wanted.Policies.Select(name => account.RequirePolicy(name ?? "")).Distinct()
+                .. names.Select(account.RequirePolicy).Distinct()
                     .Where(policy => identity.AttachedPolicyIds.Contains(policy.Id) != isAttach),
             ];
             IEnumerable<string> ids = policies.Select(policy => policy.Id);
@@ -41,28 +56,28 @@ internal static class MinioAttachments
             edit.Put(identity with { AttachedPolicyIds = [.. ids] });
             return MinioEntities.Names(policies);
         });
-        return changed.Length == 0
-            ? throw MinioErrors.Of("XMinioAdminPolicyChangeAlreadyApplied", 400, "The change is already in effect.")
-            : new
-            {
-                policiesAttached = isAttach ? changed : null,
-                policiesDetached = isAttach ? null : changed,
-                updatedAt = call.Iam.Time.GetUtcNow(),
-            };
+        return DescribeChange(call, changed, isAttach);
     }
 
     /// <summary>The call of `mc admin policy set` and of Terraform's provider, which names all policies.</summary>
     private static async Task<object?> ReplaceAsync(MinioCall call)
     {
         call.Authorize();
-        string name = call["userOrGroup"];
+        (string name, bool isGroup) = (call["userOrGroup"], call["isGroup"] == "true");
+        string[] policies =
+            call["policyName"].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (call.Iam.Ldap is not null && DistinguishedNames.TryNormalize(name) is not null
+            && (await call.ReadAccountAsync()).Find(isGroup ? EntityKind.Group : EntityKind.User, name) is null)
+        {
+            await MinioLdap.ChangeAsync(call, name, isGroup, policies, MappingChange.Replace);
+            return null;
+        }
+
         await call.ChangeAsync(edit =>
         {
             IamAccount account = edit.Account;
-            IamIdentity identity = call["isGroup"] == "true" ? account.RequireGroup(name) : account.RequireUser(name);
-            IEnumerable<string> ids = call["policyName"]
-                .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-                .Select(policy => account.RequirePolicy(policy).Id);
+            IamIdentity identity = isGroup ? account.RequireGroup(name) : account.RequireUser(name);
+            IEnumerable<string> ids = policies.Select(policy => account.RequirePolicy(policy).Id);
             return edit.Put(identity with { AttachedPolicyIds = [.. ids.Distinct()] });
         });
         return null;

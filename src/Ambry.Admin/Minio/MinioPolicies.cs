@@ -90,7 +90,7 @@ internal static class MinioPolicies
             if (policy is { IsBuiltIn: false } && edit.Account.ListReferrers(policy.Id).FirstOrDefault() is { } user)
             {
                 throw MinioErrors.Of(
-                    "XMinioIAMPolicyInUse", 400, $"The {user.Kind.Word} {user.Name} uses the policy {policy.Name}.");
+                    "XMinioIAMPolicyInUse", 400, $"The {user.Kind.Word} {user.Label} uses the policy {policy.Name}.");
             }
 
             if (policy is not null)

@@ -4,6 +4,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Ldap;
 
 namespace Ambry.Admin.Minio;
 
@@ -24,7 +25,7 @@ internal static class MinioServiceAccounts
 
     public static readonly MinioOperation[] Operations =
     [
-        new("PUT add-service-account", "CreateServiceAccount", AddAsync) { IsSealed = true },
+        new("PUT add-service-account", "CreateServiceAccount", call => AddAsync(call)) { IsSealed = true },
         new("POST update-service-account", "UpdateServiceAccount", UpdateAsync) { Status = 204 },
         new("DELETE delete-service-account", "RemoveServiceAccount", RemoveAsync) { Status = 204 },
         new("GET info-service-account", List, DescribeAsync) { IsSealed = true },
@@ -33,12 +34,17 @@ internal static class MinioServiceAccounts
         new("GET list-access-keys-bulk", List, ListOfSeveralAsync) { IsSealed = true },
     ];
 
-    private static async Task<object?> AddAsync(MinioCall call)
+    /// <param name="isLdap">Whether the target is a person of the directory, even if a user has its name.</param>
+    public static async Task<object?> AddAsync(MinioCall call, bool isLdap = false)
     {
         call.Authorize(isOwn: true);
         Creation wanted = await call.OpenAsync<Creation>();
+        string? target = wanted.TargetUser;
         IamAccount account = await call.ReadAccountAsync();
-        string? parentId = RequireParent(call, account, wanted.TargetUser);
+        string? parentId = isLdap || (call.Iam.Ldap is not null && !TryFindParent(call, account, target, out _))
+            ? await MinioLdap.AdmitParentAsync(call, account, target)
+            : RequireParent(call, account, target);
+        account = call.Iam.Keys.Iam.FindAccount(account.Owner.Id)!;
         (string accessKey, string secretKey) = (
             wanted.AccessKey is null or "" ? RandomText(20).ToUpperInvariant() : wanted.AccessKey,
             wanted.SecretKey is null or "" ? RandomText(40) : wanted.SecretKey);
@@ -150,16 +156,9 @@ internal static class MinioServiceAccounts
         return new { accounts = keys.Select(key => Describe(call, account, key, isListed: true)) };
     }
 
-    /// <summary>Sessions are not stored, so they cannot be listed.</summary>
     private static async Task<object?> ListOfSeveralAsync(MinioCall call)
     {
         IamAccount account = await call.ReadAccountAsync();
-        if (call["listType"] == "sts-only")
-        {
-            throw MinioErrors.NotImplemented("Ambry.S3 does not store sessions, so it cannot list them.");
-        }
-
-        bool hasKeys = call["listType"] != "users-only";
         string[] names = call.All("users") is { Length: > 0 } named ? named : [""];
         if (call["all"] == "true")
         {
@@ -172,6 +171,19 @@ internal static class MinioServiceAccounts
             ];
         }
 
+        return await ListByParentAsync(call, account, names);
+    }
+
+    /// <summary>Authorizes the call for each name. Sessions are not stored, so they cannot be listed.</summary>
+    public static async Task<Dictionary<string, object>> ListByParentAsync(
+        MinioCall call, IamAccount account, string[] names)
+    {
+        if (call["listType"] == "sts-only")
+        {
+            throw MinioErrors.NotImplemented("Ambry.S3 does not store sessions, so it cannot list them.");
+        }
+
+        bool hasKeys = call["listType"] != "users-only";
         ILookup<string?, CredentialRecord> keys = await ListAsync(call, call.IsAllowed() ? null : call.CallerUserId);
         var found = new Dictionary<string, object>();
         foreach (string name in names.Distinct())
@@ -207,6 +219,9 @@ internal static class MinioServiceAccounts
         name = key.Service.Name,
         description = key.Note,
         expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,
+        ldapSpecificInfo = account.FindById<ExternalUser>(key.IamUserId ?? "")?.Identity is { IsLdap: true } person
+            ? new { username = person.Login }
+            : null,
         userType = "Service Account",
         userProvider = account.FindById<ExternalUser>(key.IamUserId ?? "") is not { } user ? "builtin"
             : user.Identity.IsLdap ? ExternalIdentity.Ldap
@@ -265,7 +280,7 @@ internal static class MinioServiceAccounts
     /// <param name="name">An ARN, PROVIDER#NAME or a DN.</param>
     private static ExternalUser? FindExternal(IamAccount account, string name) =>
         account.FindByArn<ExternalUser>(name)
-        ?? account.Find<ExternalUser>(ExternalIdentity.OfLdap(name, name, []).Key)
+        ?? (DistinguishedNames.TryNormalize(name) is null ? null : LdapMappings.FindPerson(account, name))
         ?? account.FindExternal(name);
 
     /// <summary>MinIO writes "never" as the start of 1970.</summary>

@@ -1,0 +1,89 @@
+using Ambry.Admin.Api;
+using Ambry.Admin.Minio;
+using Ambry.Identity.External;
+using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Ldap;
+using Ambry.Identity.Query;
+
+namespace Ambry.Admin.Handlers;
+
+internal static class LdapHandlers
+{
+    public static readonly AdminHandler List = Of(LdapApi.List, async (call, iam, _) =>
+    {
+        IamAccount account = await ReadAsync(call, iam);
+        IEnumerable<LdapMapping> mappings = account.List<PolicyMapping>().OrderBy(one => one.Label)
+            .Select(one => new LdapMapping(one.Dn, one.IsGroup, account.PolicyNames(one)));
+        IEnumerable<LdapPerson> people = new ExternalUsers(iam).ListActive(ExternalIdentity.Ldap)
+            .Select(user => Describe(account, user.Identity)).OrderBy(person => person.Login);
+        return new LdapOverview([.. mappings], [.. people], iam.Ldap?.Fault);
+    });
+
+    public static readonly AdminHandler Find = Of(LdapApi.Find, async (call, iam, request) =>
+        await LdapMappings.AskAsync(iam, lookup => lookup.FindUser(request.Name), call.Token) is { } found
+            ? Describe(await ReadAsync(call, iam), found) with { Groups = found.Groups }
+            : throw MinioErrors.NoSuchUser(request.Name));
+
+    public static readonly AdminHandler Attach =
+        Of(LdapApi.Attach, (call, iam, request) => ChangeAsync(call, iam, request, MappingChange.Attach));
+
+    public static readonly AdminHandler Detach =
+        Of(LdapApi.Detach, (call, iam, request) => ChangeAsync(call, iam, request, MappingChange.Detach));
+
+    public static readonly AdminHandler Check = Of(LdapApi.Check, async (call, iam, _) =>
+    {
+        // Another gateway may have admitted a person a moment ago.
+        await ReadAsync(call, iam);
+        var check = new LdapCheck(iam, LdapMappings.RequireDirectory(iam));
+        await check.RunAsync(call.Token);
+        return new LdapCheckReport(check.Confirmed, check.Removed, check.Unconfirmed, check.Fault);
+    });
+
+    public static readonly AdminHandler Remove = Of(LdapApi.Remove, async (call, iam, request) =>
+    {
+        ExternalUser person = LdapMappings.FindPerson(await ReadAsync(call, iam), request.Name)
+            ?? throw MinioErrors.NoSuchUser(request.Name);
+        await new ExternalUsers(iam).RemoveAsync(person, CancellationToken.None);
+        return new TextLine($"the sessions and keys of {person.Identity.Subject} are removed");
+    });
+
+    private static AdminHandler Of<TRequest, TResponse>(
+        AdminOperation<TRequest, TResponse> operation, Func<AdminContext, IamServices, TRequest, Task<TResponse>> run)
+        where TRequest : class
+        where TResponse : class => AdminHandler.Of<TRequest, TResponse>(operation, async (call, request) =>
+    {
+        try
+        {
+            return await run(call, call.Process.OfGateway(node => node.Iam, AccessHandlers.NoIam), request);
+        }
+        catch (QueryException refusal)
+        {
+            var status = (AdminStatus)refusal.Error.Status;
+            return new AdminError(Enum.IsDefined(status) ? status : AdminStatus.Conflict, refusal.Message);
+        }
+    });
+
+    private static ValueTask<IamAccount> ReadAsync(AdminContext call, IamServices iam) =>
+        iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, call.Token);
+
+    private static LdapPerson Describe(IamAccount account, ExternalIdentity identity) =>
+        new(identity.Login, identity.Subject, LdapMappings.NamesOf(account, account.PolicyIdsOf(identity)));
+
+    private static async Task<TextLine> ChangeAsync(
+        AdminContext call, IamServices iam, LdapPolicyRequest request, MappingChange how)
+    {
+        (bool isGroup, bool grants) = (string.IsNullOrEmpty(request.User), how == MappingChange.Attach);
+        string dn = isGroup != string.IsNullOrEmpty(request.Group)
+            ? await LdapMappings.ResolveAsync(iam, request.User + request.Group, isGroup, grants, call.Token)
+            : throw MinioErrors.Invalid("Name either a user or a group.");
+        var blank = PolicyMapping.Create(dn, isGroup, iam.Time.GetUtcNow());
+        string[] changed = await iam.Store.ChangeAsync(
+            iam.Keys.Iam.Root.Id, edit => LdapMappings.Change(edit, blank, [request.Policy], how), call.Token);
+
+        // The person may have the policy through a group, so "detached" would be a false success.
+        return grants || changed.Length > 0
+            ? new TextLine($"{request.Policy} is {(grants ? "attached to" : "detached from")} the {blank.Label}")
+            : throw IamErrors.NoSuchEntity($"{request.Policy} is not attached to the {blank.Label}");
+    }
+}
