@@ -20,6 +20,7 @@ from stores import Program
 MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MODULES += ["events", "events@cluster"]
 MODULES += ["metrics", "openid"]
+MODULES += ["directory"]
 MODULES += ["flags", "options", "extensions", "extensions@cluster"]
 MODULES += ["service", "service@cluster", "replicate", "replicate@cluster"]
 

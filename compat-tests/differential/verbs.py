@@ -105,7 +105,7 @@ MISSING = {
     "Select": ["sql --query 'select * from s3object' s3/data/table.csv"],
     "Replication": ["admin replicate info s3"],
     "Administration": [
-        "ilm tier list s3", "batch list s3", "idp openid info s3", "idp ldap list s3", "admin config get s3 region",
+        "ilm tier list s3", "batch list s3", "idp openid info s3", "idp ldap info s3", "admin config get s3 region",
         "admin kms key list s3", "admin logs s3", "admin config history s3",
         "admin cluster iam export s3", "admin cluster bucket export s3/data"],
 }

@@ -1,0 +1,7 @@
+# shellcheck shell=bash source=compat-tests/lib/check.sh
+# Sign-in against a real slapd, its faults, and people who leave: see ldap_suite.py.
+. "$COMPAT_HERE/lib/check.sh"
+need slapd ".ci/install"
+need_boto3
+PYTHONPATH=$COMPAT_HERE/lib:$COMPAT_HERE/differential "$PYTHON" "$COMPAT_HERE/suites/ldap_suite.py" \
+  "$(server_binary)" "$COMPAT_AMBRYCTL"
