@@ -1,3 +1,5 @@
+using Ambry.Network;
+
 namespace Ambry.Configuration;
 
 /// <summary>The configuration of the web console, and its keys. Immutable.</summary>
@@ -20,6 +22,12 @@ internal sealed record ConsoleSettings
 
     public static readonly SettingsKey<TimeSpan> SessionLifeKey = SettingsKeys.Duration(
         "console.sessionLife", "12h", "15m", "36h", "How long a sign-in to the console lasts at most.");
+
+    public static readonly SettingsKey<IReadOnlyList<string>> GatewaysKey = SettingsKeys.TextList(
+        "console.gateways",
+        "origins, such as https://gateway1:9001",
+        "The admin listeners of all gateways, whose activity and jobs the console shows together. A cluster from URLs "
+            + "knows them by itself.");
 
     public static readonly SettingsKey<string> IssuerKey = SettingsKeys.Text(
         "consoleOidc.issuer", null, "a URL", "The OIDC provider that the sign-in page offers, as registered in IAM.");
@@ -48,6 +56,14 @@ internal sealed record ConsoleSettings
 
     public Uri? S3Url { get; init; }
 
+    public IReadOnlyList<string> Gateways { get; init; } = [];
+
+    /// <summary>The console's address if S3 has the same origin, as in MinIO's layout with /minio/ui/.</summary>
+    public Uri? UrlBesideS3 => IsEnabled && Url is { } url
+        && (S3Url?.IsBaseOf(url) == true || url.AbsolutePath.StartsWith("/minio/ui/", StringComparison.Ordinal))
+            ? url
+            : null;
+
     public TimeSpan SessionLife { get; init; } = SessionLifeKey.Absent;
 
     public ConsoleOidc? Oidc { get; init; }
@@ -58,6 +74,7 @@ internal sealed record ConsoleSettings
         Url = ReadUrl(settings, UrlKey, mayHavePath: true),
         S3Url = ReadUrl(settings, S3UrlKey, mayHavePath: false) ?? settings.Get(ModeSettings.Minio)?.PublicUrl,
         SessionLife = settings.Get(SessionLifeKey),
+        Gateways = ReadGateways(settings),
         Oidc = settings.Has("consoleOidc") ? ReadOidc(settings) : null,
     };
 
@@ -70,6 +87,17 @@ internal sealed record ConsoleSettings
 
     /// <summary>The link to print; null without a console.</summary>
     public string? LinkAt(ListenAddress admin) => IsEnabled ? Url?.AbsoluteUri ?? $"{admin.ClientUrl}/console/" : null;
+
+    private static IReadOnlyList<string> ReadGateways(SettingsReader settings)
+    {
+        IReadOnlyList<string> origins = settings.Get(GatewaysKey)!;
+        if (!origins.All(OutboundGuard.IsOrigin))
+        {
+            settings.AddFault(GatewaysKey.Name, $"must be {GatewaysKey.Range}");
+        }
+
+        return origins;
+    }
 
     private static Uri? ReadUrl(SettingsReader settings, SettingsKey<string> key, bool mayHavePath)
     {

@@ -22,6 +22,9 @@ internal sealed record HandleOptions : HandleApiOptions
     /// <summary>Null when clients connect without TLS.</summary>
     public TlsFiles? Tls { get; init; }
 
+    /// <inheritdoc cref="ConsoleSettings.UrlBesideS3"/>
+    public Uri? ConsoleUrl { get; init; }
+
     /// <summary>The keys given directly in the configuration, in order.</summary>
     public IReadOnlyList<string> Keys => Key is null ? MoreKeys : [Key, .. MoreKeys];
 

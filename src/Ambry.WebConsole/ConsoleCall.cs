@@ -47,6 +47,8 @@ internal sealed class ConsoleCall(HttpContext http, ConsoleBackend backend, Date
 
     public Principal Caller => Session.Credential.Principal;
 
+    public AccessState State => new(backend.Options.Gateway.OwnerId);
+
     /// <summary>The condition keys that all of this caller's requests have.</summary>
     public ConditionValues Keys => field ??= ConditionValues.OfConnection(now, Origin.Address, Origin.IsSecure)
         .With("aws:RequestedRegion", backend.Options.Gateway.Region)

@@ -30,6 +30,7 @@ internal sealed class ConsoleServer : IDisposable
     private readonly SessionCookies _cookies;
     private readonly SignInEndpoints _signIn;
     private readonly List<OidcClient> _oidc;
+    private readonly ListedGateways _gateways;
     private readonly AdminRelay _admin;
     private readonly ArchiveEndpoints _archives;
     private volatile Func<ConsoleBackend?> _findBackend = () => null;
@@ -38,12 +39,12 @@ internal sealed class ConsoleServer : IDisposable
     {
         (_settings, _time, _logger) = (options.Console, time, logs.CreateLogger("Ambry.Console"));
         (_audit, _website) = (logs.CreateLogger(AuditLog.Category), options.Website);
-        var sessions = new SessionTable();
         _running = new RunningRequests(time);
-        var metrics = new ConsoleMetrics(_meter, () => sessions.CountAt(time.GetUtcNow()));
-        _cookies = new SessionCookies(sessions, _settings, time);
+        _cookies = new SessionCookies(_settings, time);
+        var metrics = new ConsoleMetrics(_meter, () => _cookies.Count);
         _oidc = OidcClient.OpenAll(options, time);
-        _admin = new AdminRelay(dispatcher, time);
+        _gateways = new ListedGateways(_settings.Gateways, options.Outbound);
+        _admin = new AdminRelay(dispatcher, _gateways, time);
         _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
         _archives = new ArchiveEndpoints(time);
     }
@@ -89,6 +90,7 @@ internal sealed class ConsoleServer : IDisposable
     public void Dispose()
     {
         _oidc.ForEach(client => client.Dispose());
+        _gateways.Dispose();
         _meter.Dispose();
     }
 
@@ -136,9 +138,11 @@ internal sealed class ConsoleServer : IDisposable
         string? token = call.IsFromScript ? request.Headers[ConsoleCall.TokenHeader].ToString()
             : (request.Method, route) is ("GET", "s3" or "archive") ? $"{request.Query[ConsoleCall.TokenParameter]}"
             : null;
-        bool IsMeant(ConsoleSession session) =>
+        bool IsMeant(StoredSession session) =>
             Secrets.AreEqual(session.Token, token) || (route == "s3" && GatewayRelay.HasTicket(call, session, token));
-        call.Session = await _cookies.FindAsync(call, IsMeant) ?? throw ConsoleException.SignedOut();
+        bool showsHealth = route is "session" or "admin/status" or "admin/status/node" or "admin/status/history"
+            or "admin/audit" or "admin/jobs/all" or "admin/workers";
+        call.Session = await _cookies.FindAsync(call, IsMeant, showsHealth) ?? throw ConsoleException.SignedOut();
 
         // The listener's reserved places are for admin tokens, and browsers would use them up.
         call.Http.Features.Set<IClientConnection>(new UnreservedConnection());
@@ -151,6 +155,9 @@ internal sealed class ConsoleServer : IDisposable
             ("DELETE", "session") => _signIn.SignOutAsync(call),
             (_, "s3") => GatewayRelay.CallS3Async(call),
             ("POST", "iam") => GatewayRelay.CallIamAsync(call),
+            ("POST", "password") => _signIn.ChangePasswordAsync(call),
+            _ when route.StartsWith("minio/", StringComparison.Ordinal) =>
+                MinioRelay.CallAsync(call, route["minio/".Length..]),
             ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
             ("POST", "search") => SearchEndpoint.FindAsync(call),
             ("POST", "allowed") => RightsEndpoints.DecideAsync(call),

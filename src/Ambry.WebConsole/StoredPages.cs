@@ -9,7 +9,7 @@ namespace Ambry.WebConsole;
 /// <summary>
 /// Sandboxes stored content that a proxy serves in a console's origin. A proxy may hide that origin from the server, so
 /// a sign-in leaves it in a cookie, which reaches every gateway and outlasts a restart. A forged cookie can only add
-/// the sandbox. Stateless.
+/// the sandbox. Where the configuration names a shared origin, every visitor of it gets the sandbox. Stateless.
 /// </summary>
 internal static class StoredPages
 {
@@ -25,9 +25,11 @@ internal static class StoredPages
     private static readonly TimeSpan MarkLife = TimeSpan.FromDays(30);
 
     /// <summary>Wraps a listener that serves stored content.</summary>
-    public static RequestDelegate Confine(RequestDelegate serve) => http =>
+    /// <param name="console">The console's address, if it is known to be in the origin of S3.</param>
+    public static RequestDelegate Confine(RequestDelegate serve, Uri? console) => http =>
     {
-        if (http.Request.Headers.Cookie.Count == 0 || !MayBeInConsoleOrigin(http))
+        bool isForAll = console is not null && NamesHost(http.Request, console);
+        if (!isForAll && (http.Request.Headers.Cookie.Count == 0 || !MayBeInConsoleOrigin(http)))
         {
             return serve(http);
         }
@@ -46,7 +48,7 @@ internal static class StoredPages
             (headers.IfNoneMatch, headers.IfModifiedSince) = (default, default);
         }
 
-        http.Response.OnStarting(SandboxAsync, http.Response);
+        http.Response.OnStarting(isForAll ? SandboxAsync : SandboxOneAsync, http.Response);
         return serve(http);
     };
 
@@ -101,18 +103,34 @@ internal static class StoredPages
                 || (host.Port == http.Connection.LocalPort && kind == Rewritten && HasProxySigns(http.Request))));
     }
 
+    private static bool NamesHost(HttpRequest request, Uri url) =>
+        new HostString(request.Headers.Host.ToString()) is var host
+        && (host.Port is { } port ? port == url.Port : url.IsDefaultPort)
+        && host.Host.Trim('[', ']').Equals(url.IdnHost, StringComparison.OrdinalIgnoreCase);
+
     private static Task SandboxAsync(object state)
     {
         var response = (HttpResponse)state;
         if (GatewayRelay.IsPassive(response.ContentType))
         {
             response.Headers.XContentTypeOptions = "nosniff";
-            return Task.CompletedTask;
+        }
+        else
+        {
+            response.Headers.Append("Content-Security-Policy", Policy);
         }
 
-        // A shared cache would give the sandbox to visitors of other origins.
-        response.Headers.Append("Content-Security-Policy", Policy);
-        response.Headers.CacheControl = "no-store";
         return Task.CompletedTask;
+    }
+
+    /// <summary>A shared cache would give one browser's sandbox to the visitors of other origins.</summary>
+    private static Task SandboxOneAsync(object state)
+    {
+        if (state is HttpResponse response && !GatewayRelay.IsPassive(response.ContentType))
+        {
+            response.Headers.CacheControl = "no-store";
+        }
+
+        return SandboxAsync(state);
     }
 }

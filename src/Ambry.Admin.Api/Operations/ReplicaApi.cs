@@ -106,7 +106,14 @@ public sealed record RelayedRequest(
 {
     /// <summary>True restarts the process, and false asks whether it could.</summary>
     public bool? Restart { get; init; }
+
+    public RelayedOperation? Operation { get; init; }
 }
+
+/// <param name="Route">Such as "GET /activity/log".</param>
+/// <param name="Request">The operation's request as JSON.</param>
+/// <param name="Caller">The name under which limits count the request.</param>
+public sealed record RelayedOperation(string Route, byte[] Request, string Caller);
 
 /// <param name="Body">The response, or the message of an error.</param>
 public sealed record RelayedAnswer(int Code, byte[] Body);

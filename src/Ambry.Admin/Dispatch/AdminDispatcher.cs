@@ -73,7 +73,9 @@ internal sealed class AdminDispatcher(IEnumerable<AdminHandler> handlers, Proces
         try
         {
             object request = await exchange.ReadAsync(call.Token);
-            result = request is AdminError malformed ? ToResult(malformed) : await handler.RunAsync(call, request);
+            result = request is AdminError malformed ? ToResult(malformed)
+                : exchange.Machine is { } name ? await process.Monitor.Relay.RunAtAsync(name, handler, call, request)
+                : await handler.RunAsync(call, request);
             await exchange.WriteAsync(result, call.Token);
             return result;
         }

@@ -8,6 +8,9 @@ internal interface IAdminExchange
     /// <summary>The method and target, for the audit line.</summary>
     string Request { get; }
 
+    /// <summary>The machine of the cluster that is to run the operation; null for this process.</summary>
+    string? Machine => null;
+
     /// <summary>Returns the request record, or an <see cref="AdminError"/>. Called only after authorization.</summary>
     Task<object> ReadAsync(CancellationToken token);
 

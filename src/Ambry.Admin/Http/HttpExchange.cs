@@ -13,6 +13,8 @@ internal sealed class HttpExchange(HttpContext context, AdminOperation operation
     public string Request =>
         $"{context.Request.Method} {context.Request.Path.ToUriComponent()}{context.Request.QueryString.Value}";
 
+    public string? Machine { get; init; }
+
     public static Task SendAsync(HttpContext context, string contentType, Download content, CancellationToken token)
     {
         HttpResponse response = context.Response;

@@ -197,7 +197,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
 
         byte[] json = result is null ? [] : result as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(result);
-        exchange.Answer = operation.IsSealed ? MinioPayload.Seal(credential, json) : json;
+        exchange.Answer = operation.IsSealed && !call.IsFromConsole ? MinioPayload.Seal(credential, json) : json;
         exchange.Http.Response.StatusCode = operation.Status;
     }
 

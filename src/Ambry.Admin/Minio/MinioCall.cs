@@ -64,6 +64,9 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public byte[] Body => body;
 
+    /// <summary>The console's pages have no secret key, so their bodies are not encrypted.</summary>
+    public bool IsFromConsole => http.Features.Get<ConsoleMark>() is not null;
+
     /// <summary>Whether the handler has asked for a decision. No response is sent otherwise.</summary>
     public bool IsChecked { get; private set; }
 
@@ -146,7 +149,7 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public async Task<T> OpenAsync<T>() => Parse<T>(await OpenAsync());
 
-    public async Task<byte[]> OpenAsync() => !HasRoomToOpen()
+    public async Task<byte[]> OpenAsync() => IsFromConsole ? body : !HasRoomToOpen()
         ? throw MinioErrors.Of("SlowDown", 503, "The server lacks the memory to decrypt this call now; try again.")
         : await MinioPayload.TryOpenAsync(credential, body)
             ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key.");

@@ -1,4 +1,5 @@
 using Ambry.Admin;
+using Ambry.Admin.Minio;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Ambry.WebConsole;
@@ -29,11 +30,17 @@ internal static class ConsoleComponent
     }
 
     /// <summary>Returns null until the gateway is open.</summary>
-    public static ConsoleBackend? FindBackend(ServerOptions options, ServerNode node) =>
-        node is { Gateway.S3: { } s3, MetadataStore.Store: { } store, Secrets: var keys }
+    public static ConsoleBackend? FindBackend(
+        ServerOptions options, ServerNode node, ProcessView view, MinioAdminEndpoint minio) =>
+        node is { Gateway.S3: { } s3, Iam: { } iam, MetadataStore.Store: { } store, Secrets: var keys }
             ? new(options.S3!, s3.Gateway, s3.Query, keys.Credentials!, keys.SessionKeys, keys.Accounts!.Iam, store)
             {
                 AccessLog = node.AccessLog,
+                HasPeers = options.Plan.HasPeers,
+                Services = iam,
+                Access = keys.Access!,
+                MinioAdmin = http => minio.InvokeAsync(http, s3.Gateway, iam, keys.Accounts.RootKeys.AccessKey),
+                Machines = view.Monitor.Relay,
             }
             : null;
 }

@@ -98,7 +98,7 @@ internal sealed class HandleServer : IAsyncDisposable
                 changes.RecordAsync(OriginOf(change), change.Id, change.SizeBytes),
         };
         var api = new HandleApi(options, setup, time, ids, loggers.CreateLogger<HandleApi>());
-        app.Run(StoredPages.Confine(api.InvokeAsync));
+        app.Run(StoredPages.Confine(api.InvokeAsync, options.ConsoleUrl));
         return new HandleServer(options, app, meter);
     }
 

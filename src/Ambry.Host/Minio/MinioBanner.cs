@@ -15,7 +15,9 @@ internal static class MinioBanner
         (string Name, PlainText Value)[] rows =
         [
             ("S3", options.Minio!.PublicUrl is { } url ? $"{s3.Listen.Url}, known as {url}" : s3.Listen.Url),
-            ("Console", options.Console.LinkAt(options.Admin) ?? "off"),
+            ("Console", options.Console.UrlBesideS3 is { } shared
+                ? $"{shared} (stored pages at this host run in a sandbox)"
+                : options.Console.LinkAt(options.Admin) ?? "off"),
             ("Admin", options.Admin.Url),
             ("Data", string.Join(' ', options.Folders)),
             ("Region", s3.Gateway.Signatures.AcceptsAnyRegion ? "any" : s3.Gateway.Region),

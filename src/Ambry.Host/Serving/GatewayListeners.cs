@@ -19,6 +19,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 
     private readonly List<Listener> _listeners = [];
     private SiteListener? _sites;
+    private Uri? _console;
 
     /// <summary>Null for none.</summary>
     public GatewayMiddleware? Middleware { get; init; }
@@ -39,6 +40,8 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     public async Task StartAsync(
         ServerOptions options, ServerNode node, ILoggerFactory logs, Func<string?> fault, CancellationToken token)
     {
+        _console = options.Console.UrlBesideS3;
+
         // It comes first, because other sites copy a new bucket through it.
         if (options.Site.Listen is { } site)
         {
@@ -81,7 +84,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
 
         if (options.Handle is { } handle)
         {
-            handle = handle with { Scanners = node.Scanners };
+            handle = handle with { Scanners = node.Scanners, ConsoleUrl = _console };
             HandleServer server = await HandleServer.OpenAsync(
                 handle, node.Router!, node.Ids, logs, () => fault() ?? node.BlobFault, token, node.BlobChanges);
             _listeners.Add(new Listener(server, server.DrainAsync));
@@ -133,7 +136,7 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
     {
         WebApplication app = HttpServers.Create(address, S3Component.ConfigureKestrel, level, tls, places, LogOutput);
         _listeners.Add(new Listener(app, limit => HttpServers.DrainAsync(app, limit)));
-        app.Run(StoredPages.Confine(answer));
+        app.Run(StoredPages.Confine(answer, _console));
         return app;
     }
 

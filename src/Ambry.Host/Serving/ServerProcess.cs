@@ -133,13 +133,14 @@ internal sealed class ServerProcess(ServerOptions options)
                 ? machine?.Run(node)
                 : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
             await using BackgroundLoop? watch = machine?.Watch(node, () => _outdated.TrySetResult());
+            var minio = new MinioAdminEndpoint(view, dispatcher, logs);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
                 ServesInline = ProcessRuntime.ServesInline,
-                Middleware = FindMiddleware(node, view, new(view, dispatcher, logs), machine),
+                Middleware = FindMiddleware(node, view, minio, machine),
             };
             await listeners.StartAsync(options, node, logs, () => readiness.Reason, stop);
-            console?.Use(() => ConsoleComponent.FindBackend(options, node));
+            console?.Use(() => ConsoleComponent.FindBackend(options, node, view, minio));
             readiness.SetReady();
             await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
             Task stopping = ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);

@@ -26,6 +26,8 @@ internal sealed class QueryCall(
     /// <summary>Null unless the console makes the call.</summary>
     public UserClaims? UserClaims { get; init; }
 
+    public bool IsFromConsole { get; init; }
+
     public required string RequestId { get; init; }
 
     public required DateTimeOffset Now { get; init; }
@@ -59,7 +61,8 @@ internal sealed class QueryCall(
         var ask = new Ask(askedAction, Resource.OfArn(resourceArn));
         var context = new Keys(facts.Context, requestKeys);
         Decision decision = AccessRules.Decide(who, ask, facts with { Context = context, Budget = _budget }, state);
-        if (decision.Grant is null)
+        if (decision.Grant is null
+            && !(IsFromConsole && MinioEquivalents.AllowIam(who, ask, context, state)))
         {
             bool isOwn = who.IsOfAccount && who.Account == facts.Owner;
             string? cause = isOwn ? Denials.Cause(decision.Denial, askedAction) : null;

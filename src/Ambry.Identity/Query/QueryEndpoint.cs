@@ -88,6 +88,7 @@ internal sealed class QueryEndpoint(
         {
             Parameters = parameters,
             UserClaims = http.Features.Get<UserClaims>(),
+            IsFromConsole = http.Features.Get<ConsoleMark>() is not null,
             RequestId = request.Id,
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,

@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Admin;
 using Ambry.Admin.Api;
+using Ambry.Admin.Dispatch;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Template;
@@ -8,8 +9,11 @@ using Microsoft.AspNetCore.Routing.Template;
 namespace Ambry.WebConsole.Endpoints;
 
 /// <summary>Runs an admin operation for an identity whose policies allow its action. Thread safe.</summary>
-internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
+internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways listed, TimeProvider time)
 {
+    /// <summary>Names the gateway whose own requests, jobs or history a page asks for.</summary>
+    public const string GatewayParameter = "gateway";
+
     /// <summary>
     /// The changes that pages make. The others, such as exporting keys or replacing the cluster map, need a token.
     /// </summary>
@@ -17,7 +21,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
     [
         "POST /credentials", "POST /credentials/{key}/enable", "POST /credentials/{key}/disable",
         "DELETE /credentials/{key}", "POST /users", "DELETE /users/{id}", "POST /sessions/revoke",
-        "POST /users/disable", "POST /users/enable",
+        "POST /users/disable", "POST /users/enable", "POST /access/plan", "POST /access/apply",
         "POST /ldap/find", "POST /ldap/check", "POST /ldap/remove",
         "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
         "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
@@ -49,6 +53,12 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
     public IEnumerable<string> ListAllowed(ConsoleCall call) =>
         Routes.Select(route => route.Operation).Where(operation => Allows(call, operation)).Select(RouteOf).Order();
 
+    /// <summary>Empty if no other gateway is known, or the caller may ask none.</summary>
+    public IReadOnlyList<string> ListGateways(ConsoleCall call) =>
+        !NodeRelay.OfOneProcess.Any(handler => Allows(call, handler.Operation)) ? []
+        : listed.Names.Count > 0 ? listed.Names
+        : call.Backend.Machines.ListMachines();
+
     public async Task CallAsync(ConsoleCall call, string path)
     {
         HttpRequest request = call.Http.Request;
@@ -56,9 +66,18 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
         AdminOperation operation = Find(request);
         string name = call.Caller.Arn ?? call.Caller.Name;
         OperatorRight right = Allows(call, operation) ? operation.Action.Right : OperatorRight.None;
+        string? gateway = NodeRelay.OfOneProcess.Any(handler => handler.Operation == operation)
+            ? request.Query[GatewayParameter].FirstOrDefault()
+            : null;
+        if (gateway is not null && right != OperatorRight.None && listed.Names.Contains(gateway))
+        {
+            await listed.ForwardAsync(call, gateway);
+            return;
+        }
+
         Task<AdminResult> running = dispatcher.RunAsync(
             operation,
-            new HttpExchange(call.Http, operation),
+            new HttpExchange(call.Http, operation) { Machine = gateway },
             AdminAccess.ToOperator(name, right),
             call.Origin.Address,
             call.Aborted);
@@ -71,8 +90,9 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, TimeProvider time)
 
     private static string RouteOf(AdminOperation operation) => $"{operation.Method} {operation.Template}";
 
-    private static bool Allows(ConsoleCall call, AdminOperation operation) => OperatorRules.Allows(
-        call.Caller, operation.Action, call.Keys, new AccessState(call.Backend.Options.Gateway.OwnerId));
+    private static bool Allows(ConsoleCall call, AdminOperation operation) =>
+        OperatorRules.Allows(call.Caller, operation.Action, call.Keys, call.State)
+        || MinioEquivalents.AllowOperation(call.Caller, RouteOf(operation), operation.Action, call.Keys, call.State);
 
     /// <summary>Cuts a trace or a feed off once its caller has lost the session or the right.</summary>
     private async Task WatchAsync(ConsoleCall call, AdminOperation operation, Task running)

@@ -7,7 +7,7 @@ namespace Ambry.WebConsole.Endpoints;
 
 /// <summary>
 /// Downloads of several objects. A page posts the keys and gets an id, which the browser's own download then fetches
-/// once. An archive holds a place from the post to its last byte. Thread safe under <c>_gate</c>.
+/// once, from any gateway. Both requests take a place. Thread safe.
 /// </summary>
 internal sealed class ArchiveEndpoints(TimeProvider time)
 {
@@ -19,8 +19,7 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, Place> _places = [];
+    private readonly SharedRecords<Waiting> _waiting = new("console/archive/", ArchivesMax, time);
     private readonly FairShares _shares = new(ArchivesMax)
     {
         CallerMax = ArchivesOfCallerMax,
@@ -30,33 +29,29 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     public async Task PrepareAsync(ConsoleCall call)
     {
-        string id = Secrets.Create();
-        Reserve(id, call);
-        ArchivePlan? plan = null;
-        try
-        {
-            plan = await ReadPlanAsync(call);
-        }
-        finally
-        {
-            Replace(id, plan);
-        }
-
-        await call.AnswerAsync(new { Id = id });
+        using FairShares.Share place = TakePlace(call);
+        string? id = await _waiting.AddAsync(
+            call.Backend.HasPeers ? call.Backend.Settings : null,
+            new Waiting(call.Session.Token, await ReadPlanAsync(call)),
+            call.Session.Credential,
+            time.GetUtcNow() + WaitLimit,
+            ArchivesOfCallerMax);
+        place.Dispose();
+        await call.AnswerAsync(new { Id = id ?? throw TooMany() });
     }
 
     public async Task SendAsync(ConsoleCall call)
     {
+        using FairShares.Share place = TakePlace(call);
         string id = $"{call.Http.Request.Query["id"]}";
-        ArchivePlan plan = Take(id, call);
-        try
+        if (await _waiting.FindAsync(call.Backend.Settings, id, takesCopy: false, call.Aborted) is not { } archive
+            || archive.Token != call.Session.Token)
         {
-            await new ArchiveWriter(call, plan, time).WriteAsync();
+            throw new ConsoleException(StatusCodes.Status404NotFound, "This download has expired. Start it again.");
         }
-        finally
-        {
-            Replace(id, null);
-        }
+
+        await _waiting.TryRemoveAsync(call.Backend.Settings, id);
+        await new ArchiveWriter(call, archive.Plan, time).WriteAsync();
     }
 
     private static async Task<ArchivePlan> ReadPlanAsync(ConsoleCall call) =>
@@ -67,57 +62,11 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
                 StatusCodes.Status400BadRequest,
                 $"An archive holds at most {ObjectsMax:N0} objects with {ListBytesMax >> 20} MiB of keys.");
 
-    private void Reserve(string id, ConsoleCall call)
-    {
-        lock (_gate)
-        {
-            foreach ((string old, Place place) in _places)
-            {
-                if (place.Plan is not null && time.GetElapsedTime(place.Since) > WaitLimit)
-                {
-                    _places.Remove(old);
-                    place.Share.Dispose();
-                }
-            }
+    private static ConsoleException TooMany() =>
+        new(StatusCodes.Status429TooManyRequests, "Too many archives are being downloaded. Try again later.");
 
-            _places[id] = _shares.TryTake(CallerId.Of(call.Caller)) is { } share
-                ? new Place(call.Session, share, null, 0)
-                : throw new ConsoleException(
-                    StatusCodes.Status429TooManyRequests, "Too many archives are being downloaded. Try again later.");
-        }
-    }
+    private FairShares.Share TakePlace(ConsoleCall call) =>
+        _shares.TryTake(CallerId.Of(call.Caller)) ?? throw TooMany();
 
-    private ArchivePlan Take(string id, ConsoleCall call)
-    {
-        lock (_gate)
-        {
-            if (_places.GetValueOrDefault(id) is not { Plan: { } plan } place
-                || place.Session.Token != call.Session.Token)
-            {
-                throw new ConsoleException(StatusCodes.Status404NotFound, "This download has expired. Start it again.");
-            }
-
-            _places[id] = place with { Plan = null };
-            return plan;
-        }
-    }
-
-    /// <param name="plan">Null frees the place.</param>
-    private void Replace(string id, ArchivePlan? plan)
-    {
-        lock (_gate)
-        {
-            if (plan is not null)
-            {
-                _places[id] = _places[id] with { Plan = plan, Since = time.GetTimestamp() };
-            }
-            else if (_places.Remove(id, out Place? place))
-            {
-                place.Share.Dispose();
-            }
-        }
-    }
-
-    /// <param name="Plan">Null while a request uses the place.</param>
-    private sealed record Place(ConsoleSession Session, FairShares.Share Share, ArchivePlan? Plan, long Since);
+    private sealed record Waiting(string Token, ArchivePlan Plan);
 }

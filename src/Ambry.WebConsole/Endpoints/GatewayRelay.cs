@@ -21,7 +21,7 @@ internal static class GatewayRelay
     private const string PreviewParameter = "preview";
 
     /// <summary>An address is never a bucket's virtual host.</summary>
-    private const string Host = "127.0.0.1";
+    public const string Host = "127.0.0.1";
 
     private static readonly string[] PreviewTypes =
     [
@@ -29,8 +29,9 @@ internal static class GatewayRelay
         "audio/mpeg", "audio/ogg", "audio/wav", "audio/flac", "application/pdf",
     ];
 
-    public static bool HasTicket(ConsoleCall call, ConsoleSession session, string? ticket) =>
-        !call.IsFromScript && Secrets.AreEqual(session.TicketFor($"{call.Http.Request.Query[PathParameter]}"), ticket);
+    public static bool HasTicket(ConsoleCall call, StoredSession session, string? ticket) => !call.IsFromScript
+        && Secrets.AreEqual(
+            ConsoleSession.TicketFor($"{call.Http.Request.Query[PathParameter]}", session.Token), ticket);
 
     public static Task CallS3Async(ConsoleCall call)
     {
@@ -57,14 +58,17 @@ internal static class GatewayRelay
     public static async Task CallIamAsync(ConsoleCall call)
     {
         call.AllowBody(QueryEndpoint.BodyBytesMax);
-        byte[] body = await QueryEndpoint.ReadBodyAsync(call.Http);
-        call.Http.Request.Body = new MemoryStream(body);
-        Rewrite(call, new UnsignedRequest("POST", Host, "")
-        {
-            Service = QueryService.Iam.Name,
-            PayloadHash = Convert.ToHexStringLower(SHA256.HashData(body)),
-        });
+        var request = new UnsignedRequest("POST", Host, "") { Service = QueryService.Iam.Name };
+        Rewrite(call, request, await QueryEndpoint.ReadBodyAsync(call.Http));
         await call.Backend.Query.InvokeAsync(call.Http);
+    }
+
+    /// <summary>Turns the request into a signed one of IAM or of MinIO's admin API.</summary>
+    public static void Rewrite(ConsoleCall call, UnsignedRequest wanted, byte[] body)
+    {
+        (call.Http.Request.Method, call.Http.Request.Body) = (wanted.Method, new MemoryStream(body));
+        call.Http.Features.Set(new ConsoleMark());
+        Rewrite(call, wanted with { PayloadHash = Convert.ToHexStringLower(SHA256.HashData(body)) });
     }
 
     /// <summary>Whether a document of this type runs no script in its origin.</summary>
@@ -106,7 +110,7 @@ internal static class GatewayRelay
     {
         HttpResponse response = call.Http.Response;
         bool isContent = !call.IsFromScript && response.StatusCode < StatusCodes.Status300MultipleChoices;
-        response.Headers["X-Console-Ticket"] = call.Session.TicketFor(path);
+        response.Headers["X-Console-Ticket"] = ConsoleSession.TicketFor(path, call.Session.Token);
         response.Headers["X-Stored-Cache-Control"] = response.Headers.CacheControl;
         ResponsePolicy.Apply(
             response, isContent && preview == "application/pdf" ? ResponsePolicy.Pdf : ResponsePolicy.Data);

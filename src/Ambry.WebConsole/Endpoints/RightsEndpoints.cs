@@ -1,6 +1,8 @@
 using Ambry.Access;
 using Ambry.Access.Policies;
 using Ambry.Gateway.Authorization;
+using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Query;
 using Ambry.Metadata;
 using Microsoft.AspNetCore.Http;
 
@@ -45,12 +47,43 @@ internal static class RightsEndpoints
         await call.AnswerAsync(answers);
     }
 
+    /// <summary>Returns those IAM actions of the caller that decide on the main menu and its tabs.</summary>
+    public static async Task<IEnumerable<string>> ListIamActionsAsync(ConsoleCall call)
+    {
+        string of = $"arn:aws:iam::{call.Caller.AccountNumber}:";
+        string own = call.Caller.Kind == PrincipalKind.RoleSession ? $"{of}user/any" : call.Caller.Arn ?? "*";
+        (string Action, string Resource)[] questions =
+        [
+            ("ListUsers", $"{of}user/"), ("ListGroups", $"{of}group/"), ("ListRoles", $"{of}role/"),
+            ("ListPolicies", $"{of}policy/"), ("ListOpenIDConnectProviders", $"{of}oidc-provider/*"),
+            ("SimulatePrincipalPolicy", $"{of}user/any"), ("SimulatePrincipalPolicy", call.Caller.Arn ?? "*"),
+            ("ListAccessKeys", $"{of}user/any"), ("ListAccessKeys", own),
+            ("CreateAccessKey", $"{of}user/new"), ("CreateAccessKey", own),
+        ];
+        HashSet<string> allowed = [];
+        foreach ((string action, string resource) in questions)
+        {
+            if (await IsAllowedAsync(call, new Question($"iam:{action}", resource)))
+            {
+                allowed.Add(action);
+            }
+        }
+
+        return allowed;
+    }
+
     public static async Task CheckPolicyAsync(ConsoleCall call)
     {
         (string text, string kind, string bucket) = await call.ReadAsync<Draft>(4 * Policy.TextLengthMax);
         if (kind == "bucket" && call.Backend.Options.Gateway.IsLenient)
         {
             text = MinioBucketPolicy.Respell(text, bucket) ?? text;
+        }
+
+        if (kind == "minio")
+        {
+            await call.AnswerAsync(new { Error = FindMinioFault(text), IsPublic = false });
+            return;
         }
 
         Policy? policy;
@@ -64,11 +97,30 @@ internal static class RightsEndpoints
         await call.AnswerAsync(new { Error = error, IsPublic = kind == "bucket" && policy is { IsPublic: true } });
     }
 
+    private static string? FindMinioFault(string text)
+    {
+        try
+        {
+            _ = PolicyDocument.ParseMinio(text);
+            return null;
+        }
+        catch (QueryException fault)
+        {
+            return fault.Message;
+        }
+    }
+
     private static async Task<bool> IsAllowedAsync(ConsoleCall call, Question question)
     {
         ConditionValues keys = question.Prefix is { } prefix
             ? call.Keys.With("s3:prefix", prefix).With("s3:delimiter", "/")
             : call.Keys;
+        var ask = new Ask(question.Action, Resource.OfArn(question.Resource));
+        if (MinioEquivalents.AllowIam(call.Caller, ask, keys, call.State))
+        {
+            return true;
+        }
+
         return (!call.Caller.IsServiceAccount || question.Action.StartsWith("s3:", StringComparison.Ordinal))
             && await call.Backend.S3.Explainer.IsAllowedAsync(
                 call.Caller, question.Action, question.Resource, keys, call.Aborted);

@@ -3,6 +3,7 @@ using System.Text;
 using Ambry.Access;
 using Ambry.Admin;
 using Ambry.Configuration;
+using Ambry.Identity.Accounts;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
@@ -13,7 +14,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.WebConsole.Endpoints;
 
-/// <summary>Sign-in by access key and by OIDC, sign-out, and the description of a session. Thread safe.</summary>
+/// <summary>Sign-in by access key, LDAP and OIDC, sign-out, and the description of a session. Thread safe.</summary>
 internal sealed class SignInEndpoints(
     ConsoleSettings settings,
     SessionCookies cookies,
@@ -34,11 +35,11 @@ internal sealed class SignInEndpoints(
     public async Task DescribeAsync(ConsoleCall call)
     {
         HttpRequest request = call.Http.Request;
-        bool HasToken(ConsoleSession one) => Secrets.AreEqual(one.Token, request.Headers[ConsoleCall.TokenHeader]);
-        ConsoleSession? session = await cookies.FindAsync(
-            call, request.Query.ContainsKey("id") ? one => SessionCookies.HasId(call, one) : HasToken);
+        bool IsShown(string token) => Secrets.AreEqual(token, request.Headers[ConsoleCall.TokenHeader]);
+        ConsoleSession? session = await cookies.FindIfAvailableAsync(
+            call, one => request.Query.ContainsKey("id") ? SessionCookies.HasId(call, one) : IsShown(one.Token));
         bool marksNavigations = ResponsePolicy.DestinationOf(request) is not null;
-        if (session is not null && (HasToken(session) || !(marksNavigations || session.IsProxied)))
+        if (session is not null && (IsShown(session.Token) || !(marksNavigations || session.IsProxied)))
         {
             call.Session = session;
             await AnswerSessionAsync(call);
@@ -49,6 +50,7 @@ internal sealed class SignInEndpoints(
         {
             Provider = providers is [var first, ..] ? first.Name : null,
             Providers = providers.Select(one => new { one.Id, one.Name }),
+            HasDirectory = LdapSignIn.IsOffered(call),
             CanResume = session is not null && marksNavigations,
         });
     }
@@ -57,33 +59,54 @@ internal sealed class SignInEndpoints(
     public async Task ResumeAsync(ConsoleCall call) => await StaticFiles.SendPageAsync(
         call.Http,
         ResponsePolicy.DestinationOf(call.Http.Request) == "document"
-            ? (await cookies.FindAsync(call, one => SessionCookies.HasId(call, one)))?.Token
+            ? (await cookies.FindIfAvailableAsync(call, one => SessionCookies.HasId(call, one)))?.Token
             : null);
 
     public async Task SignInAsync(ConsoleCall call)
     {
         (string accessKey, string secretKey) = await call.ReadAsync<Keys>();
         Admit(call, accessKey);
-        var claimed = new S3Credential("claimed", Encoding.UTF8.GetBytes(secretKey), Principal.Anonymous);
-        S3Credential? found = await call.Backend.Credentials.FindAsync(accessKey, sessionToken: null, call.Aborted);
-        if (!HaveSameSecret(claimed, found ?? claimed) || found is null || found.ExpiresAt <= call.Now)
+        S3Credential? found = await FindKeyAsync(call, accessKey, secretKey);
+        S3Credential? proven = HasSecret(found, secretKey) ? found
+
+            // Users choose the names of service accounts, and must not be able to hide a person of the directory.
+            : found?.Principal.IsServiceAccount != false ? await AskDirectoryAsync(call, accessKey, secretKey)
+            : null;
+        if (proven is null || proven.ExpiresAt <= call.Now)
         {
             // An unknown key may be a secret in the wrong field.
             NoteFailure(call, found is null ? "unknown or disabled key" : $"wrong secret or expiry of {accessKey}");
-            throw new ConsoleException(
-                StatusCodes.Status403Forbidden, "The access key or the secret key is wrong, disabled or expired.");
+            string fields = LdapSignIn.IsOffered(call) ? "name or the password" : "access key or the secret key";
+            throw new ConsoleException(StatusCodes.Status403Forbidden, $"The {fields} is wrong, disabled or expired.");
         }
 
-        await AcceptAsync(call, found, accessKey, Secrets.Create());
+        await AcceptAsync(call, proven, accessKey, Secrets.Create());
         StoredPages.MarkBrowser(call.Http);
         await AnswerSessionAsync(call);
     }
 
-    public Task SignOutAsync(ConsoleCall call)
+    /// <summary>The new secret ends all sessions of the key, this one too.</summary>
+    public async Task ChangePasswordAsync(ConsoleCall call)
     {
-        cookies.End(call);
+        (string current, string next) = await call.ReadAsync<Passwords>();
+        S3Credential own = MinioRelay.MayChangePassword(call)
+            ? call.Session.Credential
+            : throw new ConsoleException(StatusCodes.Status403Forbidden, "You may not change this password here.");
+        Admit(call, own.AccessKey);
+        if (!HasSecret(own, current))
+        {
+            NoteFailure(call, $"wrong secret of {own.AccessKey} for a new password");
+            throw new ConsoleException(StatusCodes.Status403Forbidden, "The current password is wrong.");
+        }
+
+        _limiter.Succeed(call.Origin.Address, own.AccessKey);
+        await MinioRelay.SetPasswordAsync(call, next);
+    }
+
+    public async Task SignOutAsync(ConsoleCall call)
+    {
+        await cookies.EndAsync(call);
         call.Http.Response.StatusCode = StatusCodes.Status204NoContent;
-        return Task.CompletedTask;
     }
 
     public async Task BeginOidcAsync(ConsoleCall call)
@@ -113,8 +136,8 @@ internal sealed class SignInEndpoints(
     {
         string name = SessionCookies.NameOf(call, FlowCookie);
         string? failure = "state";
-        if (call.Http.Request.Cookies[name] is { } verifier
-            && Secrets.AreEqual(OidcClient.StateOf(verifier), call.Http.Request.Query["state"]))
+        bool IsMeant(string one) => Secrets.AreEqual(OidcClient.StateOf(one), call.Http.Request.Query["state"]);
+        if (SessionCookies.Read(call, FlowCookie).FirstOrDefault(IsMeant) is { } verifier)
         {
             call.Http.Response.Cookies.Delete(name, cookies.OptionsOf(call, SameSiteMode.Lax));
             failure = await RedeemAsync(call, RequireProvider(OidcClient.ClientOf(verifier)), verifier);
@@ -131,8 +154,38 @@ internal sealed class SignInEndpoints(
 
     private static string IdOf(string verifier) => Secrets.Hash($"id {verifier}");
 
-    private static bool HaveSameSecret(S3Credential one, S3Credential other) =>
-        CryptographicOperations.FixedTimeEquals(one.HashSecret([]), other.HashSecret([]));
+    private static bool HasSecret(S3Credential? key, string secretKey)
+    {
+        var claimed = new S3Credential("claimed", Encoding.UTF8.GetBytes(secretKey), Principal.Anonymous);
+        return CryptographicOperations.FixedTimeEquals(claimed.HashSecret([]), (key ?? claimed).HashSecret([]))
+            && key is not null;
+    }
+
+    /// <summary>Another gateway may have set the secret a moment ago.</summary>
+    private static async Task<S3Credential?> FindKeyAsync(ConsoleCall call, string accessKey, string secretKey)
+    {
+        S3Credential? found = await call.Backend.Credentials.FindAsync(accessKey, sessionToken: null, call.Aborted);
+        if (HasSecret(found, secretKey) || new NewCredential(accessKey, secretKey).Fault is not null)
+        {
+            return found;
+        }
+
+        await call.Backend.Access.ReadKeyAsync(accessKey, readAccountId: "", call.Aborted);
+        return await call.Backend.Credentials.FindAsync(accessKey, sessionToken: null, call.Aborted);
+    }
+
+    private async Task<S3Credential?> AskDirectoryAsync(ConsoleCall call, string name, string password)
+    {
+        try
+        {
+            return await LdapSignIn.TryAsync(call, name, password, settings.SessionLife);
+        }
+        catch (ConsoleException refusal)
+        {
+            NoteFailure(call, refusal.Message);
+            throw;
+        }
+    }
 
     private async Task<string?> RedeemAsync(ConsoleCall call, OidcClient client, string verifier)
     {
@@ -194,8 +247,8 @@ internal sealed class SignInEndpoints(
 
     private async Task AcceptAsync(ConsoleCall call, S3Credential credential, string attempt, string id)
     {
-        _limiter.Succeed(call.Origin.Address, attempt);
         await cookies.BeginAsync(call, credential, id);
+        _limiter.Succeed(call.Origin.Address, attempt);
         metrics.CountSignIn("accepted");
         await call.OnSignedIn();
         call.Backend.Credentials.NoteUse(credential, "console", call.Backend.Options.Gateway.Region, call.Now);
@@ -208,7 +261,7 @@ internal sealed class SignInEndpoints(
         Log.SignInFailed(_audit, $"{call.Origin.Address}", cause);
     }
 
-    private Task AnswerSessionAsync(ConsoleCall call) => call.AnswerAsync(new
+    private async Task AnswerSessionAsync(ConsoleCall call) => await call.AnswerAsync(new
     {
         call.Session.Token,
         call.Session.Id,
@@ -222,7 +275,21 @@ internal sealed class SignInEndpoints(
         call.Backend.Options.Gateway.Region,
         S3Url = ShareEndpoint.FindPublicOrigin(call, settings),
         Operations = admin.ListAllowed(call),
+        IamActions = await RightsEndpoints.ListIamActionsAsync(call),
+        MinioActions = MinioRelay.ListAllowed(call),
+        OwnActions = MinioRelay.ListOwn(call),
+        HasPassword = MinioRelay.MayChangePassword(call),
+        IsShared = cookies.IsShared(call.Session),
+        Gateways = admin.ListGateways(call),
+        call.Backend.HasPeers,
+        call.Caller.External?.Login,
+        HasDirectory = LdapSignIn.IsOffered(call),
     });
+
+    private sealed record Passwords(string Current, string Next)
+    {
+        public override string ToString() => nameof(Passwords);
+    }
 
     private sealed record Keys(string AccessKey, string SecretKey)
     {

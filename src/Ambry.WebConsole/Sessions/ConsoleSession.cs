@@ -23,6 +23,9 @@ internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset Ex
     /// <summary>Whether the sign-in passed a proxy, which may serve other pages in the console's origin.</summary>
     public bool IsProxied { get; init; }
 
+    /// <summary>The value of the cookie, which opens the session's record.</summary>
+    public string Cookie { get; init; } = "";
+
     /// <summary>Returns the session with the key's present rights; null if the key or the session has ended.</summary>
     /// <exception cref="IOException">The gateway's copy of the keys has expired.</exception>
     public async ValueTask<ConsoleSession?> RefreshAsync(
@@ -34,7 +37,7 @@ internal sealed record ConsoleSession(S3Credential Credential, DateTimeOffset Ex
             : null;
 
     /// <summary>Reads one object in place of the token. Any service worker of the origin sees a frame's URL.</summary>
-    public string TicketFor(string path) => Secrets.Hash($"{Secrets.Hash(path)} {Token}");
+    public static string TicketFor(string path, string token) => Secrets.Hash($"{Secrets.Hash(path)} {token}");
 
     public override string ToString() => $"{nameof(ConsoleSession)} {Credential.AccessKey}";
 

@@ -6,16 +6,35 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.WebConsole.Sessions;
 
 /// <summary>Begins, finds and ends the session of a browser. Thread safe.</summary>
-internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings settings, TimeProvider time)
+internal sealed class SessionCookies(ConsoleSettings settings, TimeProvider time)
 {
+    public const int SessionsMax = 1_000;
+
+    /// <summary>Each costs a read of the metadata store.</summary>
+    private const int CookiesMax = 8;
+
     private static readonly TimeSpan StateLimit = TimeSpan.FromSeconds(3);
+
+    private readonly SharedRecords<StoredSession> _sessions =
+        new("console/session/", SessionsMax, time) { KeepsCopies = true };
+
+    /// <summary>Counts the sessions that this process has served.</summary>
+    public int Count => _sessions.Count;
 
     /// <summary>Cookies ignore ports, so the name separates two servers on one host.</summary>
     public static string NameOf(ConsoleCall call, string kind = "session") =>
         $"ambry-{kind}-{call.Http.Request.Host.Port ?? 0}";
 
-    public static bool HasId(ConsoleCall call, ConsoleSession session) =>
+    public static bool HasId(ConsoleCall call, StoredSession session) =>
         Secrets.AreEqual(session.Id, call.Http.Request.Query["id"]);
+
+    /// <summary>Returns those of other ports last. A balancer may give each gateway its own port as Host.</summary>
+    public static IEnumerable<string> Read(ConsoleCall call, string kind = "session") =>
+        StoredPages.ReadCookies(call.Http.Request, NameOf(call, kind) + "=")
+            .Concat(StoredPages.ReadCookies(call.Http.Request, $"ambry-{kind}-").Select(rest => rest.Split('=', 2)[^1]))
+            .Distinct().Take(CookiesMax);
+
+    public bool IsShared(ConsoleSession session) => _sessions.IsShared(session.Cookie);
 
     /// <summary>Without a path, a cookie belongs to the folder of the API, wherever a proxy has put it.</summary>
     public CookieOptions OptionsOf(ConsoleCall call, SameSiteMode sites = SameSiteMode.Strict) => new()
@@ -35,46 +54,70 @@ internal sealed class SessionCookies(SessionTable sessions, ConsoleSettings sett
         DateTimeOffset end = call.Now + settings.SessionLife;
         end = credential.ExpiresAt < end ? credential.ExpiresAt.Value : end;
 
-        // Other tabs keep working if one signs in again with the same key.
-        ConsoleSession? earlier = await FindAsync(
-            call, one => HasId(call, one) && one.Credential.AccessKey == credential.AccessKey);
-        call.Session = new ConsoleSession(credential, end, state?.Generation ?? 0, state?.Serial ?? 0)
+        // Other tabs keep working if one signs in again with the same key, or as the same person.
+        ConsoleSession? earlier = await FindIfAvailableAsync(call, one => HasId(call, one));
+        var same = earlier is not null && OwnerOf(earlier.Credential) == OwnerOf(credential) ? earlier : null;
+        var session = new ConsoleSession(credential, end, state?.Generation ?? 0, state?.Serial ?? 0)
         {
-            Id = earlier?.Id ?? id,
-            Token = earlier?.Token ?? Secrets.Create(),
+            Id = same?.Id ?? id,
+            Token = same?.Token ?? Secrets.Create(),
             IsProxied = StoredPages.IsProxied(call.Http.Request),
         };
-        CookiesOf(call).ForEach(sessions.Remove);
-        call.Http.Response.Cookies.Append(NameOf(call), sessions.Add(call.Session, call.Now), OptionsOf(call));
+        string? cookie = await _sessions.AddAsync(call.Backend.Settings, StoredSession.Of(session), credential, end);
+        call.Session = session with { Cookie = cookie! };
+        call.Http.Response.Cookies.Append(NameOf(call), cookie!, OptionsOf(call));
+        await (earlier is null ? Task.CompletedTask : _sessions.TryRemoveAsync(call.Backend.Settings, earlier.Cookie));
     }
 
     /// <param name="isMeant">Requires the request's proof that it comes from the console's origin.</param>
-    public async ValueTask<ConsoleSession?> FindAsync(ConsoleCall call, Func<ConsoleSession, bool> isMeant)
+    /// <param name="showsHealth">Whether the request must work in an outage, which may hide a sign-out.</param>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async ValueTask<ConsoleSession?> FindAsync(
+        ConsoleCall call, Func<StoredSession, bool> isMeant, bool showsHealth)
     {
-        foreach (string cookie in CookiesOf(call))
+        foreach (string cookie in Read(call))
         {
-            if (sessions.Find(cookie) is { } known && isMeant(known))
+            if (await _sessions.FindAsync(call.Backend.Settings, cookie, showsHealth, call.Aborted) is { } known
+                && isMeant(known))
             {
-                if (await known.RefreshAsync(call.Backend, call.Now, call.Aborted) is { } session)
+                if (await known.OpenAsync(call) is { } session)
                 {
-                    return session;
+                    return session with { Cookie = cookie };
                 }
 
-                sessions.Remove(cookie);
+                await _sessions.TryRemoveAsync(call.Backend.Settings, cookie);
             }
         }
 
         return null;
     }
 
-    public void End(ConsoleCall call)
+    /// <summary>Returns null in an outage too, so that the root can sign in again.</summary>
+    public async ValueTask<ConsoleSession?> FindIfAvailableAsync(ConsoleCall call, Func<StoredSession, bool> isMeant)
     {
-        CookiesOf(call).ForEach(sessions.Remove);
-        call.Http.Response.Cookies.Delete(NameOf(call), OptionsOf(call));
+        try
+        {
+            return await FindAsync(call, isMeant, showsHealth: true);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
-    private static List<string> CookiesOf(ConsoleCall call) =>
-        [.. StoredPages.ReadCookies(call.Http.Request, NameOf(call) + "=")];
+    public async Task EndAsync(ConsoleCall call)
+    {
+        call.Http.Response.Cookies.Delete(NameOf(call), OptionsOf(call));
+        if (!await _sessions.TryRemoveAsync(call.Backend.Settings, call.Session.Cookie))
+        {
+            throw new ConsoleException(
+                StatusCodes.Status503ServiceUnavailable,
+                "This browser is signed out, but the store could not record it. A copy of its cookie stays valid.");
+        }
+    }
+
+    private static (string?, string?) OwnerOf(S3Credential key) =>
+        (key.Principal.UniqueId, key.SessionToken is null ? key.AccessKey : null);
 
     private async Task<SessionState?> ReadStateAsync(SessionKeys keys)
     {

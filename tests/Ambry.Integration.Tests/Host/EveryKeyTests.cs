@@ -56,6 +56,7 @@ public sealed class EveryKeyTests : IDisposable
           "outbound.proxy": "http://proxy:3128", "oidc.keyLife": "30d",
           "oidc.providers": [{"configUrl": "https://sso/c", "clientId": "b", "rolePolicy": ["readonly"]}],
           "console.url": "https://other/ui", "console.s3Url": "https://other", "console.sessionLife": "2h",
+          "console.gateways": ["https://other"],
           "consoleOidc.issuer": "https://other", "router.codeFrom": "1MiB", "parity": 3, "feed.retention": "2h",
           "scan.scanners": ["a=clamd:///run/a", "c=icap://c/av"], "handle.scanner": "b",
           "ldap.servers": ["dc1", "dc2:636"], "ldap.userBase": "ou=b,o=b;o=c", "ldap.userFilter": "(cn=%s)",

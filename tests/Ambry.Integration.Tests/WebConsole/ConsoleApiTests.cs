@@ -162,6 +162,81 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
     }
 
     [Fact]
+    public async Task Admin_actions_open_the_matching_calls_and_no_others()
+    {
+        using ConsoleClient admin = await AddUserAsync("ada", "consoleAdmin");
+        using ConsoleClient watcher = await AddUserAsync("dan", "diagnostics");
+        (string Line, string? Body, int OfAdmin, int OfWatcher)[] calls =
+        [
+            ("GET admin/workers", null, 200, 200),
+            ("GET admin/activity/log", null, 200, 200),
+            ("GET admin/targets", null, 200, 403),
+            ("POST iam", "Action=ListUsers", 200, 403),
+            ("GET minio/list-users", null, 200, 403),
+            ("GET minio/config", null, 404, 404),
+            ("GET admin/credentials", null, 403, 403),
+            ("POST admin/credentials", null, 403, 403),
+            ("DELETE admin/users/root/quota", null, 403, 403),
+            ("POST iam", "Action=CreateAccessKey&UserName=dan", 403, 403),
+            ("POST iam", "Action=ListRoles", 403, 403),
+        ];
+        foreach ((string line, string? body, int ofAdmin, int ofWatcher) in calls)
+        {
+            (await admin.StatusOfAsync(line, body), await watcher.StatusOfAsync(line, body))
+                .ShouldBe((ofAdmin, ofWatcher), $"{line} {body}");
+        }
+
+        JsonNode key = (await admin.ReadAsync("PUT minio/add-service-account", "{}"))["credentials"]!;
+        using var job = await ConsoleClient.SignInAsync(store.Ambry, $"{key["accessKey"]}", $"{key["secretKey"]}");
+        (await job.StatusOfAsync("GET admin/workers")).ShouldBe(403);
+        (await job.StatusOfAsync("GET minio/list-users")).ShouldBe(403);
+
+        using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
+        const string deny = """{"Statement":{"Effect":"Deny","Action":["ambry:*","iam:*"],"Resource":"*"}}""";
+        await root.StatusOfAsync("POST iam", $"Action=PutUserPolicy&UserName=ada&PolicyName=p&PolicyDocument={deny}");
+        (await admin.StatusOfAsync("GET admin/workers")).ShouldBe(403);
+        (await admin.StatusOfAsync("POST iam", "Action=ListUsers")).ShouldBe(403);
+    }
+
+    [Fact]
+    public async Task A_user_changes_only_its_own_password_and_needs_the_current_one()
+    {
+        const string next = "a-better-password";
+        using ConsoleClient pat = await AddUserAsync("pat", "readwrite");
+
+        (await pat.StatusOfAsync("PUT minio/add-user?accessKey=pat", new { secretKey = next })).ShouldBe(403);
+        (await pat.StatusOfAsync("PUT minio/add-user?accessKey=new", new { secretKey = next })).ShouldBe(403);
+        (await pat.StatusOfAsync("PUT minio/add-service-account", new { targetUser = "boss" })).ShouldBe(403);
+        (await pat.StatusOfAsync("POST password", new { current = next, next })).ShouldBe(403);
+        (await pat.StatusOfAsync("POST password", new { current = "the-secret-of-pat", next })).ShouldBe(200);
+        (await pat.StatusOfAsync("GET buckets")).ShouldBe(401);
+        using ConsoleClient again = await ConsoleClient.SignInAsync(store.Ambry, "pat", next);
+    }
+
+    [Fact]
+    public async Task Only_listed_gateways_are_asked_and_only_the_shared_host_gets_the_sandbox()
+    {
+        await using var server = new InProcessServer();
+        string absent = $"http://127.0.0.1:{FreePorts.Next()}";
+        await server.StartAsync(
+            "--console-gateways", $"{server.AdminEndpoint},{absent}", "--console-url", "http://files.test/minio/ui/");
+        using var root = new ConsoleClient(server);
+        var keys = new { AmbryProcess.AccessKey, AmbryProcess.SecretKey };
+        JsonNode session = await root.ReadAsync("POST session", keys);
+        root.Token = $"{session["token"]}";
+
+        (await root.ReadAsync($"GET admin/activity/log?gateway={session["gateways"]![0]}"))["mode"].ShouldNotBeNull();
+        (await root.StatusOfAsync($"GET admin/activity/log?gateway={absent}")).ShouldBe(502);
+        (await root.StatusOfAsync($"GET admin/activity/log?gateway={server.Endpoint}")).ShouldBe(503);
+        foreach (string host in (string[])["files.test", "files.test:80", "files.test:81", "other.test"])
+        {
+            using var visitor = new HttpClient { DefaultRequestHeaders = { Host = host } };
+            using HttpResponseMessage page = await visitor.GetAsync($"{server.Endpoint}/bucket/page");
+            page.Headers.Contains("Content-Security-Policy").ShouldBe(host is "files.test" or "files.test:80", host);
+        }
+    }
+
+    [Fact]
     public async Task A_console_that_is_off_is_not_served()
     {
         await using var server = new InProcessServer();
@@ -170,5 +245,12 @@ public sealed class ConsoleApiTests(MinioStore store) : IClassFixture<MinioStore
 
         (await client.StatusOfAsync("GET session")).ShouldBe(404);
         (await client.StatusOfAsync("GET ../")).ShouldBe(404);
+    }
+
+    private async Task<ConsoleClient> AddUserAsync(string name, string policy)
+    {
+        await store.SucceedAsync(
+            $"admin user add s3 {name} the-secret-of-{name}", $"admin policy attach s3 {policy} --user {name}");
+        return await ConsoleClient.SignInAsync(store.Ambry, name, $"the-secret-of-{name}");
     }
 }

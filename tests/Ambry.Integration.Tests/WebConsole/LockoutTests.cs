@@ -45,8 +45,9 @@ public sealed class LockoutTests(MinioStore store) : IClassFixture<MinioStore>
     }
 
     [Fact]
-    public async Task A_user_of_the_access_file_stays_disabled_and_links_outlast_a_restart()
+    public async Task A_user_of_the_access_file_stays_disabled_and_links_and_sign_ins_outlast_a_restart()
     {
+        using ConsoleClient staying = await ConsoleClient.SignInAsync(store.Ambry);
         using ConsoleClient root = await ConsoleClient.SignInAsync(store.Ambry);
         string link = await ShareAsync(root, "lasting");
         await root.StatusOfAsync("DELETE session");
@@ -58,6 +59,7 @@ public sealed class LockoutTests(MinioStore store) : IClassFixture<MinioStore>
         await store.Ambry.StartAsync();
 
         (await ControlAsync("credential list")).ShouldMatch("root/reader +user-disabled");
+        (await staying.StatusOfAsync("GET buckets")).ShouldBe(200);
         (await StatusOfAsync(link)).ShouldBe(200);
     }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using Ambry.Identity.Sts;
-using Ambry.S3.Auth;
 using Ambry.WebConsole.Sessions;
 using Shouldly;
 using Xunit;
@@ -44,18 +43,18 @@ public sealed class SignInTests
     [Fact]
     public void A_flood_of_sign_ins_displaces_only_its_own_sessions()
     {
-        static ConsoleSession Of(string account, string name, int hours) =>
-            new(new S3Credential(name, "secret"u8, account, name), Now.AddHours(hours), 0, 0);
-        var table = new SessionTable();
-        string[] others = [table.Add(Of("a", "quiet", 1), Now), table.Add(Of("b", "quiet", 1), Now)];
-
-        for (int i = 0; i < SessionTable.SessionsMax + 10; i++)
+        var table = new RecordTable(SessionCookies.SessionsMax);
+        void Add(string id, string account, string name, int hours) =>
+            table.Add(id, new SealedRecord(account, "", name, Now.AddHours(hours), []), Now);
+        string[] others = ["a", "b"];
+        Array.ForEach(others, account => Add(account, account, "quiet", 1));
+        for (int i = 0; i < SessionCookies.SessionsMax + 10; i++)
         {
-            table.Add(Of("b", "busy", 2), Now);
+            Add($"{i}", "b", "busy", 2);
         }
 
         others.Select(table.Find).ShouldAllBe(session => session != null);
-        table.CountAt(Now).ShouldBe(SessionTable.SessionsMax);
+        table.CountAt(Now).ShouldBe(SessionCookies.SessionsMax);
         table.CountAt(Now.AddHours(2)).ShouldBe(0);
     }
 }

@@ -64,7 +64,14 @@ internal static class PolicyActions
         return result;
 
         IEnumerable<ManagedPolicy> ListAll(string from) =>
-            (hasOwn ? call.Account.List<ManagedPolicy>(from) : []).Concat(hasBuiltIn ? ListBuiltIn(from) : []);
+            (hasOwn ? call.Account.List<ManagedPolicy>(from) : []).Concat(hasBuiltIn ? ListOffered(from) : []);
+
+        // The console also offers MinIO's, unless the account has replaced one.
+        IEnumerable<ManagedPolicy> ListOffered(string from) => Paging.Sort(
+            BuiltInPolicies.All.Concat(BuiltInPolicies.OfMinio.Where(policy => call.Query.IsFromConsole
+                && call.Account.Find<ManagedPolicy>(policy.Name) is not { Document.IsMinio: true })),
+            KeyOf,
+            from);
 
         bool IsWanted(ManagedPolicy policy) =>
             isInPath(policy) && (!mustBeUsed || call.Account.ListReferrers(policy.Id).Any(ReadUsage(call, policy.Id)));
