@@ -3,14 +3,20 @@ import { call, session, setSession } from "./kit/api.js";
 import { button, menu } from "./kit/controls.js";
 import { fill, h, icon, refill } from "./kit/dom.js";
 import { failure } from "./kit/feedback.js";
+import { forgetSilence, silenceNote } from "./kit/gateways.js";
 import { empty, heading } from "./kit/layout.js";
 import { currentRoute, href } from "./kit/routes.js";
 import { cancelTasks } from "./kit/tasks.js";
 import { askToRevokeLinks } from "./objects/share.js";
 import { findSession, keepToken, refuseSharedOrigin } from "./origin.js";
+import { askToChangePassword } from "./people/passwords.js";
 import sections from "./sections.js";
 import { signInPage } from "./sign-in.js";
 import { switchTheme } from "./theme.js";
+
+const ENDED = "Your session has ended. Sign in again.";
+const UNSHARED =
+    "The store could not record your sign-in, so only one gateway knew it. Sign in again, or open one machine's console without the load balancer.";
 
 const app = document.getElementById("app");
 const main = h("main", { tabindex: -1 });
@@ -40,11 +46,13 @@ async function showPage(isNew) {
     visit.abort();
     const { signal } = (visit = new AbortController());
     if (isNew) closeDialogs();
+    forgetSilence();
     main.ariaBusy = "true";
     const page = await loadPage(signal).catch((fault) => !signal.aborted && problemPage(fault, () => showPage(false)));
     if (signal.aborted) return;
     if (isNew) scrollTo({ top: 0, behavior: "instant" });
     refill(main, page);
+    main.firstElementChild.after(silenceNote);
     main.ariaBusy = null;
     document.title = `${main.querySelector("h1").textContent} · Ambry.S3`;
     if (isNew && !main.contains(document.activeElement)) main.focus({ preventScroll: true });
@@ -61,9 +69,10 @@ async function enter(user) {
         offered.map((section) => h("a.nav-link", { href: href([section.name]) }, icon(section.icon), section.label)),
     );
     const account = menu(
-        user.name,
+        user.login ?? user.name,
         [
             ["Light or dark", switchTheme, "circle-half-stroke"],
+            user.hasPassword && ["Change password", askToChangePassword, "lock"],
             ["Revoke share links", askToRevokeLinks, "link-slash"],
             ["Sign out", signOut, "right-from-bracket"],
         ],
@@ -112,7 +121,7 @@ async function start(message) {
 
 addEventListener("hashchange", () => showPage(true));
 addEventListener("reload", () => showPage(false));
-addEventListener("signed-out", () => session.token && start("Your session has ended. Sign in again."));
+addEventListener("signed-out", () => session.token && start(session.isShared ? ENDED : UNSHARED));
 
 // A file that misses a drop area would otherwise replace the console.
 for (const type of ["dragover", "drop"]) {

@@ -36,10 +36,16 @@ export async function findSession() {
 }
 
 /** Only the browser sees a proxy's routes. */
-async function isStored(url) {
-    const options = { method: "HEAD", credentials: "omit", redirect: "manual", signal: AbortSignal.timeout(5_000) };
-    const [answer] = await Promise.allSettled([fetch(url, options)]);
-    return ["x-amz-request-id", "x-ambry-request-id"].some((name) => answer.value?.headers.has(name));
+async function storedHeadersOf(url) {
+    const options = {
+        method: "HEAD",
+        credentials: "omit",
+        cache: "no-store",
+        redirect: "manual",
+        signal: AbortSignal.timeout(5_000),
+    };
+    const [{ value: answer }] = await Promise.allSettled([fetch(url, options)]);
+    return ["x-amz-request-id", "x-ambry-request-id"].some((name) => answer?.headers.has(name)) && answer.headers;
 }
 
 /** A stored service worker serves pages without the sandbox. Returns whether one has served this page. */
@@ -47,20 +53,25 @@ export async function removeStoredWorkers() {
     let hasServed = false;
     for (const registration of (await navigator.serviceWorker?.getRegistrations().catch(() => [])) ?? []) {
         const worker = registration.active ?? registration.waiting ?? registration.installing;
-        if (worker && (await isStored(worker.scriptURL)) && (await registration.unregister()))
+        if (worker && (await storedHeadersOf(worker.scriptURL)) && (await registration.unregister()))
             hasServed ||= worker === navigator.serviceWorker.controller;
     }
     return hasServed;
 }
 
-/** A service worker from a folder above the console could replace the sign-in page itself. */
+/**
+ * A service worker from a folder above the console could replace the sign-in page itself. None can be installed where
+ * even a visitor without cookies gets the sandbox.
+ */
 export async function refuseSharedOrigin() {
     const above = location.pathname.split("/").slice(0, -2);
     const folders = above.map((_, i) => `${location.origin}${above.slice(0, i + 1).join("/")}/`);
-    if ((await Promise.all(folders.map(isStored))).includes(true)) {
+    // Without a query, S3 would redirect a browser to the console.
+    const answers = await Promise.all(folders.map((folder) => storedHeadersOf(`${folder}?console`)));
+    if (answers.some((headers) => headers && !/(^|, )sandbox /.test(headers.get("Content-Security-Policy")))) {
         throw new ApiError(
             403,
-            "S3 is served at this same host and port, so a stored web page could act as you. Give the console a host name or port of its own.",
+            "S3 is served at this same host and port, so a stored web page could act as you. Give the console a host name or port of its own. Or set console.url and console.s3Url (MINIO_BROWSER_REDIRECT_URL and MINIO_SERVER_URL) to this host and let the proxy pass Host on: stored pages then run in a sandbox.",
         );
     }
 }

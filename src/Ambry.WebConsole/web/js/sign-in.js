@@ -7,24 +7,28 @@ import { keepSessionId, removeStoredWorkers, sessionId } from "./origin.js";
 
 const OIDC_FAILURES = new Map([
     ["state", "This sign-in began in another browser, or has expired. Try again."],
-    ["role", "You signed in, but no role of this store admits you. Ask its administrator."],
+    ["role", "You signed in, but no role of this store admits you, and you have no policy. Ask its administrator."],
     ["provider", "The identity provider did not confirm the sign-in. The server's log has the cause."],
 ]);
+
+/** Returns the description of the new session. */
+export async function signInWith(accessKey, secretKey) {
+    const user = await call("POST", "session", { query: { id: sessionId() }, body: { accessKey, secretKey } });
+    keepSessionId(user.id);
+    await removeStoredWorkers();
+    return user;
+}
 
 export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute().query.failed)) {
     const problem = h("div", message && note("warning", message));
     const show = (fault) => fill(problem, failure(fault));
     const withKeys = ({ accessKey, secretKey }) => {
         fill(problem);
-        const request = { query: { id: sessionId() }, body: { accessKey: accessKey.trim(), secretKey } };
-        return call("POST", "session", request).then(async (user) => {
-            keepSessionId(user.id);
-            await removeStoredWorkers();
-            return onSignedIn(user);
-        }, show);
+        return signInWith(accessKey.trim(), secretKey).then(onSignedIn, show);
     };
-    const withProvider = () =>
-        call("POST", "oidc").then(({ url, id }) => {
+    const { providers = [] } = session;
+    const withProvider = (provider) => () =>
+        call("POST", "oidc", { query: { provider } }).then(({ url, id }) => {
             keepSessionId(id);
             location.assign(url);
         }, show);
@@ -41,17 +45,22 @@ export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute(
             ".card",
             h(
                 ".card-body.p-4",
-                session.provider && [
-                    button(`Continue with ${session.provider}`, withProvider, {
-                        icon: "id-badge",
-                        class: "w-100 text-wrap",
-                    }),
+                providers.length > 0 && [
+                    h(
+                        ".d-grid.gap-2",
+                        providers.map(({ id, name }) =>
+                            button(`Continue with ${name}`, withProvider(id), { icon: "id-badge", class: "text-wrap" }),
+                        ),
+                    ),
                     h("hr.my-4"),
                 ],
                 form(
                     withKeys,
-                    field("Access key", "accessKey", { required: true, autocomplete: "username" }),
-                    field("Secret key", "secretKey", {
+                    field(session.hasDirectory ? "User name or access key" : "Access key", "accessKey", {
+                        required: true,
+                        autocomplete: "username",
+                    }),
+                    field(session.hasDirectory ? "Password or secret key" : "Secret key", "secretKey", {
                         required: true,
                         type: "password",
                         autocomplete: "current-password",

@@ -1,11 +1,13 @@
-import { admin } from "../kit/api.js";
+import { admin, mayAdmin } from "../kit/api.js";
 import { button, select } from "../kit/controls.js";
 import { h } from "../kit/dom.js";
 import { note } from "../kit/feedback.js";
 import { count } from "../kit/format.js";
+import { allGateways, askEach, itemsOf } from "../kit/gateways.js";
 import { card, empty, muted, region } from "../kit/layout.js";
+import { go, href } from "../kit/routes.js";
 import { filterCard, parametersOf } from "./filters.js";
-import { recordTable } from "./records.js";
+import { newestFirst, recordTable } from "./records.js";
 
 const PERIODS = [
     ["", "Any time"],
@@ -20,32 +22,59 @@ const MODES = {
     all: "The log records every request.",
 };
 
+/** An item for a folder's menu; false without the right. */
+export const deletionsItem = (bucket, prefix) =>
+    mayAdmin("GET /activity/log") && [
+        "Who deleted something?",
+        () => go(href(["activity", "log"], { bucket, prefix, operation: "delete" })),
+        "user-clock",
+    ];
+
 export function logPage(query, signal) {
     const since = query.hours ? new Date(Date.now() - query.hours * 3_600_000).toJSON() : null;
     const records = [];
-    let answer;
-    // Each refresh appends the next page. A page is empty if the server's time for it ran out.
+    /** The last page of each gateway. */
+    const pages = new Map();
+
+    // A page is empty if the server's time for it ran out.
+    async function nextPage(gateway) {
+        let page = pages.get(gateway);
+        do {
+            page = await admin(
+                "GET /activity/log",
+                { ...parametersOf(query), since, cursor: page?.cursor, gateway },
+                { signal },
+            );
+        } while (page.cursor && page.records.length === 0);
+        pages.set(gateway, page);
+        return page;
+    }
+
+    const unfinished = () => allGateways().filter((gateway) => !pages.has(gateway) || pages.get(gateway).cursor);
     const results = region(
         async () => {
-            do {
-                answer = await admin(
-                    "GET /activity/log",
-                    { ...parametersOf(query), since, cursor: answer?.cursor },
-                    { signal },
-                );
-            } while (answer.cursor && answer.records.length === 0);
-            records.push(...answer.records);
+            const answers = await askEach(nextPage, unfinished());
+            records.push(...itemsOf(answers, "records"));
+            // Older records wait until every gateway has been read that far, so that the list has no holes.
+            const reached = answers
+                .filter((one) => one.cursor)
+                .map((one) => Date.parse(newestFirst(one.records).at(-1).time));
+            const shown = records.filter((record) => Date.parse(record.time) >= Math.max(...reached));
+            const dropped = [...pages.values()].reduce((sum, page) => sum + page.dropped, 0);
+            const modes = Map.groupBy(pages.keys(), (gateway) => pages.get(gateway).mode);
             return [
-                answer.dropped > 0 &&
-                    h(
-                        ".m-3",
-                        note("warning", `The log has lost ${count(answer.dropped, "record")} to a full or slow disk.`),
-                    ),
-                recordTable(records, empty("magnifying-glass", "No record matches.")),
+                dropped > 0 &&
+                    h(".m-3", note("warning", `The log has lost ${count(dropped, "record")} to a full or slow disk.`)),
+                recordTable(newestFirst(shown), empty("magnifying-glass", "No record matches.")),
                 h(
                     ".card-footer.actions.justify-content-between",
-                    muted(MODES[answer.mode]),
-                    answer.cursor && button("Show older", () => results.refresh(), { small: true }),
+                    [...modes].map(([mode, gateways]) =>
+                        muted(modes.size > 1 && `${gateways.join(", ")}: `, MODES[mode]),
+                    ),
+                    unfinished().length > 0 &&
+                        button(reached.length > 0 ? "Show older" : "Ask again", () => results.refresh(), {
+                            small: true,
+                        }),
                 ),
             ];
         },

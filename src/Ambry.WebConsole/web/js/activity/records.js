@@ -27,6 +27,7 @@ function showDetails(record) {
         ["Account", record.account],
         ["Access key", record.accessKey],
         ["Address", record.address],
+        ["Gateway", record.gateway],
         ["Bucket", record.bucket],
         ["Key", record.key],
         [record.isDeleteMarker ? "Delete marker" : "Version", record.versionId],
@@ -71,5 +72,7 @@ const COLUMNS = [
         "number",
     ],
 ];
+
+export const newestFirst = (records) => records.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 
 export const recordTable = (records, whenEmpty) => table("Requests", COLUMNS, records, whenEmpty);

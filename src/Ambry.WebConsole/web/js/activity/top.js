@@ -47,7 +47,11 @@ function totalsTable(title, answers) {
 export async function topPage(query, signal) {
     const by = GROUPINGS.has(query.by) ? query.by : "principal";
     let answers = [];
-    const take = (answer) => {
+    const take = (parts) => {
+        const answer = {
+            milliseconds: Math.max(...parts.map((one) => one.milliseconds)),
+            totals: parts.flatMap((one) => one.totals),
+        };
         answers = [...answers, answer].slice(-POLLS_SHOWN);
         return true;
     };

@@ -1,19 +1,21 @@
 import { h } from "../kit/dom.js";
 import { count } from "../kit/format.js";
+import { itemsOf } from "../kit/gateways.js";
 import { empty, muted } from "../kit/layout.js";
 import { filterCard, parametersOf } from "./filters.js";
 import { liveCard } from "./live.js";
-import { recordTable } from "./records.js";
+import { newestFirst, recordTable } from "./records.js";
 
 const ROWS_MAX = 200;
 
 export async function tracePage(query, signal) {
     let [records, total, hasGap] = [[], 0, false];
-    const take = (answer, isInterrupted) => {
-        records = [...answer.records.reverse(), ...records].slice(0, ROWS_MAX);
-        total += answer.records.length + answer.skipped;
+    const take = (answers) => {
+        const [added, isInterrupted] = [itemsOf(answers, "records"), answers.some((one) => one.isInterrupted)];
+        records = newestFirst([...added.reverse(), ...records]).slice(0, ROWS_MAX);
+        total += answers.reduce((sum, one) => sum + one.skipped, added.length);
         hasGap ||= isInterrupted;
-        return answer.records.length > 0 || isInterrupted;
+        return added.length > 0 || isInterrupted;
     };
     const remark = (text) => h(".px-3.py-2.border-bottom", muted(text));
     const draw = () => [

@@ -1,5 +1,5 @@
 // The plots of the server's history, with the same figures in a sentence and a table.
-import { admin } from "../kit/api.js";
+import { admin, session } from "../kit/api.js";
 import { button } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { h } from "../kit/dom.js";
@@ -135,7 +135,7 @@ export function historyPart(initial, signal) {
                     : count(report.stepSeconds / 60, "minute");
             return h(
                 "p.small.text-body-secondary",
-                `The load of this gateway and the capacity of the whole store, in steps of ${step}.`,
+                `The load of ${session.gateways.length > 1 ? "all gateways" : "this gateway"} and the capacity of the whole store, in steps of ${step}.`,
             );
         },
         { every: REFRESH, signal },

@@ -45,7 +45,7 @@ export const cancelDialog = (job) => [
 
 const cancel = (job) => change(...cancelDialog(job));
 
-/** Only the jobs of this process can be opened and cancelled. */
+/** Only the jobs of gateways can be opened and cancelled. */
 export const jobsTable = (jobs, isOwn = false) =>
     table(
         "Jobs",
@@ -68,7 +68,7 @@ export const jobsTable = (jobs, isOwn = false) =>
                 ],
         ],
         jobs,
-        empty("list-check", "No job has run on this process yet."),
+        empty("list-check", "No job has run yet."),
     );
 
 async function verify() {
@@ -144,7 +144,7 @@ export async function jobsPage(signal) {
         hasDisks && offer("POST /compact", "Compact", compact, "compress"),
     ];
     return [
-        card("Jobs of this process", jobs, { flush: true, controls }),
+        card("Recent jobs", jobs, { flush: true, controls }),
         mayAdmin("GET /mapping/backups") && card("Metadata backups", backupsPart(signal), { flush: true }),
     ];
 }

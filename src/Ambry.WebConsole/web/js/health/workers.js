@@ -31,7 +31,7 @@ export const workersTable = (workers) =>
 
 export const workersPage = (signal) =>
     card(
-        "Workers of this process",
+        "Background workers",
         region(async () => workersTable((await admin("GET /workers", {}, { signal })).workers), {
             every: REFRESH,
             signal,

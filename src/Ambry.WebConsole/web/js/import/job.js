@@ -67,7 +67,7 @@ const linesCard = (title, lines, total, classes) =>
     );
 
 export function jobCards(job, refresh) {
-    if (!job) return card("Job", empty("file-import", "No import has run on this gateway lately."), { flush: true });
+    if (!job) return card("Job", empty("file-import", "No import has run lately."), { flush: true });
     const problems = job.findings.filter((line) => line.startsWith(PROBLEM)).map((line) => line.slice(PROBLEM.length));
     const notes = job.findings.filter((line) => !line.startsWith(PROBLEM));
     const problemCount = Math.max(job.counters.problems ?? 0, problems.length);

@@ -1,21 +1,15 @@
-import { allowed, mayAdmin, session } from "../kit/api.js";
+import { allowed, mayAdmin, mayMinio, session } from "../kit/api.js";
 import { button } from "../kit/controls.js";
 import { card, empty, heading } from "../kit/layout.js";
-import { arnOf } from "../people/iam.js";
 import { paged } from "../people/paged.js";
 import { askForProgramKey, mayCreateProgramKey } from "./program.js";
+import { askForServiceAccount, listAllServiceAccounts, listServiceAccounts } from "./services.js";
 import { callerAsOwner, keysOf, listOwners, listStoreKeys, withControls } from "./sources.js";
 import { askToAddKey, keyTable } from "./table.js";
 
 async function rights() {
     const [may, createForProgram] = await Promise.all([
-        allowed({
-            list: ["iam:ListAccessKeys", arnOf("User", "any")],
-            ...(callerAsOwner() && {
-                listOwn: ["iam:ListAccessKeys", session.arn],
-                createOwn: ["iam:CreateAccessKey", session.arn],
-            }),
-        }),
+        callerAsOwner() && allowed({ createOwn: ["iam:CreateAccessKey", session.arn] }),
         mayCreateProgramKey(),
     ]);
     return { ...may, createForProgram };
@@ -43,23 +37,56 @@ async function keyList() {
           });
 }
 
+const hasIamKeys = () =>
+    mayAdmin("GET /credentials") ||
+    ["ListAccessKeys", "CreateAccessKey"].some((action) => session.iamActions.includes(action));
+
+/** For a caller without the store's list of all keys, which includes these. */
+async function serviceCards() {
+    if (mayAdmin("GET /credentials") || !mayMinio("ListServiceAccounts", true)) return null;
+    const [own, all] = await Promise.all([
+        listServiceAccounts(),
+        mayMinio("ListServiceAccounts") && mayMinio("ListUsers") ? listAllServiceAccounts() : [],
+    ]);
+    const others = all.filter((key) => !own.some((one) => one.accessKey === key.accessKey));
+    const textOf = (key) => [key.accessKey, key.iamUser, key.note].join(" ");
+    const showOwn = (keys) => keyTable(keys, empty("key", "You have none yet. Create one for each program."));
+    return [
+        card("Your service accounts", paged("Find a key", own, textOf, showOwn), { flush: true }),
+        others.length > 0 &&
+            card(
+                "Service accounts of others",
+                paged(
+                    "Find a key or an owner",
+                    others,
+                    textOf,
+                    tableOf((key) => key),
+                ),
+                { flush: true },
+            ),
+    ];
+}
+
 async function page({ path }) {
     if (path.length > 0) return null;
-    const [may, content] = await Promise.all([rights(), keyList()]);
+    const [may, content, services] = await Promise.all([rights(), hasIamKeys() && keyList(), serviceCards()]);
     const addOwn = may.createOwn && (() => askToAddKey(callerAsOwner()));
-    const create = may.createForProgram ? askForProgramKey : addOwn;
+    const addService = mayMinio("CreateServiceAccount", true) && (() => askForServiceAccount());
+    const create = may.createForProgram ? askForProgramKey : addOwn || addService;
     return [
         heading("Access keys", {
             about: "A key lets a program call S3, and a person sign in here.",
             controls: [
+                addService && create !== addService && button("Add service account", addService),
                 may.createForProgram && addOwn && button("Add own key", addOwn),
                 create && button("Create key", create, { kind: "primary", icon: "plus" }),
             ],
         }),
-        card(null, content, { flush: true }),
+        content && card(null, content, { flush: true }),
+        services,
     ];
 }
 
-const isOffered = async () => mayAdmin("GET /credentials") || Object.values(await rights()).some(Boolean);
+const isOffered = () => hasIamKeys() || session.ownActions.length > 0;
 
 export default { name: "keys", label: "Access keys", icon: "key", isOffered, page };

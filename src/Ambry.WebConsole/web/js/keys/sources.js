@@ -1,11 +1,14 @@
 // Keys from IAM and from the admin operations, in the shape of the latter. A key has `enable(isOn)` and `remove()` as
 // far as the caller may use them. An owner is { user, arn }, without `user` for the account itself.
-import { admin, iam, mayAdmin, orNull, session } from "../kit/api.js";
+import { admin, iam, mayAdmin, mayMinio, orNull, session } from "../kit/api.js";
 import { listAll, listEntities, mayIam } from "../people/iam.js";
+import { askToEditServiceAccount, listServiceAccounts } from "./services.js";
 
-/** Undefined for a role, which has no keys. */
+/** Undefined for a role and for a person from outside, who have none of IAM's keys. */
 export const callerAsOwner = () =>
-    ({ Account: { arn: session.arn }, User: { user: session.name, arn: session.arn } })[session.kind];
+    session.login
+        ? undefined
+        : { Account: { arn: session.arn }, User: { user: session.name, arn: session.arn } }[session.kind];
 
 export async function listOwners() {
     const users = (await listEntities("User").catch(orNull(403))) ?? [];
@@ -70,7 +73,7 @@ export async function listStoreKeys() {
 
 /** IAM does not list them. Returns null if the caller may not see them. */
 export async function serviceAccountsOf(user) {
-    if (!mayAdmin("GET /credentials")) return null;
+    if (!mayAdmin("GET /credentials")) return mayMinio("ListServiceAccounts") ? listServiceAccounts(user) : null;
     const { credentials } = await admin("GET /credentials");
     const own = credentials.filter((key) => key.isServiceAccount && key.user === "root" && key.iamUser === user);
     return Promise.all(own.map((key) => withControls(key, [])));
@@ -92,5 +95,6 @@ export async function withControls(listed, owners) {
         (session.kind === "Account"
             ? { hasUserPage: true }
             : !listed.isServiceAccount && iamControls(owner, key, await rightsOn(owner)));
-    return { ...listed, ...byIam, ...byAdmin };
+    const isEditable = listed.isServiceAccount && listed.user === "root" && mayMinio("UpdateServiceAccount");
+    return { ...listed, ...byIam, ...byAdmin, edit: isEditable && (() => askToEditServiceAccount(key)) };
 }

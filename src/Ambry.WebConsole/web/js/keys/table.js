@@ -1,4 +1,4 @@
-import { session } from "../kit/api.js";
+import { mayMinio, session } from "../kit/api.js";
 import { button, rowButton } from "../kit/controls.js";
 import { h, userText } from "../kit/dom.js";
 import { ago, time } from "../kit/format.js";
@@ -7,6 +7,7 @@ import { reload } from "../kit/routes.js";
 import { linkTo, mayIam } from "../people/iam.js";
 import { confirmStep, none } from "../people/parts.js";
 import { askForKey } from "./secret.js";
+import { askForServiceAccount } from "./services.js";
 import { createKey, keysOf, serviceAccountsOf } from "./sources.js";
 
 const isSignedInWith = (key) => key.accessKey === session.accessKey;
@@ -42,6 +43,7 @@ function controls(key) {
     const disable = () => confirmStep("Disable", name, [effect, "It can be enabled again."], () => key.enable(false));
     const remove = () => confirmStep("Delete", name, [effect, "This cannot be undone."], key.remove);
     return actions(
+        key.edit && rowButton(`Edit ${name}`, "pen", key.edit),
         key.enable &&
             (key.state !== "disabled"
                 ? rowButton(`Disable ${name}`, "pause", disable)
@@ -55,16 +57,30 @@ export function keyTable(keys, whenEmpty, { hasOwners } = {}) {
         hasOwners && h(".d-md-none", ownerOf(key)),
         h("code.user-select-all", userText(key.accessKey)),
         key.isServiceAccount &&
-            h(".small", muted("Service account", key.expiresAt && `, until ${time(key.expiresAt)}`)),
+            h(
+                ".small",
+                muted(
+                    "Service account",
+                    key.isLimited && " with a policy",
+                    key.expiresAt && `, until ${time(key.expiresAt)}`,
+                ),
+            ),
+        !key.isServiceAccount &&
+            key.accessKey === key.iamUser &&
+            h(".small", muted("Its secret is the user's password")),
         key.note && h(".small", muted(userText(key.note))),
-        h(".d-md-none.small", h("div", key.lastUsedAt && "Used ", useOf(key)), stateOf(key)),
+        h(".d-md-none.small", !key.isUseHidden && h("div", key.lastUsedAt && "Used ", useOf(key)), stateOf(key)),
     ];
     const definitions = [
         hasOwners && ["Owner", ownerOf, "wide-only"],
         ["Key", keyCell, "ps-3"],
         ["State", stateOf, "wide-only"],
-        ["Last use", useOf, "wide-only"],
-        ["Created", (key) => key.createdAt && muted(time(key.createdAt)), "number wide-only"],
+        keys.some((key) => !key.isUseHidden) && ["Last use", useOf, "wide-only"],
+        keys.some((key) => key.createdAt) && [
+            "Created",
+            (key) => key.createdAt && muted(time(key.createdAt)),
+            "number wide-only",
+        ],
         ["", controls],
     ];
     return table("Keys", definitions, keys, whenEmpty);
@@ -88,8 +104,13 @@ export async function serviceAccountsCard(user) {
     const keys = await serviceAccountsOf(user);
     const content = keys
         ? keyTable(keys, none("This user has made none."))
-        : none("This user may have some. Seeing them needs ambry:ListAccessKeys.");
-    return card("Service accounts", content, { flush: true });
+        : none("This user may have some. Seeing them needs admin:ListServiceAccounts or ambry:ListAccessKeys.");
+    return card("Service accounts", content, {
+        flush: true,
+        controls:
+            mayMinio("CreateServiceAccount") &&
+            button("Add service account", () => askForServiceAccount(user), { small: true }),
+    });
 }
 
 export async function keysCard(owner) {

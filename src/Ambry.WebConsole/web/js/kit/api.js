@@ -1,4 +1,5 @@
 // Calls to the server. A refusal throws an ApiError with the server's own sentence.
+import { COMBINED } from "./gateways.js";
 import { parseXml } from "./xml.js";
 
 /** The signed-in user, kept only in memory. */
@@ -21,6 +22,10 @@ const BY_STATUS = {
 
 export function toError(status, text = "") {
     if (status === 401) dispatchEvent(new Event("signed-out"));
+    if (text.startsWith('{"Code":')) {
+        const { Code, Message } = JSON.parse(text);
+        return new ApiError(status, Message, Code);
+    }
     const document = text.trimStart().startsWith("<") && (parseXml(text) ?? {});
     const error = document.Error ?? document.ErrorResponse?.Error;
     const message = document ? [error?.Message, error?.Detail].filter(Boolean).join(": ") : text.trim();
@@ -59,6 +64,8 @@ export async function call(method, path, { body, ...options } = {}) {
 
 /** admin("DELETE /jobs/{id}", { id }). The values that the route does not name go into the query. */
 export function admin(route, values = {}, options = {}) {
+    if (session.gateways?.length > 0 && !values.gateway && COMBINED[route])
+        return COMBINED[route](route, values, options);
     const [method, template] = route.split(" ");
     const query = { ...values };
     const path = template.replace(/\{(\w+)\}/g, (_, name) => {
@@ -69,6 +76,15 @@ export function admin(route, values = {}, options = {}) {
 }
 
 export const mayAdmin = (route) => session.operations.includes(route);
+
+/** minio("PUT set-user-status", { accessKey, status }) makes a call of MinIO's admin API. */
+export async function minio(route, query, body) {
+    const [method, path] = route.split(" ");
+    return (await call(method, `minio/${path}`, { query, body })) || undefined;
+}
+
+/** The action has no "admin:". `isOwn` asks about the caller's own service accounts. */
+export const mayMinio = (action, isOwn) => (isOwn ? session.ownActions : session.minioActions).includes(action);
 
 /** Returns the content of the action's result element. */
 export async function iam(action, parameters = {}) {

@@ -1,4 +1,5 @@
 // One folder of a bucket. A `place` is { bucket, folder, view, may, isVersioned }.
+import { deletionsItem } from "../activity/log.js";
 import { allowed } from "../kit/api.js";
 import { button, field, form, menu, submitButton } from "../kit/controls.js";
 import { change, dialog } from "../kit/dialogs.js";
@@ -59,6 +60,7 @@ function toolbar(place, signal) {
                 "trash-arrow-up",
             ],
             may.versions && ["View at an earlier time", () => rewind(place), "clock-rotate-left"],
+            deletionsItem(bucket, folder),
         ]),
         mayAdd && button("Upload", pick(false), { kind: "primary", icon: "upload" }),
     );

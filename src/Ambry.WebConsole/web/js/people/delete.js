@@ -1,5 +1,5 @@
 // Deletes an entity, after the parts that IAM wants removed first.
-import { iam } from "../kit/api.js";
+import { iam, mayMinio, minio } from "../kit/api.js";
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { policyText } from "../kit/policy-editor.js";
@@ -63,14 +63,22 @@ async function remove(kind, id) {
     }
 }
 
-export function askToDelete(kind, id) {
-    dialog(
-        [`Delete the ${kind.toLowerCase()} `, userText(nameOf(id))],
-        [h("p", CONSEQUENCES[kind]), typedConfirmation(nameOf(id))],
-        {
-            label: "Delete",
-            danger: true,
-            submit: () => remove(kind, id),
-        },
-    ).then((isDone) => isDone && go(pageOf(kind)));
+export const mayDeleteByMinio = (kind) => mayMinio(kind === "Group" ? "RemoveUserFromGroup" : `Delete${kind}`);
+
+async function removeByMinio(kind, name) {
+    if (kind === "User") return void (await minio("DELETE remove-user", { accessKey: name }));
+    if (kind === "Policy") return void (await minio("DELETE remove-canned-policy", { name }));
+    const leave = (members) => minio("PUT update-group-members", {}, { group: name, members, isRemove: true });
+    const users = await listAll("GetGroup", "Users", { GroupName: name });
+    if (users.length > 0) await leave(users.map((one) => one.UserName));
+    await leave([]);
+}
+
+export function askToDelete(kind, id, byIam) {
+    const text = kind === "Policy" && !byIam ? "It must not be attached to anybody." : CONSEQUENCES[kind];
+    dialog([`Delete the ${kind.toLowerCase()} `, userText(nameOf(id))], [h("p", text), typedConfirmation(nameOf(id))], {
+        label: "Delete",
+        danger: true,
+        submit: () => (byIam ? remove(kind, id) : removeByMinio(kind, nameOf(id))),
+    }).then((isDone) => isDone && go(pageOf(kind)));
 }

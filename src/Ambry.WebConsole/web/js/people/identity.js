@@ -1,18 +1,19 @@
 // The page of a user, group or role.
 import { keysCard, serviceAccountsCard } from "../keys/table.js";
-import { iam, mayAdmin, session } from "../kit/api.js";
+import { iam, mayAdmin, mayMinio, session } from "../kit/api.js";
 import { button, field, menu } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { count, time } from "../kit/format.js";
 import { card, columns, facts, heading } from "../kit/layout.js";
 import { list } from "../kit/xml.js";
-import { askToDelete } from "./delete.js";
+import { askToDelete, mayDeleteByMinio } from "./delete.js";
 import { EXPLAIN, explainHref } from "./explain.js";
 import { linkTo, mayIam, nameOf, pageOf, pluralOf } from "./iam.js";
-import { disabledBadge, switchButton } from "./lockouts.js";
+import { disabledBadge, minioSwitch, switchButton } from "./lockouts.js";
 import { membershipCard } from "./membership.js";
 import { arnView, chooser, endSessionsItem, policyView } from "./parts.js";
+import { askToSetPassword } from "./passwords.js";
 import { permissionsCard } from "./permissions.js";
 import { trustEditor } from "./templates.js";
 
@@ -77,6 +78,7 @@ function trustCard({ target, entity, may }) {
 
 function controls(identity) {
     const { kind, name, arn, may } = identity;
+    const isDisabled = async () => (await iam("GetUser", identity.target)).User.IsDisabled;
     const isCaller = kind !== "Group";
     // Deleting oneself would stop half-way, with the session's key or rights.
     const isSelf = arn === session.arn || (kind === "Role" && session.arn.includes(`:assumed-role/${name}/`));
@@ -84,12 +86,22 @@ function controls(identity) {
         isCaller &&
             (mayAdmin(EXPLAIN) || may.SimulatePrincipalPolicy) &&
             button("Check access", explainHref({ user: arn })),
-        kind === "User" && !isSelf && switchButton("user", name, arn, identity.entity.IsDisabled),
+        !isSelf &&
+            ((kind === "User" && switchButton("user", name, arn, identity.entity.IsDisabled)) ||
+                minioSwitch(kind, name, identity.entity.IsDisabled)),
         menu("More", [
+            kind === "User" &&
+                !isSelf &&
+                mayMinio("CreateUser") && ["Set password", () => askToSetPassword(name, isDisabled), "lock"],
             isCaller &&
                 may[`Put${kind}PermissionsBoundary`] && ["Set boundary", () => editBoundary(identity), "shield-halved"],
             isCaller && endSessionsItem(name, arn),
-            may[`Delete${kind}`] && !isSelf && [`Delete ${kind.toLowerCase()}`, () => askToDelete(kind, name), "trash"],
+            (may[`Delete${kind}`] || mayDeleteByMinio(kind)) &&
+                !isSelf && [
+                    `Delete ${kind.toLowerCase()}`,
+                    () => askToDelete(kind, name, may[`Delete${kind}`]),
+                    "trash",
+                ],
         ]),
     ];
 }

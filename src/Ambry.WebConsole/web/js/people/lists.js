@@ -1,9 +1,10 @@
 // The lists of users, groups, roles and managed policies.
+import { mayMinio, minio } from "../kit/api.js";
 import { button } from "../kit/controls.js";
 import { h, userText } from "../kit/dom.js";
 import { number, time } from "../kit/format.js";
 import { badge, card, empty, muted, table } from "../kit/layout.js";
-import { askToCreate } from "./create.js";
+import { askToCreate, askToCreateMinioPolicy } from "./create.js";
 import { arnOf, isBuiltIn, linkTo, listEntities, mayIam, nameOf, pluralOf } from "./iam.js";
 import { disabledBadge } from "./lockouts.js";
 import { paged } from "./paged.js";
@@ -16,7 +17,14 @@ const ABOUT = {
 };
 
 export async function entitiesTab(kind) {
-    const [entities, may] = await Promise.all([listEntities(kind), mayIam(arnOf(kind, "new"), `Create${kind}`)]);
+    const [entities, may, users] = await Promise.all([
+        listEntities(kind),
+        mayIam(arnOf(kind, "new"), `Create${kind}`),
+        kind === "User" && mayMinio("ListUsers") && minio("GET list-users"),
+    ]);
+    const byIam = may[`Create${kind}`];
+    const ofMinio = kind === "Policy" && mayMinio("CreatePolicy") && (() => askToCreateMinioPolicy(entities));
+    const create = byIam || (kind === "User" && mayMinio("CreateUser")) ? () => askToCreate(kind, byIam) : ofMinio;
     const [[symbol, about], word] = [ABOUT[kind], kind.toLowerCase()];
     const nameCell = ({ Arn, Description, IsDisabled }) => [
         linkTo(kind, kind === "Policy" ? Arn : nameOf(Arn)),
@@ -26,6 +34,8 @@ export async function entitiesTab(kind) {
     ];
     const definitions = [
         ["Name", nameCell],
+        users && ["Attached policies", (one) => userText(users[one.UserName]?.policyName?.replaceAll(",", ", ") ?? "")],
+        users && ["Groups", (one) => userText(users[one.UserName]?.memberOf?.join(", ") ?? ""), "wide-only"],
         entities.some((one) => one.Path !== "/") && ["Path", (one) => userText(one.Path), "wide-only"],
         kind === "Policy" && ["Attached", (one) => number(one.AttachmentCount), "number pe-3"],
         ["Created", (one) => !isBuiltIn(one.Arn) && muted(time(one.CreateDate)), "number wide-only"],
@@ -34,9 +44,10 @@ export async function entitiesTab(kind) {
     entities.sort((a, b) => isBuiltIn(a.Arn) - isBuiltIn(b.Arn));
     return {
         about,
-        controls:
-            may[`Create${kind}`] &&
-            button(`Create ${word}`, () => askToCreate(kind), { kind: "primary", icon: "plus" }),
+        controls: [
+            byIam && ofMinio && button("Create MinIO policy", ofMinio),
+            create && button(`Create ${word}`, create, { kind: "primary", icon: "plus" }),
+        ],
         content: card(
             null,
             paged(`Find a ${word}`, entities, (one) => one.Path + nameOf(one.Arn), show),

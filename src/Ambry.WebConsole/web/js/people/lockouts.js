@@ -1,5 +1,5 @@
 // Locks accounts, users and people of OIDC providers out, and admits them again.
-import { admin, mayAdmin } from "../kit/api.js";
+import { admin, mayAdmin, mayMinio, minio } from "../kit/api.js";
 import { button, field } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
@@ -25,9 +25,22 @@ export const switchButton = (noun, title, name, isDisabled) =>
         : mayAdmin(DISABLE) &&
           button(`Disable ${noun}`, () => confirmStep("Disable", title, EFFECT, () => admin(DISABLE, { name })));
 
+/** The same by MinIO's calls, which also take a group. */
+export function minioSwitch(kind, name, isDisabled) {
+    const [noun, verb] = [kind.toLowerCase(), isDisabled ? "Enable" : "Disable"];
+    const query = { [kind === "User" ? "accessKey" : "group"]: name, status: isDisabled ? "enabled" : "disabled" };
+    const apply = () => minio(`PUT set-${noun}-status`, query);
+    const effect =
+        kind === "User" ? EFFECT : "Its members lose its permissions and its denials until you enable it again.";
+    return (
+        mayMinio(verb + kind) &&
+        button(`${verb} ${noun}`, () => (isDisabled ? apply().then(reload) : confirmStep(verb, name, effect, apply)))
+    );
+}
+
 function askForName() {
     const help =
-        "An account, ACCOUNT/USER, or for OIDC the provider's URL, “#” and the person's sub, user name or email.";
+        "An account, ACCOUNT/USER, ldap#LOGIN, or for OIDC the provider's URL, “#” and the person's sub, user name or email.";
     change("Disable somebody", [field("Name", "name", { required: true, help }), h("p", EFFECT)], {
         label: "Disable",
         danger: true,
@@ -43,7 +56,7 @@ export async function disabledTab() {
     ];
     const show = (rows) => table("Locked out", definitions, rows, empty("user-lock", "Nobody is locked out."));
     return {
-        about: "The accounts, users and people of OIDC providers that are disabled.",
+        about: "The accounts, users and people of OIDC or LDAP that are disabled.",
         controls: mayAdmin(DISABLE) && button("Disable somebody", askForName),
         content: card(null, paged("Find a name", names, String, show), { flush: true }),
     };

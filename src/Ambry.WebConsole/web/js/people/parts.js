@@ -6,11 +6,12 @@ import { h, userText } from "../kit/dom.js";
 import { notify } from "../kit/feedback.js";
 import { muted } from "../kit/layout.js";
 import { indented } from "../kit/policy-editor.js";
+import { policyInWords } from "../kit/policy-words.js";
 import { isBuiltIn, listEntities, nameOf } from "./iam.js";
 
 export const none = (text) => h(".card-body", muted(text));
 
-export const policyView = (text) => h("pre.preview", { tabindex: 0 }, indented(text));
+export const policyView = (text) => [policyInWords(text), h("pre.preview", { tabindex: 0 }, indented(text))];
 
 export const arnView = (arn) => h("code.user-select-all", userText(arn));
 

@@ -1,12 +1,12 @@
 // The page of a managed policy.
-import { ApiError, call, iam, orNull } from "../kit/api.js";
+import { ApiError, call, iam, mayMinio, orNull, send } from "../kit/api.js";
 import { button, check, rowButton } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { note } from "../kit/feedback.js";
 import { time } from "../kit/format.js";
 import { actions, badge, card, columns, facts, heading, muted, table } from "../kit/layout.js";
-import { askToDelete } from "./delete.js";
+import { askToDelete, mayDeleteByMinio } from "./delete.js";
 import { attachmentsCard } from "./attachments.js";
 import { isBuiltIn, listAll, mayIam, pageOf } from "./iam.js";
 import { arnView, confirmStep, policyView } from "./parts.js";
@@ -22,6 +22,14 @@ async function readVersion(PolicyArn, VersionId) {
     const { PolicyVersion } = await iam("GetPolicyVersion", { PolicyArn, VersionId });
     return { text: decodeURIComponent(PolicyVersion.Document), isMinio: PolicyVersion.Dialect === "MinIO" };
 }
+
+export const saveMinioPolicy = (name, body) => send("PUT", "minio/add-canned-policy", { query: { name }, body });
+
+const editMinio = (name, text) =>
+    change("Edit the policy", identityEditor(text, "minio"), {
+        wide: true,
+        submit: ({ policy }) => saveMinioPolicy(name, policy),
+    });
 
 function edit(PolicyArn, text, versions, may) {
     let oldest =
@@ -83,27 +91,24 @@ export async function policyPage(PolicyArn) {
         may.GetPolicyVersion ? readVersion(PolicyArn, Policy.DefaultVersionId) : {},
         may.ListEntitiesForPolicy && attachmentsCard(PolicyArn),
     ]);
+    const onEdit = isMinio
+        ? isOwn && mayMinio("CreatePolicy") && (() => editMinio(Policy.PolicyName, text))
+        : may.CreatePolicyVersion && (() => edit(PolicyArn, text, versions, may));
     return [
         heading(userText(Policy.PolicyName), {
             above: [["Policies", pageOf("Policy")]],
             badges: [!isOwn && badge("Built in"), isMinio && badge("MinIO", "info")],
             about: Policy.Description && userText(Policy.Description),
             controls: [
-                may.DeletePolicy && button("Delete policy", () => askToDelete("Policy", PolicyArn), { kind: "warn" }),
-                text &&
-                    !isMinio &&
-                    may.CreatePolicyVersion &&
-                    button("Edit policy", () => edit(PolicyArn, text, versions, may), { kind: "primary", icon: "pen" }),
+                (may.DeletePolicy || (isOwn && mayDeleteByMinio("Policy"))) &&
+                    button("Delete policy", () => askToDelete("Policy", PolicyArn, may.DeletePolicy), { kind: "warn" }),
+                text && onEdit && button("Edit policy", onEdit, { kind: "primary", icon: "pen" }),
             ],
         }),
-        isOwn &&
-            isMinio &&
-            note(
-                "info",
-                "This policy is read by MinIO's rules, which a version saved here would lose. Change it with ",
-                h("code", "mc admin policy create"),
-                ".",
-            ),
+        isMinio &&
+            may.CreatePolicyVersion &&
+            !onEdit &&
+            note("info", "This policy is read by MinIO's rules, so a change needs admin:CreatePolicy."),
         columns(
             text && card("Document", policyView(text)),
             h(

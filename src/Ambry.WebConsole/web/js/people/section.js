@@ -1,24 +1,42 @@
-import { allowed, mayAdmin, session } from "../kit/api.js";
+import { mayAdmin, mayMinio, session } from "../kit/api.js";
 import { heading, tabs } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
+import { accessFileTab, PLAN } from "./access-file.js";
 import { accountPage, accountsTab } from "./accounts.js";
+import { directoryTab } from "./directory.js";
 import { EXPLAIN, explainTab } from "./explain.js";
-import { arnOf, pluralOf } from "./iam.js";
+import { pluralOf } from "./iam.js";
 import { identityPage } from "./identity.js";
 import { entitiesTab } from "./lists.js";
 import { DISABLED, disabledTab } from "./lockouts.js";
 import { policyPage } from "./policy.js";
+import { providersTab } from "./providers.js";
 
 const KINDS = ["User", "Group", "Role", "Policy"];
+
+const may = (action) => session.iamActions.includes(action);
 
 const TABS = [
     ...KINDS.map((kind) => ({
         path: pluralOf(kind).toLowerCase(),
         label: pluralOf(kind),
-        isOffered: (may) => may[kind],
+        isOffered: () => may(`List${pluralOf(kind)}`),
         load: () => entitiesTab(kind),
         detail: (id) => (kind === "Policy" ? policyPage(id) : identityPage(kind, id)),
     })),
+    {
+        path: "directory",
+        label: "LDAP",
+        isOffered: () => session.hasDirectory && mayMinio("ListUserPolicies"),
+        load: directoryTab,
+    },
+    {
+        path: "providers",
+        label: "OIDC providers",
+        isOffered: () => may("ListOpenIDConnectProviders"),
+        load: providersTab,
+    },
+    { path: "access-file", label: "Access file", isOffered: () => mayAdmin(PLAN), load: accessFileTab },
     {
         path: "accounts",
         label: "Accounts",
@@ -30,23 +48,16 @@ const TABS = [
     {
         path: "explain",
         label: "Why was this denied?",
-        isOffered: (may) => mayAdmin(EXPLAIN) || may.simulate || may.simulateSelf,
+        isOffered: () => mayAdmin(EXPLAIN) || may("SimulatePrincipalPolicy"),
         load: explainTab,
     },
 ];
 
-async function offeredTabs() {
-    const may = await allowed({
-        ...Object.fromEntries(KINDS.map((kind) => [kind, [`iam:List${pluralOf(kind)}`, arnOf(kind)]])),
-        simulate: ["iam:SimulatePrincipalPolicy", arnOf("User", "any")],
-        simulateSelf: ["iam:SimulatePrincipalPolicy", session.arn],
-    });
-    return TABS.filter((tab) => tab.isOffered(may));
-}
+const offeredTabs = () => TABS.filter((tab) => tab.isOffered());
 
 async function page({ path: [name, id], query }) {
     if (id) return TABS.find((tab) => tab.path === name)?.detail?.(id);
-    const offered = await offeredTabs();
+    const offered = offeredTabs();
     const current = offered.find((tab) => !name || tab.path === name);
     if (!current) return null;
     const { content, ...top } = await current.load(query);
@@ -64,6 +75,6 @@ export default {
     name: "people",
     label: "People",
     icon: "users",
-    isOffered: async () => (await offeredTabs()).length > 0,
+    isOffered: () => offeredTabs().length > 0,
     page,
 };

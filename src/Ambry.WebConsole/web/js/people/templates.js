@@ -39,19 +39,22 @@ export function objectRights(bucket, prefix, mayWrite) {
     ];
 }
 
-export const identityEditor = (text) =>
+export const identityEditor = (text, kind = "identity") =>
     policyEditor({
-        kind: "identity",
+        kind,
         text,
         templates: {
             "Read one bucket": objectRights("BUCKET", "", false),
             "Read and write one bucket": objectRights("BUCKET", "", true),
             "A home folder for each user": objectRights("BUCKET", "${aws:username}/", true),
-            "Manage own access keys": [
-                allow(OWN_KEYS, [arnOf("User", "${aws:username}"), arnOf("User", "*/${aws:username}")]),
-            ],
+            ...(kind === "identity" && {
+                "Manage own access keys": [
+                    allow(OWN_KEYS, [arnOf("User", "${aws:username}"), arnOf("User", "*/${aws:username}")]),
+                ],
+            }),
             "Never delete a version": [{ Effect: "Deny", Action: "s3:DeleteObjectVersion", Resource: "*" }],
-            ...(session.isRootAccount && { "View the store's health": [allow(["ambry:Get*", "ambry:List*"], "*")] }),
+            ...(kind === "identity" &&
+                session.isRootAccount && { "View the store's health": [allow(["ambry:Get*", "ambry:List*"], "*")] }),
         },
     });
 
