@@ -11,7 +11,7 @@ export default {
     objects: ["a long folder", "more than a page"],
     oidc: ["an administrator's role", "a person without a role"],
     origins: ["a stored service worker", "without TLS"],
-    people: ["a reader of IAM", "a user manages"],
+    people: ["a reader of IAM", "a user manages", "an access file"],
     publishing: ["a link lasts"],
     sessions: ["a link is revoked"],
     targets: ["a watcher", "a stream of the feed"],

@@ -8,7 +8,7 @@ const cluster = process.env.COMPAT_CLUSTER;
 const VERDICT = /All is well|The store needs attention|The store is failing/;
 
 const rowOf = (scope, hasText) => scope.getByRole("row").filter({ hasText }).first();
-const jobs = (page) => card(page, "Jobs of this process");
+const jobs = (page) => card(page, "Recent jobs");
 
 const clusterFlows = {
     async "a stopped node is reported until it continues"(page) {

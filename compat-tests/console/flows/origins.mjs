@@ -1,15 +1,13 @@
 // A plain nginx, which rewrites Host, serves an application at /, a public bucket at /daily/ and the console at /storage/.
 import assert from "node:assert/strict";
-import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { credentials, endpoint } from "../../node/checks.mjs";
 import { consoleUrl, enterKeys, isShort, newPage, pageErrors, see, signIn } from "../browser.mjs";
-import { folderWith } from "../files.mjs";
+import { holdPorts, isNginxInstalled, startNginx } from "../servers.mjs";
 import { allow, createBucket, createUser, policy, s3 } from "../store.mjs";
 
 const Bucket = "daily";
 const WORKER = `onfetch = (event) => event.respondWith(new Response("<body>from the worker", {
     headers: { "Content-Type": "text/html", "Cross-Origin-Opener-Policy": "same-origin" } }));`;
-const text = (program, ...words) => `${execFileSync(program, words)}`.trim();
 
 /** A public bucket would appear in the lists of other flows. */
 async function published(step) {
@@ -21,22 +19,12 @@ async function published(step) {
 }
 
 async function withNginx(host, flow) {
-    const port = text("python3", `${process.env.COMPAT_HERE}/lib/ports.py`, "1");
-    const configuration = `daemon off; master_process off; user ${text("id", "-un")} ${text("id", "-gn")}; pid pid;
-        error_log stderr notice; events {}
-        http { access_log off; ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((use) => `${use}_temp_path temp;`).join(" ")}
-            server { listen 127.0.0.1:${port};
-                location / { return 200 "an application"; }
-                location /daily/ { proxy_pass ${endpoint.origin}; }
-                location /storage/ { proxy_pass ${consoleUrl}; } } }`;
-    const proxy = spawn("nginx", ["-p", folderWith({ configuration }), "-e", "stderr", "-c", "configuration"]);
+    const [port] = holdPorts(1);
+    const proxy = await startNginx(`server { listen 127.0.0.1:${port};
+        location / { return 200 "an application"; }
+        location /daily/ { proxy_pass ${endpoint.origin}; }
+        location /storage/ { proxy_pass ${consoleUrl}; } }`);
     try {
-        await new Promise((resolve, reject) =>
-            proxy
-                .on("error", reject)
-                .on("exit", reject)
-                .stderr.on("data", (line) => /event method/.test(line) && resolve()),
-        );
         await published(() => flow(`http://${host}:${port}`));
     } finally {
         proxy.kill();
@@ -143,6 +131,6 @@ const proxied = {
         }),
 };
 
-const hasNginx = !isShort && !spawnSync("nginx", ["-v"]).error;
+const hasNginx = !isShort && isNginxInstalled();
 if (!isShort && !hasNginx) console.log("skip nginx is not installed: see compat-tests/README.md");
 export default { ...flows, ...(hasNginx && proxied) };

@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as pause } from "node:timers/promises";
 import { credentials } from "../../node/checks.mjs";
 import { card, click, fillIn, follow, inspect, see, settled, signIn, submit, visit } from "../browser.mjs";
+import { act, sections, soon, takeKey } from "../steps.mjs";
 import { allow, createBucket, createUser, HOSTILE, iam, policy, s3As } from "../store.mjs";
 
 const Bucket = "payroll";
@@ -13,38 +14,11 @@ const DENIED = { name: "AccessDenied" };
 const MISSING = { name: "NoSuchEntityException" };
 let program, paula;
 
-/** Another gateway of a cluster applies a change within a second. */
-async function soon(check) {
-    const end = Date.now() + 60_000;
-    while (Date.now() < end) {
-        try {
-            return await check();
-        } catch {
-            await pause(100);
-        }
-    }
-    return check();
-}
-
 const read = async (keys, Key = "may.csv") => (await s3As(keys).getObject({ Bucket, Key })).Body.transformToString();
 const policyPath = (arn) => `people/policies/${encodeURIComponent(arn)}`;
-const sections = (page) => page.getByRole("navigation", { name: "Main" }).getByRole("link").allTextContents();
 const buttons = (page, name) => page.getByRole("main").getByRole("button", { name }).count();
 
-/** Presses the buttons that open a dialog, and submits it. */
-async function act(page, openers, label, values) {
-    for (const name of [openers].flat()) await click(page, name);
-    await submit(page, label, values);
-}
-
 const remove = (page, openers, name) => act(page, openers, "Delete", { [`Type ${name} to confirm`]: name });
-
-async function takeKey(page) {
-    const valueOf = (label) => page.getByLabel(label, { exact: true }).inputValue();
-    const keys = { accessKeyId: await valueOf("Access key"), secretAccessKey: await valueOf("Secret key") };
-    await submit(page, "Done");
-    return keys;
-}
 
 async function as(keys, flow) {
     await soon(() =>
@@ -171,20 +145,35 @@ export default {
         await inspect(page, "policy");
     },
 
-    // Only `ambry server` creates such policies, so the answer gets the mark that a built-in one really has.
-    async "a policy with MinIO's mark cannot be edited"(page) {
+    async "a policy with MinIO's mark keeps it, and a built-in one cannot be edited"(page) {
         await visit(page, policyPath("arn:aws:iam::aws:policy/readwrite"));
         await see(page, /^MinIO$/);
-        const body = `<GetPolicyVersionResponse><GetPolicyVersionResult><PolicyVersion>
-            <Document>${encodeURIComponent(policy(READ))}</Document><Dialect>MinIO</Dialect>
-            </PolicyVersion></GetPolicyVersionResult></GetPolicyVersionResponse>`;
-        await page.route("**/api/iam", (route) =>
-            route.request().postData().includes("=GetPolicyVersion") ? route.fulfill({ body }) : route.continue(),
-        );
-        await visit(page, policyPath(PolicyArn));
-        await page.unroute("**/api/iam");
-        await see(page, "mc admin policy create");
         assert.equal(await buttons(page, "Edit policy"), 0);
+        await visit(page, "people/policies");
+        await act(page, "Create MinIO policy", "Create", { Name: "watchers", Policy: policy(READ) });
+        await act(page, "Edit policy", "Save", { Policy: policy({ Effect: "Allow", Action: "admin:ServerInfo" }) });
+        await see(card(page, "Document"), "admin:ServerInfo");
+        await see(page, /^MinIO$/);
+    },
+
+    async "an access file is planned and applied, and a provider is added, edited and deleted"(page) {
+        await visit(page, "people/access-file");
+        await fillIn(page, { "YAML or JSON": "name: pasted\ngroups:\n  declared: {}" });
+        await click(page, "Show the plan");
+        await see(page, "group declared in root");
+        await inspect(page, "access-file");
+        await assert.rejects(iam.getGroup({ GroupName: "declared" }), MISSING);
+        await submit(page, "Apply");
+        await iam.getGroup({ GroupName: "declared" });
+
+        const provider = { OpenIDConnectProviderArn: `${IAM}:oidc-provider/sso.invalid/main` };
+        await follow(page, "OIDC providers");
+        await act(page, "Add provider", "Add", { Issuer: "https://sso.invalid/main", "Client ids": "old\nkept" });
+        await act(page, "Edit sso.invalid/main", "Save", { "Client ids": "kept\nnew" });
+        assert.deepEqual((await iam.getOpenIDConnectProvider(provider)).ClientIDList, ["kept", "new"]);
+        await inspect(page, "providers");
+        await act(page, "Delete sso.invalid/main", "Delete");
+        await assert.rejects(iam.getOpenIDConnectProvider(provider), MISSING);
     },
 
     async "a role gets its trust, session length and boundary"(page) {
