@@ -291,7 +291,8 @@ const flows = {
         await inspect(admin, "team-who-deleted");
         second.child.kill("SIGKILL");
         await visit(root, "health/nodes");
-        await see(root, /unreachable|not answer/i);
+        await see(root, "no answer");
+        await see(root, "no leader");
     },
 };
 
