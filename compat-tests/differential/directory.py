@@ -81,10 +81,11 @@ def mappings(s3):
         (f"attach s3 extra --group {slapd.group_dn('none')}", "NoSuchGroup"),
         (f"attach s3 extra --group {ALICE}", "NoSuchGroup"),
         (f"detach s3 extra --user {BOB}", "AlreadyApplied"),
-        ("entities s3", "Jane"), ("entities s3 --policy careful", INTERNS), (f"entities s3 --group {DEV}", "team"),
+        ("entities s3 --policy careful", INTERNS), (f"entities s3 --group {DEV}", "team"),
         (f"entities s3 --user {ALICE}", "extra"), ("entities s3 --user bob", "careful"),
     ]:
         yield s3.mc(f"idp ldap policy {line}").gives(expected)
+    yield s3.mc("idp ldap policy entities s3").differs("LDAP", r"cn=Doe\\, Jane")
     yield s3.mc("admin policy rm s3 careful").roughly().gives("refused")
     yield s3.mc("idp ldap list s3").gives("true")
 
