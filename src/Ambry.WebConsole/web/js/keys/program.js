@@ -1,12 +1,12 @@
 // A key for a program: a new user with one narrow inline policy.
 import { iam, orNull } from "../kit/api.js";
 import { field, select } from "../kit/controls.js";
-import { policyText } from "../kit/policy-editor.js";
+import { literal, policyText } from "../kit/policy-editor.js";
 import { s3 } from "../kit/s3.js";
 import { list } from "../kit/xml.js";
 import { arnOf, mayIam, nameField } from "../people/iam.js";
 import { allOrNothing } from "../people/parts.js";
-import { literal, objectRights } from "../people/templates.js";
+import { objectRights } from "../people/templates.js";
 import { askForKey } from "./secret.js";
 import { createKey } from "./sources.js";
 

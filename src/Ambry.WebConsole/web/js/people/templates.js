@@ -21,9 +21,6 @@ const OWN_KEYS = [
 
 const allow = (Action, Resource, Condition) => ({ Effect: "Allow", Action, Resource, Condition });
 
-/** A pattern that matches only this text. */
-export const literal = (text) => text.replace(/[*?$]/g, (character) => `\${${character}}`);
-
 /** The bucket and the prefix are patterns. */
 export function objectRights(bucket, prefix, mayWrite) {
     const arn = `arn:aws:s3:::${bucket}`;
