@@ -2,6 +2,7 @@ using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
 using Ambry.Router;
+using Ambry.Testing.Peers;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.ClusterMap.Clusters;
