@@ -127,7 +127,7 @@ public sealed class LayoutTests
         // Everyone else is handed a peer client, and the simulator hands out one without a network. The host opens the
         // sockets of its HTTP listeners.
         "System.Net.Sockets" => row.Name is "Network" or "Host",
-        _ when ProjectTable.Allows(["DotNext*", "Microsoft.IdentityModel.*", "YamlDotNet"], assembly) =>
+        _ when ProjectTable.Allows(["DotNext*", "Markdig", "Microsoft.IdentityModel.*", "YamlDotNet"], assembly) =>
             ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("OpenTelemetry", StringComparison.Ordinal) =>
             ProjectTable.Allows(row.Packages, assembly),

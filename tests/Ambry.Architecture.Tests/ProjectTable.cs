@@ -184,7 +184,7 @@ internal static class ProjectTable
             ["Disks", "Log", "Metadata", "S3", "Gateway", "Configuration", "Node", "Admin", "Host"],
             [
                 "DotNext*", "Konscious.*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing",
-                "YamlDotNet", "DnsClient", "System.DirectoryServices.Protocols",
+                "YamlDotNet", "DnsClient", "Markdig", "System.DirectoryServices.Protocols",
             ])
         {
             UsesAspNet = true,

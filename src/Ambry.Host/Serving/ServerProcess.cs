@@ -121,8 +121,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
         var machine = await ClusterMachine.TryStartAsync(
             options, s3Certificate, ToLevel(options.LogLevel), _isReopened, logs, stop);
-        ServerOptions complete = machine?.Options ?? options;
-        await using (ServerNode node = await ServerNode.OpenAsync(complete, Layer, logs, meters, stop))
+        await using (var node = await ServerNode.OpenAsync(machine?.Options ?? options, Layer, logs, meters, stop))
         {
             view.Opened = node;
             view.Monitor = node.StartMonitor(view);
