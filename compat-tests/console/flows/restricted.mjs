@@ -32,7 +32,7 @@ export default {
             "Buckets",
         ]);
         await tick(page, "draft", "sealed");
-        assert.deepEqual(await buttonsOf(page), ["More", "Upload", "Download", "Copy"]);
+        assert.deepEqual(await buttonsOf(page), ["More", "Upload", "Download", "Copy", "Name", "Size", "Modified"]);
         assert.deepEqual(await unzip(await downloaded(page, () => click(page, "Download"))), {
             draft: "mine",
             "NOT-INCLUDED.txt": "AccessDenied\tsealed\n",
