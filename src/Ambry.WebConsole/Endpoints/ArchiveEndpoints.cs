@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Ambry.Access;
 using Ambry.WebConsole.Sessions;
@@ -7,7 +8,7 @@ namespace Ambry.WebConsole.Endpoints;
 
 /// <summary>
 /// Downloads of several objects. A page posts the keys and gets an id, which the browser's own download then fetches
-/// once, from any gateway. Both requests take a place. Thread safe.
+/// once, from any gateway. Both requests take a place, which a single process also keeps between them. Thread safe.
 /// </summary>
 internal sealed class ArchiveEndpoints(TimeProvider time)
 {
@@ -19,7 +20,8 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 
-    private readonly SharedRecords<Waiting> _waiting = new("console/archive/", ArchivesMax, time);
+    private readonly SharedRecords<Waiting> _waiting = new("console/archive/", ArchivesMax + ArchivesOfCallerMax, time);
+    private readonly ConcurrentDictionary<string, (FairShares.Share Place, DateTimeOffset Until)> _kept = [];
     private readonly FairShares _shares = new(ArchivesMax)
     {
         CallerMax = ArchivesOfCallerMax,
@@ -29,21 +31,39 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     public async Task PrepareAsync(ConsoleCall call)
     {
-        using FairShares.Share place = TakePlace(call);
-        string? id = await _waiting.AddAsync(
-            call.Backend.HasPeers ? call.Backend.Settings : null,
-            new Waiting(call.Session.Token, await ReadPlanAsync(call)),
-            call.Session.Credential,
-            time.GetUtcNow() + WaitLimit,
-            ArchivesOfCallerMax);
-        place.Dispose();
-        await call.AnswerAsync(new { Id = id ?? throw TooMany() });
+        foreach ((string expired, _) in _kept.Where(pair => pair.Value.Until <= call.Now))
+        {
+            TakeKept(expired)?.Dispose();
+        }
+
+        FairShares.Share? place = TakePlace(call);
+        string id;
+        try
+        {
+            id = await _waiting.AddAsync(
+                call.Backend.HasPeers ? call.Backend.Settings : null,
+                new Waiting(call.Session.Token, await ReadPlanAsync(call)),
+                call.Session.Credential,
+                time.GetUtcNow() + WaitLimit,
+                ArchivesOfCallerMax) ?? throw TooMany();
+            if (!call.Backend.HasPeers)
+            {
+                _kept[call.Session.Token + id] = (place, time.GetUtcNow() + WaitLimit);
+                place = null;
+            }
+        }
+        finally
+        {
+            place?.Dispose();
+        }
+
+        await call.AnswerAsync(new { Id = id });
     }
 
     public async Task SendAsync(ConsoleCall call)
     {
-        using FairShares.Share place = TakePlace(call);
         string id = $"{call.Http.Request.Query["id"]}";
+        using FairShares.Share place = TakeKept(call.Session.Token + id) ?? TakePlace(call);
         if (await _waiting.FindAsync(call.Backend.Settings, id, takesCopy: false, call.Aborted) is not { } archive
             || archive.Token != call.Session.Token)
         {
@@ -64,6 +84,8 @@ internal sealed class ArchiveEndpoints(TimeProvider time)
 
     private static ConsoleException TooMany() =>
         new(StatusCodes.Status429TooManyRequests, "Too many archives are being downloaded. Try again later.");
+
+    private FairShares.Share? TakeKept(string name) => _kept.TryRemove(name, out var kept) ? kept.Place : null;
 
     private FairShares.Share TakePlace(ConsoleCall call) =>
         _shares.TryTake(CallerId.Of(call.Caller)) ?? throw TooMany();
