@@ -15,14 +15,15 @@ async function createPolicy({ name, description, policy }) {
     return (await iam("CreatePolicy", parameters)).Policy.Arn;
 }
 
-/** MinIO's call would give an existing user the new password. Only a user that is known to be new is undone. */
+/** MinIO's call would give an existing user the new password, so the name must be known to be free. */
 async function minioUserStep(name, password) {
     const isNew = await minio("GET user-info", { accessKey: name }).then(
         () => false,
         (fault) => fault.status === 404 || orNull(403)(fault),
     );
     if (isNew === false) throw new ApiError(409, `The user ${name} already exists.`);
-    return [() => setPassword(name, password), () => isNew && minio("DELETE remove-user", { accessKey: name })];
+    if (!isNew) throw new ApiError(403, "You also need admin:GetUser, which shows whether this name is taken.");
+    return [() => setPassword(name, password), () => minio("DELETE remove-user", { accessKey: name })];
 }
 
 async function createIdentity(kind, { name, description, password, policy, Policy, Group }, byIam) {
