@@ -114,7 +114,9 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, OutboundGuard 
         {
             using HttpResponseMessage response = await _http.SendAsync(request, token);
             string body = await response.Content.ReadAsStringAsync(token);
-            if (response.StatusCode != HttpStatusCode.OK)
+            // Release 0.3.0 signed people in with any success of the token endpoint and of UserInfo.
+            bool isOfPerson = request.Method == HttpMethod.Post || request.Headers.Authorization is not null;
+            if (isOfPerson ? !response.IsSuccessStatusCode : response.StatusCode != HttpStatusCode.OK)
             {
                 // The token endpoint names the mistake, such as a wrong client secret.
                 string cause = request.Method == HttpMethod.Post ? $": {body[..Math.Min(body.Length, 200)]}" : "";

@@ -1,3 +1,4 @@
+using System.Net;
 using Ambry.Identity.Oidc;
 using Ambry.Network;
 
@@ -19,7 +20,17 @@ public sealed class IssuerGuardTests
         handler.Hosts.ShouldBe(["provider.test"]);
     }
 
-    private sealed class FixedAnswer(string text) : HttpMessageHandler
+    [Fact]
+    public async Task The_token_endpoint_may_answer_with_any_success()
+    {
+        using var handler = new FixedAnswer("""{"id_token":"t"}""", HttpStatusCode.Created);
+        using var documents = new IssuerDocuments(handler, Guard, TimeProvider.System);
+        using var request = new HttpRequestMessage(HttpMethod.Post, "https://provider.test/token");
+
+        (await documents.SendAsync(request, default)).GetProperty("id_token").GetString().ShouldBe("t");
+    }
+
+    private sealed class FixedAnswer(string text, HttpStatusCode status = HttpStatusCode.OK) : HttpMessageHandler
     {
         public List<string> Hosts { get; } = [];
 
@@ -27,7 +38,7 @@ public sealed class IssuerGuardTests
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Hosts.Add(request.RequestUri!.Host);
-            return Task.FromResult(new HttpResponseMessage { Content = new StringContent(text) });
+            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(text) });
         }
     }
 }
