@@ -18,6 +18,9 @@ internal enum KeyState
     /// <summary>This process's configuration lacks the provider of its external user.</summary>
     ProviderMissing,
 
+    /// <summary>See <see cref="External.OutdatedUsers"/>.</summary>
+    Outdated,
+
     /// <summary>See <see cref="BlockedKeys"/>.</summary>
     Blocked,
 

@@ -32,6 +32,7 @@ internal static class KeyStates
         : user is { IsDisabled: true } ? KeyState.UserDisabled
         : user is ExternalUser { Identity: var identity } && iam.FindAccount(accountId)?.ProviderOf(identity) is null
             ? KeyState.ProviderMissing
+        : user is ExternalUser external && iam.Outdated.Contains(external) ? KeyState.Outdated
         : KeyState.Enabled;
 
     /// <summary>The name in responses and tables, such as "user-disabled".</summary>
@@ -45,6 +46,7 @@ internal static class KeyStates
         KeyState.AccountDisabled => "because the account is disabled",
         KeyState.UserDisabled => "because the user is disabled",
         KeyState.ProviderMissing => "because this gateway's configuration lacks the user's identity provider",
+        KeyState.Outdated => "because the user has lost rights at its provider, which cannot be stored now",
         KeyState.Blocked => "because this site blocks the access key",
         KeyState.Unreadable => "because this gateway cannot unseal the access key's secret",
         KeyState.Expired => "because the access key has expired",

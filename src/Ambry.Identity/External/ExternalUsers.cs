@@ -51,9 +51,10 @@ internal sealed class ExternalUsers(IamServices iam)
     /// </summary>
     /// <param name="statedAt">When the token was issued, or the time before the directory was asked.</param>
     public ValueTask<ExternalUser?> AdmitAsync(
-        ExternalIdentity identity, DateTimeOffset statedAt, CancellationToken token) => iam.Store.ChangeAsync(
-        RootId,
-        ExternalUser? (IamEdit edit) => edit.Account.Find<ExternalUser>(identity.Key) is { } known
+        ExternalIdentity identity, DateTimeOffset statedAt, CancellationToken token) => StoreAsync(
+        identity,
+        statedAt,
+        edit => edit.Account.Find<ExternalUser>(identity.Key) is { } known
             ? Restate(edit, known, identity, statedAt, isSignIn: true)
             : !edit.Account.PolicyIdsOf(identity).Any() ? null
             : Put(edit, Create(identity, iam.Time.GetUtcNow()) with { StatedAt = statedAt }),
@@ -62,8 +63,9 @@ internal sealed class ExternalUsers(IamServices iam)
     /// <summary>Gives a known user's sessions and keys its new groups and attributes.</summary>
     /// <param name="statedAt">The time before the directory was asked.</param>
     public async ValueTask UpdateAsync(ExternalIdentity identity, DateTimeOffset statedAt, CancellationToken token) =>
-        await iam.Store.ChangeAsync(
-            RootId,
+        await StoreAsync(
+            identity,
+            statedAt,
             edit => edit.Account.Find<ExternalUser>(identity.Key) is { } known
                 ? Restate(edit, known, identity, statedAt, isSignIn: false)
                 : null,
@@ -90,6 +92,29 @@ internal sealed class ExternalUsers(IamServices iam)
             }
 
             return true;
+        }
+    }
+
+    private async ValueTask<ExternalUser?> StoreAsync(
+        ExternalIdentity identity, DateTimeOffset statedAt, Func<IamEdit, ExternalUser?> edit, CancellationToken token)
+    {
+        IamAccount account = iam.Keys.Iam.FindAccount(RootId)!;
+        ExternalUser? known = account.Find<ExternalUser>(identity.Key);
+        try
+        {
+            ExternalUser? stored = await iam.Store.ChangeAsync(RootId, edit, token);
+            if (stored is not null)
+            {
+                iam.Keys.Iam.Outdated.Settle(stored, statedAt);
+            }
+
+            return stored;
+        }
+        catch (IOException) when (statedAt >= known?.StatedAt
+            && account.PolicyIdsOf(known.Identity).Except(account.PolicyIdsOf(identity)).Any())
+        {
+            iam.Keys.Iam.Outdated.Add(known, statedAt);
+            throw;
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class IamDirectory : IPrincipalDirectory
 
     public Account Root { get; }
 
+    public OutdatedUsers Outdated { get; } = new();
+
     public IEnumerable<IamAccount> Accounts => _byId.Select(pair => pair.Value.Current);
 
     /// <param name="id">The canonical id, as in <see cref="Principal.Account"/>.</param>

@@ -78,7 +78,9 @@ internal sealed class LdapCheck(IamServices iam, LdapDirectory directory)
         {
             if (stated is null)
             {
+                iam.Keys.Iam.Outdated.Add(user, askedAt);
                 await _users.RemoveAsync(user, token);
+                iam.Keys.Iam.Outdated.Settle(user, askedAt);
                 Log.PersonRemoved(iam.Audit, user.Identity.Subject);
                 Removed++;
                 return;
@@ -88,9 +90,10 @@ internal sealed class LdapCheck(IamServices iam, LdapDirectory directory)
             stated = stated.Key == user.Name ? stated : stated with { Subject = user.Identity.Subject };
             bool isSame = IamCodec.AreEqual(user, user with { Identity = stated });
             await (isSame ? default : _users.UpdateAsync(stated, askedAt, token));
+            iam.Keys.Iam.Outdated.Settle(user, askedAt);
             Confirmed++;
         }
-        catch (QueryException fault)
+        catch (Exception fault) when (fault is QueryException or IOException)
         {
             Fault ??= $"{user.Identity.Subject} cannot be changed: {fault.Message}";
         }

@@ -115,7 +115,8 @@ internal sealed class SessionCredentials(
 
     private bool IsCurrent(Cached known, S3Credential? parent) =>
         ReferenceEquals(known.Parent, parent) && known.StateStamp == sessionKeys.State?.Stamp
-        && IsCurrent(known.Account) && (known.ProviderAccount is not { } other || IsCurrent(other));
+        && IsCurrent(known.Account) && (known.ProviderAccount is not { } other || IsCurrent(other))
+        && (known.External is not { } user || !directory.Outdated.Contains(user));
 
     private bool IsCurrent(AccountStamp account) =>
         directory.FindAccount(account.Id)?.Stamp == account.Stamp && !directory.IsDisabled(account.Id);
@@ -165,7 +166,8 @@ internal sealed class SessionCredentials(
             parent,
             state.Stamp,
             AccountStamp.Of(account),
-            (root ?? provider?.Account) is { } owner ? AccountStamp.Of(owner) : null);
+            (root ?? provider?.Account) is { } owner ? AccountStamp.Of(owner) : null,
+            root?.FindById<ExternalUser>(session.ExternalId!));
     }
 
     /// <summary>Returns the root account if it admits the user, whom another gateway may just have stored.</summary>
@@ -191,7 +193,8 @@ internal sealed class SessionCredentials(
         S3Credential? Parent,
         object StateStamp,
         AccountStamp Account,
-        AccountStamp? ProviderAccount);
+        AccountStamp? ProviderAccount,
+        ExternalUser? External);
 
     private sealed record AccountStamp(string Id, object Stamp)
     {

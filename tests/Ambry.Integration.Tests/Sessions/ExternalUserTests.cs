@@ -87,6 +87,24 @@ public sealed class ExternalUserTests : WebIdentityWorld
     }
 
     [Fact]
+    public async Task A_lost_policy_that_cannot_be_stored_stops_sessions_and_keys()
+    {
+        long now = Time.GetUtcNow().ToUnixTimeSeconds();
+        Keys session = (await SignInAsync($"{Writer},'iat':{now - 9}")).Keys;
+        Keys key = await CreateKeyAsync();
+        (await PutAsync(session), await PutAsync(key)).ShouldBe(("200", "200"));
+
+        _own.Line.BeforeWrite = _ => throw new IOException("full");
+        (await SignInAsync($"'policy':'readonly','iat':{now - 5}")).Status.ShouldBe(503);
+        _own.Line.BeforeWrite = _ => Task.CompletedTask;
+        await SignInAsync($"{Writer},'iat':{now - 9}");
+        (await PutAsync(session), await PutAsync(key)).ShouldBe((Invalid, Unknown));
+
+        (await SignInAsync($"{Writer},'iat':{now}")).Succeeded();
+        (await PutAsync(session), await PutAsync(key)).ShouldBe(("200", "200"));
+    }
+
+    [Fact]
     public async Task Keys_rest_while_their_user_stays_away()
     {
         _own = await StartGatewayAsync(null, Configured with { KeyLife = TimeSpan.FromDays(30) });
