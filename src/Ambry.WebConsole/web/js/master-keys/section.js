@@ -8,7 +8,7 @@ import { actions, badge, card, empty, heading, muted, table } from "../kit/layou
 import { paged } from "../people/paged.js";
 
 const LIST = "GET /kms/keys";
-const JOB = "GET /jobs/{id}";
+const JOB = "GET /jobs";
 const routeOf = (verb) => `POST /kms/keys/{name}/${verb}`;
 
 /** The verb, its label and icon, the state that offers it, and its effect. */
