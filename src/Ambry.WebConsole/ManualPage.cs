@@ -27,6 +27,8 @@ internal static class ManualPage
             }
         }
 
+        // A keyboard can scroll a wide block only if it takes the focus.
+        string body = document.ToHtml(Pipeline).Replace("<pre>", "<pre tabindex=\"0\">", StringComparison.Ordinal);
         string root = string.Concat(Enumerable.Repeat("../", path.Count(character => character == '/') - 1));
         string title = markdown.Split('\n').FirstOrDefault(line => line.StartsWith('#'))?.TrimStart('#').Trim() ?? "";
         return $"""
@@ -43,7 +45,7 @@ internal static class ManualPage
             </head>
             <body>
             <nav aria-label="Manual"><a href="{root}manual/README.md">Contents of the manual</a></nav>
-            <main>{document.ToHtml(Pipeline)}</main>
+            <main>{body}</main>
             </body>
             </html>
             """;
