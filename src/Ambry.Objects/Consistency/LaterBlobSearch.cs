@@ -54,11 +54,19 @@ internal sealed class LaterBlobSearch(
             blob => (blob.Root.BucketName, blob.Root.BucketCreatedAt, Convert.ToBase64String(blob.Root.Key.Span))))
         {
             keys.Add(await ChooseAsync(
-                [.. key.OrderBy(blob => (blob.CreatedAt, blob.Root.LastModified, blob.Root.CommitDeadline))], token));
+                [.. key.OrderBy(blob => (WrittenAt(blob), blob.Root.LastModified, blob.Root.CommitDeadline))],
+                token));
         }
 
         return keys.FindAll(key => key.Count > 0);
     }
+
+    /// <summary>An import stores a key's versions newest first, long after their clients wrote them.</summary>
+    private static DateTimeOffset WrittenAt(LaterBlob blob) =>
+        blob.Root is { IsAppended: false } root && root.UploadId == Guid.Empty
+        && root.LastModified > DateTimeOffset.UnixEpoch && root.LastModified < blob.CreatedAt - Overlap
+            ? root.LastModified
+            : blob.CreatedAt;
 
     private async ValueTask SearchAsync(PartitionId partition, DateTimeOffset since, CancellationToken token)
     {
@@ -148,7 +156,7 @@ internal sealed class LaterBlobSearch(
 
     /// <summary>A write that was perhaps refused replaces an object only if the object's blob is deleted.</summary>
     private async ValueTask<bool> FollowsAsync(LaterBlob blob, ObjectVersion current, CancellationToken token) =>
-        blob.CreatedAt >= current.LastModified
+        WrittenAt(blob) >= current.LastModified
         && (!blob.MayBeEarlier || blob.Root.Mode == VersionMode.On || current.IsDeleteMarker
             || (await router.GetPropertiesAsync(current.Blob.Id, token)).Error == RouterError.NotFound);
 }

@@ -218,6 +218,30 @@ public sealed class LaterObjectsTests : IAsyncLifetime
     private async Task OpenAsync(SimDisk disk) =>
         _world.UseMetadata(_store = await BackupTesting.OpenAsync(disk, shards: 2, _world.Routing.Time));
 
+    [Theory]
+    [InlineData("new", 9)]
+    [InlineData("old", 1)]
+    public async Task An_older_imported_version_does_not_become_current(string key, byte current)
+    {
+        await _world.SetVersioningAsync(VersioningMode.Enabled);
+        (await _store.Imports.RequireUpgradeAsync(default)).ShouldBe(MetadataError.None);
+        await BackUpAsync();
+        foreach (byte day in (byte[])[9, 8, 7])
+        {
+            var put = ObjectsWorld.Request(_world.Content([day]));
+            var version = new ImportedVersion(
+                VersionOrder.ImportedFrom + day, $"v{day}", DateTimeOffset.UnixEpoch.AddDays(day), put);
+            (await _world.Store.OpenImports(_store.Imports).InsertAsync(
+                await BucketAsync(), new(ObjectsWorld.Path(key).Key), default, version, default))
+                .ShouldBe(ObjectError.None);
+            Tick();
+        }
+
+        await RestoreAsync();
+
+        (await _world.ReadAsync(key)).ShouldBe([current]);
+    }
+
     private async Task<BucketRecord> BucketAsync() => (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
 
     private async Task<List<ObjectVersion>> VersionsAsync() => await LaterObjects
