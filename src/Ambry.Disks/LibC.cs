@@ -25,6 +25,7 @@ internal static class LibC
     private const int NotNeeded = 4;
     private const int OfDescriptor = 0x1000;
     private const uint NumberOnly = 0x100;
+    private const uint UserOnly = 0x8;
     private const int OfPath = -100;
     private const ulong MountRoot = 0x2000;
     private const int UnshareRange = 0x40;
@@ -240,7 +241,6 @@ internal static class LibC
     /// <summary>Null when unknown.</summary>
     public static uint? OwnerOf(SafeFileHandle file)
     {
-        const uint UserOnly = 0x8;
         try
         {
             return FileStatus(file, "", OfDescriptor, UserOnly, out Status status) == 0 ? status.User : null;
@@ -267,7 +267,13 @@ internal static class LibC
         }
     }
 
-    public static int SyncDirectory(string path)
+    /// <summary>The identity and the owner of a file or folder; null when unknown.</summary>
+    public static (FileIdentity Identity, uint User)? Describe(string path) =>
+        DeviceOf(path) is { } device && FileStatus(OfPath, path, 0, NumberOnly | UserOnly, out Status status) == 0
+            ? (new FileIdentity(device, status.Number), status.User)
+            : null;
+
+    public static int SyncDirectory(string path, bool isWholeSystem = false)
     {
         while (true)
         {
@@ -275,7 +281,7 @@ internal static class LibC
             if (descriptor >= 0)
             {
                 using var directory = new SafeFileHandle(descriptor, ownsHandle: true);
-                if (FSync(directory) == 0)
+                if ((isWholeSystem ? SyncFileSystem(directory) : FSync(directory)) == 0)
                 {
                     return 0;
                 }
@@ -294,6 +300,9 @@ internal static class LibC
 
     [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static extern int FSync(SafeFileHandle file);
+
+    [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    private static extern int SyncFileSystem(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static extern int FAllocate(SafeFileHandle file, int mode, long offset, long bytes);

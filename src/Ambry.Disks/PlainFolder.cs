@@ -1,15 +1,20 @@
+using System.IO.Enumeration;
+using System.Runtime.InteropServices;
 #pragma warning disable RS0030 // These are not the store's files, and the simulator never reads them.
 
 namespace Ambry.Disks;
 
 /// <summary>
-/// Reads a tree of other programs' files. It never follows a symbolic link below its root, so it cannot be led out of
+/// A tree of other programs' files. It never follows a symbolic link below its root, so it cannot be led out of
 /// the tree. Paths are relative and separated by '/'. A fault is an <see cref="IOException"/> or an
 /// <see cref="UnauthorizedAccessException"/>. Calls block. Thread safe.
 /// </summary>
 public sealed class PlainFolder(string root)
 {
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    private static readonly EnumerationOptions NoLinks =
+        new() { AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = false };
 
     /// <summary>The absolute path without symbolic links.</summary>
     public string Root { get; } = Resolve(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root)));
@@ -22,8 +27,44 @@ public sealed class PlainFolder(string root)
     public IEnumerable<PlainEntry> List(string folder) =>
         new DirectoryInfo(Path.Join(Root, folder)).EnumerateFileSystemInfos("*", Everything).Select(ToEntry);
 
+    /// <summary>The names of the subfolders, without a call for each; null if the path names no folder.</summary>
+    public string[]? ListFolders(string folder, bool withLinks) =>
+        (folder is "" ? PlainKind.Folder : Find(folder, stopsAtLink: true)?.Kind) switch
+        {
+            PlainKind.Folder => TryListFolders(Path.Join(Root, folder), withLinks ? Everything : NoLinks),
+            PlainKind.Link => throw new IOException($"{folder} is a symbolic link."),
+            _ => null,
+        };
+
+    /// <summary>Removes a file or an empty folder, and returns whether nothing is left at the path.</summary>
+    public bool TryRemove(string path)
+    {
+        string full = Path.Join(Root, path);
+        switch (Find(path)?.Kind)
+        {
+            case PlainKind.File:
+                File.Delete(full);
+                return true;
+            case PlainKind.Folder when !Directory.EnumerateFileSystemEntries(full, "*", Everything).Any():
+                Directory.Delete(full);
+                return true;
+            case var kind:
+                return kind is null;
+        }
+    }
+
+    /// <summary>Makes the removals durable, with one sync of the file system instead of one for each folder.</summary>
+    public void Sync()
+    {
+        if (OperatingSystem.IsLinux() && LibC.SyncDirectory(Root, isWholeSystem: true) is not 0 and var error)
+        {
+            throw new IOException($"{Root} cannot be synced: {Marshal.GetPInvokeErrorMessage(error)}");
+        }
+    }
+
     /// <summary>Null if the path names nothing, or leads through anything but folders.</summary>
-    public PlainEntry? Find(string path)
+    /// <param name="stopsAtLink">Returns a symbolic link on the way instead.</param>
+    public PlainEntry? Find(string path, bool stopsAtLink = false)
     {
         PlainEntry? found = new("", PlainKind.Folder, 0, default);
         string at = Root;
@@ -32,7 +73,7 @@ public sealed class PlainFolder(string root)
             if (found?.Kind != PlainKind.Folder || name is "" or "." or ".." or { Length: > 255 }
                 || name.Contains('\0'))
             {
-                return null;
+                return stopsAtLink && found?.Kind == PlainKind.Link ? found : null;
             }
 
             var file = new FileInfo(at = Path.Join(at, name));
@@ -67,6 +108,24 @@ public sealed class PlainFolder(string root)
         }
 
         return file;
+    }
+
+    private static string[]? TryListFolders(string path, EnumerationOptions options)
+    {
+        try
+        {
+            return
+            [
+                .. new FileSystemEnumerable<string>(path, (ref entry) => entry.FileName.ToString(), options)
+                {
+                    ShouldIncludePredicate = (ref entry) => entry.IsDirectory,
+                },
+            ];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return null;
+        }
     }
 
     private static string Resolve(string path)

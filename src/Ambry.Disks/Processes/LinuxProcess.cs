@@ -28,6 +28,15 @@ public sealed record LinuxProcess(int Id, int ParentId, string Name, uint User)
 
     public string[] ReadArguments() => TryRead($"/proc/{Id}/cmdline")?.Split('\0') ?? [];
 
+    /// <summary>Null if it is not set, or hidden.</summary>
+    public string? ReadVariable(string name) => TryRead($"/proc/{Id}/environ")?.Split('\0')
+        .FirstOrDefault(line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+    /// <summary>Whether one of its paths is one of the caller's, and it runs as root or as that file's owner.</summary>
+    public bool Shares(string path, string ownPath) => LibC.Describe(ownPath) is { } own
+        && (User == 0 || User == own.User)
+        && LibC.Describe($"/proc/{Id}/{(path.StartsWith('/') ? "root" : "cwd")}/{path}") == own;
+
     /// <summary>This process's counters of I/O by the kernel's names, such as "rchar"; empty elsewhere.</summary>
     public static Dictionary<string, long> ReadOwnIo() => (TryRead("/proc/self/io") ?? "").Split('\n')
         .Select(line => line.Split(':'))
