@@ -51,6 +51,9 @@ internal static partial class Log
     [LoggerMessage(8367, LogLevel.Warning, "The history of the plots cannot be {Verb}: {Fault}")]
     public static partial void HistoryUnavailable(ILogger logger, string verb, string fault);
 
+    [LoggerMessage(8480, LogLevel.Error, "{Line}")]
+    public static partial void DrivesNeedAttention(ILogger logger, string line);
+
     /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
     /// <param name="who">The name of the token.</param>
     /// <param name="request">Method and target.</param>

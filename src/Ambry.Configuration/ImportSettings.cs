@@ -1,7 +1,8 @@
 namespace Ambry.Configuration;
 
 /// <summary>The configuration keys of imports.</summary>
-internal static class ImportSettings
+/// <param name="Folders">The full paths of the trees that an import may read.</param>
+internal sealed record ImportSettings(IReadOnlyList<string> Folders, long ReserveBytes)
 {
     public static readonly SettingsKey<IReadOnlyList<string>> FoldersKey = SettingsKeys.TextList(
         "import.folders",
@@ -11,7 +12,15 @@ internal static class ImportSettings
         Flag = "--import-folder",
     };
 
-    /// <summary>Returns the full paths.</summary>
-    public static IReadOnlyList<string> ReadFolders(SettingsReader settings) =>
-        [.. settings.Get(FoldersKey)!.Select(folder => settings.ToPath(FoldersKey, folder)!)];
+    public static readonly SettingsKey<long> ReserveKey = SettingsKeys.Bytes(
+        "import.reserve",
+        "0",
+        "0",
+        null,
+        "The space of each disk that the copy of [MinIO's drives](operations/minio-drives.md) leaves to clients; 0 for "
+        + "a tenth of the disk, up to 100 GiB.");
+
+    public static ImportSettings Read(SettingsReader settings) => new(
+        [.. settings.Get(FoldersKey)!.Select(folder => settings.ToPath(FoldersKey, folder)!)],
+        settings.Get(ReserveKey));
 }

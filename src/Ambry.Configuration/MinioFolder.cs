@@ -3,17 +3,23 @@ namespace Ambry.Configuration;
 /// <summary>Checks the drives of a MinIO command line. Changes nothing on disk.</summary>
 internal static class MinioFolder
 {
+    /// <summary>The store's folder on one of MinIO's drives. MinIO takes no such name for a bucket.</summary>
+    public const string Nested = ".ambry.sys";
+
+    public const string OfMinio = ".minio.sys";
+
     /// <summary>A disk that hangs must not stop the start here. The survey of the disks reports it.</summary>
     private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(2);
 
-    private const string HowToMove =
+    public const string HowToMove =
         "Start Ambry on an empty folder beside MinIO and move the data with 'ambryctl import'; see docs/minio.md.";
 
-    /// <summary>Expands the ranges. Returns one folder, or at least three.</summary>
+    /// <summary>Expands the ranges. Returns the store's folders: one, or at least three.</summary>
     /// <exception cref="StartupException">The list or one of its folders is not usable.</exception>
     public static async Task<string[]> ChooseAsync(string[] drives)
     {
         string[] folders = [.. drives.SelectMany(Ellipsis.Expand)];
+        folders = await NestAsync(folders);
         await CheckAsync(folders);
         return folders.Length == 2
             ? throw new StartupException(
@@ -22,15 +28,30 @@ internal static class MinioFolder
             : folders;
     }
 
+    /// <summary>Returns the store's folders, which lie one level down on drives that are or were MinIO's.</summary>
+    public static async Task<string[]> NestAsync(string[] folders)
+    {
+        var seen = await LookAsync(folders, folder => (
+            IsShared: Has(folder, OfMinio) || Has(folder, Nested),
+            IsOwn: Has(folder, "cluster-map.json") || Has(folder, "ambry.node") || string.IsNullOrWhiteSpace(folder)));
+        return seen.Any(one => one.IsShared) && !seen.Any(one => one.IsOwn)
+            ? Array.ConvertAll(folders, folder => Path.Join(folder, Nested))
+            : folders;
+    }
+
+    /// <summary>The drive around a nested store's folder; null for any other folder.</summary>
+    public static string? DriveOf(string folder) => Path.GetFileName(ToFullPath(folder)) == Nested
+        ? Path.GetDirectoryName(ToFullPath(folder))
+        : null;
+
     /// <exception cref="StartupException">A folder is not usable, or overlaps with another.</exception>
     public static async Task CheckAsync(IReadOnlyList<string> folders)
     {
-        TimeSpan limit = folders.Count == 1 ? Timeout.InfiniteTimeSpan : LookLimit;
-        Task[] checks = [.. folders.Select(folder => Task.Factory.StartNew(
-            () => Check(folder), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
-        await Task.WhenAll(checks).WaitAsync(limit, TimeProvider.System)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await Task.WhenAll(checks.Where(check => check.IsCompleted));
+        if ((await LookAsync(folders, FindFault)).FirstOrDefault(one => one is not null) is { } fault)
+        {
+            throw new StartupException(fault);
+        }
+
         string[] paths = [.. folders.Select(folder => ToFullPath(folder) + '/').Order(StringComparer.Ordinal)];
         foreach ((string outer, string inner) in paths.Zip(paths.Skip(1)))
         {
@@ -67,17 +88,24 @@ internal static class MinioFolder
 
     public static string ToFullPath(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
 
-    private static void Check(string folder)
-    {
-        if (string.IsNullOrWhiteSpace(folder) || (Path.Exists(folder) && !Directory.Exists(folder)))
-        {
-            throw new StartupException($"'{folder}' is not a folder. A configuration file goes after --config.");
-        }
+    private static bool Has(string folder, string name) => Path.Exists(Path.Combine(folder, name));
 
-        if (Path.Exists(Path.Combine(folder, ".minio.sys")))
-        {
-            throw new StartupException(
-                $"{folder} holds MinIO's data (.minio.sys), which Ambry cannot read; nothing was changed. {HowToMove}");
-        }
+    private static async Task<T[]> LookAsync<T>(IReadOnlyList<string> folders, Func<string, T> look)
+    {
+        TimeSpan limit = folders.Count == 1 ? Timeout.InfiniteTimeSpan : LookLimit;
+        Task<T>[] looks = [.. folders.Select(folder => Task.Factory.StartNew(
+            () => look(folder), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
+        await ((Task)Task.WhenAll(looks)).WaitAsync(limit, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await Task.WhenAll(looks.Where(one => one.IsCompleted));
     }
+
+    private static string? FindFault(string folder) =>
+        string.IsNullOrWhiteSpace(folder) || (Path.Exists(folder) && !Directory.Exists(folder))
+            ? $"'{folder}' is not a folder. A configuration file goes after --config."
+        : Has(folder, Nested) ? $"{folder} has its store in {Nested}. Name that folder instead."
+        : Has(folder, OfMinio)
+            ? $"{folder} holds MinIO's data ({OfMinio}). Ambry starts on it only if all drives are on one machine, "
+                + $"and none has another store; nothing was changed. {HowToMove}"
+        : null;
 }

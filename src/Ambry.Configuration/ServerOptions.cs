@@ -79,8 +79,11 @@ internal sealed record ServerOptions
 
     public WebsiteSettings Website { get; init; } = new();
 
-    /// <summary>The full paths of the trees that an import may read.</summary>
-    public IReadOnlyList<string> ImportFolders { get; init; } = [];
+    public ImportSettings Import { get; init; } = new([], 0);
+
+    /// <summary>The drives of MinIO in which a single server's folders lie; mostly none.</summary>
+    public IReadOnlyList<string> MinioDrives =>
+        Minio is null || Line is not null ? [] : [.. Folders.Select(MinioFolder.DriveOf).OfType<string>()];
 
     public OutboundNetwork Outbound { get; init; } = OutboundNetwork.Direct;
 

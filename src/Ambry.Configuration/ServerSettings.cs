@@ -218,7 +218,7 @@ internal static class ServerSettings
             KeyRing = settings.GetPath(KeyRing),
             Encryption = EncryptionSettings.Read(settings),
             S3 = s3,
-            ImportFolders = ImportSettings.ReadFolders(settings),
+            Import = ImportSettings.Read(settings),
             Outbound = OutboundSettings.Read(settings),
             Feed = FeedSettings.Read(settings),
             Site = SiteSettings.Read(settings),

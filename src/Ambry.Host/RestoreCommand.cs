@@ -119,7 +119,7 @@ internal static class RestoreCommand
         string[] replicas = [.. (parsed.GetValue(Replica) ?? []).Select(RequireFolder)];
         string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
             folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
-        ServerOptions options = await ReadOptionsAsync(parsed, folders, token);
+        ServerOptions options = await ReadOptionsAsync(parsed, await MinioFolder.NestAsync(folders), token);
         string data = options.DataFolder;
         bool isEmpty = options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data);
         if (file is null && isEmpty)

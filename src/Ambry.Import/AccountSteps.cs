@@ -1,3 +1,4 @@
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.S3.Client;
 
@@ -16,6 +17,8 @@ internal sealed class AccountSteps(
         try
         {
             IAccountImport scoped = accounts.For(await ScopeOfAsync(import, buckets, token));
+            isShown = source is DriveSource drives
+                && await scoped.ImportUsersAsync(drives, job, options.IsDryRun, token);
             await CallAsync(
                 buckets,
                 async (s3, stop) => isShown = await scoped.ImportUsersAsync(s3, job, options.IsDryRun, stop),
@@ -32,8 +35,10 @@ internal sealed class AccountSteps(
     public Task ImportQuotasAsync(ImportDefinition import, string[] buckets, CancellationToken token)
     {
         IAccountImport scoped = accounts.For(new AccountScope(import.Origin) { Restores = options.Restores });
-        return CallAsync(
-            buckets, (s3, stop) => scoped.ImportQuotasAsync(s3, buckets, job, options.IsDryRun, stop), token);
+        return source is DriveSource drives
+            ? scoped.ImportQuotasAsync(drives, buckets, job, options.IsDryRun, token)
+            : CallAsync(
+                buckets, (s3, stop) => scoped.ImportQuotasAsync(s3, buckets, job, options.IsDryRun, stop), token);
     }
 
     public Task LiftQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>

@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -39,6 +40,7 @@ internal sealed class BucketPasses(
             job.Add(ImportCounters.Bytes, versions.Sum(version => version.SizeBytes));
             job.Add(ImportCounters.Archived, versions.Count(version => ArchiveClasses.Contains(version.StorageClass)));
             job.Add(ImportCounters.Hidden, versions.Count(version => version.IsHidden));
+            versions.ForEach(version => NameUnreadable(bucket, version));
             await advance(key);
         }
     }
@@ -74,6 +76,7 @@ internal sealed class BucketPasses(
             Repairs = repairs,
             Removes = options.Removes,
             ReadsContent = options.VerifiesContent,
+            IsSourceFreed = await DriveState.HasFreedAsync(services, import.Origin, token),
         };
         var here =
             services.Store.ListByKeyAsync(copier.Pair.Here, new(default, default, after.Bytes, null, 1000), token);
@@ -93,6 +96,19 @@ internal sealed class BucketPasses(
                 return ReportAsync(bucket, finished, finished.Outcome.Missing.Concat(finished.Outcome.Problems));
             },
             token);
+    }
+
+    /// <summary>A run has it as a problem only in its comparison, which may be hours away.</summary>
+    private void NameUnreadable(SourceBucket bucket, SourceVersion version)
+    {
+        if (version.Obstacle is { } cause && options.IsDryRun)
+        {
+            job.Fail($"{bucket.Name}/{version}: {SourceException.Unreadable(cause).Message}");
+        }
+        else if (version.Obstacle is not null)
+        {
+            job.Tally(ImportCounters.Unreadable, $"{bucket.Name}/{version}: {version.Obstacle}");
+        }
     }
 
     /// <param name="reports">True for the last walk of a run, so that each finding counts once.</param>
@@ -119,7 +135,8 @@ internal sealed class BucketPasses(
     {
         try
         {
-            return await _retries.ExecuteAsync(async stop => await work(stop), token);
+            return await _retries.ExecuteAsync(
+                async stop => await (source.Own?.Room.AwaitAsync(() => work(stop), stop) ?? work(stop)), token);
         }
         catch (IOException fault) when (StoreException.IsTransient(fault))
         {

@@ -1,3 +1,4 @@
+using Ambry.Import.Drives;
 using Ambry.S3.Client;
 
 namespace Ambry.Import;
@@ -15,6 +16,9 @@ internal interface IAccountImport
     /// <returns>Whether the source has shown them.</returns>
     Task<bool> ImportUsersAsync(S3Client source, IImportReport report, bool isDryRun, CancellationToken token);
 
+    /// <summary>The same from the files in which MinIO keeps them.</summary>
+    Task<bool> ImportUsersAsync(DriveSource source, IImportReport report, bool isDryRun, CancellationToken token);
+
     /// <summary>Removes a quota that an import of this source has set, unless it was changed here.</summary>
     Task LiftQuotaAsync(string name, CancellationToken token);
 
@@ -24,6 +28,13 @@ internal interface IAccountImport
     /// <param name="buckets">Exist here under the same names, unless this is a dry run.</param>
     Task ImportQuotasAsync(
         S3Client source, IReadOnlyList<string> buckets, IImportReport report, bool isDryRun, CancellationToken token);
+
+    Task ImportQuotasAsync(
+        DriveSource source,
+        IReadOnlyList<string> buckets,
+        IImportReport report,
+        bool isDryRun,
+        CancellationToken token);
 }
 
 /// <summary>What an import of users and quotas must know of its run. Immutable.</summary>

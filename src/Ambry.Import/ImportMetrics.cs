@@ -12,6 +12,7 @@ internal sealed class ImportMetrics
     private readonly Counter<long> _fallbacks;
     private readonly Counter<long> _findings;
     private readonly Counter<long> _rereads;
+    private readonly Counter<long> _freed;
     private long _problems;
 
     public ImportMetrics(Meter meter)
@@ -25,6 +26,8 @@ internal sealed class ImportMetrics
             "ambry.import.findings", "{finding}", "Problems and other differences that imports reported, by counter");
         _rereads = meter.CreateCounter<long>(
             "ambry.import.rereads", "{read}", "Reads that were repeated because no digest confirmed their content");
+        _freed = meter.CreateCounter<long>(
+            "ambry.import.freed", "By", "Content that was removed from MinIO's drives after its comparison");
         meter.CreateObservableGauge(
             "ambry.import.problems",
             () => Volatile.Read(ref _problems),
@@ -35,6 +38,8 @@ internal sealed class ImportMetrics
     public void Copied(bool isDone) => _versions.Add(1, Outcome(isDone));
 
     public void Read(int bytes) => _bytes.Add(bytes);
+
+    public void Freed(long bytes) => _freed.Add(bytes);
 
     public void Reread() => _rereads.Add(1);
 

@@ -92,6 +92,9 @@ internal static class ImportCounters
     public const string Problems = "problems";
     public const string SecondsLeft = "seconds left";
     public const string Fallback = "fallback";
+    public const string Unreadable = "versions unreadable";
+    public const string VersionsFreed = "versions freed";
+    public const string BytesFreed = "bytes freed";
 
     /// <summary>The clauses that qualify "everything has arrived"; empty if there are none.</summary>
     public static string DescribeRemarks(this IImportJob job) => string.Concat(

@@ -1,3 +1,4 @@
+using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -79,6 +80,7 @@ internal sealed class ImportRun
         return Options.IsDryRun ? "nothing was changed"
             : !IsClean ? "not everything has arrived; mend the problems, and start it again"
             : _import.Unsettled is [var other, ..] ? $"these buckets have arrived; {other} needs another run"
+            : HasFallback && _source.Own is not null ? $"{arrived}; the fall-back ends by itself"
             : HasFallback ? $"{arrived}; end the fall-back with 'ambryctl import finish {_import.Name}'"
             : arrived;
     }
@@ -162,6 +164,7 @@ internal sealed class ImportRun
     {
         _job.Count(ImportCounters.Problems, 0);
         _job.Count(ImportCounters.Copied, 0);
+        (_source as DriveSource)?.Layout.Notes.ForEach(line => _job.Note(line));
         List<SourceBucket> admitted = [];
         foreach (string name in Options.Buckets)
         {
@@ -170,7 +173,10 @@ internal sealed class ImportRun
             async Task PlanOneAsync(CancellationToken stop)
             {
                 SourceSettings settings = await _source.ReadSettingsAsync(name, stop);
-                _ = await _source.ListAsync(settings.Bucket, new SourceQuery(FirstPage: 1), stop).AnyAsync(stop);
+
+                // Clients expect each bucket of the server's own drives, also one that cannot be listed.
+                _ = _source.Own is null
+                    && await _source.ListAsync(settings.Bucket, new SourceQuery(FirstPage: 1), stop).AnyAsync(stop);
                 admitted.AddRange(await _setup.PlanAsync(settings, _job, stop) ? [settings.Bucket] : []);
             }
         }
@@ -202,6 +208,12 @@ internal sealed class ImportRun
         foreach (string name in _source is FolderSource folder ? await folder.ListBesideBucketsAsync(token) : [])
         {
             _job.Tally(ImportCounters.LeftOut, $"{name}: it is hidden, or belongs to the file system");
+        }
+
+        string[] deleted = _import.Name == OwnDrives.Name ? await DriveState.ListDeletedAsync(_services, token) : [];
+        foreach (string name in deleted)
+        {
+            _job.Tally(ImportCounters.LeftOut, $"{name}: it was deleted here; only --bucket imports it again");
         }
 
         foreach ((BucketRecord bucket, BucketLedger ledger) in await _services.Ledgers.ListAsync(token))
@@ -338,8 +350,11 @@ internal sealed class ImportRun
         if (IsClean)
         {
             // A bucket that was never set up, or the users, are given up by a run that leaves them out.
+            // So is one that is gone from the server's own drives, because no run can name it.
             string[] left = [.. _import.Unsettled.Except(Options.ListSubjects())];
-            string[] givenUp = [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
+            string[] givenUp = _source.Own is not null && Options.HasAllBuckets
+                ? left
+                : [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
             Array.ForEach(givenUp, subject => _job.Note($"{subject}: left out, after a run with problems"));
             await ChangeAsync(import => import with { Unsettled = [.. left.Except(givenUp)] }, token);
             if (!HasFallback)

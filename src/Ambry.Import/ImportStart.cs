@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.S3.Client;
 
@@ -14,6 +15,11 @@ internal sealed partial class ImportStart(ImportServices services)
     /// <summary>Returns the name of an import, by default one that is made of its source.</summary>
     public static string NameOf(string? name, string from)
     {
+        if (from == OwnDrives.Name)
+        {
+            return name is null or OwnDrives.Name ? from : throw SourceException.Refused($"its name must be {from}");
+        }
+
         if (name is not null)
         {
             return name.Length is > 0 and <= NameLengthMax && name[0] != '.' && !NotInName().IsMatch(name)
@@ -53,26 +59,27 @@ internal sealed partial class ImportStart(ImportServices services)
         }
 
         // A folder's bucket is a path, which must be one of its subfolders.
-        if (source is FolderSource && wanted.FirstOrDefault(name => !there.ContainsKey(name)) is { } unknown)
+        if (source is not S3Source && wanted.FirstOrDefault(name => !there.ContainsKey(name)) is { } unknown)
         {
             throw SourceException.Refused($"the folder has no bucket '{unknown}'");
         }
 
         await ListEachAsync(source, wanted.Except(there.Keys), mayBeGone: false, token);
-        if (await IsThisStoreAsync(source, there, token))
+        if (source is S3Source && await IsThisStoreAsync(source, there, token))
         {
             throw SourceException.Refused("the source is this store");
         }
 
         return wanted.Count > 0 ? ([.. wanted.Distinct()], there)
-            : there.Count > 0 ? ([.. there.Keys.Order(StringComparer.Ordinal)], there)
+            : there.Count > 0 || source is DriveSource ? ([.. there.Keys.Order(StringComparer.Ordinal)], there)
             : throw SourceException.Refused("the source shows no bucket");
     }
 
     /// <summary>Stores an import, or gives an incomplete one its new address and keys. A fall-back stays on.</summary>
     public async Task RecordAsync(ImportDefinition asked, S3Keys? keys, bool hasOwnName, CancellationToken token)
     {
-        if (Check(await services.Catalog.FindAsync(asked.Name, token)) is { FallbackSince: not null } serving)
+        if (Check(await services.Catalog.FindAsync(asked.Name, token)) is { FallbackSince: not null } serving
+            && asked.From != OwnDrives.Name)
         {
             // Clients depend on these keys at once.
             using IImportSource source = services.Sources.Open(asked, keys, isPatient: false);

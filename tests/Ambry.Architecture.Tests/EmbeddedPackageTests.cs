@@ -25,13 +25,13 @@ public sealed class EmbeddedPackageTests
     public void The_package_depends_on_the_packages_of_the_assemblies_that_it_carries()
     {
         // Only the flags of the executable load System.CommandLine. The package lacks the brokers, so that it has
-        // no native dependency.
+        // no native dependency. It starts no import, and MessagePack's version must stay its user's choice.
         var needed = Directory.GetDirectories(Path.Combine(Repository.Root, "src"))
             .Where(folder =>
                 Path.GetFileName(folder) is not ("Ambry.Host" or "Ambry.S3.Embedded" or "Ambry.Feed.Brokers"))
             .Where(folder => Path.GetFileName(folder) != "Ambry.Columnar")
             .SelectMany(PackagesOf)
-            .Except([.. ProjectTable.CommonPackages, "System.CommandLine"]);
+            .Except([.. ProjectTable.CommonPackages, "System.CommandLine", "MessagePack"]);
 
         PackagesOf(Folder).ShouldBe(needed, ignoreOrder: true);
     }

@@ -120,7 +120,7 @@ public sealed class LayoutTests
 
     private static bool MayReference(ProjectRow row, string assembly) => assembly switch
     {
-        "System.IO.Hashing" or "System.CommandLine" or "LiteDB" or "Polly.Core"
+        "System.IO.Hashing" or "System.CommandLine" or "LiteDB" or "Polly.Core" or "MessagePack"
             or "Konscious.Security.Cryptography.Argon2" or "DnsClient" or "System.DirectoryServices.Protocols" =>
             ProjectTable.Allows(row.Packages, assembly),
 

@@ -175,6 +175,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.Read(1);
         metrics.FellBack(isDone: true);
         metrics.Reread();
+        metrics.Freed(1);
         metrics.Found(ImportCounters.Problems);
     }
 

@@ -86,8 +86,11 @@ internal static class ProjectTable
         // Gateway, for the rules of bucket settings and encryption; Identity, for sealed secrets and master keys.
         new(
             "Import",
-            ["Protocol", "Access", "Disks", "Network", "Metadata", "Objects", "S3", "S3.Client", "Gateway", "Identity"],
-            ["Polly.Core"])
+            [
+                "Protocol", "Access", "Disks", "Coding", "Network", "Metadata", "Objects", "S3", "S3.Client", "Gateway",
+                "Identity",
+            ],
+            ["MessagePack", "Polly.Core", "System.IO.Hashing"])
         {
             UsesAspNet = true,
         },

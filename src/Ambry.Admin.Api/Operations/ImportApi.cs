@@ -31,12 +31,25 @@ public static class ImportApi
         "ambry:FinishImport",
         OperatorRight.Operate,
         "Starts a job that compares, and ends the import and its fall-back unless something is missing.");
+
+    public static readonly AdminOperation<NoRequest, JobReport> Free = new(
+        "POST /imports/free",
+        "ambry:FreeImportedDrives",
+        OperatorRight.Operate,
+        "Starts a job that removes MinIO's files from the server's drives, each after its copy is compared.")
+    {
+        Page = "minio-drives.md",
+    };
 }
 
 /// <param name="Force">Ends the import without a comparison, and gives up whatever is missing.</param>
 public sealed record FinishImportRequest(string Name, bool Force = false);
 
-public sealed record ImportList(IReadOnlyList<ImportLine> Imports);
+public sealed record ImportList(IReadOnlyList<ImportLine> Imports)
+{
+    /// <summary>Whether the server has started on drives that have MinIO's files.</summary>
+    public bool? IsOnDrives { get; init; }
+}
 
 /// <param name="FallbackSince">Null unless its buckets fall back to the source.</param>
 /// <param name="Job">Its newest job in this process, without the findings.</param>
@@ -48,6 +61,9 @@ public sealed record ImportLine(
 
     /// <summary>The differences that this job has accepted.</summary>
     public long? Waived { get; init; }
+
+    /// <summary>Why it stands still, and what to do.</summary>
+    public string? Hindrance { get; init; }
 }
 
 [JsonSerializable(typeof(StartImportRequest))]

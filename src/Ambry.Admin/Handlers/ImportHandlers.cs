@@ -2,6 +2,7 @@ using Ambry.Admin.Api;
 using Ambry.Admin.Jobs;
 using Ambry.Configuration;
 using Ambry.Import;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Objects;
 using Ambry.S3.Client;
@@ -23,7 +24,9 @@ internal static class ImportHandlers
 
         try
         {
-            return await JobHandlers.StartAsync(call, await PlanAsync(call, request));
+            JobPlan plan = await PlanAsync(ServicesOf(call), call.Process.Node, request, call.Token);
+            call.Note = $"{ImportStart.NameOf(request.Name, request.From)} from {request.From}";
+            return await JobHandlers.StartAsync(call, plan);
         }
         catch (SourceException refusal)
         {
@@ -43,8 +46,14 @@ internal static class ImportHandlers
             {
                 Problems = import.ProblemCount,
                 Waived = import.WaivedCount,
+                Hindrance = import.From == OwnDrives.Name && ServicesOf(call).Sources.Own?.Hindrance is { } why
+                    ? $"{why.Problem}. {why.Remedy}"
+                    : null,
             }),
-        ]));
+        ])
+        {
+            IsOnDrives = ServicesOf(call).Sources.Own?.Watch.Last?.Stamp > 0,
+        });
 
     public static readonly AdminHandler Finish = AdminHandler.Of(ImportApi.Finish, async (call, request) =>
     {
@@ -56,18 +65,47 @@ internal static class ImportHandlers
             : AdminError.NotFound($"there is no incomplete import '{request.Name}'");
     });
 
+    public static readonly AdminHandler Free = AdminHandler.Of(ImportApi.Free, async (call, _) =>
+    {
+        ImportServices services = ServicesOf(call);
+        var jobs = new ImportJobs(services, call.Process.Node);
+        try
+        {
+            using DriveSource source = services.Sources.OpenOwn();
+            if (!source.Own!.IsDurable || !(await DriveState.ReadAsync(services, call.Token)).IsSetUp)
+            {
+                return AdminError.Conflict(source.Own.IsDurable
+                    ? "not now: the server is starting"
+                    : "with the durability 'interval', a power cut could take the only copy");
+            }
+
+            // This job copies too, and the import goes on after it.
+            if (jobs.Find(OwnDrives.Name) is { Kind: not ImportJobs.FreeKind } other)
+            {
+                await jobs.StopAsync(other, call.Token);
+            }
+
+            return await JobHandlers.StartAsync(call, jobs.PlanFree(source.Stamp));
+        }
+        catch (SourceException refusal)
+        {
+            return AdminError.Conflict(refusal.Message);
+        }
+    });
+
     private static ImportServices ServicesOf(AdminContext call) =>
         call.Process.OfGateway(node => node.Imports, NoGateway);
 
     private static AdminJob? FindJob(AdminContext call, string name) =>
-        call.Process.Node.Jobs.All.FirstOrDefault(job => job.Record.Claim == ImportJobs.ClaimOf(name));
+        new ImportJobs(ServicesOf(call), call.Process.Node).Find(name);
 
     private static string ValidName(string name) =>
         name.Length <= 64 ? name : throw new AdminException(AdminError.NotFound("there is no such import"));
 
-    private static async Task<JobPlan> PlanAsync(AdminContext call, StartImportRequest request)
+    /// <summary>Records a run, unless it is a dry one.</summary>
+    public static async Task<JobPlan> PlanAsync(
+        ImportServices services, INodeComponents node, StartImportRequest request, CancellationToken token)
     {
-        ImportServices services = ServicesOf(call);
         ImportOptions options = OptionsOf(request);
         S3Keys? keys = KeysOf(request);
         var import = new ImportDefinition(ImportStart.NameOf(request.Name, request.From), request.From)
@@ -80,30 +118,38 @@ internal static class ImportHandlers
             FallbackSince = request.Fallback ? services.Time.GetUtcNow() : null,
         };
         var start = new ImportStart(services);
-        var (buckets, listed) = await start.ProbeAsync(import, keys, options.Buckets, call.Token);
-        ImportDefinition? open = await services.Catalog.FindAsync(import.Name, call.Token);
-        var origin = await services.Origins.IdentifyAsync(import, request.Name is not null, listed, call.Token);
+        var (buckets, listed) = await start.ProbeAsync(import, keys, options.Buckets, token);
+        ImportDefinition? open = await services.Catalog.FindAsync(import.Name, token);
+        var origin = await services.Origins.IdentifyAsync(import, request.Name is not null, listed, token);
         origin = open is null ? origin : origin with { Id = open.Origin, IsSuccessor = false };
         import = import with { Origin = origin.Id, Waived = [.. (request.Waive ?? []).Union(open?.Waived ?? [])] };
-        var progress = new ImportProgress(import.Name, options with { Buckets = buckets })
+        string[] leftOut = import.Name == OwnDrives.Name && options.HasAllBuckets
+            ? await DriveState.ListDeletedAsync(services, token)
+            : [];
+        var progress = new ImportProgress(import.Name, options with { Buckets = [.. buckets.Except(leftOut)] })
         {
             IsSuccessor = origin.IsSuccessor,
         };
-        call.Note = $"{import.Name} from {import.From}";
-        var jobs = new ImportJobs(services, call.Process.Node);
+        if (request.Remove && await DriveState.HasFreedAsync(services, origin.Id, token))
+        {
+            throw SourceException.Refused("this source's objects were freed, so --remove would take their only copies");
+        }
+
+        var jobs = new ImportJobs(services, node);
         if (request.DryRun)
         {
             return jobs.PlanDryRun(import, keys, progress);
         }
 
-        if (FindJob(call, import.Name) is { End: null } running)
+        if (jobs.Find(import.Name) is { End: null } running)
         {
             throw new AdminException(AdminError.Conflict($"not now: the import runs; see GET /jobs?id={running.Id}"));
         }
 
         import = import with { Unsettled = progress.Options.ListSubjects() };
-        await start.RecordAsync(import, keys, hasOwnName: request.Name is not null, call.Token);
-        await services.Origins.RecordAsync(origin, call.Token);
+        await start.RecordAsync(
+            import, keys, hasOwnName: request.Name is not null || import.From == OwnDrives.Name, token);
+        await services.Origins.RecordAsync(origin, token);
         return jobs.Plan(progress);
     }
 

@@ -1,5 +1,6 @@
 using Ambry.Admin.Minio.Import;
 using Ambry.Import;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Protocol;
 using Ambry.S3.Client;
@@ -10,10 +11,18 @@ namespace Ambry.Admin.Jobs;
 internal sealed class ImportJobs(ImportServices services, INodeComponents node)
 {
     public const string Kind = "import";
+    public const string FinishKind = "import finish";
+    public const string FreeKind = "import free";
 
     private MinioAccountImport Accounts => new(node.Iam!, services.Metadata);
 
     public static string ClaimOf(string name) => $"{Kind} {name}";
+
+    /// <summary>The newest job of an import in this process.</summary>
+    public AdminJob? Find(string name) => node.Jobs.All.FirstOrDefault(job => job.Record.Claim == ClaimOf(name));
+
+    public async Task StopAsync(AdminJob job, CancellationToken token) =>
+        await (await node.Jobs.TryCancelAsync(job.Id) ? job.Ended.WaitAsync(token) : Task.CompletedTask);
 
     /// <summary>The import must be recorded.</summary>
     public JobPlan Plan(ImportProgress start) =>
@@ -27,11 +36,15 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
         Claim = $"import plan {import.Name}",
     };
 
-    public JobPlan PlanFinish(ImportDefinition import, bool isForced) => new("import finish", (job, token) =>
+    public JobPlan PlanFinish(ImportDefinition import, bool isForced) => new(FinishKind, async (job, token) =>
     {
         var report = new Report(job, isForced ? Waivers.All : import.Waived, services.Metrics);
-        return RecordAsync(
+        JobResult result = await RecordAsync(
             import, report, new ImportEnd(services).FinishAsync(import, isForced, Accounts, report, token), token);
+
+        // An earlier backup would fall back to files that the operator may now remove.
+        await (result.IsClean && import.Name == OwnDrives.Name ? BackUpAsync(report, token) : Task.CompletedTask);
+        return result;
     })
     {
         Claim = ClaimOf(import.Name),
@@ -45,7 +58,64 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
             : new JobResult(IsClean: false, "the import was ended before this job; start it again to compare");
     }
 
+    /// <param name="stamp">MinIO's last write before the operator gave the command.</param>
+    public JobPlan PlanFree(long stamp) =>
+        new(FreeKind, FreeAsync) { Claim = ClaimOf(OwnDrives.Name), State = stamp, Resumes = true };
+
+    public async Task<JobResult> FreeAsync(AdminJob job, CancellationToken token)
+    {
+        using DriveSource source = services.Sources.OpenOwn();
+        if (source.Stamp > job.StateAs<long>() || !source.Own!.IsDurable)
+        {
+            return new JobResult(IsClean: false, "MinIO has run since the command, or the durability has changed");
+        }
+
+        // A job that has removed files has waited already.
+        while (job.CountOf(ImportCounters.VersionsFreed) == 0 && !source.Own.Watch.Look().IsQuiet)
+        {
+            source.RequireStopped();
+            await Task.Delay(TimeSpan.FromSeconds(1), services.Time, token);
+        }
+
+        var report = new Report(job, [], services.Metrics);
+        await (job.CountOf(ImportCounters.VersionsFreed) == 0 ? BackUpAsync(report, token) : Task.CompletedTask);
+        var freeing = new DriveFreeing(services, source, report, AdvanceAsync) { CompactAsync = CompactAsync };
+        string line = await freeing.RunAsync(token);
+        await BackUpAsync(report, token);
+        return ResultOf(report, line);
+
+        ValueTask AdvanceAsync()
+        {
+            job.HasAdvanced = true;
+            return job.CheckpointAsync(job.StateAs<long>());
+        }
+    }
+
     private static JobResult ResultOf(Report job, string line) => new(job.CountOf(ImportCounters.Problems) == 0, line);
+
+    /// <summary>A round that runs already may skip the small gains. The router sees new room after 3 s.</summary>
+    private async Task CompactAsync(CancellationToken token)
+    {
+        for (bool isDone = false; !isDone;)
+        {
+            isDone = await node.TryCompactAsync(token) is not null;
+            await Task.Delay(TimeSpan.FromSeconds(4), services.Time, token);
+        }
+    }
+
+    /// <summary>Version ids, tags and markers are in no blob, and MinIO's files were their second copy.</summary>
+    private async Task BackUpAsync(Report report, CancellationToken token)
+    {
+        try
+        {
+            await node.Maintenance!.Backups!.TakeAsync(token);
+        }
+        catch (IOException fault)
+        {
+            // A full disk gets its room only from this job.
+            report.Note($"the metadata could not be backed up: {fault.Message}");
+        }
+    }
 
     private async Task<JobResult> RecordAsync(
         ImportDefinition import, Report report, Task<string> work, CancellationToken token)

@@ -1,4 +1,7 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Jobs;
+using Ambry.Import;
+using Ambry.Import.Drives;
 
 namespace Ambry.Admin.Status;
 
@@ -32,6 +35,27 @@ internal static class ImportRules
                 "Keep its source. Mend or waive the problems that its job names, and start it again.",
                 "import.md#the-report")),
             .. lifted,
+            .. imports.Any(import => import.From == OwnDrives.Name) ? AskDrives(view.Node) : [],
         ];
+    }
+
+    private static IEnumerable<StatusFinding> AskDrives(INodeComponents node)
+    {
+        if (node.Imports!.Sources.Own?.Hindrance is var (problem, remedy))
+        {
+            yield return Findings.Attention("import", problem, remedy, "minio-drives.md");
+        }
+
+        const string Start = $"{ImportCounters.Unreadable}: ";
+        if (new ImportJobs(node.Imports, node).Find(OwnDrives.Name) is { } job
+            && job.Findings.FirstOrDefault(line => line.StartsWith(Start, StringComparison.Ordinal)) is { } first)
+        {
+            yield return Findings.Attention(
+                "import",
+                $"MinIO's drives have unreadable versions ({job.CountOf(ImportCounters.Unreadable)}), "
+                + $"such as {first[Start.Length..]}",
+                "Their requests get 503. Import them from a running MinIO.",
+                "minio-drives.md#what-the-drives-cannot-supply");
+        }
     }
 }

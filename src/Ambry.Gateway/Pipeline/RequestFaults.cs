@@ -29,14 +29,16 @@ internal static class RequestFaults
         _ => null,
     };
 
-    /// <summary>Logs a server error and returns the error for the client, which reveals no detail.</summary>
+    /// <summary>Logs a server error and returns the error for the client, which reveals no path or host.</summary>
     public static S3Exception LogServerError(Exception exception, ILogger logger, string requestId, string operation)
     {
         if (exception is IOException)
         {
             // A leaderless shard or a failing disk: a retry may succeed.
             Log.Unavailable(logger, requestId, operation, exception.Message);
-            return new S3Exception(S3Errors.ServiceUnavailable);
+            return exception.InnerException is S3Exception shown && shown.Error == S3Errors.ServiceUnavailable
+                ? shown
+                : new S3Exception(S3Errors.ServiceUnavailable);
         }
 
         Log.InternalError(logger, exception, requestId, operation);

@@ -1,8 +1,11 @@
 using System.Diagnostics.Metrics;
+using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Import;
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
+using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
 using Ambry.Node;
@@ -28,7 +31,7 @@ internal static class ImportComponent
             metadata,
             objects,
             new ImportCatalog(metadata.Settings, new OutboundSecrets(metadata.Settings, setup.Seal!)),
-            new SourceOpener(node.Options.ImportFolders, node.Time) { Network = node.Options.Outbound },
+            OpenerOf(node.Options, node.Time),
             new ImportKeys(setup.Kms!.Service, setup.Kms.Store, setup.Kms.Administration),
             setup.Options,
             new ImportMetrics(meter),
@@ -39,5 +42,34 @@ internal static class ImportComponent
         };
         parts.Drive("imports", services.RunOnceAsync, Interval, node.Time, node.WorkerLog);
         return services;
+    }
+
+    public static SourceOpener OpenerOf(ServerOptions options, TimeProvider time) => new(options.Import.Folders, time)
+    {
+        Network = options.Outbound,
+        Expand = Expand,
+        Root = (
+            options.Variables(RootCredentials.AccessKeyVariable), options.Variables(RootCredentials.SecretKeyVariable)),
+        Own = options.MinioDrives is [_, ..] paths
+            ? new OwnDrives(
+                paths,
+                new MinioWatch(paths, Expand, time),
+                new DriveRoom(paths, options.Import.ReserveBytes, time),
+                new DriveMarks(options.Folders),
+                IsDurable: options.Durability != DurabilityMode.Interval)
+            : null,
+    };
+
+    private static IReadOnlyList<string> Expand(string path)
+    {
+        try
+        {
+            return Ellipsis.Expand(path);
+        }
+        catch (StartupException)
+        {
+            // It is a plain name then.
+            return [path];
+        }
     }
 }

@@ -18,6 +18,11 @@ internal static class DevFolder
     /// <exception cref="StartupException">The path is a file, or the address is in use.</exception>
     public static void CheckFirstStart(ServerOptions options)
     {
+        if (!HoldsStore(options.DataFolder) && Path.Exists(Path.Join(options.DataFolder, MinioFolder.Nested)))
+        {
+            throw new StartupException($"{options.DataFolder} was MinIO's drive. Start it with 'ambry server DIR'.");
+        }
+
         if (Directory.Exists(options.DataFolder))
         {
             return;

@@ -19,7 +19,8 @@ internal static class MinioBanner
                 ? $"{shared} (stored pages at this host run in a sandbox)"
                 : options.Console.LinkAt(options.Admin) ?? "off"),
             ("Admin", options.Admin.Url),
-            ("Data", string.Join(' ', options.Folders)),
+            ("Data", string.Join(' ', options.Folders)
+                + (options.MinioDrives is [] ? "" : " (on MinIO's drives; see 'ambryctl import status')")),
             ("Region", s3.Gateway.Signatures.AcceptsAnyRegion ? "any" : s3.Gateway.Region),
             ("Domains", string.Join(", ", s3.Gateway.Domains.DefaultIfEmpty("none"))),
             ("Buckets", string.Join(", ", s3.Buckets.Select(bucket => bucket.Name).DefaultIfEmpty("none configured"))),

@@ -72,6 +72,8 @@ internal static class ContainerStart
             options.ClusterSecret?.File, options.PeerTls?.Key,
         ];
         return files.FirstOrDefault(file => Path.Exists(file) && Access(file, Read) != 0)
+            ?? options.MinioDrives.FirstOrDefault(drive => Path.Join(drive, MinioFolder.OfMinio) is var files
+                && Path.Exists(files) && NeedsRoot(options, files, ReadWriteSearch))
             ?? options.Folders.FirstOrDefault(folder => ((string[])["lock", "mapping", "disk0", "ambry.node"])
                 .Select(name => Path.Combine(folder, name))
                 .Any(part => Path.Exists(part) && NeedsRoot(options, part, ReadWrite)));

@@ -31,6 +31,7 @@ internal sealed class JobHost(ServerNode node, TimeProvider time) : IJobHost
             (ConsistencyJobs.ScanKind, { } s3) => s3.Consistency.ScanGarbageAsync,
             (LifecycleDryRun.Kind, { } s3) => new LifecycleDryRun(s3.Lifecycle).RunAsync,
             (ImportJobs.Kind, { } s3) => new ImportJobs(s3.Imports, node).RunAsync,
+            (ImportJobs.FreeKind, { } s3) => new ImportJobs(s3.Imports, node).FreeAsync,
             _ => null,
         };
     }

@@ -128,10 +128,9 @@ internal sealed class ServerProcess(ServerOptions options)
             await UseGeneratedTokenAsync(access, node, logger, stop);
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
-            await using BackgroundLoop? upkeep = options is { Minio: null } or { DiskSet: not null }
-                ? machine?.Run(node)
-                : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
+            await using BackgroundLoop? upkeep = await StartUpkeepAsync(node, machine, logger, stop);
             await using BackgroundLoop? watch = machine?.Watch(node, () => _outdated.TrySetResult());
+            await using BackgroundLoop? move = await DriveStart.MoveAsync(options, node, logger, stop);
             var minio = new MinioAdminEndpoint(view, dispatcher, logs);
             await using var listeners = new GatewayListeners(ToLevel(options.LogLevel), s3Certificate)
             {
@@ -155,6 +154,12 @@ internal sealed class ServerProcess(ServerOptions options)
         await HttpServers.DrainAsync(admin, AdminDrainLimit);
         return drained;
     }
+
+    private async Task<BackgroundLoop?> StartUpkeepAsync(
+        ServerNode node, ClusterMachine? machine, ILogger logger, CancellationToken stop) =>
+        options is { Minio: null } or { DiskSet: not null }
+            ? machine?.Run(node)
+            : await new FolderBuckets(options.DataFolder, node, logger).StartAsync(stop);
 
     /// <summary>The process is unready before it answers, so a wait ends only with the next one.</summary>
     private async Task<string?> RestartAsync(ReadinessState readiness, bool isDryRun)

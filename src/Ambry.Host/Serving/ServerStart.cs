@@ -38,7 +38,14 @@ internal static class ServerStart
         }
 
         await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
-        if (!parsed.GetValue(SettingsFlags.Check))
+        bool isCheck = parsed.GetValue(SettingsFlags.Check);
+        if (await DriveStart.CheckAsync(options, isCheck ? Console.Out : null, token) is { } refusal)
+        {
+            await PrintAsync([refusal]);
+            return Failed;
+        }
+
+        if (!isCheck)
         {
             if (mode == ServerMode.Minio && !settings.IsGiven(ServerSettings.Admin.Name))
             {

@@ -94,7 +94,7 @@ internal sealed class ContentComparer(ImportServices services, KeyCopier copier)
         return receipt.Check;
     }
 
-    private async Task<(bool IsEqual, ContentCheck Check)> ReadBothAsync(SourceVersion version, CancellationToken token)
+    public async Task<(bool IsEqual, ContentCheck Check)> ReadBothAsync(SourceVersion version, CancellationToken token)
     {
         var request = new ReadRequest(Pair.Here.Name, $"{version.Key}") { VersionId = KeyState.IdOf(version) };
         await using OpenedObject here = await services.Gateway.InProcess.ReadAsync(services.Maker, request, token);

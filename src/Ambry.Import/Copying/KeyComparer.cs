@@ -19,11 +19,19 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
 
     public bool ReadsContent { get; init; }
 
+    /// <summary>Whether the source lacks versions because they have moved here. Those are never removed.</summary>
+    public bool IsSourceFreed { get; init; }
+
     private BucketPair Pair => copier.Pair;
 
     public async Task<KeyOutcome> CompareAsync(ObjectKey key, KeyState state, CancellationToken token)
     {
         var outcome = new KeyOutcome();
+        if (IsSourceFreed && state.Source is [] && Pair.Source.Own is not null)
+        {
+            return outcome;
+        }
+
         if (!state.Source.All(state.HasArrived) || !state.IsInOrder || state.Extra.Any() || state.Expiry is not null)
         {
             var listed = await Pair.Source.ListKeyAsync(Pair.There, key, token);
@@ -56,7 +64,7 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
         {
             if (Pair.Fallback != default && (isChanged || state.IsOverwritten(version)))
             {
-                await JudgeChangedAsync(version, outcome, token);
+                await JudgeChangedAsync(version, state.Find(version), outcome, token);
             }
             else if (await copier.FindLocalChangeAsync(state, version, token) is { } change)
             {
@@ -82,18 +90,21 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
         bool isShownWhole = !Pair.There.DeniesVersions
             && (Pair.There.ShowsDrives || !state.Source.Any(version => version.IsHidden));
         bool removes = Removes && !isChanged && outcome.Missing is [] && isShownWhole;
-        await JudgeExtraAsync(key, state, removes, outcome, token);
+        await (IsSourceFreed ? Task.CompletedTask : JudgeExtraAsync(key, state, removes, outcome, token));
     }
 
     /// <summary>Judges a version that a client has deleted or overwritten during the fall-back.</summary>
-    private async Task JudgeChangedAsync(SourceVersion version, KeyOutcome outcome, CancellationToken token)
+    private async Task JudgeChangedAsync(
+        SourceVersion version, ObjectVersion? here, KeyOutcome outcome, CancellationToken token)
     {
         if (await copier.Receipts.HadArrivedAsync(version, token))
         {
             return;
         }
 
-        if (version.LastModified > switchedAt)
+        // The write here may be older than the fall-back, as after a return to the source.
+        if (version.LastModified > switchedAt
+            || (here is { IsImported: false } && version.LastModified > here.LastModified))
         {
             outcome.Differences.Add(
                 (Waivers.LocalChanges, $"{version}: it was written at the source after the switch, and changed here"));

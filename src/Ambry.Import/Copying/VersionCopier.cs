@@ -24,6 +24,9 @@ internal sealed record BucketPair(ImportDefinition Import, IImportSource Source,
             : default;
 
     public Throttle? Throttle { get; init; }
+
+    /// <summary>Whether the source's files go once they are copied.</summary>
+    public bool IsFreeing { get; init; }
 }
 
 /// <summary>
@@ -77,13 +80,17 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
         {
             try
             {
-                return await CopyOnceAsync(version, imported, earlier, token);
+                return await (pair.Source.Own is { } own && version.Obstacle is null
+                    ? own.Room.RunAsync(version.SizeBytes, pair.IsFreeing, CopyNowAsync)
+                    : CopyNowAsync());
             }
             catch (SourceException fault) when (fault.Fault == SourceFault.Damaged && read < ReadsMax)
             {
                 services.Metrics.Reread();
             }
         }
+
+        Task<Receipt> CopyNowAsync() => CopyOnceAsync(version, imported, earlier, token);
     }
 
     /// <summary>A version as it would be stored, without a blob. Its envelope opens, and encrypts nothing.</summary>

@@ -23,6 +23,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
     public async ValueTask<Outcome<StoredObject>> FindAsync(
         KeyCopier copier, ObjectPath path, string? versionId, bool mayStream, CancellationToken token)
     {
+        using IDisposable? reading = copier.Pair.Source.Own?.Readers.Enter($"{new ObjectKey(path.Key)}");
         Outcome<StoredObject> local = await services.Store.FindObjectAsync(path, versionId, token);
         ObjectVersion? here = local.Value?.Version;
 
@@ -37,10 +38,16 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         if (await copier.FindMarkAsync(key, token) == KeyMark.None)
         {
             var listed = await ListAsync(copier, key, token);
-            SourceVersion? wanted = listed.FirstOrDefault(one => versionId is null || KeyState.IdOf(one) == versionId);
+            SourceVersion? wanted = listed.FirstOrDefault(
+                one => versionId is null || one.IsUnknown || KeyState.IdOf(one) == versionId);
             if (wanted is null || (here is { IsImported: true } && Covers(here, wanted, listed)))
             {
                 return local;
+            }
+
+            if (wanted.IsUnknown && here is null)
+            {
+                throw SourceException.Unreadable(wanted.Obstacle!);
             }
 
             // The copier decides on a key with a history here: its version may be deleted, or another source's.
@@ -62,6 +69,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
     /// <summary>Brings all versions of a key here, and keeps the import from touching it again.</summary>
     public async Task TakeOverAsync(KeyCopier copier, ObjectKey key, CancellationToken token)
     {
+        using IDisposable? reading = copier.Pair.Source.Own?.Readers.Enter($"{key}");
         KeyMark mark = await copier.FindMarkAsync(key, token);
         if (mark == KeyMark.None)
         {
@@ -86,7 +94,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         if (length < remote.SizeBytes)
         {
             Stream range = await pair.Source.OpenRangeAsync(pair.There, version, offset, length, token);
-            return new SourceReader(range, length);
+            return new SourceReader(range, length) { Lease = pair.Source.Own?.Readers.Enter($"{version.Key}") };
         }
 
         // A failed check withholds the last block, so the client sees a broken response.
@@ -94,7 +102,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         bool isWaived = pair.Import.Waived.Contains(Waivers.ETags);
         var content = new CheckedContent(
             version, opened, (check, _) => isWaived || check != ContentCheck.WrongETag, null, services.Metrics);
-        return new SourceReader(content, length);
+        return new SourceReader(content, length) { Lease = pair.Source.Own?.Readers.Enter($"{version.Key}") };
     }
 
     /// <summary>Runs a request to the source, and counts it.</summary>

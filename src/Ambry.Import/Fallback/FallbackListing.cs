@@ -20,6 +20,7 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
 
     public async Task<ListPage> ListObjectsAsync(ListQuery query)
     {
+        using IDisposable? reading = Pair.Source.Own?.Readers.Enter(key: null);
         var there = new SourceQuery(
             new(query.Prefix), new(query.Delimiter), new(query.After), IsCurrentOnly: true, query.MaxItems + 2);
         var pairs = KeyGroups.JoinAsync(ListThereAsync(there), ListCurrentAsync(query, token));
@@ -29,6 +30,7 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
 
     public async Task<VersionListPage> ListVersionsAsync(VersionListQuery query)
     {
+        using IDisposable? reading = Pair.Source.Own?.Readers.Enter(key: null);
         List<VersionListItem> items = [];
         if (query is { VersionIdMarker: { } id, KeyMarker.IsEmpty: false } && IsListed(query))
         {

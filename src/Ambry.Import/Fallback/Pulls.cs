@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -38,9 +39,11 @@ internal sealed class Pulls : IAsyncDisposable
         KeyOutcome outcome = await pull.WaitAsync(token);
         if (outcome.Missing.Concat(outcome.Problems).FirstOrDefault() is { } cause)
         {
-            throw new SourceException(
-                outcome.IsDamaged ? SourceFault.Damaged : SourceFault.Refused,
-                $"A version cannot be imported: {cause[(cause.LastIndexOf(": ") + 2)..]}.");
+            SourceFault fault = outcome.IsDamaged ? SourceFault.Damaged : SourceFault.Refused;
+            cause = cause[(cause.LastIndexOf(": ") + 2)..];
+            throw copier.Pair.Source is DriveSource
+                ? SourceException.Shown(fault, cause)
+                : new SourceException(fault, $"A version cannot be imported: {cause}.");
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed class SourceReader(Stream content, long length) : ObjectReader
     private readonly byte[] _block = new byte[Math.Min(BlockBytes, length)];
     private long _left = length;
 
+    /// <summary>Keeps the source's files until the reader is disposed.</summary>
+    public IDisposable? Lease { get; init; }
+
     public override async ValueTask<ReadOnlyMemory<byte>> ReadAsync(CancellationToken token)
     {
         Memory<byte> block = _block.AsMemory(0, (int)Math.Min(_block.Length, _left));
@@ -28,5 +31,9 @@ internal sealed class SourceReader(Stream content, long length) : ObjectReader
 
     public override bool TryOffer(int consumedBytes) => false;
 
-    public override ValueTask DisposeAsync() => content.DisposeAsync();
+    public override ValueTask DisposeAsync()
+    {
+        Lease?.Dispose();
+        return content.DisposeAsync();
+    }
 }

@@ -140,7 +140,7 @@ internal sealed class FolderSource(PlainFolder folder, string? into) : IImportSo
         }
     }
 
-    private static async IAsyncEnumerable<SourceVersion> RollUpAsync(
+    public static async IAsyncEnumerable<SourceVersion> RollUpAsync(
         IAsyncEnumerable<SourceVersion> keys, SourceQuery query)
     {
         ObjectKey last = query.After;

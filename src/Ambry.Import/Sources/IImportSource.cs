@@ -1,4 +1,5 @@
 using Ambry.Gateway.Documents;
+using Ambry.Import.Drives;
 using Ambry.Metadata;
 
 namespace Ambry.Import.Sources;
@@ -8,6 +9,9 @@ namespace Ambry.Import.Sources;
 /// </summary>
 internal interface IImportSource : IDisposable
 {
+    /// <summary>Null unless it shares its disks with this store.</summary>
+    OwnDrives? Own => null;
+
     /// <summary>The names, each with its time of creation.</summary>
     Task<IReadOnlyDictionary<string, DateTimeOffset?>> ListBucketsAsync(CancellationToken token);
 

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using Ambry.Import.Drives;
 using Ambry.Metadata;
 using Ambry.S3.Client;
 using Ambry.S3.Minio;
@@ -14,15 +15,13 @@ internal sealed class MinioDrives(S3Calls calls)
 {
     private const string MetaFile = "/xl.meta";
     private const string FormatFile = ".minio.sys/format.json";
-    private const string FolderKey = "__XLDIR__";
 
     /// <summary>A pattern for this text. Some releases refuse escapes and "..", so it may match others too.</summary>
     public static string Quote(string text) =>
         string.Concat(text.Select(c => c is '*' or '[' or '\\' ? '?' : c))
             .Replace("..", ".?", StringComparison.Ordinal);
 
-    public static string PatternOf(ObjectKey key) =>
-        Quote($"{key}" is [.. var name, '/'] ? name + FolderKey : $"{key}");
+    public static string PatternOf(ObjectKey key) => Quote(XlMeta.FolderOf($"{key}"));
 
     /// <summary>Returns the versions that any drive has, by key and newest first, without sizes and ETags.</summary>
     /// <param name="pattern">Of the keys; "**" stands for a folder and all below it.</param>
@@ -43,7 +42,7 @@ internal sealed class MinioDrives(S3Calls calls)
             using var zip = new ZipArchive(new MemoryStream(archive), ZipArchiveMode.Read);
             return read(zip);
         }
-        catch (Exception fault) when (fault is InvalidDataException or EndOfStreamException)
+        catch (Exception fault) when (fault is NotSupportedException || Packed.IsMalformed(fault))
         {
             throw SourceException.Refused("MinIO describes them in an unknown format");
         }
@@ -61,10 +60,13 @@ internal sealed class MinioDrives(S3Calls calls)
             string folder = entry.FullName[..^MetaFile.Length];
             string root = Array.Find(roots, one => folder.StartsWith(one, StringComparison.Ordinal))
                 ?? throw new InvalidDataException();
-            string name = folder[root.Length..];
-            name = name.EndsWith(FolderKey, StringComparison.Ordinal) ? $"{name[..^FolderKey.Length]}/" : name;
+            var key = new ObjectKey(Encoding.UTF8.GetBytes(XlMeta.KeyOf(folder[root.Length..])));
             using Stream file = entry.Open();
-            found.AddRange(XlMeta.Read(new ObjectKey(Encoding.UTF8.GetBytes(name)), file));
+            foreach (XlEntry one in XlMeta.ReadEntries(file, entry.Length, needsBodies: false))
+            {
+                var version = new SourceVersion(key, one.Id, 0, "", one.Time) { IsMarker = one.IsMarker };
+                found.Add((version with { IsHidden = true }, one.Nanoseconds));
+            }
         }
 
         var newestFirst = found.OrderByDescending(one => one.Nanoseconds).Select(one => one.Version);

@@ -1,10 +1,10 @@
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using Ambry.Disks;
 using Ambry.Gateway.Documents;
 using Ambry.Import.Setup;
 using Ambry.Metadata;
-using Microsoft.AspNetCore.WebUtilities;
 
 namespace Ambry.Import.Sources;
 
@@ -21,6 +21,14 @@ internal sealed class MinioFiles(PlainFolder folder)
 
     private readonly bool _isThere = folder.Find(System) is not null;
 
+    public static KeyValuePair<string, string>[] TagsOf(Dictionary<string, string> headers) =>
+    [
+        // Tags differ by case, which the framework's dictionary of a query ignores.
+        .. headers.GetValueOrDefault("X-Amz-Tagging", "").Split('&', StringSplitOptions.RemoveEmptyEntries)
+            .Select(tag => Array.ConvertAll(tag.Split('=', 2), WebUtility.UrlDecode))
+            .Select(tag => KeyValuePair.Create(tag[0]!, tag.ElementAtOrDefault(1) ?? "")),
+    ];
+
     /// <exception cref="SourceException">The files may not be the objects that MinIO shows.</exception>
     public void CheckLayout()
     {
@@ -35,7 +43,7 @@ internal sealed class MinioFiles(PlainFolder folder)
 
         if (_isThere && Read($"{System}/format.json")?.Contains("\"xl", StringComparison.Ordinal) == true)
         {
-            throw SourceException.Refused("this folder has MinIO's erasure layout; import it from the running MinIO");
+            throw SourceException.Refused("this folder has MinIO's erasure layout, and a damaged format.json");
         }
     }
 
@@ -88,11 +96,9 @@ internal sealed class MinioFiles(PlainFolder folder)
             headers[name] = value ?? "";
         }
 
-        var tags = QueryHelpers.ParseQuery(headers.GetValueOrDefault("X-Amz-Tagging"))
-            .Select(tag => KeyValuePair.Create(tag.Key, tag.Value.ToString()));
         PartSummary[] parts = [.. (found?.Parts ?? []).Select((part, at) => new PartSummary(at + 1, part.Size, null))];
         bool hasParts = version.ETag.Contains('-') && parts.Sum(part => part.SizeBytes) == version.SizeBytes;
-        return (new SourceLabels(found is null ? null : [.. tags], default), hasParts ? parts : []);
+        return (new SourceLabels(found is null ? null : TagsOf(headers), default), hasParts ? parts : []);
     }
 
     private Description? Find(string bucket, string key)

@@ -93,9 +93,12 @@ internal sealed class S3Objects(S3Calls calls)
 
         string? hold = headers?.GetValueOrDefault("x-amz-object-lock-legal-hold")
             ?? (await ReadDocumentAsync(bucket, version, "legal-hold", token))?.Text("Status");
-        bool? isHeld = string.IsNullOrEmpty(hold) ? null : hold.Equals("ON", StringComparison.OrdinalIgnoreCase);
-        return new SourceLabels(tags, new ObjectLock(ToRetention(mode, until), isHeld));
+        return new SourceLabels(tags, ToLock(mode, until, hold));
     }
+
+    public static ObjectLock ToLock(string? mode, string? until, string? hold) => new(
+        ToRetention(mode, until),
+        string.IsNullOrEmpty(hold) ? null : hold.Equals("ON", StringComparison.OrdinalIgnoreCase));
 
     public static ClientRequest RequestOf(
         HttpMethod method, SourceBucket bucket, SourceVersion version, params (string, string?)[] query) =>

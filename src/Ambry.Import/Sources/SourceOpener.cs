@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Ambry.Disks;
+using Ambry.Import.Drives;
 using Ambry.Network;
 using Ambry.S3.Client;
 
@@ -20,6 +21,15 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
 
     public OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
 
+    /// <summary>Null unless the server has started on MinIO's drives.</summary>
+    public OwnDrives? Own { get; init; }
+
+    /// <inheritdoc cref="DriveSource.Root"/>
+    public (string? AccessKey, string? SecretKey) Root { get; init; }
+
+    /// <summary>Expands the ranges in a path, as in /data{1...4}.</summary>
+    public Func<string, IEnumerable<string>> Expand { get; init; } = path => [path];
+
     public static bool IsFolder(string from) => Path.IsPathFullyQualified(from);
 
     /// <param name="keys">Null for a folder or a public source.</param>
@@ -27,6 +37,11 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
     /// <exception cref="SourceException">The definition names no source that may be read.</exception>
     public IImportSource Open(ImportDefinition import, S3Keys? keys, bool isPatient)
     {
+        if (import.From == OwnDrives.Name)
+        {
+            return isPatient ? OpenOwn() : CreateOwn();
+        }
+
         if (IsFolder(import.From))
         {
             return OpenFolder(import);
@@ -54,6 +69,12 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
         return new S3Source(http, new S3Calls(client, isPatient, time));
     }
 
+    public DriveSource OpenOwn() => CreateOwn().Checked();
+
+    private DriveSource CreateOwn() => Own is { } own
+        ? new DriveSource(own.Paths, own.Watch) { Own = own, Root = Root }
+        : throw SourceException.Refused("this server has not started on MinIO's drives");
+
     private static X509ChainPolicy Trust(string pem)
     {
         var policy = new X509ChainPolicy
@@ -76,15 +97,24 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
             : throw SourceException.Refused("the source's authority has no PEM certificate");
     }
 
-    private FolderSource OpenFolder(ImportDefinition import)
+    private IImportSource OpenFolder(ImportDefinition import)
     {
         try
         {
-            var folder = new PlainFolder(import.From);
-            return folders.Any(allowed => folder.IsWithin(new PlainFolder(allowed)))
-                ? new FolderSource(folder, import.Into)
-                : throw SourceException.Refused(
+            // Several drives are spelt as on MinIO's command line.
+            string[] paths = Directory.Exists(import.From)
+                ? [import.From]
+                : [.. import.From.Replace(" /", "\0/", StringComparison.Ordinal).Split('\0').SelectMany(Expand)];
+            if (!paths.All(path => folders.Any(allowed => new PlainFolder(path).IsWithin(new PlainFolder(allowed)))))
+            {
+                throw SourceException.Refused(
                     "the server may not read this folder; start it with --import-folder, or list it in import.folders");
+            }
+
+            return paths is [var only] && Drive.TryOpen(only, out _) is null
+                ? new FolderSource(new PlainFolder(only), import.Into)
+                : import.Into is null ? new DriveSource(paths, new MinioWatch(paths, Expand, time)) { Root = Root }
+                : throw SourceException.Refused("the buckets on MinIO's drives keep their names");
         }
         catch (Exception fault) when (
             fault is UnauthorizedAccessException or ArgumentException or (IOException and not SourceException))

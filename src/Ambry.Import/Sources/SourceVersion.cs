@@ -1,4 +1,5 @@
 using Ambry.Gateway.InProcess;
+using Ambry.Import.Drives;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
@@ -31,6 +32,15 @@ internal sealed record SourceVersion(
     public bool IsLatest { get; init; } = true;
 
     public string? StorageClass { get; init; }
+
+    /// <summary>Why it cannot be read from MinIO's drives; null if nothing is known against that.</summary>
+    public string? Obstacle { get; init; }
+
+    /// <summary>Its place on MinIO's drives, so that a key's description is read once for all its versions.</summary>
+    public StoredVersion? Stored { get; init; }
+
+    /// <summary>Whether it stands for all versions of a key whose description cannot be read.</summary>
+    public bool IsUnknown => Obstacle is not null && Stored is null;
 
     public static SourceVersion OfPrefix(ObjectKey prefix) => new(prefix, null, 0, "", default) { IsPrefix = true };
 

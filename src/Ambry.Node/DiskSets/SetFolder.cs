@@ -1,4 +1,3 @@
-#pragma warning disable RS0030 // A survey must create nothing, and a FileDisk creates its folder.
 using System.Collections.Immutable;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
@@ -8,6 +7,7 @@ using Ambry.Node.Cluster;
 using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
+#pragma warning disable RS0030 // A survey must create nothing, and a FileDisk creates its folder.
 
 namespace Ambry.Node.DiskSets;
 
@@ -83,7 +83,8 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     public void Dispose() => Interlocked.Exchange(ref _lock, null)?.Dispose();
 
     private static bool IsIgnored(string name) =>
-        name is "lost+found" or LockFile or ['.', ..] || name.StartsWith(RemainsPrefix, StringComparison.Ordinal)
+        name is ("lost+found" or LockFile or ['.', ..]) and not (MinioFolder.Nested or MinioFolder.OfMinio)
+        || name.StartsWith(RemainsPrefix, StringComparison.Ordinal)
         || (name.EndsWith(DiskExtensions.TemporarySuffix, StringComparison.Ordinal)
             && OwnNames.Append(DiskLabel.FileName).Append(DevLayout.FileName)
                 .Contains(name[..^DiskExtensions.TemporarySuffix.Length]));
@@ -120,7 +121,9 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
 
     private FolderFacts Survey(bool readsMap)
     {
-        if (!Directory.Exists(path))
+        // A new disk has no nested folder yet, and is mounted above it.
+        string disk = MinioFolder.DriveOf(path) ?? path;
+        if (!Directory.Exists(disk))
         {
             string parent = path;
             while (!Directory.Exists(parent) && System.IO.Path.GetDirectoryName(parent) is { } above)
@@ -134,14 +137,15 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
             };
         }
 
-        string[] entries =
-            [.. Directory.GetFileSystemEntries(path).Select(entry => System.IO.Path.GetFileName(entry))];
-        var place = new FolderPlace(path, FileSystems.IsMountPoint(path), FileSystems.IsOnRoot(path));
+        string[] entries = disk != path && !Directory.EnumerateFileSystemEntries(disk, MinioFolder.Nested).Any()
+            ? []
+            : [.. Directory.GetFileSystemEntries(path).Select(entry => System.IO.Path.GetFileName(entry))];
+        var place = new FolderPlace(path, FileSystems.IsMountPoint(disk), FileSystems.IsOnRoot(disk));
         FolderFacts facts = Classify(new FolderFacts(place, FolderKind.Empty)
         {
             Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
-            TotalBytes = new DriveInfo(path).TotalSize,
-            FreeBytes = new DriveInfo(path).AvailableFreeSpace,
+            TotalBytes = new DriveInfo(disk).TotalSize,
+            FreeBytes = new DriveInfo(disk).AvailableFreeSpace,
         });
         return facts.Kind is FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished
             ? ReadFiles(facts, readsMap)

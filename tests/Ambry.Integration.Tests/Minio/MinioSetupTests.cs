@@ -293,12 +293,14 @@ public sealed class MinioSetupTests : IDisposable
         (await RefusalAsync(drives.Split(' '))).ShouldContain(cause);
 
     [Fact]
-    public async Task Minios_own_data_is_refused_and_left_alone()
+    public async Task A_store_on_minios_drive_is_nested_unless_the_folder_has_another()
     {
         Directory.CreateDirectory(Path.Combine(_folder, ".minio.sys"));
 
-        (await RefusalAsync(_folder)).ShouldMatch("holds MinIO's data.*ambryctl import");
+        (await ReadAsync(_folder)).DataFolder.ShouldBe(Path.Combine(_folder, ".ambry.sys"));
         Directory.GetFileSystemEntries(_folder).Length.ShouldBe(1);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "cluster-map.json"), "{}");
+        (await RefusalAsync(_folder)).ShouldMatch("holds MinIO's data.*ambryctl import");
     }
 
     [Theory]

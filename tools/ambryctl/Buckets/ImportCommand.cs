@@ -12,7 +12,7 @@ internal static class ImportCommand
 {
     private static readonly Option<string> From = new("--from")
     {
-        Description = "The source's address, or the absolute path of a folder on the server.",
+        Description = "The source's address, the absolute path of folders on the server, or 'drives' for its own.",
         HelpName = "URL|DIR",
         Required = true,
     };
@@ -89,6 +89,8 @@ internal static class ImportCommand
 
     private static readonly Option<bool> Force = Switch("--force", "Do not compare, and give up whatever is missing.");
 
+    private static readonly Option<bool> Yes = Switch("--yes", "Needed, as it cannot be undone.");
+
     private static readonly Argument<string> Import = new("NAME") { Description = "The import." };
 
     [TopLevelVerb("import")]
@@ -104,7 +106,24 @@ internal static class ImportCommand
             (parsed, _) => new(parsed.GetValue(Import)!, parsed.GetValue(Force)),
             Import,
             Force),
+        JobVerbs.Verb(
+            io,
+            "free",
+            "Remove MinIO's files from the server's drives, each after its copy is compared. Exit 1 if any stay.",
+            ImportApi.Free,
+            ToFree,
+            Yes),
     };
+
+    private static NoRequest ToFree(ParseResult parsed, Faults faults)
+    {
+        if (!parsed.GetValue(Yes))
+        {
+            faults.Add("MinIO loses its objects, so there is no way back to it; confirm with --yes.");
+        }
+
+        return new NoRequest();
+    }
 
     private static Option<string> Text(string name, string helpName, string description) =>
         new(name) { Description = description, HelpName = helpName };
@@ -189,12 +208,15 @@ internal static class ImportCommand
             null => "; this process has no job of it",
             { IsRunning: true } job => $"; job {job.Id}: {ProgressOf(job)}",
             var job => $"; job {job.Id}: {job.Line}",
-        };
+        }
+        + (import.Hindrance is null ? "" : $". {import.Hindrance}");
 
     private static string ProgressOf(JobReport job)
     {
         long Count(string name) => job.Counters.GetValueOrDefault(name);
-        string stage = job.Counters.ContainsKey("versions compared")
+        string stage = job.Kind == "import free"
+            ? $"freed {Count("versions freed")} versions with {Formats.Bytes(Count("bytes freed"))}"
+            : job.Counters.ContainsKey("versions compared")
             ? $"compared {Count("versions compared")} versions"
             : job.Counters.ContainsKey("versions done")
                 ? $"{Count("versions done")} of {Count("versions")} versions, "

@@ -5,6 +5,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Import;
+using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Metadata;
 using Ambry.S3.Client;
@@ -44,36 +45,44 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
             return false;
         }
 
-        int policies = export.Policies.Keys.Except(BuiltInPolicies.OfMinio.Select(policy => policy.Name)).Count();
-        report.Note(
-            $"MinIO has {Count(export.Users.Count, "user", "users")}, {Count(export.Groups.Count, "group", "groups")}, "
-            + $"{Count(export.ServiceAccounts.Count, "service account", "service accounts")} and "
-            + $"{Count(policies, "policy", "policies")} besides the built-in ones.");
         string? root = source.Keys is { SessionToken: null } keys ? export.FindRoot(keys.AccessKey) : null;
-        if (root is null || !iam.Keys.IsConfigured(root))
+        await FollowAsync((export, source.Endpoint.Authority, root), ledger, report, isDryRun, token);
+        return true;
+    }
+
+    public async Task<bool> ImportUsersAsync(
+        DriveSource source, IImportReport report, bool isDryRun, CancellationToken token)
+    {
+        if (await DriveAccounts.TryExportAsync(source, report, token) is not { } export)
         {
-            report.Note("MinIO does not export its root keys. Applications that use them need the same ones here.");
+            return false;
         }
 
-        IReadOnlyList<CredentialRecord> stored = await iam.Credentials.ScanAsync(token).ToListAsync(token);
-        var changes = new AccountChanges(await iam.Store.ReadAsync(RootId, token), stored, ledger, Scope, iam, report);
-        if (ledger.IsNew && Scope.InheritedSince is { } since)
-        {
-            changes.SuspectSince(since);
-        }
+        string? root = source.Root.AccessKey is { } own && export.FindRoot(own) == own ? own : null;
+        AccountLedger ledger = await AccountLedger.ReadAsync(iam, Scope.Origin, token);
+        await FollowAsync((export, "MinIO's drives", root), ledger, report, isDryRun, token);
+        return true;
+    }
 
-        new MinioAccountPlan(export, changes, iam, report).Make(root, Scope.OtherBuckets);
-        if (!isDryRun)
+    public async Task ImportQuotasAsync(
+        DriveSource source, IReadOnlyList<string> buckets, IImportReport report, bool isDryRun, CancellationToken token)
+    {
+        foreach (string bucket in buckets)
         {
-            await ledger.SaveAsync(token);
-            if (await new AccountWriter(iam, source.Endpoint.Authority, report).ApplyAsync(changes, token))
+            try
             {
-                ledger.Complete();
-                await ledger.SaveAsync(token);
+                if (await source.FindQuotaAsync(bucket, token) is { } json
+                    && JsonSerializer.Deserialize<MinioQuota>(json is "" ? "{}" : json, JsonSerializerOptions.Web)
+                        is { } quota)
+                {
+                    await FollowQuotaAsync(bucket, quota, report, isDryRun, token);
+                }
+            }
+            catch (JsonException)
+            {
+                report.Differ(Waivers.Settings, $"The quota of the bucket {bucket} has an unknown form.");
             }
         }
-
-        return true;
     }
 
     public async Task ImportQuotasAsync(
@@ -193,6 +202,43 @@ internal sealed class MinioAccountImport(IamServices iam, ShardedMetadataStore s
         {
             // Another store has answered.
             return null;
+        }
+    }
+
+    private async Task FollowAsync(
+        (MinioExport Export, string Name, string? Root) source,
+        AccountLedger ledger,
+        IImportReport report,
+        bool isDryRun,
+        CancellationToken token)
+    {
+        (MinioExport export, string from, string? root) = source;
+        int policies = export.Policies.Keys.Except(BuiltInPolicies.OfMinio.Select(policy => policy.Name)).Count();
+        report.Note(
+            $"MinIO has {Count(export.Users.Count, "user", "users")}, {Count(export.Groups.Count, "group", "groups")}, "
+            + $"{Count(export.ServiceAccounts.Count, "service account", "service accounts")} and "
+            + $"{Count(policies, "policy", "policies")} besides the built-in ones.");
+        if (root is null || !iam.Keys.IsConfigured(root))
+        {
+            report.Note("MinIO does not export its root keys. Applications that use them need the same ones here.");
+        }
+
+        IReadOnlyList<CredentialRecord> stored = await iam.Credentials.ScanAsync(token).ToListAsync(token);
+        var changes = new AccountChanges(await iam.Store.ReadAsync(RootId, token), stored, ledger, Scope, iam, report);
+        if (ledger.IsNew && Scope.InheritedSince is { } since)
+        {
+            changes.SuspectSince(since);
+        }
+
+        new MinioAccountPlan(export, changes, iam, report).Make(root, Scope.OtherBuckets);
+        if (!isDryRun)
+        {
+            await ledger.SaveAsync(token);
+            if (await new AccountWriter(iam, from, report).ApplyAsync(changes, token))
+            {
+                ledger.Complete();
+                await ledger.SaveAsync(token);
+            }
         }
     }
 

@@ -11,6 +11,14 @@ internal sealed class MinioExport
 
     private const int UnpackedBytesMax = 128 << 20;
 
+    public MinioExport(DriveAccounts drives)
+    {
+        (Policies, Users, Groups) = (drives.Policies, drives.Users, drives.Groups);
+        (ServiceAccounts, UserMappings) = (drives.ServiceAccounts, drives.MappingsOf("users"));
+        (GroupMappings, StsUserMappings) = (drives.MappingsOf("groups"), drives.MappingsOf("sts-users"));
+        StsGroupMappings = new Dictionary<string, Mapping>();
+    }
+
     private MinioExport(ZipArchive zip)
     {
         Policies = ReadTable<JsonElement>(zip, "policies");

@@ -5,12 +5,13 @@ import { admin, mayAdmin } from "../kit/api.js";
 import { button } from "../kit/controls.js";
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { report } from "../kit/feedback.js";
+import { note, report } from "../kit/feedback.js";
 import { count, time } from "../kit/format.js";
 import { actions, card } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
 
 const FINISH = "POST /imports/{name}/finish";
+const FREE = "POST /imports/free";
 const BUCKETS_SHOWN = 5;
 
 function force(name, onStarted) {
@@ -30,7 +31,7 @@ const controls = (name, onStarted) =>
         button("Force finish", () => force(name, onStarted), { kind: "warn", small: true }),
     );
 
-const item = ({ name, from, buckets, fallbackSince, job, problems, waived }, onStarted) =>
+const item = ({ name, from, buckets, fallbackSince, job, problems, waived, hindrance }, onStarted) =>
     h(
         "li.list-group-item.actions.justify-content-between.py-3",
         h(
@@ -46,12 +47,35 @@ const item = ({ name, from, buckets, fallbackSince, job, problems, waived }, onS
             detail(buckets.length > BUCKETS_SHOWN ? count(buckets.length, "bucket") : buckets.join(", ")),
             problems + waived > 0 && detail(`${count(problems, "problem")}, ${count(waived, "waived difference")}`),
             fallbackSince && detail(`Falls back to the source since ${time(fallbackSince)}`),
+            hindrance && note("warning", hindrance),
         ),
         mayAdmin(FINISH) && controls(name, onStarted),
     );
 
+function free(onStarted) {
+    const content = [
+        h(
+            "p",
+            "MinIO's files of each object are removed after its copy is compared. You cannot go back to MinIO afterwards.",
+        ),
+        typedConfirmation("free"),
+    ];
+    dialog("Free MinIO's files", content, { label: "Free", danger: true, submit: () => admin(FREE) })
+        .then((job) => job && onStarted(job))
+        .catch(report);
+}
+
+const drivesCard = (onStarted) =>
+    card(
+        "MinIO's drives",
+        "This store lies beside MinIO's files. They take their space until you free them. As a source, they have the name “drives”.",
+        {
+            controls: button("Free MinIO's files", () => free(onStarted), { kind: "warn", small: true }),
+        },
+    );
+
 export async function importsCard(onStarted, signal) {
-    const { imports } = await admin("GET /imports", {}, { signal });
+    const { imports, isOnDrives } = await admin("GET /imports", {}, { signal });
     const list = h(
         "ul.list-group.list-group-flush",
         imports.map((one) => item(one, onStarted)),
@@ -60,5 +84,8 @@ export async function importsCard(onStarted, signal) {
         ".card-footer.small.text-body-secondary",
         "Finishing compares both sides, and ends the import and its fall-back unless something is missing. To copy what is missing, start the import again.",
     );
-    return imports.length > 0 && card("Incomplete imports", [list, help], { flush: true });
+    return [
+        imports.length > 0 && card("Incomplete imports", [list, help], { flush: true }),
+        isOnDrives && mayAdmin(FREE) && drivesCard(onStarted),
+    ];
 }

@@ -8,7 +8,7 @@ import { note, report } from "../kit/feedback.js";
 import { bytes, count, duration, number, time } from "../kit/format.js";
 import { card, empty, facts, meter } from "../kit/layout.js";
 
-const KINDS = ["import", "import plan", "import finish"];
+const KINDS = ["import", "import plan", "import finish", "import free"];
 const PROBLEM = "problem: ";
 
 /** Returns the job with this id, or else the newest running one, or else the last one. */
@@ -33,7 +33,9 @@ function summary(job) {
     const amount = (size) => (versions) => `${count(versions, "version")}, ${bytes(counters[size] ?? 0)}`;
     return [
         job.kind === "import" && counters.fallback === 1 && note("success", "Clients can switch to this store now."),
-        isRunning && job.kind !== "import plan" && h(".mb-3", meter("Progress", fractionOf(job))),
+        isRunning &&
+            !["import plan", "import free"].includes(job.kind) &&
+            h(".mb-3", meter("Progress", fractionOf(job))),
         facts([
             ["Kind", job.kind],
             ["State", stateOf(job)],
@@ -43,6 +45,7 @@ function summary(job) {
             ["Done", shown("versions done", amount("bytes done"))],
             ["Copied", shown("versions copied", (value) => count(value, "version"))],
             ["Compared", shown("versions compared", (value) => count(value, "version"))],
+            ["Freed", shown("versions freed", amount("bytes freed"))],
             ["Problems", shown("problems", number)],
             ["Waived", shown("waived", number)],
             ["Left out", shown("left out", number)],

@@ -1,0 +1,73 @@
+using Ambry.Admin.Jobs;
+using Ambry.Configuration;
+using Ambry.Host.Components;
+using Ambry.Host.Dev;
+using Ambry.Host.Serving;
+using Ambry.Import.Drives;
+using Ambry.Import.Sources;
+using Ambry.Node.Workers;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Host.Minio;
+
+/// <summary>The steps of a start on MinIO's drives. They do nothing for any other server. Stateless.</summary>
+internal static class DriveStart
+{
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
+
+    /// <summary>Returns why a first start must not create its store; null if it may.</summary>
+    /// <param name="plan">Receives the plan of the import; null for none.</param>
+    public static async Task<string?> CheckAsync(ServerOptions options, TextWriter? plan, CancellationToken token)
+    {
+        if (options.MinioDrives is [] || options.Folders.Any(DevFolder.HoldsStore)
+            || !options.MinioDrives.Any(drive => Path.Exists(Path.Join(drive, Drive.System))))
+        {
+            return null;
+        }
+
+        SourceOpener opener = ImportComponent.OpenerOf(options, TimeProvider.System);
+        try
+        {
+            // People ask for the plan before they stop MinIO.
+            using DriveSource source = plan is null
+                ? opener.OpenOwn()
+                : new DriveSource(opener.Own!.Paths, watch: null) { Own = opener.Own, Root = opener.Root };
+            await (plan is null ? Task.CompletedTask : new DrivePlan(source, plan).WriteAsync(token));
+            return null;
+        }
+        catch (SourceException fault)
+        {
+            return $"cannot start on MinIO's data: {fault.Message}; nothing was changed. "
+                + (fault.Fault == SourceFault.Unavailable ? "Stop it first." : MinioFolder.HowToMove);
+        }
+    }
+
+    /// <summary>Returns once clients may connect.</summary>
+    /// <exception cref="StartupException">They would miss MinIO's data.</exception>
+    public static async Task<BackgroundLoop?> MoveAsync(
+        ServerOptions options, ServerNode node, ILogger logger, CancellationToken token)
+    {
+        if (options.MinioDrives is [])
+        {
+            return null;
+        }
+
+        await node.Gateway!.Opening.WaitAsync(token);
+        if (node.Imports is not { } services || await SiteComponent.IsSiteAsync(node.MetadataStore.Settings, token))
+        {
+            return null;
+        }
+
+        var move = new DriveMove(services, node, logger);
+        try
+        {
+            await move.PrepareAsync(token);
+        }
+        catch (Exception fault) when (fault is IOException or TimeoutException)
+        {
+            throw new StartupException($"cannot start on MinIO's drives: {fault.Message.TrimEnd('.')}.", fault);
+        }
+
+        return new BackgroundLoop(node.Workers.Add("drives"), move.RunOnceAsync, Interval, TimeProvider.System, logger);
+    }
+}

@@ -1,0 +1,35 @@
+using Ambry.Disks;
+using Ambry.Import.Setup;
+
+namespace Ambry.Import.Drives;
+
+/// <summary>
+/// Facts about MinIO's drives that must outlast a loss or a restore of the metadata. Each is an empty file in every
+/// folder of the store, and one of them suffices. Calls block. Thread safe.
+/// </summary>
+internal sealed class DriveMarks(IReadOnlyList<string> folders)
+{
+    /// <summary>Clients have used this store, so an import from scratch would undo their deletions.</summary>
+    public const string Served = ".minio-served";
+
+    /// <inheritdoc cref="DriveState.IsFreed"/>
+    public const string Freed = ".minio-freed";
+
+    /// <summary>Names the deployment that was imported.</summary>
+    public static string Of(DriveLayout layout) => $".minio-{CanonicalText.DigestOf(layout.Drives[0].Deployment)}";
+
+    public bool Has(string mark) => folders.Any(folder => Path.Exists(Path.Join(folder, mark)));
+
+    public async Task SetAsync(string mark, CancellationToken token)
+    {
+        Task[] writes = [.. folders.Where(Directory.Exists).Select(WriteAsync)];
+        await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (Array.Exists(writes, one => one.IsCompletedSuccessfully) ? Task.CompletedTask : Task.WhenAll(writes));
+
+        async Task WriteAsync(string folder)
+        {
+            using var disk = new FileDisk(folder, new FileDiskOptions { ReadThreads = 1, WriteThreads = 1 });
+            await disk.WriteAtomicAsync(mark, ReadOnlyMemory<byte>.Empty, token);
+        }
+    }
+}

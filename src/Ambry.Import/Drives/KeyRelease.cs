@@ -1,0 +1,99 @@
+using Ambry.Import.Copying;
+using Ambry.Import.Sources;
+using Ambry.Metadata;
+using Ambry.Metadata.Importing;
+using Ambry.S3.Errors;
+
+namespace Ambry.Import.Drives;
+
+/// <summary>
+/// Decides whether MinIO's files of a key may go. Each version must be here with equal bytes, tags and locks, or a
+/// client must have changed or deleted it here. Thread safe.
+/// </summary>
+/// <param name="copies">Whether the bucket's import is open, so that missing versions are copied first.</param>
+internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool copies)
+{
+    private BucketPair Pair => copier.Pair;
+
+    /// <summary>Returns the key or version and why it stays; null if the key may go.</summary>
+    public async Task<string?> FindObjectionAsync(KeyGroup<SourceVersion> group, CancellationToken token)
+    {
+        (ObjectKey key, List<SourceVersion> listed) = group;
+        if (listed.Find(version => version.Obstacle is not null) is { } unread)
+        {
+            return $"{unread}: {unread.Obstacle}";
+        }
+
+        if (listed.Count > KeyGroups.VersionsMax)
+        {
+            return $"{key}: it has more than {KeyGroups.VersionsMax} versions";
+        }
+
+        try
+        {
+            return (copies ? await CopyAsync(key, listed, token) : null) ?? await CompareAsync(key, listed, token);
+        }
+        catch (Exception fault) when (fault is S3Exception or SourceException { Fault: not SourceFault.Unavailable }
+            or StoreException { ConcernsOneKey: true })
+        {
+            return $"{key}: {fault.Message.TrimEnd('.')}";
+        }
+    }
+
+    private static bool HasLabels(SourceLabels there, ObjectVersion local, Receipt? receipt)
+    {
+        (long tags, long retention) = (Receipt.OfTags(there.Tags ?? []), Receipt.OfRetention(there.Lock.Retention));
+        ObjectLock here = ObjectLock.Of(local);
+        return (tags == receipt?.Tags || tags == Receipt.OfTags(local.Tags))
+            && (retention == receipt?.Retention || retention == Receipt.OfRetention(here.Retention))
+            && (there.Lock.LegalHold != true || receipt?.IsHeld == true || here.LegalHold == true);
+    }
+
+    /// <summary>The comparer also gives receipts to the versions that a client replaced before they arrived.</summary>
+    private async Task<string?> CopyAsync(ObjectKey key, List<SourceVersion> listed, CancellationToken token)
+    {
+        var comparer = new KeyComparer(services, copier, Pair.Import.SwitchedAt.GetValueOrDefault(Pair.Here.Name));
+        return FirstOf(await copier.CopyAsync(key, listed, new KeyWork { Refreshes = true }, token))
+            ?? FirstOf(await comparer.CompareAsync(key, new(listed, await copier.ListHereAsync(key, token)), token));
+
+        string? FirstOf(KeyOutcome outcome) => outcome.Missing.Concat(outcome.Problems)
+            .Concat(outcome.Differences.ExceptBy(Pair.Import.Waived, one => one.Waiver).Select(one => one.Line))
+            .FirstOrDefault();
+    }
+
+    private async Task<string?> CompareAsync(ObjectKey key, List<SourceVersion> listed, CancellationToken token)
+    {
+        // Requests for an unmarked key would read its files while they vanish.
+        if (copies && Pair.Fallback != default && await copier.FindMarkAsync(key, token) == KeyMark.None)
+        {
+            return $"{key}: it has not arrived";
+        }
+
+        var state = new KeyState(listed, await copier.ListHereAsync(key, token));
+        foreach (SourceVersion version in listed)
+        {
+            if (await FindDifferenceAsync(state, version, token) is { } difference)
+            {
+                return $"{version}: {difference}";
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> FindDifferenceAsync(KeyState state, SourceVersion version, CancellationToken token)
+    {
+        Receipt? receipt = await copier.Receipts.FindAsync(version.Key, version.Id, token);
+        if (!state.HasArrived(version))
+        {
+            return receipt?.Version == Receipt.OfVersion(version)
+                ? null
+                : "it has no copy here, as after a conflict with a change here or after a lifecycle rule";
+        }
+
+        return version.IsMarker ? null
+            : !HasLabels(version.Stored!.Record.ToLabels(), state.Find(version)!, receipt) ? "its tags or lock differ"
+            : (await new ContentComparer(services, copier).ReadBothAsync(version, token)).IsEqual ? null
+            : "its copy has other content";
+    }
+}

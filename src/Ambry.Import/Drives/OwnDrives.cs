@@ -1,0 +1,25 @@
+namespace Ambry.Import.Drives;
+
+/// <summary>The drives of MinIO on which this server has started. Its store shares their space. Thread safe.</summary>
+/// <param name="IsDurable">Whether the store syncs a write before it acknowledges it.</param>
+internal sealed record OwnDrives(
+    IReadOnlyList<string> Paths, MinioWatch Watch, DriveRoom Room, DriveMarks Marks, bool IsDurable)
+{
+    /// <summary>Both the source and the name of their import. The paths may differ at the next start.</summary>
+    public const string Name = "drives";
+
+    public DriveReaders Readers { get; } = new();
+
+    /// <summary>Why their import stands still, and what to do; null if it does not.</summary>
+    public (string Problem, string Remedy)? Hindrance =>
+        Watch.Last?.Running is { } running
+            ? ($"The copy of MinIO's drives waits, because {running}",
+                "Stop that MinIO. Until then, keys that have not arrived get 503.")
+        : Watch.Last?.Stamp == 0
+            ? ("MinIO's files are gone, but their import has not ended, so listings get 503",
+                "If you removed them after the move, as before a restore, run 'ambryctl import finish drives --force'.")
+        : Room.IsPaused
+            ? ("The copy of MinIO's drives is paused, because the disks have no room for both copies",
+                "Enlarge them, or run 'ambryctl import free --yes', which removes MinIO's files as it copies them.")
+        : null;
+}
