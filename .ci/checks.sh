@@ -16,6 +16,7 @@ lint        1     1     shared  anything: the formatter, linters, alert rules an
 sites       1     1     shared  sites, the change feed: two single servers
 disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
+drives      1     15    shared  the start on MinIO's drives, imports
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
@@ -162,6 +163,12 @@ run_disks() {
 }
 
 run_import() { suites import --suite import; }
+
+run_drives() {
+  local parts=drives
+  if is_long; then parts+=" unreadable volume"; fi
+  COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import
+}
 
 run_big_import() { COMPAT_PARTS="speed memory" COMPAT_SUITE_SECONDS=7200 suites big_import --suite import; }
 

@@ -50,6 +50,12 @@ def object_differences(source, target, buckets=None, read_bulk=True):
     return differences
 
 
+def hidden_differences(source, target, bucket, versions):
+    """The same for pairs of a key and a version that the source does not list."""
+    pairs = {one: [_read(server.s3, bucket, *one) for server in (source, target)] for one in versions}
+    return {one: f"{old} became {new}" for one, (old, new) in pairs.items() if old != new or old["status"] != 200}
+
+
 def setting_differences(source, target, buckets=None):
     pairs = {f"{bucket}?{name}": (_setting(source.s3, bucket, name), _setting(target.s3, bucket, name))
              for bucket in buckets or source.s3.buckets() for name in SETTINGS}

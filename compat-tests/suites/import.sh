@@ -13,13 +13,16 @@ need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
 
 run_part() (
   case $1 in
-    minio | again | proxied) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
+    minio | again | proxied | drives | unreadable) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
-    fallback) need_conda minio minio-server ;;
+    fallback | volume) need_conda minio minio-server ;;
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
   esac
   { mkdir "$COMPAT_SCRATCH/import-$1" && cd "$COMPAT_SCRATCH/import-$1"; } || exit 1
-  "$PYTHON" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok the import's part $1 ended with $?"
+  # A copy of the mounts in another suite's namespace would keep a file system alive through its power cut.
+  program=("$PYTHON")
+  [ "$1" != volume ] || program=(unshare --mount "$PYTHON")
+  "${program[@]}" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok the import's part $1 ended with $?"
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
