@@ -298,7 +298,8 @@ internal sealed class ImportRun
                 stop => _setup.SetAsync(bucket.Name, BucketSettingNames.Fallback, id, stop), token);
         }
 
-        await Task.Delay(_services.CacheAge, _services.Time, token);
+        // A server on MinIO's drives is the only gateway, and its clients wait for this.
+        await Task.Delay(_source.Own is null ? _services.CacheAge : TimeSpan.Zero, _services.Time, token);
         _job.Count(ImportCounters.Fallback, IsClean ? 1 : 0);
         _job.Note($"{_progress.Buckets.Count} buckets fall back to the source; "
             + (IsClean ? "their clients can switch now" : "weigh the problems before their clients switch"));
