@@ -26,7 +26,7 @@ export default {
 
     async "only an unused key gets a day of deletion"(page) {
         await click(page, "Delete ledger");
-        await assert.rejects(submit(page, "Schedule deletion", { "Type ledger to confirm": "ledger" }), /\buse/);
+        await assert.rejects(submit(page, "Schedule deletion", { "Type ledger to confirm": "ledger" }), /needed/);
         await s3.deleteObject({ Bucket, Key: "a" });
         await submit(page, "Schedule deletion");
         await see(page, /deleted on \d{4}/);
