@@ -208,9 +208,10 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             throw SourceException.Refused($"their buckets cannot be set up ({cause})");
         }
 
-        await DriveState.ChangeAsync(services, old => old with { IsSetUp = true }, token);
+        // The state comes last, because no later start would write the marks.
         await _drives.Marks.SetAsync(DriveMarks.Of(source.Layout), token);
         await _drives.Marks.SetAsync(DriveMarks.Served, token);
+        await DriveState.ChangeAsync(services, old => old with { IsSetUp = true }, token);
     }
 
     private void Report(string? line)
