@@ -128,7 +128,7 @@ internal sealed class ServerProcess(ServerOptions options)
             await UseGeneratedTokenAsync(access, node, logger, stop);
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
-            await using BackgroundLoop? upkeep = await StartUpkeepAsync(node, machine, logger, stop);
+            await using BackgroundLoop? maintenance = await StartMaintenanceAsync(node, machine, logger, stop);
             await using BackgroundLoop? watch = machine?.Watch(node, () => _outdated.TrySetResult());
             await using BackgroundLoop? move = await DriveStart.MoveAsync(options, node, logger, stop);
             var minio = new MinioAdminEndpoint(view, dispatcher, logs);
@@ -155,7 +155,7 @@ internal sealed class ServerProcess(ServerOptions options)
         return drained;
     }
 
-    private async Task<BackgroundLoop?> StartUpkeepAsync(
+    private async Task<BackgroundLoop?> StartMaintenanceAsync(
         ServerNode node, ClusterMachine? machine, ILogger logger, CancellationToken stop) =>
         options is { Minio: null } or { DiskSet: not null }
             ? machine?.Run(node)
