@@ -142,7 +142,6 @@ internal sealed record MetadataSettings(
         BucketShardCount = BucketShards,
         CacheBytes = CacheBytes,
         CacheGrowthBytes = IsCacheFixed ? 0 : MemoryBudget.OfProcess.MetadataGrowthBytes,
-        MemtableGrowthBytes = Place == MetadataPlace.Local ? MemoryBudget.OfProcess.MetadataGrowthBytes : 0,
         Limits = Limits,
     };
 }

@@ -139,7 +139,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         shard, (number, stop) => ((IShardSnapshots)Shards[number].State).TakeAsync(stop), _logger, token);
 
     /// <summary>
-    /// Erases replaced and deleted values from the log, the leaves and the double-write journals. Takes a few flushes
+    /// Erases replaced and deleted settings from the log, the leaves and the double-write journals. Takes a few flushes
     /// and does not block clients.
     /// </summary>
     /// <exception cref="IOException">The disk is full or a shard has failed. Some values may remain.</exception>

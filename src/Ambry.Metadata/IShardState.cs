@@ -21,6 +21,9 @@ internal interface IShardState : IAsyncDisposable
     /// </summary>
     long FlushedIndex { get; }
 
+    /// <summary>The size of the state's files.</summary>
+    long StoredBytes => 0;
+
     ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token);
 
     /// <summary>The first items with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, in order; an empty
@@ -62,7 +65,7 @@ internal interface IShardState : IAsyncDisposable
     ValueTask<MetadataError> WaitForRoomAsync(CancellationToken token);
 
     /// <summary>
-    /// Makes all applied changes durable and overwrites the remains of earlier states in the files. Data that a
+    /// Makes all applied changes durable and overwrites the remains of earlier settings in the files. Data that a
     /// snapshot pinned until now is erased by a later call, if an entry was applied in between.
     /// </summary>
     /// <returns>False if the state is busy with changes; the caller should retry.</returns>

@@ -50,11 +50,6 @@ public sealed record MetadataOptions
     /// <summary>The most that the cache of a large store adds to <see cref="CacheBytes"/>.</summary>
     public long CacheGrowthBytes { get; init; }
 
-    /// <summary>
-    /// The same for the memtables. A Raft member needs 0: a snapshot waits for two flushes within a time limit.
-    /// </summary>
-    public long MemtableGrowthBytes { get; init; }
-
     /// <summary>The fraction of their full sizes that memtables and the log's cache get; at most 1.</summary>
     public double MemoryShare { get; init; } = 1;
 

@@ -74,7 +74,7 @@ internal sealed class EngineSnapshots(
         ObjectDisposedException.ThrowIf(flusher.IsClosed, typeof(ShardEngine));
         try
         {
-            return (leaves.Store.LoadLeaf(leaf.Id), null);
+            return (leaves.Store.Reader.Load(leaf), null);
         }
         catch (CorruptRecordException damage)
         {

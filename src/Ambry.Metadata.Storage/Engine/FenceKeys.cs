@@ -19,6 +19,8 @@ internal sealed class FenceKeys
 
     private FenceKeys(byte[] bytes, int[] ends) => (_bytes, _ends) = (bytes, ends);
 
+    public int MemoryBytes => 88 + _bytes.Length + (_ends.Length * sizeof(int));
+
     public static FenceKeys Of(SortedBlock run) => Of(run.Count, i => run[i]);
 
     public static FenceKeys Of(List<ShardItem> items) => Of(items.Count, i => items[i]);

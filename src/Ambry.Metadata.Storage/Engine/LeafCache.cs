@@ -9,12 +9,15 @@ internal sealed class LeafCache(long bytesMax)
     /// <summary>A refused leaf must be asked for again within this fraction of the cache's size.</summary>
     private const int WindowsPerCache = 8;
 
+    /// <summary>A leaf that is asked for more rarely saves less than its caching costs.</summary>
+    private const int WindowMax = 128;
+
     /// <summary>One in this many is taken anyway, so that a long cycle of leaves gets in too.</summary>
     private const int RefusalsPerException = 32;
 
     private readonly List<Entry> _ring = [];
     private long _bytes;
-    private long _refusals;
+    private int _refusals;
     private int _hand;
 
     /// <summary>Any thread may read this.</summary>
@@ -42,21 +45,23 @@ internal sealed class LeafCache(long bytesMax)
     }
 
     /// <summary>
-    /// Adds the leaf of a look-up if there is room, or if it was refused shortly before. Random look-ups in a large
-    /// bucket would otherwise evict hot leaves, and fill the heap's oldest generation with leaves that are read once.
+    /// Whether to add the leaf of a look-up: if there is room, or if it was refused shortly before. Random look-ups in
+    /// a large bucket would otherwise evict hot leaves, and fill the heap's oldest generation with leaves that are
+    /// read once. Any thread may ask; a race only changes the choice.
     /// </summary>
-    public void Offer(LeafRef leaf, SortedBlock run)
+    public bool Admits(LeafRef leaf)
     {
-        if (_bytes + run.MemoryBytes <= BytesMax
-            || _refusals - leaf.RefusedAt <= _ring.Count / WindowsPerCache
+        int count = _ring.Count;
+        int window = Math.Min(count / WindowsPerCache, WindowMax);
+        if (Bytes + (Bytes / Math.Max(1, count)) <= BytesMax
+            || (leaf.RefusedAt != 0 && (uint)(_refusals - leaf.RefusedAt) <= window)
             || ++_refusals % RefusalsPerException == 0)
         {
-            Add(leaf, run);
+            return true;
         }
-        else
-        {
-            leaf.RefusedAt = _refusals;
-        }
+
+        leaf.RefusedAt = _refusals;
+        return false;
     }
 
     /// <summary>

@@ -16,6 +16,8 @@ internal sealed class LeafFilter
 
     private LeafFilter(int keys) => _bits = new ulong[((keys * BitsPerKey) + 63) / 64];
 
+    public int MemoryBytes => 48 + (_bits.Length * sizeof(ulong));
+
     public static LeafFilter Of(SortedBlock run)
     {
         var filter = new LeafFilter(run.Count);

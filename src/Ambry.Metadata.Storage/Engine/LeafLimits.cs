@@ -6,6 +6,7 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal static class LeafLimits
 {
+    public const int KeyBytesMax = 1_200;
     public const int EntriesMax = 128;
     public const int BytesMax = 64 << 10;
 
@@ -27,4 +28,11 @@ internal static class LeafLimits
     /// </summary>
     public const int GroupChangesMax = 1024;
     public const int GroupBytesMax = 512 << 10;
+
+    /// <summary>A leaf with more changes in one flush is rewritten: they share its cost well enough.</summary>
+    public const int DeltaGroupChangesMax = 12;
+    public const int DeltaGroupBytesMax = 4 << 10;
+
+    /// <summary>Bounds the reads that load one leaf.</summary>
+    public const int DeltasMax = 32;
 }

@@ -7,14 +7,15 @@ using LiteDB.Engine;
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
-/// The LiteDB file of one shard: leaves, directory pages and the root, each a document <c>{_id: int, p: bytes}</c>.
+/// The LiteDB file of one shard: leaves, deltas, directory pages and the root, each a document <c>{_id, p: bytes}</c>.
 /// Every call, including opening, comes from the engine's thread: LiteDB's page cache is unsafe even for two
 /// readers, and its locks belong to threads. LiteDB's own durability is not used: what it writes is staged in the
 /// <see cref="PageFile"/>.
 /// </summary>
 internal sealed class LeafStore : IDisposable
 {
-    private const string Leaves = "leaf";
+    public const string Leaves = "leaf";
+
     private const string Directory = "directory";
     private const string Root = "root";
     private const string PinnedLeaves = "held";
@@ -40,7 +41,13 @@ internal sealed class LeafStore : IDisposable
         });
         _ = LitePageCache.TryShrink(_lite);
         _lite.Pragma(Pragmas.CHECKPOINT, 0);
+        Deltas = new DeltaLog(this);
+        Reader = new LeafReader(pages, this);
     }
+
+    public DeltaLog Deltas { get; }
+
+    public LeafReader Reader { get; }
 
     /// <summary>The index of the last log entry that the documents reflect.</summary>
     public long FlushedIndex { get; private set; }
@@ -52,8 +59,8 @@ internal sealed class LeafStore : IDisposable
     /// <summary>The leaves that the last commit before opening listed as pinned.</summary>
     public IReadOnlyList<int> PinnedAtOpening { get; private set; } = [];
 
-    /// <summary>Leaves fetched from LiteDB since opening; tests bound the cost of a listing by it.</summary>
-    public long LeavesRead { get; private set; }
+    /// <summary>Documents fetched by a query since opening.</summary>
+    public long Queries { get; private set; }
 
     /// <summary>Opens the state in the page file, or makes an empty one.</summary>
     public static LeafStore Open(PageFile pages, out LeafDirectory directory)
@@ -86,12 +93,31 @@ internal sealed class LeafStore : IDisposable
 
     public int TakeDirectoryId() => NextDirectoryId++;
 
-    /// <exception cref="CorruptRecordException">Missing or damaged.</exception>
-    public SortedBlock LoadLeaf(int id)
+    /// <exception cref="CorruptRecordException">The document is missing.</exception>
+    public byte[] Read(string collection, BsonValue id)
     {
-        LeavesRead++;
-        return SortedBlock.Decode(Read(Leaves, id), BlockKind.Leaf, id);
+        Queries++;
+        _byId.Parameters["0"] = id;
+        using var reader = _lite.Query(collection, new Query { Where = { _byId } });
+        return reader.Read() && reader.Current.AsDocument[Payload] is { IsBinary: true } payload
+            ? payload.AsBinary
+            : throw new CorruptRecordException($"Document {id.RawValue} of {collection} is missing or malformed.");
     }
+
+    /// <summary>Returns the payloads of a collection in the order of their ids.</summary>
+    public IEnumerable<byte[]> ReadAll(string collection)
+    {
+        using var reader = _lite.Query(collection, new Query());
+        while (reader.Read())
+        {
+            yield return reader.Current.AsDocument[Payload].AsBinary;
+        }
+    }
+
+    public void Write(string collection, BsonValue id, byte[] payload) =>
+        _lite.Upsert(collection, [new BsonDocument { ["_id"] = id, [Payload] = payload }], BsonAutoId.Int32);
+
+    public void Delete(string collection, BsonValue id) => _lite.Delete(collection, [id]);
 
     public void Begin() => Invariant.Check(_lite.BeginTrans());
 
@@ -129,10 +155,14 @@ internal sealed class LeafStore : IDisposable
     /// <summary>Records the flushed index. This is the last write of a flush.</summary>
     public void WriteRoot(long flushedIndex)
     {
-        var value = new byte[RootBytes];
+        var value = new byte[RootBytes + DeltaLog.RootBytes];
         BinaryPrimitives.WriteInt64LittleEndian(value, flushedIndex);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(8), NextLeafId);
         BinaryPrimitives.WriteInt32LittleEndian(value.AsSpan(12), NextDirectoryId);
+        Deltas.WriteRoot(value.AsSpan(RootBytes));
+
+        // Releases that know no deltas refuse the longer root.
+        value = Deltas.IsAbsent ? value[..RootBytes] : value;
         Write(Root, RootId, SortedBlockWriter.Encode(BlockKind.Root, RootId, [new ShardItem(default, value)]));
         FlushedIndex = flushedIndex;
     }
@@ -173,7 +203,7 @@ internal sealed class LeafStore : IDisposable
     {
         var root = SortedBlock.Decode(Read(Root, RootId), BlockKind.Root, RootId);
         var value = root.Count == 1 ? root.ValueAt(0).Span : default;
-        Require(value.Length == RootBytes, "The root document has another layout.");
+        Require(value.Length is RootBytes or RootBytes + DeltaLog.RootBytes, "The root document has another layout.");
         FlushedIndex = BinaryPrimitives.ReadInt64LittleEndian(value);
         NextLeafId = BinaryPrimitives.ReadInt32LittleEndian(value[8..]);
         NextDirectoryId = BinaryPrimitives.ReadInt32LittleEndian(value[12..]);
@@ -189,7 +219,13 @@ internal sealed class LeafStore : IDisposable
 
         PinnedAtOpening = LoadPinned();
         pages.Sort((left, right) => ByteOrder.Compare(left.LowerBound, right.LowerBound));
-        RequireWhole(pages);
+        var leaves = RequireWhole(pages);
+        if (value.Length > RootBytes)
+        {
+            Deltas.Load(value[RootBytes..], leaves);
+        }
+
+        Reader.OnCommitted(leaves);
         return new LeafDirectory([.. pages]);
     }
 
@@ -224,35 +260,24 @@ internal sealed class LeafStore : IDisposable
     /// <summary>
     /// Detects a lost or stale directory document: checks the first bound, the order, and that no leaf is listed twice.
     /// </summary>
-    private static void RequireWhole(List<DirectoryPage> pages)
+    private static Dictionary<int, LeafRef> RequireWhole(List<DirectoryPage> pages)
     {
         Require(pages.Count > 0 && pages[0].LowerBound.IsEmpty, "The directory does not begin.");
-        var ids = new HashSet<int>();
+        var byId = new Dictionary<int, LeafRef>();
         LeafRef? previous = null;
         foreach (var leaf in pages.SelectMany(page => page.Leaves))
         {
-            Require(ids.Add(leaf.Id), "The directory names a leaf twice.");
+            Require(byId.TryAdd(leaf.Id, leaf), "The directory names a leaf twice.");
             Require(
                 previous is null || ByteOrder.Compare(previous.LowerBound, leaf.LowerBound) < 0,
                 "The directory is out of order.");
             previous = leaf;
         }
+
+        return byId;
     }
 
-    private byte[] Read(string collection, int id)
-    {
-        _byId.Parameters["0"] = id;
-        using var reader = _lite.Query(collection, new Query { Where = { _byId } });
-        Require(reader.Read(), $"Document {id} of {collection} is missing.");
-        var payload = reader.Current.AsDocument[Payload];
-        Require(payload.IsBinary, $"Document {id} of {collection} has another layout.");
-        return payload.AsBinary;
-    }
-
-    private void Write(string collection, int id, byte[] payload) =>
-        _lite.Upsert(collection, [new BsonDocument { ["_id"] = id, [Payload] = payload }], BsonAutoId.Int32);
-
-    private static void Require(bool condition, string message)
+    public static void Require(bool condition, string message)
     {
         if (!condition)
         {

@@ -7,18 +7,18 @@ namespace Ambry.Metadata.Storage.Engine;
 /// </summary>
 internal sealed record LeafSummary(IScanProjection Projection, SortedBlock Run)
 {
-    /// <summary>
-    /// Summaries are outside the cache's budget, so each stays near the size of a leaf's other metadata.
-    /// </summary>
+    /// <summary>Each summary stays near the size of a leaf's other hints, whose budget it shares.</summary>
     private const int BytesMax = 1024;
 
-    private static readonly SortedBlock Empty = Pack([]);
+    private static readonly SortedBlock Empty = SortedBlock.Of([]);
+
+    public int MemoryBytes => 32 + (Run == Empty ? 0 : Run.MemoryBytes);
 
     /// <summary>
     /// Reads summaries where they exist and makes the missing ones. The first scan gets the whole leaf, which counts
     /// against the bounds of its page: no single scan loads a long run of leaves.
     /// </summary>
-    public static LeafSource Over(LeafSource source, IScanProjection projection) => leaf =>
+    public static LeafSource Over(LeafSource source, IScanProjection projection, LeafHints hints) => leaf =>
     {
         if (leaf.Summary is { } known && known.Projection == projection)
         {
@@ -28,7 +28,7 @@ internal sealed record LeafSummary(IScanProjection Projection, SortedBlock Run)
         var run = source(leaf);
         if (run is not null && Summarize(run, projection) is { } summary)
         {
-            leaf.Summary = new LeafSummary(projection, summary);
+            hints.Add(leaf, new LeafSummary(projection, summary));
         }
 
         return run;
@@ -47,9 +47,6 @@ internal sealed record LeafSummary(IScanProjection Projection, SortedBlock Run)
             }
         }
 
-        return bytes > BytesMax ? null : kept.Count == 0 ? Empty : Pack([.. kept]);
+        return bytes > BytesMax ? null : kept.Count == 0 ? Empty : SortedBlock.Of(kept);
     }
-
-    private static SortedBlock Pack(ReadOnlySpan<ShardItem> items) =>
-        SortedBlock.Decode(SortedBlockWriter.Encode(BlockKind.Leaf, id: 0, items), BlockKind.Leaf, id: 0);
 }

@@ -14,7 +14,6 @@ internal sealed class MemtableSet(
     private readonly object _gate = new();
     private readonly List<Waiter> _flushWaiters = [];
     private ShardView _view = new(Memtable.Empty, Memtable.Empty, initial, initialIndex, initialIndex);
-    private ShardEngineOptions _limits = options.GrownFor(initial.LeafCount);
     private TaskCompletionSource _room = NewSignal();
     private ShardFailedException? _failure;
     private long _flushedIndex = initialIndex;
@@ -61,7 +60,7 @@ internal sealed class MemtableSet(
 
             var active = changes.Count == 0 ? _view.Active : _view.Active.With(changes);
             Volatile.Write(ref _view, _view with { Active = active, AppliedIndex = index });
-            full = active.Count >= _limits.FlushEntries || active.MemoryBytes >= _limits.FlushBytes;
+            full = active.Count >= options.FlushEntries || active.MemoryBytes >= options.FlushBytes;
         }
 
         if (full)
@@ -180,8 +179,8 @@ internal sealed class MemtableSet(
         {
             if (_view.ImmutableIndex <= _flushedIndex)
             {
-                var due = _flushRequested || _view.Active.Count >= _limits.FlushEntries
-                    || _view.Active.MemoryBytes >= _limits.FlushBytes;
+                var due = _flushRequested || _view.Active.Count >= options.FlushEntries
+                    || _view.Active.MemoryBytes >= options.FlushBytes;
                 if (!due || _view.AppliedIndex <= _flushedIndex)
                 {
                     _flushRequested = false;
@@ -250,7 +249,6 @@ internal sealed class MemtableSet(
             Interlocked.Exchange(ref _flushedIndex, index);
             Volatile.Write(ref _view, _view with { Immutable = Memtable.Empty });
             _merged = 0;
-            _limits = options.GrownFor(_view.Directory.LeafCount);
             flushed = _flushWaiters.FindAll(waiter => waiter.Index <= index);
             _flushWaiters.RemoveAll(waiter => waiter.Index <= index);
             _flushRequested |= _flushWaiters.Count > 0;
@@ -315,10 +313,10 @@ internal sealed class MemtableSet(
     {
         var immutable = _view.Immutable;
         long mergedBytes = immutable.Count == 0 ? 0 : immutable.MemoryBytes * _merged / immutable.Count;
-        return _view.MemtableCount < _limits.MemtableEntriesMax
-            && _view.MemtableBytes < _limits.MemtableBytesMax
-            && _view.MemtableCount - _merged < (_limits.MemtableEntriesMax + 1) / 2
-            && _view.MemtableBytes - mergedBytes < (_limits.MemtableBytesMax + 1) / 2;
+        return _view.MemtableCount < options.MemtableEntriesMax
+            && _view.MemtableBytes < options.MemtableBytesMax
+            && _view.MemtableCount - _merged < (options.MemtableEntriesMax + 1) / 2
+            && _view.MemtableBytes - mergedBytes < (options.MemtableBytesMax + 1) / 2;
     }
 
     private readonly record struct Waiter(long Index, TaskCompletionSource Signal);

@@ -9,7 +9,7 @@ namespace Ambry.Metadata.Storage.Engine;
 /// A shard's data file with atomic multi-page commits. Written pages are staged in the double-write journal, one slot
 /// per page even if rewritten. They are readable at once and reach the data file only through
 /// <see cref="CommitAsync"/>. After a crash, <see cref="OpenAsync"/> recovers the last completed commit. Owned by the
-/// engine thread; while a commit runs elsewhere, only <see cref="Read"/> may be called.
+/// engine thread; while a commit runs elsewhere, only reads are allowed.
 /// </summary>
 internal sealed class PageFile : IDisposable
 {
@@ -138,6 +138,30 @@ internal sealed class PageFile : IDisposable
         if (read < PageBytes)
         {
             throw new CorruptRecordException($"Page {page} has {read} of {PageBytes} bytes.");
+        }
+    }
+
+    /// <summary>
+    /// Reads one page, and returns false on any fault. Any thread may call it without <paramref name="mayBlock"/>. It
+    /// then gets the page of the last finished commit, of a later one or a mix of them, if the kernel has it cached.
+    /// </summary>
+    public bool TryRead(long page, Memory<byte> destination, bool mayBlock)
+    {
+        try
+        {
+            if (mayBlock)
+            {
+                Read(page, destination);
+                return true;
+            }
+
+            return Volatile.Read(ref _unappliedSlots).Count == 0
+                && _data.TryReadCached(page * PageBytes, destination[..PageBytes], out int count)
+                && count == PageBytes;
+        }
+        catch (Exception fault) when (fault is IOException or CorruptRecordException or ObjectDisposedException)
+        {
+            return false;
         }
     }
 

@@ -8,7 +8,7 @@ namespace Ambry.Metadata.Storage.Engine;
 /// <summary>
 /// The ordered key-value store of one shard: memtables over leaves in a LiteDB file, which one dedicated thread owns. A
 /// read takes an immutable <see cref="ShardView"/> and completes on the caller's thread if its leaves are cached.
-/// Otherwise it runs on the engine thread, over the newest view.
+/// So does a look-up whose pages the kernel has cached. Other reads run on the engine thread, over the newest view.
 /// </summary>
 /// <remarks>
 /// <para> The files always hold the state at exactly <see cref="FlushedIndex"/>. Conditional commands that were
@@ -46,7 +46,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FlushedIndex, IsDamaged);
         _leaves = new LeafTree(files.Name, opened.Pages, opened.Store, options, logger);
         _leaves.SizeCacheFor(opened.Directory);
-        var queue = new SnapshotQueue(_memtables, _leaves.Pins);
+        var queue = new SnapshotQueue(_memtables, _leaves);
         _flusher = new ShardFlusher(files, log, _memtables, _leaves, queue, thread, IsDamaged, options, time, logger);
         _snapshots = new EngineSnapshots(files.Name, _memtables, _leaves, _flusher, queue, thread);
         _gauges =
@@ -73,8 +73,13 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
 
     public long FlushedIndex => _memtables.FlushedIndex;
 
+    public long StoredBytes => _leaves.Pages.LengthBytes;
+
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
-    public long LeavesRead => _leaves.Store.LeavesRead;
+    public long LeavesRead => _leaves.Store.Reader.LeavesRead;
+
+    /// <summary>For tests and benchmarks, between flushes.</summary>
+    internal (LeafStore Store, LeafDirectory Directory) Flushed => (_leaves.Store, _memtables.View.Directory);
 
     /// <summary>The number of unflushed changes.</summary>
     public int MemtableCount => _memtables.View.MemtableCount;
@@ -118,9 +123,18 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     public ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)
     {
         _memtables.ThrowIfFailed();
-        return ShardReader.TryGet(_memtables.View, key, Cached, out var value)
+        var view = _memtables.View;
+        if (ShardReader.TryGet(view, key, out var value, out var leaf))
+        {
+            return new ValueTask<ReadOnlyMemory<byte>?>(value);
+        }
+
+        // A flush publishes its directory before it changes the file, so the same directory proves the leaf current.
+        bool isAdmitted = _leaves.Admits(leaf);
+        return !isAdmitted && _leaves.TryGetAtOnce(leaf, key.Span, out value)
+            && _memtables.View.Directory == view.Directory
             ? new ValueTask<ReadOnlyMemory<byte>?>(value)
-            : new ValueTask<ReadOnlyMemory<byte>?>(FetchAsync(key, token));
+            : new ValueTask<ReadOnlyMemory<byte>?>(FetchAsync(key, isAdmitted, token));
     }
 
     public async ValueTask<IReadOnlyList<ShardItem>> ScanAsync(
@@ -196,14 +210,14 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     private ValueTask<ScannedPage> ScanAsync(ScanRange range, CancellationToken token)
     {
         _memtables.ThrowIfFailed();
-        return ShardReader.TryScan(_memtables.View, range, Cached, out var page)
+        return ShardReader.TryScan(_memtables.View, range, Cached, _leaves.Hints, out var page)
             ? new ValueTask<ScannedPage>(page)
             : new ValueTask<ScannedPage>(FetchAsync(range, token));
     }
 
     // These are separate methods, so that a read served from memory allocates no closure.
-    private Task<ReadOnlyMemory<byte>?> FetchAsync(ReadOnlyMemory<byte> key, CancellationToken token) =>
-        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => GetOnThread(key)), token);
+    private Task<ReadOnlyMemory<byte>?> FetchAsync(ReadOnlyMemory<byte> key, bool caches, CancellationToken token) =>
+        _thread.RunAsync(() => _flusher.ReadWithRecovery(() => GetOnThread(key, caches)), token);
 
     private Task<ScannedPage> FetchAsync(ScanRange range, CancellationToken token) =>
         _thread.RunAsync(() => _flusher.ReadWithRecovery(() => ScanOnThread(range)), token);
@@ -214,16 +228,15 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         return found.Items.Count > 0 ? found.Items[0] : null;
     }
 
-    private ReadOnlyMemory<byte>? GetOnThread(ReadOnlyMemory<byte> key)
-    {
-        ShardReader.TryGet(_memtables.View, key, _leaves.FetchOnce, out var value);
-        return value;
-    }
+    private ReadOnlyMemory<byte>? GetOnThread(ReadOnlyMemory<byte> key, bool caches) =>
+        ShardReader.TryGet(_memtables.View, key, out var value, out var leaf) ? value
+        : caches && !IsDamaged ? _leaves.Fetch(leaf).ValueOf(key.Span)
+        : _leaves.Get(leaf, key.Span);
 
     private ScannedPage ScanOnThread(ScanRange range)
     {
         LeafSource source = range.BypassesCache ? _leaves.FetchUncached : _leaves.Fetch;
-        ShardReader.TryScan(_memtables.View, range, source, out var page);
+        ShardReader.TryScan(_memtables.View, range, source, _leaves.Hints, out var page);
         return page;
     }
 }

@@ -10,11 +10,8 @@ internal sealed record ShardEngineOptions
     /// <summary>A third of a usual leaf. The default cache covers as much of a million keys.</summary>
     private const int CacheBytesPerLeaf = 4096;
 
-    /// <summary>Scattered changes that share the rewriting of a leaf, as by default at a million keys.</summary>
-    private const int ChangesPerLeaf = 5;
-
-    /// <summary>Larger memtables would lengthen a flush, and the replay after a crash, too much.</summary>
-    private const int MemtableFactorMax = 8;
+    /// <summary>The memory for a row of the delta log. About half of the rows are deltas that a leaf holds.</summary>
+    private const int BytesPerDeltaRow = 8;
 
     /// <summary>Flush at this many changes: enough that several share a leaf, few enough for a short replay.</summary>
     public int FlushEntries { get; init; } = 20_000;
@@ -36,8 +33,14 @@ internal sealed record ShardEngineOptions
 
     public long MemtableBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>The most that the memtables of a large shard add to <see cref="MemtableBytesMax"/>.</summary>
-    public long MemtableGrowthBytes { get; init; }
+    /// <summary>A flush of a smaller shard rewrites few leaves anyway. This is about 100,000 keys.</summary>
+    public int DeltaLeavesMin { get; init; } = 1024;
+
+    /// <summary>The memory for the places of deltas, which decides how many a leaf collects.</summary>
+    public long DeltaBytes { get; init; } = 4 << 20;
+
+    /// <summary>The budget of <see cref="LeafHints"/>.</summary>
+    public long HintBytes { get; init; } = 4 << 20;
 
     /// <summary>16 leaves of 16 KB make a transaction of about 2 ms, for which a cache miss may have to wait.</summary>
     public int LeavesPerTransaction { get; init; } = 16;
@@ -59,7 +62,7 @@ internal sealed record ShardEngineOptions
     public long JournalPreallocateBytes { get; init; } = 16 << 20;
 
     /// <summary>A key or value above its limit is a bug in the caller.</summary>
-    public int KeyBytesMax { get; init; } = 1_200;
+    public int KeyBytesMax { get; } = LeafLimits.KeyBytesMax;
 
     public int ValueBytesMax { get; init; } = 8 << 20;
 
@@ -72,11 +75,14 @@ internal sealed record ShardEngineOptions
     {
         int entries = Math.Clamp(ProcessMemtableEntries / shards, 12_000, 60_000);
         long bytes = (long)(Math.Max(ProcessMemtableBytes / shards, 6 << 20) * options.MemoryShare);
+        long cache = Math.Max(options.CacheBytes / shards, (long)((2 << 20) * options.MemoryShare));
+        long growth = options.CacheGrowthBytes / shards;
         return new ShardEngineOptions
         {
-            CacheBytes = Math.Max(options.CacheBytes / shards, (long)((2 << 20) * options.MemoryShare)),
-            CacheGrowthBytes = options.CacheGrowthBytes / shards,
-            MemtableGrowthBytes = options.MemtableGrowthBytes / shards,
+            CacheBytes = cache,
+            CacheGrowthBytes = growth,
+            HintBytes = (cache + growth) / 2,
+            DeltaBytes = (cache + growth) / 2,
             MemtableEntriesMax = entries,
             MemtableBytesMax = bytes,
             FlushEntries = entries / 3,
@@ -86,18 +92,12 @@ internal sealed record ShardEngineOptions
         };
     }
 
-    /// <summary>Returns the limits of a shard with so many leaves. They grow as far as memory allows.</summary>
-    public ShardEngineOptions GrownFor(int leaves)
-    {
-        long factorMax = Math.Min(1 + (MemtableGrowthBytes / MemtableBytesMax), MemtableFactorMax);
-        int factor = (int)Math.Clamp((long)leaves * ChangesPerLeaf / FlushEntries, 1, factorMax);
-        return this with
-        {
-            CacheBytes = Math.Clamp((long)leaves * CacheBytesPerLeaf, CacheBytes, CacheBytes + CacheGrowthBytes),
-            FlushEntries = FlushEntries * factor,
-            FlushBytes = FlushBytes * factor,
-            MemtableEntriesMax = MemtableEntriesMax * factor,
-            MemtableBytesMax = MemtableBytesMax * factor,
-        };
-    }
+    /// <summary>The cache grows with the shard, as far as memory allows.</summary>
+    public long CacheBytesFor(int leaves) =>
+        Math.Clamp((long)leaves * CacheBytesPerLeaf, CacheBytes, CacheBytes + CacheGrowthBytes);
+
+    /// <summary>
+    /// The scattered changes that share one rewriting of a leaf. More would slow scans, and save little.
+    /// </summary>
+    public int DeltasPerLeaf(int leaves) => (int)Math.Clamp(DeltaBytes / BytesPerDeltaRow / leaves, 8, 20);
 }

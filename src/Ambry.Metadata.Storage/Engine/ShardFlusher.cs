@@ -34,6 +34,9 @@ internal sealed class ShardFlusher(
     private Task? _commit;
     private bool _reopened;
 
+    // Attempts on a full disk alternate: deltas need new pages, and rewritten leaves need more of the journal.
+    private bool _avoidsDeltas;
+
     public bool IsClosed { get; private set; }
 
     /// <summary>Whether no flush is running or interrupted, so the leaves are the state at the flushed index.</summary>
@@ -72,7 +75,9 @@ internal sealed class ShardFlusher(
             memtables.ThrowIfFailed();
             try
             {
-                return read();
+                T result = read();
+                leaves.Hints.Trim(memtables.View.Directory);
+                return result;
             }
             catch (Exception fault) when (isDamaged && ShardOpener.IsDamage(fault))
             {
@@ -157,7 +162,7 @@ internal sealed class ShardFlusher(
     }
 
     private FlushRun? StartIfDue() => memtables.FreezeIfDue() is { } view
-        ? new FlushRun(leaves.Store, leaves.Pins, view.Immutable, view.ImmutableIndex, options)
+        ? new FlushRun(leaves.Store, leaves.Pins, view, usesDeltas: !isDamaged && !_avoidsDeltas, options)
         : null;
 
     /// <summary>Commits on another thread. Meanwhile the engine thread serves reads and stages nothing.</summary>
@@ -193,8 +198,8 @@ internal sealed class ShardFlusher(
             return false;
         }
 
-        leaves.Pages.FinishCommit();
-        leaves.SizeCacheFor(memtables.View.Directory);
+        leaves.FinishCommit(memtables.View.Directory);
+        _avoidsDeltas = false;
         _reopened = false;
         EngineLog.Flushed(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
         options.Metrics.Flushed(_flush.BegunAt);
@@ -234,6 +239,7 @@ internal sealed class ShardFlusher(
     private void BackOff(Exception fault)
     {
         bool isFull = IsFull(fault);
+        _avoidsDeltas = !_avoidsDeltas;
         string message = $"Shard {files.Name} cannot flush: {fault.Message}";
         Exception answer = isFull ? new DiskFullException(message, fault) : new CorruptRecordException(message);
         memtables.BackOff(answer, onPaused: isNew =>

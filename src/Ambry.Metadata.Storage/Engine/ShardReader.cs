@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>Gets a leaf's block from the cache only (null on a miss), or from LiteDB on the engine thread.</summary>
@@ -9,38 +11,43 @@ internal delegate SortedBlock? LeafSource(LeafRef leaf);
 /// </summary>
 internal static class ShardReader
 {
+    /// <summary>Looks up a key in memory. Returns false with the leaf that has to be read.</summary>
     public static bool TryGet(
-        ShardView view, ReadOnlyMemory<byte> key, LeafSource source, out ReadOnlyMemory<byte>? value)
+        ShardView view,
+        ReadOnlyMemory<byte> key,
+        out ReadOnlyMemory<byte>? value,
+        [NotNullWhen(false)] out LeafRef? leaf)
     {
+        leaf = null;
         if (view.Active.TryGet(key, out value) || view.Immutable.TryGet(key, out value))
         {
             return true;
         }
 
-        var leaf = view.Directory[view.Directory.Find(key.Span)];
-        if (leaf.Filter is { } filter && !filter.MayContain(key.Span))
+        leaf = view.Directory[view.Directory.Find(key.Span)];
+        if (!leaf.MayContain(key.Span))
         {
             return true;
         }
 
-        if (source(leaf) is not { } run)
+        if (leaf.Cached is not { } run)
         {
             return false;
         }
 
-        var index = run.Find(key.Span);
-        value = index >= 0 ? run.ValueAt(index) : default(ReadOnlyMemory<byte>?);
+        value = run.ValueOf(key.Span);
         return true;
     }
 
-    public static bool TryScan(ShardView view, ScanRange range, LeafSource source, out ScannedPage page)
+    public static bool TryScan(
+        ShardView view, ScanRange range, LeafSource source, LeafHints hints, out ScannedPage page)
     {
         page = default;
         List<ShardItem> items = [];
         var active = new MemtableCursor(view.Active, range);
         var immutable = new MemtableCursor(view.Immutable, range);
-        var leaves = new LeafCursor(
-            view.Directory, range, range.Projection is { } projection ? LeafSummary.Over(source, projection) : source);
+        source = range.Projection is { } projection ? LeafSummary.Over(source, projection, hints) : source;
+        var leaves = new LeafCursor(view.Directory, range, source);
         long bytes = 0;
         bool hasMore = true;
         while (hasMore && items.Count < range.Limit && bytes < range.BytesMax)

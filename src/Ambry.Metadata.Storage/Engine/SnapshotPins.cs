@@ -12,6 +12,7 @@ internal sealed class SnapshotPins
     private readonly List<long> _snapshots = [];
     private readonly Dictionary<int, Lifetime> _retained = [];
     private readonly Queue<int> _garbage;
+    private readonly Dictionary<long, long> _firstBlocks = [];
 
     /// <param name="left">Leaves pinned by an earlier run, which are now garbage.</param>
     public SnapshotPins(IEnumerable<int> left) => _garbage = new Queue<int>(left);
@@ -23,6 +24,9 @@ internal sealed class SnapshotPins
 
     /// <summary>Leaves to be dropped by the next flushes.</summary>
     public int GarbageCount => _garbage.Count;
+
+    /// <summary>The oldest delta block that a snapshot may read.</summary>
+    public long FirstBlock => HasSnapshots ? _firstBlocks.Values.Min() : long.MaxValue;
 
     /// <summary>Whether a snapshot has this version of a leaf.</summary>
     public bool Needs(LeafRef leaf)
@@ -38,11 +42,20 @@ internal sealed class SnapshotPins
         return false;
     }
 
-    public void Add(long snapshotIndex) => _snapshots.Add(snapshotIndex);
+    public void Add(long snapshotIndex, long firstBlock)
+    {
+        _snapshots.Add(snapshotIndex);
+        _firstBlocks[snapshotIndex] = firstBlock;
+    }
 
     public void Remove(long snapshotIndex)
     {
         _snapshots.Remove(snapshotIndex);
+        if (!_snapshots.Contains(snapshotIndex))
+        {
+            _firstBlocks.Remove(snapshotIndex);
+        }
+
         foreach (var (id, life) in _retained)
         {
             if (!_snapshots.Exists(index => index >= life.WrittenAt && index < life.ReplacedAt))

@@ -8,7 +8,7 @@ internal sealed class SnapshotRequest(long index)
 }
 
 /// <summary>The snapshot requests that wait for a flush. Only the engine thread uses it.</summary>
-internal sealed class SnapshotQueue(MemtableSet memtables, SnapshotPins pins)
+internal sealed class SnapshotQueue(MemtableSet memtables, LeafTree leaves)
 {
     private readonly List<SnapshotRequest> _requests = [];
 
@@ -29,10 +29,10 @@ internal sealed class SnapshotQueue(MemtableSet memtables, SnapshotPins pins)
             {
                 _requests.RemoveAt(i);
                 // The leaves are pinned before the reader can see them.
-                pins.Add(flushed);
+                leaves.Pins.Add(flushed, leaves.Store.Deltas.First);
                 if (!request.TrySetResult((memtables.View.Directory, flushed)))
                 {
-                    pins.Remove(flushed);
+                    leaves.Pins.Remove(flushed);
                 }
             }
         }

@@ -10,6 +10,8 @@ internal enum BlockKind : byte
     Leaf = 1,
     Directory = 2,
     Root = 3,
+    Deltas = 4,
+    DeltaIndex = 5,
 }
 
 /// <summary>
@@ -46,6 +48,9 @@ internal sealed class SortedBlock
     public ReadOnlyMemory<byte> ValueAt(int index) =>
         _payload.AsMemory(_slots[index].ValueStart, _slots[index].ValueLength);
 
+    public ReadOnlyMemory<byte>? ValueOf(ReadOnlySpan<byte> key) =>
+        Find(key) is >= 0 and var index ? ValueAt(index) : default(ReadOnlyMemory<byte>?);
+
     /// <summary>The index of the key, or the complement of the first greater one's.</summary>
     public int Find(ReadOnlySpan<byte> key)
     {
@@ -66,16 +71,70 @@ internal sealed class SortedBlock
         return ~low;
     }
 
+    public static int CountOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadUInt16LittleEndian(payload[6..]);
+
+    /// <summary>Whether the checksum, version, kind and id are right.</summary>
+    public static bool IsIntact(ReadOnlySpan<byte> payload, BlockKind kind, int id) =>
+        payload.Length >= HeaderBytes
+        && BinaryPrimitives.ReadUInt32LittleEndian(payload) == Crc32C.Compute(payload[4..])
+        && payload[4] == FormatVersion && payload[5] == (byte)kind
+        && BinaryPrimitives.ReadInt32LittleEndian(payload[8..]) == id;
+
+    /// <summary>Returns this block's items after the changes, whose keys rise.</summary>
+    public List<ShardItem> With(List<ShardChange> changes, out bool isChanged)
+    {
+        var merged = new List<ShardItem>(Count + changes.Count);
+        int position = 0;
+        isChanged = false;
+        foreach (var change in changes)
+        {
+            int found = Find(change.Key.Span);
+            for (int stop = found < 0 ? ~found : found; position < stop; position++)
+            {
+                merged.Add(this[position]);
+            }
+
+            position += found < 0 ? 0 : 1;
+            isChanged |= found >= 0 || change.Value is not null;
+            if (change.Value is { } value)
+            {
+                merged.Add(new ShardItem(change.Key, value));
+            }
+        }
+
+        for (; position < Count; position++)
+        {
+            merged.Add(this[position]);
+        }
+
+        return merged;
+    }
+
+    /// <summary>Copies items, whose keys rise, into a block that is only kept in memory.</summary>
+    public static SortedBlock Of(List<ShardItem> items)
+    {
+        byte[] keys = new byte[items.Sum(item => item.Key.Length)];
+        byte[] values = GC.AllocateUninitializedArray<byte>(items.Sum(item => item.Value.Length));
+        var slots = new Slot[items.Count];
+        for (int i = 0, keyAt = 0, valueAt = 0; i < slots.Length; i++)
+        {
+            var (key, value) = items[i];
+            key.Span.CopyTo(keys.AsSpan(keyAt));
+            value.Span.CopyTo(values.AsSpan(valueAt));
+            slots[i] = new Slot(keyAt, key.Length, valueAt, value.Length);
+            (keyAt, valueAt) = (keyAt + key.Length, valueAt + value.Length);
+        }
+
+        return new SortedBlock(values, keys, slots);
+    }
+
     /// <summary>Decodes and verifies; takes ownership of the array.</summary>
     /// <exception cref="CorruptRecordException">The block is damaged, or has another kind or id.</exception>
     public static SortedBlock Decode(byte[] payload, BlockKind kind, int id)
     {
-        Require(payload.Length >= HeaderBytes, kind, id);
+        Require(IsIntact(payload, kind, id), kind, id);
         var header = payload.AsSpan(0, HeaderBytes);
-        Require(BinaryPrimitives.ReadUInt32LittleEndian(header) == Crc32C.Compute(payload.AsSpan(4)), kind, id);
-        Require(header[4] == FormatVersion && header[5] == (byte)kind, kind, id);
-        Require(BinaryPrimitives.ReadInt32LittleEndian(header[8..]) == id, kind, id);
-        var count = BinaryPrimitives.ReadUInt16LittleEndian(header[6..]);
+        var count = CountOf(header);
         var keyBytes = BinaryPrimitives.ReadInt32LittleEndian(header[12..]);
         Require(keyBytes >= 0 && count <= payload.Length, kind, id);
         return DecodeEntries(payload, kind, id, new Slot[count], new byte[keyBytes]);

@@ -52,6 +52,8 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     public long FlushedIndex => _engine?.FlushedIndex ?? Interlocked.Read(ref _lastFlushed);
 
+    public long StoredBytes => _engine?.StoredBytes ?? 0;
+
     public bool HasFailed => _failure is not null || (_engine?.HasFailed ?? false);
 
     public bool IsDamaged => _engine?.IsDamaged ?? false;

@@ -299,7 +299,6 @@ internal sealed class LocalNode : IMetadataService
                     ShardCount = roster.Shards > 0 ? roster.Shards : options.ShardCount,
                     CacheBytes = options.CacheBytes / sharers,
                     CacheGrowthBytes = options.CacheGrowthBytes / sharers,
-                    MemtableGrowthBytes = 0,
                     MemoryShare = Math.Max(options.MemoryShare / sharers, Math.Min(options.MemoryShare, 0.125)),
                     Workers = _node.Lifetime.Workers,
                 },

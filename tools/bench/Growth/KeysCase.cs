@@ -1,6 +1,9 @@
+using System.Text;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
+using Ambry.Bench.MetadataStore;
 using Ambry.Bench.S3;
+using Ambry.Metadata;
 
 namespace Ambry.Bench.Growth;
 
@@ -8,7 +11,8 @@ namespace Ambry.Bench.Growth;
 /// A bucket of many small objects beside one with a tenth of them, each in its own process.
 /// </summary>
 /// <param name="kept">A folder that keeps the stores between runs; null for new ones.</param>
-internal sealed class KeysCase(string? kept = null) : IS3Case
+/// <param name="isSynthetic">All keys share one blob, so the stores fill quickly and differ only in metadata.</param>
+internal sealed class KeysCase(string? kept = null, bool isSynthetic = false) : IS3Case
 {
     private const string Folder = "keys";
     private const int BodyBytes = 100;
@@ -53,6 +57,21 @@ internal sealed class KeysCase(string? kept = null) : IS3Case
             await Task.Delay(step, token);
             used = ProcessUse.Of(node.ProcessId).Processor - before;
         }
+    }
+
+    private static async Task CopyFirstKeyAsync(string folder, int keys, CancellationToken token)
+    {
+        BucketRecord bucket;
+        ObjectVersion first;
+        await using (var member = await SingleMember.OpenAsync(folder, shards: 1, TimeProvider.System, token))
+        {
+            bucket = (await member.Store.ListBucketsAsync(token))[0];
+            first = (await member.Store.FindObjectAsync(bucket, KeyOf(0), token)).Version!;
+        }
+
+        await SyntheticStore.AddAsync(folder, bucket, Enumerable.Range(1, keys - 1).Select(KeyOf), first, token);
+
+        static ObjectKey KeyOf(int number) => new(Encoding.UTF8.GetBytes(Names.Of(Folder, number).Split('/', 3)[2]));
     }
 
     private static int HashOf(string name) => name.Sum(letter => letter) * 1000;
@@ -101,6 +120,14 @@ internal sealed class KeysCase(string? kept = null) : IS3Case
             }
 
             await Buckets.CreateAsync(node.Target, S3Context.Bucket, token);
+            if (isSynthetic)
+            {
+                await Filling.PutAsync(node.Target, [Names.Of(Folder, 0)], S3Loads.Content(BodyBytes), token);
+                await node.StopAsync("TERM");
+                await CopyFirstKeyAsync(FolderOf(context, keys), keys, token);
+                return await StartAsync(context, keys, token);
+            }
+
             long start = TimeProvider.System.GetTimestamp();
             var paths = Enumerable.Range(0, keys).Select(number => Names.Of(Folder, number));
             await Filling.PutAsync(node.Target, paths, S3Loads.Content(BodyBytes), token, connections: 256);

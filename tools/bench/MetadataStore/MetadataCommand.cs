@@ -14,6 +14,8 @@ internal static class MetadataCommand
         new ListCase("list", context => [context.Quick ? 2_000 : 10_000, context.Keys]),
         new StallCase(),
         new StartupCase(),
+        new ScatteredCase(),
+        new HeapCase(),
         new ListCase("list-large", context => [10L * context.Keys]),
     ];
 
@@ -24,7 +26,7 @@ internal static class MetadataCommand
 
     private static readonly Option<int> Keys = new("--keys")
     {
-        Description = "Names in the metadata store; list-large has ten times as many.",
+        Description = "Names in the metadata store; list-large and scattered have 10 times as many, heap 40 times.",
         DefaultValueFactory = _ => 1_000_000,
     };
 

@@ -77,6 +77,21 @@ internal static class MetadataLoad
         await FlushAsync(store, token);
     }
 
+    /// <summary>Makes a closed store of one bucket, whose keys all have the same value.</summary>
+    public static async Task<BucketRecord> SyntheticAsync(
+        MetadataContext context, string folder, int keys, CancellationToken token)
+    {
+        BucketRecord bucket;
+        await using (var member = await SingleMember.OpenAsync(folder, context.Shards, context.Time, token))
+        {
+            bucket = await BucketAsync(member.Store, context.Time, token);
+        }
+
+        var names = Enumerable.Range(0, keys).Select(number => MetadataKeys.Of(number));
+        await SyntheticStore.AddAsync(folder, bucket, names, MetadataKeys.Version(0) with { Number = 1 }, token);
+        return bucket;
+    }
+
     public static async Task FlushAsync(LocalMetadataStore store, CancellationToken token)
     {
         foreach (var shard in store.Shards)

@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Metadata.Storage.Engine;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Bench.MetadataStore;
@@ -27,15 +28,22 @@ internal sealed class SingleMember : IMetadataHost
         await OpenAsync(folder, shards, time, token);
 
     public static async ValueTask<SingleMember> OpenAsync(
-        string folder, int shards, TimeProvider time, CancellationToken token)
+        string folder,
+        int shards,
+        TimeProvider time,
+        CancellationToken token,
+        Func<ShardEngineOptions, ShardEngineOptions>? adjust = null)
     {
         var disk = new FileDisk(folder);
         try
         {
             var options = new MetadataOptions { ShardCount = shards };
-            var store = await LocalMetadataStore.OpenAsync(
-                disk, Folder, options, time, NullLoggerFactory.Instance, token);
+            var (engine, logger) = (ShardEngineOptions.For(shards, options), NullLogger.Instance);
+            var store = await LocalMetadataStore.OpenAsync(disk, Folder, options, time, logger, OpenShardAsync, token);
             return new SingleMember(disk, store);
+
+            async ValueTask<IShardState> OpenShardAsync(string shard, ReplayLog log) =>
+                await ShardEngine.OpenAsync(disk, shard, adjust?.Invoke(engine) ?? engine, log, time, logger, token);
         }
         catch
         {

@@ -42,8 +42,13 @@ internal readonly record struct ProcessUse(TimeSpan Processor, double ResidentMe
     }
 
     /// <summary>What the process has sent towards its disks.</summary>
-    public static long WrittenBytesOf(int process) => (long)Number(File.ReadLines($"/proc/{process}/io")
-        .First(line => line.StartsWith("write_bytes:", StringComparison.Ordinal)).Split(' ')[1]);
+    public static long WrittenBytesOf(int process) => IoOf(process, "write_bytes:");
+
+    /// <summary>What the process has passed to its write calls, whatever the kernel makes of it.</summary>
+    public static long PassedBytesOf(int process) => IoOf(process, "wchar:");
+
+    private static long IoOf(int process, string field) => (long)Number(File.ReadLines($"/proc/{process}/io")
+        .First(line => line.StartsWith(field, StringComparison.Ordinal)).Split(' ')[1]);
 
     private static ProcessUse Read(int process)
     {

@@ -18,6 +18,13 @@ internal sealed class EngineDisk : MemoryDisk, IDisk
 
     public long Calls { get; private set; }
 
+    public long BytesWritten { get; private set; }
+
+    /// <summary>Whether reads that must not block succeed.</summary>
+    public bool HasCache { get; set; }
+
+    public Action? BeforeCachedRead { get; set; }
+
     /// <summary>So many of the next reads return rubbish, as a bad cable or a bug below would.</summary>
     public int BadReads { get; set; }
 
@@ -218,6 +225,7 @@ internal sealed class EngineDisk : MemoryDisk, IDisk
 
                     content.Write(offset, part.ToArray());
                     offset += part.Length;
+                    disk.BytesWritten += part.Length;
                 }
 
                 return ValueTask.CompletedTask;
@@ -252,8 +260,12 @@ internal sealed class EngineDisk : MemoryDisk, IDisk
 
         public bool TryReadCached(long offset, Memory<byte> destination, out int count)
         {
-            count = 0;
-            return false;
+            disk.BeforeCachedRead?.Invoke();
+            lock (disk._gate)
+            {
+                count = disk.HasCache ? content.Read(offset, destination.Span) : 0;
+                return disk.HasCache;
+            }
         }
 
         public void DropCached()

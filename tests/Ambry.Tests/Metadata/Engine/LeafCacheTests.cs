@@ -33,7 +33,7 @@ public sealed class LeafCacheTests
         var leaf = OfferNew(1)[0];
         OfferNew(othersBetween);
 
-        _cache.Offer(leaf, Block);
+        Offer(leaf);
 
         (leaf.Cached is not null).ShouldBe(isTaken);
         _cache.Bytes.ShouldBe(Capacity * Block.MemoryBytes);
@@ -52,17 +52,25 @@ public sealed class LeafCacheTests
         {
             if (hot[isCycle ? i % hot.Count : random.Next(hot.Count)] is { Cached: null } missed)
             {
-                _cache.Offer(missed, Block);
+                Offer(missed);
             }
         }
 
         hot.ShouldAllBe(leaf => leaf.Cached != null);
     }
 
+    private void Offer(LeafRef leaf)
+    {
+        if (_cache.Admits(leaf))
+        {
+            _cache.Add(leaf, Block);
+        }
+    }
+
     private List<LeafRef> OfferNew(int count)
     {
         List<LeafRef> leaves = [.. Enumerable.Range(0, count).Select(id => new LeafRef(id, default))];
-        leaves.ForEach(leaf => _cache.Offer(leaf, Block));
+        leaves.ForEach(Offer);
         return leaves;
     }
 }

@@ -205,7 +205,8 @@ public sealed class ShardEngineCrashTests(ITestOutputHelper output)
 
         engine = await model.OpenAsync();
         model.ApplyRandom(engine, 50, 1000);
-        disk.BadReads = 1;
+        // The first is the read by address, which falls back to LiteDB.
+        disk.BadReads = 2;
         if (whileReading)
         {
             await engine.ScanAsync(default, default, 1, None);
