@@ -10,14 +10,21 @@ namespace Ambry.Metadata.Listings;
 internal sealed class RowMerge : IDisposable
 {
     private readonly RowSource[] _sources;
-    private readonly bool _isRolledUp;
+    private readonly int _readAheadRowsMax;
+    private ReadOnlyMemory<byte> _lastPrefix;
     private int _wanted;
+
+    // The rows taken, and how many of them repeated a common prefix from another shard.
+    private int _taken;
+    private int _repeated;
 
     public RowMerge(IReadOnlyList<IShard> shards, KeysQuery query)
     {
         _wanted = query.Limit;
-        _isRolledUp = !query.Delimiter.IsEmpty;
         _sources = [.. shards.Select(shard => new RowSource(shard, query))];
+
+        // The first rows are too few to show how often common prefixes repeat.
+        _readAheadRowsMax = query.Delimiter.IsEmpty ? int.MaxValue : (Share() + 1) / 2;
     }
 
     /// <summary>Why the rows ended early; None when they did not.</summary>
@@ -81,8 +88,12 @@ internal sealed class RowMerge : IDisposable
     private ShardRow Take(RowSource source, CancellationToken token)
     {
         var row = source.Take();
-        _wanted = Math.Max(1, _wanted - (_isRolledUp ? 0 : 1));
-        if (source.RowsLeft < Expected())
+        bool isRepeated = row.Value is null && row.Key.Span.SequenceEqual(_lastPrefix.Span);
+        _lastPrefix = row.Value is null ? row.Key : default;
+        _taken++;
+        _repeated += isRepeated ? 1 : 0;
+        _wanted = Math.Max(1, _wanted - (isRepeated ? 0 : 1));
+        if (source.RowsLeft < Math.Min(Expected(), _readAheadRowsMax))
         {
             source.ReadAhead(Share(), token);
         }
@@ -90,9 +101,15 @@ internal sealed class RowMerge : IDisposable
         return row;
     }
 
-    /// <summary>How many of the rows still wanted a shard should hold; common prefixes tend to be in all of them.
+    /// <summary>
+    /// How many of the rows still wanted a shard should hold. A key is in one shard and a common prefix in up to all,
+    /// so the rows taken so far give the estimate.
     /// </summary>
-    private int Expected() => _isRolledUp ? _wanted : (_wanted + _sources.Length - 1) / _sources.Length;
+    private int Expected()
+    {
+        long rows = _repeated == 0 ? _wanted : (long)_wanted * _taken / (_taken - _repeated);
+        return (int)((rows + _sources.Length - 1) / _sources.Length);
+    }
 
     /// <summary>
     /// Keys are spread randomly over shards. Three standard deviations above the mean make a second page rare.

@@ -93,6 +93,29 @@ public sealed class BucketListerTests(ITestOutputHelper output)
         shards.ShouldAllBe(shard => shard.Asked.Count == 1);
     }
 
+    [Theory]
+    [InlineData(0, 3000)]
+    [InlineData(3, 3000)]
+    [InlineData(300, 66_000)]
+    public async Task A_delimited_page_over_64_shards_asks_for_few_rows_in_few_requests(int folders, int rowsMax)
+    {
+        var random = new Random(1);
+        var shards = Enumerable.Range(0, 64).Select(i => new PagedShard(i, new Quiescence())).ToList();
+        for (int i = 0; i < 4000; i++)
+        {
+            var key = MetadataSamples.Key(i < folders ? $"{i:d4}/a" : $"k{i}");
+            (i < folders ? shards : [shards[random.Next(64)]])
+                .ForEach(shard => shard.Set(StateKeys.Object(ListingModel.Bucket, key), [2, (byte)VersionKind.Object]));
+        }
+
+        var range = new ListRange(StateKeys.ObjectTable, ListingModel.Bucket, default, "/"u8.ToArray(), default);
+
+        (await ListAsync(shards, range, 1000)).Items.Count.ShouldBe(1000);
+        output.WriteLine($"{shards.Sum(shard => shard.Asked.Sum())} rows");
+        shards.Sum(shard => shard.Asked.Sum()).ShouldBeLessThan(rowsMax);
+        shards.ShouldAllBe(shard => shard.Asked.Count <= 2);
+    }
+
     [Fact]
     public async Task Names_that_lie_in_one_shard_are_read_ahead_in_pages()
     {
