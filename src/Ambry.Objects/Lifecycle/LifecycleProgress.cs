@@ -27,6 +27,9 @@ public sealed record LifecycleProgress(
     /// <summary>The setting is rewritten every few seconds during a pass.</summary>
     private const int RowsMax = 1000;
 
+    /// <summary>No item is expected to be due before this time. Null if an earlier release took part.</summary>
+    public DateTimeOffset? FirstDueAt { get; init; }
+
     public static string NameOf(BucketRecord bucket) => $"{Prefix}{bucket.Id.Value}";
 
     /// <summary>Null if the setting is absent or unreadable. A new pass then starts, which is always safe.</summary>
@@ -45,6 +48,8 @@ public sealed record LifecycleProgress(
     }
 
     internal byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LifecycleJson.Default.LifecycleProgress);
+
+    internal LifecycleProgress WithDue(DateTimeOffset at) => at < FirstDueAt ? this with { FirstDueAt = at } : this;
 
     internal LifecycleProgress With(List<DueItem> removed)
     {

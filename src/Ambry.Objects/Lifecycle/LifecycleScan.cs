@@ -28,6 +28,9 @@ public sealed class LifecycleScan(
     /// <summary>The versions and uploads read so far.</summary>
     public long ScannedCount { get; private set; }
 
+    /// <summary>The earliest due time of the items read so far, also of locked ones.</summary>
+    public DateTimeOffset FirstDueAt { get; private set; } = DateTimeOffset.MaxValue;
+
     public bool IsFinished => _prefixes.Count == 0 && !_hasUploads;
 
     /// <summary>Leaves only the uploads to be read.</summary>
@@ -102,9 +105,16 @@ public sealed class LifecycleScan(
         (FinishedKey, _open) = (key.Key.Bytes, null);
     }
 
+    /// <summary>Returns whether the time has come.</summary>
+    private bool NoteDue(DateTimeOffset at)
+    {
+        FirstDueAt = at < FirstDueAt ? at : FirstDueAt;
+        return at <= now;
+    }
+
     private void AddIfDue(OpenKey key, ExpiryKind kind, ObjectVersion version, DateTimeOffset since, List<DueItem> due)
     {
-        if (schedule.Find(kind, key.Key.Span, version, since, key.NoncurrentCount) is var (rule, at) && at <= now
+        if (schedule.Find(kind, key.Key.Span, version, since, key.NoncurrentCount) is var (rule, at) && NoteDue(at)
             && (kind != ExpiryKind.Noncurrent || !ObjectLock.Of(version).Protects(new LockCheck(now))))
         {
             byte newerMin = (byte)(rule.NoncurrentKept + 1);
@@ -130,7 +140,7 @@ public sealed class LifecycleScan(
         foreach (var item in page.Items)
         {
             _lastUpload = item.Upload!;
-            if (schedule.ForUpload(_lastUpload) is var (rule, at) && at <= now)
+            if (schedule.ForUpload(_lastUpload) is var (rule, at) && NoteDue(at))
             {
                 due.Add(new DueItem(rule.Id, _lastUpload.Key, SizeBytes: 0, Expiry: null, _lastUpload.Id));
             }

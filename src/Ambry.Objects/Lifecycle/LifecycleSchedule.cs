@@ -53,6 +53,14 @@ public sealed class LifecycleSchedule(IEnumerable<LifecycleRule> rules, TimeSpan
         return earliest;
     }
 
+    /// <summary>The earliest time at which a client's change after a start makes an item due.</summary>
+    internal DateTimeOffset FirstDueOfChangesAfter(DateTimeOffset start) => _rules
+        .SelectMany<LifecycleRule, DateTimeOffset?>(rule =>
+            rule.Tags.Count > 0 || rule.NoncurrentKept > 0 || rule.RemovesLoneMarkers
+            ? [start]
+            : [rule.Date, After(start, rule.Days), After(start, rule.NoncurrentDays), After(start, rule.UploadDays)])
+        .Min() ?? DateTimeOffset.MaxValue;
+
     /// <summary>The disjoint prefixes under which versions can expire, in byte order.</summary>
     internal List<ReadOnlyMemory<byte>> GetPrefixes()
     {

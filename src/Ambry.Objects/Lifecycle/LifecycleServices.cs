@@ -20,6 +20,9 @@ public sealed record LifecycleServices(
     /// <summary>0 for no limit.</summary>
     public int RemovalsPerSecond { get; init; }
 
+    /// <summary>A bucket with nothing due skips a day for so many versions: ten minutes of reading.</summary>
+    public long VersionsPerSkippedDay { get; init; } = 10_000_000;
+
     public ObjectsMetrics? Metrics { get; init; }
 
     /// <summary>Called after each removal, also concurrently.</summary>

@@ -11,6 +11,9 @@ namespace Ambry.Objects.Lifecycle;
 /// </summary>
 public sealed class LifecycleWorker(LifecycleServices services)
 {
+    /// <summary>Bounds the delay of versions that arrive with an old date, which no pass can foresee.</summary>
+    private const int SkippedDaysMax = 6;
+
     private static readonly TimeSpan SliceLength = TimeSpan.FromSeconds(5);
 
     /// <summary>The pause of a bucket's pass after its gateway stops.</summary>
@@ -168,10 +171,20 @@ public sealed class LifecycleWorker(LifecycleServices services)
         string rules = Convert.ToHexStringLower(SHA256.HashData(document.Span));
 
         // A pass of tomorrow comes from a gateway whose clock passed midnight a moment earlier.
-        return last?.Rules == rules && (last.FinishedAt is null || DayOf(last.StartedAt) - DayOf(now) is 0 or 1)
+        return last?.Rules == rules
+            && (last.FinishedAt is null || DayOf(last.StartedAt) - DayOf(now) is 0 or 1 || MaySkip(last, now))
             ? last
-            : new LifecycleProgress(rules, now, null, default, Scanned: 0, _id, now, last?.Removed ?? []);
+            : new LifecycleProgress(rules, now, null, default, Scanned: 0, _id, now, last?.Removed ?? [])
+            {
+                FirstDueAt = DateTimeOffset.MaxValue,
+            };
     }
+
+    /// <summary>A large bucket is not read on a day for which its last pass expected nothing.</summary>
+    private bool MaySkip(LifecycleProgress last, DateTimeOffset now) =>
+        last.FirstDueAt is { } due && DayOf(now) < DayOf(due)
+        && DayOf(now) - DayOf(last.StartedAt) is > 0 and var days
+        && days <= Math.Min(SkippedDaysMax, last.Scanned / services.VersionsPerSkippedDay);
 
     private async ValueTask RunSliceAsync(
         BucketRecord bucket,
@@ -185,6 +198,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
         var scan = new LifecycleScan(services.Metadata, bucket, schedule, services.Time.GetUtcNow(), from);
         var removed = new List<DueItem>();
         long renewed = began;
+        progress = progress.WithDue(schedule.FirstDueOfChangesAfter(progress.StartedAt));
 
         // A slice must finish a key, or the next one would read the same versions again.
         bool IsOver() =>
@@ -210,7 +224,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
                     return;
                 }
 
-                progress = progress.With(removed) with
+                progress = progress.With(removed).WithDue(scan.FirstDueAt) with
                 {
                     FinishedKey = scan.FinishedKey,
                     Scanned = scanned + scan.ScannedCount,

@@ -46,6 +46,27 @@ public sealed class LifecycleWorkerTests
         (await world.ListAsync()).Count.ShouldBe(isCorrected ? 1 : 0);
     }
 
+    [Theory]
+    [InlineData(10, "", new[] { 0, 7, 11, 12 })]
+    [InlineData(2, "<ObjectSizeGreaterThan>99</ObjectSizeGreaterThan>", new[] { 0, 3, 6, 9, 12 })]
+    [InlineData(10, TempTag, new[] { 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 })]
+    public async Task A_large_bucket_is_read_weekly_and_when_items_can_be_due(int days, string filter, int[] expected)
+    {
+        await using var world = await LifecycleWorld.CreateAsync(VersioningMode.Off, Rule(Days(days), filter));
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(number => world.PutAsync($"key-{number}")));
+        var worker = world.CreateWorker(isLarge: true);
+        var passes = new List<int>();
+
+        for (int day = 0; day <= 12; day++)
+        {
+            passes.AddRange(await worker.RunOnceAsync(default) > 0 ? [day] : []);
+            (await world.ListAsync()).Count.ShouldBe(filter == "" && day > days ? 0 : 10);
+            world.Time.Advance(TimeSpan.FromDays(1));
+        }
+
+        passes.ShouldBe(expected);
+    }
+
     [Fact]
     public async Task A_machine_that_sleeps_every_night_expires_on_time()
     {

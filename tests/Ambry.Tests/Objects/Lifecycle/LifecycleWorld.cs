@@ -41,10 +41,12 @@ internal sealed class LifecycleWorld : IAsyncDisposable
         return world;
     }
 
-    public LifecycleWorker CreateWorker(int removalsPerSecond = 0, TimeProvider? time = null) => new(
+    public LifecycleWorker CreateWorker(
+        int removalsPerSecond = 0, TimeProvider? time = null, bool isLarge = false) => new(
         new LifecycleServices(Store, LifecycleDocument.RulesOf, new RandomIdSource(), time ?? Time, Log)
         {
             RemovalsPerSecond = removalsPerSecond,
+            VersionsPerSkippedDay = isLarge ? 1 : long.MaxValue,
             MayExpireAsync = _ => new(MayExpire()),
         });
 
