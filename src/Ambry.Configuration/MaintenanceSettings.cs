@@ -23,7 +23,12 @@ internal sealed record MaintenanceSettings
 
     /// <summary>Each blob costs one random read, and a hard disk serves about 150 a second.</summary>
     public static readonly SettingsKey<int> ScanRateKey = SettingsKeys.Number(
-        "garbageScan.rate", 50, 0, 1_000_000, "Blobs a second that such a scan examines at most; 0 for no limit.");
+        "garbageScan.rate",
+        50,
+        0,
+        1_000_000,
+        "Blobs a second that such a scan examines at most; 0 for no limit. Unless this is set, a store of over 100 "
+        + "million blobs raises it, so that a scan ends within 30 days.");
 
     public static readonly SettingsKey<int> CollectionRateKey = SettingsKeys.Number(
         "garbageCollection.rate",
@@ -44,6 +49,9 @@ internal sealed record MaintenanceSettings
     /// <summary>Blobs per second; 0 for no limit.</summary>
     public int ScanRate { get; init; } = ScanRateKey.Absent;
 
+    /// <summary>Whether the operator has set <see cref="ScanRate"/>.</summary>
+    public bool IsScanRateFixed { get; init; }
+
     /// <summary>Items of the garbage queues per second; 0 for no limit.</summary>
     public int CollectionRate { get; init; }
 
@@ -53,6 +61,7 @@ internal sealed record MaintenanceSettings
         BackupsKept = settings.Get(BackupsKeptKey),
         ScanInterval = settings.Get(ScanIntervalKey),
         ScanRate = settings.Get(ScanRateKey),
+        IsScanRateFixed = settings.IsGiven(ScanRateKey.Name),
         CollectionRate = settings.Get(CollectionRateKey),
     };
 }

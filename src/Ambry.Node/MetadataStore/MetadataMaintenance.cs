@@ -117,7 +117,10 @@ internal sealed class MetadataMaintenance(
         var worker = new GarbageScanWorker(
             new GarbageScan(listing, store, router, node.Time, logger, metrics),
             store,
-            new GarbageScanSchedule(_settings.ScanInterval, _settings.ScanRate, node.Ids.NextId(), IsShared),
+            new GarbageScanSchedule(_settings.ScanInterval, _settings.ScanRate, node.Ids.NextId(), IsShared)
+            {
+                IsPaced = !_settings.IsScanRateFixed,
+            },
             node.Time,
             logger);
         metrics?.WatchScan(() => worker.Age);

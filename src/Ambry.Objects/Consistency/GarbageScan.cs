@@ -64,23 +64,22 @@ public sealed class GarbageScan
             await CheckForcedDeleteAsync(options, identity, token);
         }
 
-        var run = new Run(
-            options,
-            progress,
-            new GarbagePolicy(_metadataStore, _router, _time, options, identity),
-            new RateLimit(_time, options.BlobsPerSecond),
-            new RateLimit(_time, options.BytesPerSecond));
+        var pace = await ScanPace.MeasureAsync(_listing, options, token);
         progress.Begin(options.IsDryRun);
 
         // A dry run shows what the next run would delete.
         uint turn = options.IsDryRun ? _turn : _turn++;
-        foreach (var partition in _listing.Partitions)
+        foreach (var group in _listing.Partitions.Where(one => !progress.IsDone(one)).Chunk(pace.GroupSize))
         {
-            if (!progress.IsDone(partition) && !await TryWalkAsync(run, partition, turn, token))
-            {
-                Log.PartitionSkipped(_logger, partition);
-                progress.Skip(partition);
-            }
+            progress.CurrentFrom = group[0];
+            var runs = (await pace.RatesOfAsync(group, token)).Select(rate => new Run(
+                options,
+                progress,
+                new GarbagePolicy(_metadataStore, _router, _time, options, identity),
+                new RateLimit(_time, rate),
+                new RateLimit(_time, options.BytesPerSecond / group.Length)));
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
+            await Task.WhenAll(runs.Zip(group, (run, partition) => WalkAsync(run, partition, turn, stop)));
         }
 
         var referenceScan = new ReferenceScan(_metadataStore, _time, _logger)
@@ -120,6 +119,24 @@ public sealed class GarbageScan
         var rule = new ForcedDelete(options, identity, _time.GetUtcNow());
         rule.Check(await _metadataStore.IsRebuiltAsync(token));
         rule.Check(await RunAsync(rule.Rehearsal, new GarbageScanProgress(), token));
+    }
+
+    /// <summary>A fault stops the whole group at once: it may be that a clock is wrong.</summary>
+    private async Task WalkAsync(Run run, PartitionId partition, uint turn, CancellationTokenSource stop)
+    {
+        try
+        {
+            if (!await TryWalkAsync(run, partition, turn, stop.Token))
+            {
+                Log.PartitionSkipped(_logger, partition);
+                run.Progress.Skip(partition);
+            }
+        }
+        catch
+        {
+            stop.Cancel();
+            throw;
+        }
     }
 
     private async ValueTask<bool> TryWalkAsync(Run run, PartitionId partition, uint turn, CancellationToken token)

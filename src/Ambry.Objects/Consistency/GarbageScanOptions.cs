@@ -29,6 +29,9 @@ public sealed class GarbageScanOptions
     /// <summary>Blobs examined per second; 0 for no limit.</summary>
     public double BlobsPerSecond { get; set; } = 500;
 
+    /// <summary>A scan that would take longer exceeds <see cref="BlobsPerSecond"/>; null for a fixed rate.</summary>
+    internal TimeSpan? PassLength { get; init; }
+
     /// <summary>Bytes deleted per second, which compaction must reclaim later; 0 for no limit.</summary>
     public double BytesPerSecond { get; set; } = 64L * 1024 * 1024;
 

@@ -62,7 +62,10 @@ public sealed class GarbageScanProgress
     /// <summary>An earlier process has scanned the partitions before this one.</summary>
     internal PartitionId FirstPartition { get; init; }
 
-    /// <summary>Called after each page. An exception ends the scan.</summary>
+    /// <summary>The first of the partitions that are being scanned. It is set before they begin.</summary>
+    internal PartitionId CurrentFrom { get; set; }
+
+    /// <summary>Called after each page, concurrently in a paced scan. An exception ends the scan.</summary>
     public Func<BlobListPosition, CancellationToken, ValueTask>? Checkpoint { get; set; }
 
     public GarbageScanReport ToReport()

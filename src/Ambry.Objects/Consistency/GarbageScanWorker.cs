@@ -19,6 +19,9 @@ public sealed class GarbageScanWorker(
     /// <summary>A few seconds of work at the default rate, which a restart repeats.</summary>
     private const int PageRecords = 256;
 
+    /// <summary>Leaves five of 30 days for restarts, listings and the scan of references.</summary>
+    private static readonly TimeSpan PassLength = TimeSpan.FromDays(25);
+
     private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5);
 
     private readonly WorkLease _lease =
@@ -119,25 +122,29 @@ public sealed class GarbageScanWorker(
             IsDryRun = false,
             IsAutomatic = true,
             BlobsPerSecond = schedule.BlobsPerSecond,
+            PassLength = schedule.IsPaced ? PassLength : null,
             PageRecords = PageRecords,
             ListMax = 0,
         };
-        var resumed = pass.Position?.ToListPosition();
-        var progress = new GarbageScanProgress(resumed is { } position ? [position] : [])
+        ScanPosition[] resumed = pass.Position is { } first ? [first, .. pass.Others ?? []] : [];
+        var progress = new GarbageScanProgress(resumed.Select(position => position.ToListPosition()))
         {
-            FirstPartition = resumed?.Partition ?? default,
-            Checkpoint = async (reached, stop) =>
+            FirstPartition = new PartitionId(pass.From ?? pass.Position?.Partition ?? 0),
+        };
+        int saving = 0;
+        progress.Checkpoint = async (_, stop) =>
+        {
+            if (time.GetElapsedTime(savedAt) >= SavePeriod && Interlocked.Exchange(ref saving, 1) == 0)
             {
-                if (time.GetElapsedTime(savedAt) >= SavePeriod)
+                await SaveAsync(pass.At(progress), stop);
+                savedAt = time.GetTimestamp();
+                if (!await IsClockRightAsync(isNeeded: true, stop))
                 {
-                    await SaveAsync(pass with { Position = ScanPosition.Of(reached) }, stop);
-                    savedAt = time.GetTimestamp();
-                    if (!await IsClockRightAsync(isNeeded: true, stop))
-                    {
-                        throw new IOException("A gateway's clock has changed.");
-                    }
+                    throw new IOException("A gateway's clock has changed.");
                 }
-            },
+
+                Volatile.Write(ref saving, 0);
+            }
         };
         var report = await scan.RunAsync(options, progress, token);
         await SaveAsync(new GarbageScanPass(time.GetUtcNow(), null), token);
@@ -164,11 +171,27 @@ public sealed class GarbageScanWorker(
 /// <param name="BlobsPerSecond">0 for no limit.</param>
 /// <param name="Worker">Identifies this process.</param>
 /// <param name="IsShared">Whether other processes use the metadata store too.</param>
-public sealed record GarbageScanSchedule(TimeSpan Interval, double BlobsPerSecond, Guid Worker, bool IsShared);
+public sealed record GarbageScanSchedule(TimeSpan Interval, double BlobsPerSecond, Guid Worker, bool IsShared)
+{
+    /// <summary>Whether a large store exceeds the rate, so that a pass ends within 30 days.</summary>
+    public bool IsPaced { get; init; }
+}
 
 /// <param name="FinishedAt">The end of the previous pass.</param>
 /// <param name="Position">Null between passes.</param>
-internal sealed record GarbageScanPass(DateTimeOffset FinishedAt, ScanPosition? Position);
+/// <param name="Others">The positions in later partitions that are scanned at the same time.</param>
+/// <param name="From">The first of those partitions, which may have no position yet.</param>
+internal sealed record GarbageScanPass(
+    DateTimeOffset FinishedAt, ScanPosition? Position, ScanPosition[]? Others = null, uint? From = null)
+{
+    public GarbageScanPass At(GarbageScanProgress progress)
+    {
+        uint from = progress.CurrentFrom.Value;
+        ScanPosition[] all =
+            [.. progress.ToReport().Positions.Select(ScanPosition.Of).Where(at => at.Partition >= from)];
+        return new(FinishedAt, all[0], all[1..], from);
+    }
+}
 
 public sealed record ScanPosition(uint Partition, string Host, int Port, Guid Incarnation, long Lsn)
 {

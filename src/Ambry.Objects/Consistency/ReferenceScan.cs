@@ -7,14 +7,16 @@ namespace Ambry.Objects.Consistency;
 /// <summary>
 /// Finds and releases references that belong to no key, left by a crash between adding the reference and committing the
 /// key. They would keep their blobs forever. Only timestamped ids are considered, and each is checked against all keys
-/// twice. Bounded memory; one run at a time.
+/// twice. Beyond one batch, a further walk first fills a filter with the references that have keys, so the number of
+/// walks does not grow with them. The filter's errors only postpone a release. Bounded memory; one run at a time.
 /// </summary>
 internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider time, ILogger logger)
 {
-    /// <summary>The ids checked in one scan of all keys: about 100 MB.</summary>
-    private const int BatchMax = 1_000_000;
-
     private const int Walks = 2;
+    private const int FilterBitsPerBatchId = 512;
+
+    /// <summary>The ids checked in one scan of all keys: about 100 MB.</summary>
+    public int BatchMax { get; init; } = 1_000_000;
 
     /// <summary>Older references are kept, because the store may have lost their keys.</summary>
     public DateTimeOffset MadeAfter { get; init; }
@@ -24,6 +26,7 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     {
         var tally = default(ReferenceTally);
         var batch = new Dictionary<Guid, Kept>();
+        ReferenceFilter? used = null;
         var before = time.GetUtcNow() - options.MinAge - options.ClockSkewMax;
         for (int shard = 0; shard < metadataStore.ShardCount; shard++)
         {
@@ -39,13 +42,22 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
                 foreach (var reference in page.References)
                 {
                     if (SharingId.MadeAt(reference.ReferenceId) is { } madeAt && madeAt <= before
-                        && madeAt > MadeAfter)
+                        && madeAt > MadeAfter && used?.MayContain(reference.ReferenceId) != true)
                     {
                         batch[reference.ReferenceId] = new Kept(shard, reference.Blob);
                     }
                 }
 
                 from = page.Next;
+                if (batch.Count >= BatchMax && used is null)
+                {
+                    used = new ReferenceFilter(BatchMax * FilterBitsPerBatchId, salt: before.UtcTicks);
+                    if (!await StrikeReferencedAsync(batch, used, token))
+                    {
+                        return null;
+                    }
+                }
+
                 if (batch.Count >= BatchMax)
                 {
                     if (await SettleAsync(batch, options.IsDryRun, token) is not { } part)
@@ -68,7 +80,7 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     {
         for (int walk = 0; walk < Walks && batch.Count > 0; walk++)
         {
-            if (!await StrikeReferencedAsync(batch, token))
+            if (!await StrikeReferencedAsync(batch, used: null, token))
             {
                 return null;
             }
@@ -95,9 +107,10 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
     }
 
     /// <summary>Returns false if a shard was unavailable.</summary>
-    private async ValueTask<bool> StrikeReferencedAsync(Dictionary<Guid, Kept> batch, CancellationToken token)
+    private async ValueTask<bool> StrikeReferencedAsync(
+        Dictionary<Guid, Kept> batch, ReferenceFilter? used, CancellationToken token)
     {
-        for (int shard = 0; shard < metadataStore.ShardCount && batch.Count > 0; shard++)
+        for (int shard = 0; shard < metadataStore.ShardCount && (batch.Count > 0 || used is not null); shard++)
         {
             ReadOnlyMemory<byte> from = default;
             do
@@ -111,6 +124,10 @@ internal sealed class ReferenceScan(IMetadataStore metadataStore, TimeProvider t
                 foreach (var reference in page.References)
                 {
                     batch.Remove(reference.ReferenceId);
+                    if (used is not null && SharingId.MadeAt(reference.ReferenceId) is not null)
+                    {
+                        used.Add(reference.ReferenceId);
+                    }
                 }
 
                 from = page.Next;

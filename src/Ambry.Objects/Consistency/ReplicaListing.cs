@@ -22,8 +22,9 @@ internal static class ReplicaListing
         return listed;
     }
 
-    private static async ValueTask<bool> TryListAsync(
-        IBlobListing listing, BlobListPosition position, Action<BlobListItem> visit, CancellationToken token)
+    /// <summary>Returns false if the replica was not listed to its end.</summary>
+    public static async ValueTask<bool> TryListAsync(
+        this IBlobListing listing, BlobListPosition position, Action<BlobListItem> visit, CancellationToken token)
     {
         long end = -1;
         while (true)

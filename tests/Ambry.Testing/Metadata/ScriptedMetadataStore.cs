@@ -13,6 +13,9 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
     /// <summary>Awaited before the call is passed on.</summary>
     public Func<string, Task>? Before { get; set; }
 
+    /// <summary>The walks over the references of all keys that have begun.</summary>
+    public int KeyWalks { get; private set; }
+
     /// <summary>Answered instead of what a change came to; None lets its answer through.</summary>
     public Func<string, MetadataError>? After { get; set; }
 
@@ -200,10 +203,13 @@ public sealed class ScriptedMetadataStore(IMetadataStore inner) : IMetadataStore
         int shard, ReadOnlyMemory<byte> from, CancellationToken token) => inner.ListSharedAsync(shard, from, token);
 
     public ValueTask<ReferencePage> ListVersionReferencesAsync(
-        int shard, ReadOnlyMemory<byte> from, CancellationToken token) =>
-        UseFault?.Invoke() is { } fault and not MetadataError.None
+        int shard, ReadOnlyMemory<byte> from, CancellationToken token)
+    {
+        KeyWalks += shard == 0 && from.IsEmpty ? 1 : 0;
+        return UseFault?.Invoke() is { } fault and not MetadataError.None
             ? ValueTask.FromResult(new ReferencePage(fault, [], default))
             : inner.ListVersionReferencesAsync(shard, from, token);
+    }
 
     public ValueTask<MetadataError> ReleaseSharedAsync(
         int shard, ReferenceKey reference, CancellationToken token) =>

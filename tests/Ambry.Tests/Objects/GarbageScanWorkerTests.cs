@@ -98,6 +98,60 @@ public sealed class GarbageScanWorkerTests
         (await world.Objects.ScanAsync(isDryRun: true)).References.ShouldBe(new ReferenceTally(left, 0));
     }
 
+    [Theory]
+    [InlineData(1, 20, 30)]
+    [InlineData(8, 20, 30)]
+    [InlineData(24, 11, 14)]
+    public async Task A_paced_pass_is_as_fast_as_30_days_need_and_no_faster(int blobsADay, int daysMin, int daysMax)
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        for (int i = 0; i < 300; i++)
+        {
+            await world.PutWellAsync($"key-{i}", [1]);
+        }
+
+        var options = new GarbageScanOptions { BlobsPerSecond = blobsADay / 86400.0, PassLength = 25 * Interval };
+        var pace = await ScanPace.MeasureAsync(world.Listing, options, default);
+        double seconds = 0;
+        foreach (var group in world.Listing.Partitions.Chunk(pace.GroupSize))
+        {
+            seconds += (await pace.RatesOfAsync(group, default))
+                .Zip(group, (rate, partition) => world.LiveBlobs.Count(id => id.Partition == partition) / rate).Max();
+        }
+
+        (seconds / 86400).ShouldBeInRange(daysMin, daysMax);
+    }
+
+    [Fact]
+    public async Task A_restart_continues_each_partition_of_a_paced_pass()
+    {
+        await using var world = await StartAsync();
+        await LeakAsync(world);
+        var (time, nodes) = (world.Objects.Routing.Time, world.Objects.Nodes);
+        var schedule = new GarbageScanSchedule(Interval, 1e-7, Guid.Empty, IsShared: false) { IsPaced = true };
+        time.Advance(2 * Interval);
+        using var stop = new CancellationTokenSource();
+        nodes.BeforePage = () => time.Advance(TimeSpan.FromSeconds(5));
+
+        // The empty partitions end at once, and the others wait for their rate.
+        Task stopped = RunPacedAsync(stop.Token);
+        while (await world.Store.Settings.FindAsync("mapping/scan", default) is null && !stopped.IsCompleted)
+        {
+            await Task.Yield();
+        }
+
+        await stop.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(stopped);
+        world.Objects.LiveBlobs.Count.ShouldBe(5);
+        schedule = schedule with { BlobsPerSecond = 0 };
+        await RunPacedAsync(default);
+
+        world.Objects.LiveBlobs.Count.ShouldBe(1);
+
+        async Task RunPacedAsync(CancellationToken token) => await new GarbageScanWorker(
+            world.Objects.NewScan(), world.Objects.Metadata, schedule, time, world.Log).RunOnceAsync(token);
+    }
+
     [Fact]
     public async Task A_restart_continues_the_pass()
     {

@@ -3,6 +3,7 @@ using Ambry.Objects;
 using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Tests.Router;
+using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
 
@@ -93,6 +94,34 @@ public sealed class ReferenceScanTests
         world.Age();
 
         (await world.ScanAsync()).References.ShouldBe(new ReferenceTally(0, 0));
+    }
+
+    [Fact]
+    public async Task References_of_many_batches_take_three_walks_and_only_leaks_are_released()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        for (int i = 0; i < 200; i++)
+        {
+            await world.PutWellAsync($"source-{i}", [1]);
+            (await world.CopyAsync($"source-{i}", $"copy-{i}")).Error.ShouldBe(ObjectError.None);
+        }
+
+        StopBefore(world, nameof(IMetadataStore.CommitObjectAsync));
+        for (int i = 0; i < 8; i++)
+        {
+            await Should.ThrowAsync<IOException>(() => world.CopyAsync($"source-{i}", "leak"));
+        }
+
+        var scan = new ReferenceScan(world.Metadata, world.Routing.Time, NullLogger.Instance) { BatchMax = 20 };
+        long released = 0;
+        for (int run = 1; run <= 4; run++)
+        {
+            world.Age();
+            released += (await scan.RunAsync(new() { IsDryRun = false }, default))!.Value.Released;
+            world.Metadata.KeyWalks.ShouldBeLessThanOrEqualTo(3 * run);
+        }
+
+        released.ShouldBe(8);
     }
 
     [Fact]
