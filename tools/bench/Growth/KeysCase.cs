@@ -37,9 +37,14 @@ internal sealed class KeysCase(string? kept = null, bool isSynthetic = false) : 
         context.Report.Add(Name, "the same over all rounds", "×", [requests[1] / requests[0]], Target.Above(0.8));
     }
 
-    private static async Task<LoadRow> RunAsync(
+    private async Task<LoadRow> RunAsync(
         S3Context context, Store store, LoadShape load, Func<string, Ask> askFor, int seed, CancellationToken token)
     {
+        if (isSynthetic)
+        {
+            await CacheShardsAsync(FolderOf(context, store.Keys), token);
+        }
+
         var random = new Random(HashOf(load.Name) + seed);
         var asks = Enumerable.Range(0, Math.Min(Asked, store.Keys))
             .Select(_ => askFor(Names.Of(Folder, random.Next(store.Keys - 1000))));
@@ -56,6 +61,16 @@ internal sealed class KeysCase(string? kept = null, bool isSynthetic = false) : 
             var before = ProcessUse.Of(node.ProcessId).Processor;
             await Task.Delay(step, token);
             used = ProcessUse.Of(node.ProcessId).Processor - before;
+        }
+    }
+
+    /// <summary>A warm-up brings only the smaller store into the kernel's cache.</summary>
+    private static async Task CacheShardsAsync(string folder, CancellationToken token)
+    {
+        foreach (string path in Directory.EnumerateFiles(folder, "shard.db", SearchOption.AllDirectories))
+        {
+            await using var file = File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+            await file.CopyToAsync(Stream.Null, 1 << 20, token);
         }
     }
 

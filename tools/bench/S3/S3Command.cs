@@ -155,15 +155,22 @@ internal static class S3Command
     public static Command CreateGrowth()
     {
         var only = BenchOptions.Only(["keys", "object"]);
+        var synthetic = new Option<bool>("--synthetic")
+        {
+            Description = "Bulk-loads the keys, which then share one blob.",
+        };
         var command = new Command("growth", "Many keys and one large object, each beside a tenth of it. Needs wrk.")
         {
-            Dir, Binary, Quick, only, Rounds, Seconds, GrownKeys, Gigabytes, Json,
+            Dir, Binary, Quick, only, Rounds, Seconds, GrownKeys, synthetic, Gigabytes, Json,
         };
         command.SetAction((parsed, token) =>
         {
             bool quick = parsed.GetValue(Quick);
             IS3Case[] cases =
-                [new KeysCase(), new ObjectCase(quick ? 100_000_000 : parsed.GetValue(Gigabytes) * 1_000_000_000L)];
+            [
+                new KeysCase(isSynthetic: parsed.GetValue(synthetic)),
+                new ObjectCase(quick ? 100_000_000 : parsed.GetValue(Gigabytes) * 1_000_000_000L),
+            ];
             return RunAsync(
                 cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
                 ContextOf(parsed) with { Keys = quick ? 20_000 : parsed.GetValue(GrownKeys) },
