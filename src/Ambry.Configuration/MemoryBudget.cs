@@ -52,7 +52,7 @@ internal sealed record MemoryBudget(long HeapBytes, int Cores = 1)
     /// <summary>The connections to each peer for large requests. One thread at a time reads a connection.</summary>
     public int BulkConnections => Math.Min(2 * Growth, TcpPeerClientOptions.BulkConnectionsMax);
 
-    /// <summary>What a large store may add to its metadata cache, and again to its memtables.</summary>
+    /// <summary>What a large store may add to its metadata cache, whose limit also sizes its indexes.</summary>
     public long MetadataGrowthBytes => Math.Max(0, HeapBytes - FixedBytes - (FullBytes * Growth)) / 16;
 
     /// <summary>The compiled statements of all policies.</summary>

@@ -165,7 +165,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _gauges.ForEach(gauge => gauge.Dispose());
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        await _downgrades.UpdateAsync(_parts.States[0]).ConfigureAwait(false);
+        await _downgrades.UpdateAsync(_parts.States).ConfigureAwait(false);
         if (_snapshots is { } snapshots)
         {
             await snapshots.DisposeAsync().ConfigureAwait(false);
@@ -184,6 +184,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// <summary>Runs one supervision round: truncates the log, restarts stopped groups and balances leaders.</summary>
     internal async ValueTask SuperviseOnceAsync(CancellationToken token)
     {
+        _parts.Logs.RetainFor(_parts.States.Sum(state => state.StoredBytes));
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
         {
             await _repair!.LookAsync(shard, token).ConfigureAwait(false);
@@ -341,7 +342,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     {
         try
         {
-            await _downgrades.UpdateAsync(_parts.States[0]).ConfigureAwait(false);
+            await _downgrades.UpdateAsync(_parts.States).ConfigureAwait(false);
             await SuperviseOnceAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)

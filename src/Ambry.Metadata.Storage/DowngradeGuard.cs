@@ -7,22 +7,31 @@ namespace Ambry.Metadata.Storage;
 
 /// <summary>
 /// Copies the command level into the manifest, so that older releases refuse the folder. They do not replay flushed
-/// commands, and would otherwise ignore object locks and quotas. One caller at a time.
+/// commands, and would otherwise ignore object locks and quotas. It also marks a folder whose shards may have deltas,
+/// which those releases would take for damage. One caller at a time.
 /// </summary>
 internal sealed class DowngradeGuard(IDisk disk, string folder, ILogger logger)
 {
     private int _recorded = CommandLevel.First;
+    private bool _hasDeltas;
 
     /// <summary>A failure is only logged: the caller must go on to free log space or to close the store.</summary>
-    public async ValueTask UpdateAsync(IShardState system)
+    public async ValueTask UpdateAsync(IEnumerable<IShardState> states)
     {
-        if (_recorded == CommandLevel.Newest || system.HasFailed || system.IsDamaged)
-        {
-            return;
-        }
-
         try
         {
+            if (!_hasDeltas && states.Any(state => state.MayWriteDeltas))
+            {
+                await MetadataManifest.MarkDeltasAsync(disk, folder, CancellationToken.None);
+                _hasDeltas = true;
+            }
+
+            var system = states.First();
+            if (_recorded == CommandLevel.Newest || system.HasFailed || system.IsDamaged)
+            {
+                return;
+            }
+
             var stored = await system.GetAsync(StateKeys.Setting(CommandLevel.SettingName), CancellationToken.None);
             int level = Math.Min(CommandLevel.OfStored(stored), CommandLevel.Newest);
             if (level > _recorded)

@@ -120,7 +120,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 
         await _stop.CancelAsync();
         await _loop;
-        await _downgrades.UpdateAsync(Shards[0].State);
+        await _downgrades.UpdateAsync(Shards.Select(shard => shard.State));
         _timer.Dispose();
         _stop.Dispose();
         await base.DisposeAsync();
@@ -164,7 +164,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     /// <summary>Runs one iteration of the maintenance loop.</summary>
     internal async ValueTask RunMaintenanceOnceAsync(CancellationToken token)
     {
-        await _downgrades.UpdateAsync(Shards[0].State);
+        await _downgrades.UpdateAsync(Shards.Select(shard => shard.State));
         await EndDeletionsAsync();
         await _maintenance.RunOnceAsync(token);
     }

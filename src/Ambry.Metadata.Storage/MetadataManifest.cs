@@ -16,6 +16,9 @@ internal static class MetadataManifest
     private const uint Magic = 0x4D424D41;
     private const int Bytes = 16;
 
+    /// <summary>Added to the level, so that releases which know no deltas ask for a newer one.</summary>
+    private const int DeltasFlag = 0x100;
+
     public const string FileName = "manifest";
 
     /// <summary>Reads the number of shards, or fixes it in a new folder.</summary>
@@ -39,6 +42,7 @@ internal static class MetadataManifest
         }
 
         var (stored, level) = await ReadAsync(disk, path, token);
+        level &= ~DeltasFlag;
         return level <= CommandLevel.Newest
             ? stored
             : throw new IOException($"The metadata store in {folder} has command level {level}: use a newer release.");
@@ -48,9 +52,18 @@ internal static class MetadataManifest
     public static async ValueTask RaiseLevelAsync(IDisk disk, string folder, int level, CancellationToken token)
     {
         var stored = await ReadAsync(disk, $"{folder}/{FileName}", token);
-        if (level > stored.Level)
+        if (level > (stored.Level & ~DeltasFlag))
         {
-            await WriteAsync(disk, folder, stored.ShardCount, level, token);
+            await WriteAsync(disk, folder, stored.ShardCount, level | (stored.Level & DeltasFlag), token);
+        }
+    }
+
+    public static async ValueTask MarkDeltasAsync(IDisk disk, string folder, CancellationToken token)
+    {
+        var stored = await ReadAsync(disk, $"{folder}/{FileName}", token);
+        if ((stored.Level & DeltasFlag) == 0)
+        {
+            await WriteAsync(disk, folder, stored.ShardCount, stored.Level | DeltasFlag, token);
         }
     }
 

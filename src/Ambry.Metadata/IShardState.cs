@@ -24,6 +24,9 @@ internal interface IShardState : IAsyncDisposable
     /// <summary>The size of the state's files.</summary>
     long StoredBytes => 0;
 
+    /// <summary>Whether the state is so large that its flushes use a format which older releases lack.</summary>
+    bool MayWriteDeltas => false;
+
     ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token);
 
     /// <summary>The first items with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, in order; an empty

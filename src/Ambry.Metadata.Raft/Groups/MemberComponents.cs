@@ -91,12 +91,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
             .ConfigureAwait(false);
         setup.Options.OnLogOpened?.Invoke(_log);
         _logGauge = setup.Options.Metrics.Watch(MetadataGauge.LogBytes, () => _log?.UsedBytes ?? 0);
-        RaftLogOptions options = setup.LogOptions with
-        {
-            CacheBytes = (int)(setup.LogOptions.CacheBytes * setup.Options.MemoryShare),
-            RetainBytes = Math.Min(setup.LogOptions.RetainBytes, setup.Options.LogRetainBytesMax),
-            SegmentBytes = Math.Min(setup.Options.LogSegmentBytes, MetadataOptions.FirstLogSegmentBytes),
-        };
+        RaftLogOptions options = setup.LogOptions.FitTo(setup.Options);
         _logs = await RaftLogs.OpenAsync(_log, shardCount, options, logger, token).ConfigureAwait(false);
     }
 

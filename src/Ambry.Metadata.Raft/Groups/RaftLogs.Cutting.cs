@@ -4,6 +4,15 @@ namespace Ambry.Metadata.Raft.Groups;
 /// needs are copied forward. Only a group that needs many pins it.</content>
 internal sealed partial class RaftLogs
 {
+    /// <summary>Replaying a tenth of the shards' size takes about as long as copying them.</summary>
+    private const int ShardBytesPerLogByte = 10;
+
+    private long _grownBytes;
+
+    /// <summary>Lets the retention follow the size of the shards, which a snapshot would copy.</summary>
+    public void RetainFor(long shardBytes) =>
+        Volatile.Write(ref _grownBytes, Math.Min(shardBytes / ShardBytesPerLogByte, _options.GrownBytesMax));
+
     /// <summary>
     /// Deletes the segments beyond the retention that no group needs. A concurrent call returns at once. Failures do
     /// not reach the caller: the log keeps its length, and a group reports its own failed write.
@@ -67,13 +76,17 @@ internal sealed partial class RaftLogs
         var segments = _log.Segments;
         long bytes = segments.Sum(segment => segment.UsedBytes);
         int first = 0;
-        while (first < segments.Count - 1 && bytes - segments[first].UsedBytes >= _options.RetainBytes)
+        while (first < segments.Count - 1
+            && bytes - segments[first].UsedBytes >= RetainBytesFrom(segments[first].FirstLsn))
         {
             bytes -= segments[first++].UsedBytes;
         }
 
         return segments[first].FirstLsn;
     }
+
+    private long RetainBytesFrom(long lsn) => Math.Max(
+        _options.RetainBytes, _log.DurableLsn - lsn < _options.GrownRecordsMax ? Volatile.Read(ref _grownBytes) : 0);
 
     private long StartOfSegmentWith(long lsn) =>
         _log.Segments.LastOrDefault(segment => segment.FirstLsn <= lsn).FirstLsn;

@@ -28,6 +28,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     private readonly ShardFlusher _flusher;
     private readonly EngineSnapshots _snapshots;
     private readonly IDisposable[] _gauges;
+    private readonly int _deltaLeavesMin;
 
     private ShardEngine(
         ShardFiles files,
@@ -41,6 +42,7 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         _files = files;
         _logger = logger;
         _thread = thread;
+        _deltaLeavesMin = options.DeltaLeavesMin;
         WasRebuilt = opened.WasRebuilt;
         IsDamaged = opened.IsDamaged;
         _memtables = new MemtableSet(options, thread, opened.Directory, opened.Store.FlushedIndex, IsDamaged);
@@ -74,6 +76,8 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     public long FlushedIndex => _memtables.FlushedIndex;
 
     public long StoredBytes => _leaves.Pages.LengthBytes;
+
+    public bool MayWriteDeltas => LeafCount >= _deltaLeavesMin;
 
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
     public long LeavesRead => _leaves.Store.Reader.LeavesRead;

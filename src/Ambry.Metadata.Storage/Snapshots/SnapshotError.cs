@@ -25,4 +25,7 @@ internal enum SnapshotError : byte
 
     /// <summary>The node cannot confirm that it has every acknowledged change; try another member.</summary>
     NotCurrent = 7,
+
+    /// <summary>The snapshot waits for a flush; ask again with the session of this response.</summary>
+    Flushing = 8,
 }

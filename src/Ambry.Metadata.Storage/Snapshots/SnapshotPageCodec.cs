@@ -12,6 +12,8 @@ internal sealed record OpenSnapshot(int Shard, bool MustBeCurrent) : SnapshotQue
 
 internal sealed record ReadSnapshot(Guid Session, ReadOnlyMemory<byte> After, int BytesMax) : SnapshotQuestion;
 
+internal sealed record AwaitSnapshot(Guid Session) : SnapshotQuestion;
+
 internal sealed record CloseSnapshot(Guid Session) : SnapshotQuestion;
 
 /// <summary>
@@ -27,6 +29,7 @@ internal static class SnapshotPageCodec
     private const byte Open = 1;
     private const byte Read = 2;
     private const byte Close = 3;
+    private const byte Await = 4;
     private const int ShardsMax = 1 << 16;
     private const int KeyBytesMax = 4096;
 
@@ -46,6 +49,10 @@ internal static class SnapshotPageCodec
                 writer.Id(read.Session);
                 writer.Bytes(read.After.Span, KeyBytesMax);
                 writer.Count(read.BytesMax, PageBytesMax);
+                break;
+            case AwaitSnapshot awaited:
+                writer.Byte(Await);
+                writer.Id(awaited.Session);
                 break;
             case CloseSnapshot close:
                 writer.Byte(Close);
@@ -74,6 +81,7 @@ internal static class SnapshotPageCodec
             Read => new ReadSnapshot(
                 reader.Id(), reader.Bytes(KeyBytesMax).ToArray(), reader.Count(PageBytesMax)),
             Close => new CloseSnapshot(reader.Id()),
+            Await => new AwaitSnapshot(reader.Id()),
             _ => null,
         };
         return reader.AtEnd ? request : null;
@@ -150,7 +158,7 @@ internal static class SnapshotPageCodec
         }
 
         byte error = reader.Byte();
-        return error <= (byte)SnapshotError.NotCurrent ? (SnapshotError)error : SnapshotError.Unavailable;
+        return error <= (byte)SnapshotError.Flushing ? (SnapshotError)error : SnapshotError.Unavailable;
     }
 
     private static byte[] Sealed(RecordWriter writer)

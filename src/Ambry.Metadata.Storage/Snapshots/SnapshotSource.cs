@@ -22,6 +22,9 @@ internal sealed class SnapshotSource : IAsyncDisposable
     /// <summary>A pinned snapshot costs disk space for every leaf that changes.</summary>
     public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(60);
 
+    /// <summary>A request that waits for a flush is answered before its caller's timeout of 30 seconds.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(25);
+
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(15);
 
     private readonly Func<int, SnapshotSubject?> _find;
@@ -32,7 +35,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, Session> _sessions = [];
     private readonly List<Departure> _departures = [];
-    private int _opening;
+    private readonly Dictionary<Guid, Task<SnapshotOpened>> _openings = [];
+    private readonly CancellationTokenSource _stop = new();
     private bool _isDisposed;
 
     /// <param name="find">The state of a shard here; null when there is none.</param>
@@ -77,6 +81,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
         {
             case OpenSnapshot open:
                 return SnapshotPageCodec.Encode(await OpenAsync(open, token).ConfigureAwait(false));
+            case AwaitSnapshot awaited:
+                return SnapshotPageCodec.Encode(await WaitAsync(awaited.Session, token).ConfigureAwait(false));
             case ReadSnapshot read:
                 var page = await ReadAsync(read.Session, read.After, read.BytesMax, token).ConfigureAwait(false);
                 return SnapshotPageCodec.Encode(page);
@@ -102,36 +108,20 @@ internal sealed class SnapshotSource : IAsyncDisposable
             return SnapshotOpened.Refused(SnapshotError.NotCurrent);
         }
 
+        var id = _ids.NextId();
+        Task<SnapshotOpened> opening;
         lock (_gate)
         {
-            if (_isDisposed || _sessions.Count + _opening >= SessionsMax)
+            if (_isDisposed || _sessions.Keys.Union(_openings.Keys).Count() >= SessionsMax)
             {
                 return SnapshotOpened.Refused(SnapshotError.Busy);
             }
 
-            _opening++;
+            // It outlives this request. A session that no caller comes back for expires.
+            _openings[id] = opening = Task.Run(() => TakeAsync(id, shard, subject), CancellationToken.None);
         }
 
-        IShardSnapshot? snapshot = null;
-        try
-        {
-            snapshot = await subject.State.TakeAsync(token).ConfigureAwait(false);
-        }
-        catch (Exception fault) when (fault is IOException or ObjectDisposedException)
-        {
-            SnapshotLog.TakeFailed(_logger, shard, fault);
-        }
-        finally
-        {
-            lock (_gate)
-            {
-                _opening--;
-            }
-        }
-
-        return snapshot is null
-            ? SnapshotOpened.Refused(SnapshotError.Unavailable)
-            : await AddAsync(shard, subject, snapshot).ConfigureAwait(false);
+        return await WaitAsync(id, opening, token).ConfigureAwait(false);
     }
 
     public async ValueTask<SnapshotPage> ReadAsync(
@@ -194,11 +184,16 @@ internal sealed class SnapshotSource : IAsyncDisposable
     {
         await _timer.DisposeAsync().ConfigureAwait(false);
         Guid[] ids;
+        Task openings;
         lock (_gate)
         {
             _isDisposed = true;
             ids = [.. _sessions.Keys];
+            openings = Task.WhenAll(_openings.Values);
         }
+
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await openings.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         foreach (var id in ids)
         {
@@ -206,19 +201,70 @@ internal sealed class SnapshotSource : IAsyncDisposable
         }
     }
 
-    private async ValueTask<SnapshotOpened> AddAsync(int shard, SnapshotSubject subject, IShardSnapshot snapshot)
+    private ValueTask<SnapshotOpened> WaitAsync(Guid id, CancellationToken token)
+    {
+        Task<SnapshotOpened>? opening;
+        lock (_gate)
+        {
+            if (!_openings.TryGetValue(id, out opening))
+            {
+                return new(_sessions.GetValueOrDefault(id)?.Opened ?? SnapshotOpened.Refused(SnapshotError.Gone));
+            }
+        }
+
+        return WaitAsync(id, opening, token);
+    }
+
+    private async ValueTask<SnapshotOpened> WaitAsync(Guid id, Task<SnapshotOpened> opening, CancellationToken token)
+    {
+        try
+        {
+            return await opening.WaitAsync(WaitMax, _time, token).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return new SnapshotOpened(SnapshotError.Flushing, id, default);
+        }
+    }
+
+    private async Task<SnapshotOpened> TakeAsync(Guid id, int shard, SnapshotSubject subject)
+    {
+        try
+        {
+            var snapshot = await subject.State.TakeAsync(_stop.Token).ConfigureAwait(false);
+            return await AddAsync(id, shard, subject, snapshot).ConfigureAwait(false);
+        }
+        catch (Exception fault) when (fault is IOException or ObjectDisposedException or OperationCanceledException)
+        {
+            if (!_stop.IsCancellationRequested)
+            {
+                SnapshotLog.TakeFailed(_logger, shard, fault);
+            }
+
+            return SnapshotOpened.Refused(SnapshotError.Unavailable);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _openings.Remove(id);
+            }
+        }
+    }
+
+    private async ValueTask<SnapshotOpened> AddAsync(
+        Guid id, int shard, SnapshotSubject subject, IShardSnapshot snapshot)
     {
         if (subject.TermAt(snapshot.Index) is { } term)
         {
-            var id = _ids.NextId();
+            var opened = new SnapshotOpened(SnapshotError.None, id, new InstalledSnapshot(snapshot.Index, term));
             lock (_gate)
             {
                 if (!_isDisposed)
                 {
-                    _sessions.Add(id, new Session(shard, snapshot) { LastUse = _time.GetTimestamp() });
+                    _sessions.Add(id, new Session(shard, snapshot) { Opened = opened, LastUse = _time.GetTimestamp() });
                     SnapshotLog.SessionOpened(_logger, shard, snapshot.Index);
-                    return new SnapshotOpened(
-                        SnapshotError.None, id, new InstalledSnapshot(snapshot.Index, term));
+                    return opened;
                 }
             }
         }
@@ -261,6 +307,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
         public int Shard { get; } = shard;
 
         public IShardSnapshot Snapshot { get; } = snapshot;
+
+        public SnapshotOpened Opened { get; init; }
 
         public SemaphoreSlim OneReader { get; } = new(1);
 

@@ -11,16 +11,27 @@ internal delegate ValueTask<MetadataAnswer> SnapshotCall(
 /// </summary>
 internal sealed class SnapshotTransport(SnapshotCall call, TimeProvider time) : ISnapshotTransport
 {
-    /// <summary>Taking a snapshot flushes first; on a slow disk that takes seconds.</summary>
+    /// <summary>Half an hour, after which a member's flush counts as stuck.</summary>
+    private const int WaitsMax = 72;
+
     private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(30);
 
     public async ValueTask<SnapshotOpened> OpenAsync(
         DataNodeId from, int shard, bool mustBeCurrent, CancellationToken token)
     {
-        var answer = await AskAsync(from, new OpenSnapshot(shard, mustBeCurrent), token).ConfigureAwait(false);
-        return answer is { } body
-            ? SnapshotPageCodec.DecodeOpened(body.Span)
-            : SnapshotOpened.Refused(SnapshotError.Unavailable);
+        SnapshotQuestion request = new OpenSnapshot(shard, mustBeCurrent);
+        for (int i = 0; i < WaitsMax && await AskAsync(from, request, token).ConfigureAwait(false) is { } body; i++)
+        {
+            var opened = SnapshotPageCodec.DecodeOpened(body.Span);
+            if (opened.Error != SnapshotError.Flushing)
+            {
+                return opened;
+            }
+
+            request = new AwaitSnapshot(opened.Session);
+        }
+
+        return SnapshotOpened.Refused(SnapshotError.Unavailable);
     }
 
     public async ValueTask<SnapshotPage> ReadAsync(

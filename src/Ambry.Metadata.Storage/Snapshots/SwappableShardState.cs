@@ -54,6 +54,8 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     public long StoredBytes => _engine?.StoredBytes ?? 0;
 
+    public bool MayWriteDeltas => _engine?.MayWriteDeltas ?? false;
+
     public bool HasFailed => _failure is not null || (_engine?.HasFailed ?? false);
 
     public bool IsDamaged => _engine?.IsDamaged ?? false;

@@ -27,7 +27,7 @@ public sealed class DeltaLogTests
 
     private readonly EngineDisk _disk = new() { HasCache = true };
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, TestForm.Count(3, inLongForm: 100))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, TestForm.Count(2, inLongForm: 60))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -1,4 +1,5 @@
 using Ambry.Log;
+using Ambry.Metadata;
 using Ambry.Testing;
 using Shouldly;
 using Xunit;
@@ -31,6 +32,27 @@ public sealed class RaftLogCutTests
         oldest.Payload.ToArray().ShouldBe(RaftLogTests.Payload(oldest.Index, 1, 6000));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(
             async () => await log.ReadAsync(log.BaseIndex, 120, 1, Token));
+    }
+
+    [Theory]
+    [InlineData(10, 100, 1000, 1)]
+    [InlineData(70, 100, 1000, 7)]
+    [InlineData(70, 4, 1000, 4)]
+    [InlineData(70, 100, 55, 3)]
+    public async Task The_retention_grows_with_the_shards_as_far_as_disk_and_memory_allow(
+        int shardSegments, int diskSegments, int records, int retainedSegments)
+    {
+        var limits = new MetadataOptions { LogRetainBytesMax = diskSegments * Segment, CacheBytes = records * 100 };
+        await using var node = await RaftLogNode.OpenAsync(_disk, options: RaftLogNode.Small(Segment).FitTo(limits));
+        node.Groups.RetainFor(shardSegments * Segment);
+
+        for (int i = 1; i <= 120; i++)
+        {
+            await RaftLogTests.AppendAsync(node.For(0), i, 1, count: 1, bytes: 6000);
+            await node.For(0).TruncateToAsync(i, Token);
+        }
+
+        node.Groups.UsedBytes.ShouldBeInRange(retainedSegments * Segment, (retainedSegments + 2) * Segment);
     }
 
     [Fact]

@@ -101,6 +101,31 @@ public sealed class SlowFollowerTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Two_of_five_members_whose_disks_hang_hold_up_no_commit_and_no_read()
+    {
+        // No request times out, so a round that waited for those two would never end.
+        await using var cluster = new MetadataCluster(output.WriteLine)
+        {
+            Timing = MetadataCluster.Patient with { RequestTimeout = MetadataCluster.Patience * 2 },
+        };
+        await cluster.OpenAllAsync(5);
+        var (_, followers) = await RolesAsync(cluster);
+        try
+        {
+            Array.ForEach(followers[..2], follower => Hold(cluster, follower));
+            for (int i = 0; i < 50; i++)
+            {
+                (await cluster.SubmitAsync(0, MetadataLoad.Create($"fast-{i}"))).Error.ShouldBe(MetadataError.None);
+                (await cluster.ReadAsync(0, MetadataLoad.Find($"fast-{i}"))).Rows.Count.ShouldBe(1);
+            }
+        }
+        finally
+        {
+            _disks.SetResult();
+        }
+    }
+
+    [Fact]
     public void Proposals_and_reads_outlast_a_failover_at_any_election_timeout()
     {
         RaftTiming.For(TimeSpan.FromSeconds(1)).ShouldBe(new RaftTiming());

@@ -4,6 +4,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Storage;
 using Ambry.Testing;
 using Ambry.Testing.Metadata;
+using Ambry.Tests.Metadata.Engine;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Shouldly;
@@ -54,6 +55,20 @@ public sealed class DowngradeTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_shard_with_deltas_marks_the_manifest_beyond_every_command_level()
+    {
+        await (await OpenAsync()).DisposeAsync();
+        var model = new EngineModel(new EngineDisk(), new Random(1)) { Options = new() { DeltaLeavesMin = 1 } };
+        await using var large = await model.OpenAsync();
+
+        await new DowngradeGuard(_disk, Folder, NullLogger.Instance).UpdateAsync([large]);
+        await MetadataManifest.RaiseLevelAsync(_disk, Folder, 3, default);
+
+        (await VersionAsync(_disk)).ShouldBe(256 + 3);
+        await (await OpenAsync()).DisposeAsync();
+    }
+
+    [Fact]
     public async Task The_folder_of_a_newer_release_is_refused()
     {
         await (await OpenAsync()).DisposeAsync();
@@ -65,9 +80,9 @@ public sealed class DowngradeTests(ITestOutputHelper output)
     private static async Task<int> VersionAsync(IDisk disk)
     {
         using var file = disk.Open($"{Folder}/{MetadataManifest.FileName}", create: false);
-        byte[] version = new byte[1];
+        byte[] version = new byte[2];
         await file.ReadAsync(4, version, default);
-        return version[0];
+        return version[0] + (version[1] << 8);
     }
 
     private ValueTask<LocalMetadataStore> OpenAsync() => LocalMetadataStore.OpenAsync(

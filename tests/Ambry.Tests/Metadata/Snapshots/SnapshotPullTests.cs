@@ -2,6 +2,7 @@ using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Shouldly;
 using Xunit;
 using Xunit.Abstractions;
@@ -102,6 +103,44 @@ public sealed class SnapshotPullTests(ITestOutputHelper output)
         await using var snapshot = await RemoteSnapshot.OpenAsync(reading, 0, [Leader], None);
         (await snapshot.ReadAsync(default, 1000, None)).ShouldBeEmpty();
         await state.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backup_and_a_new_member_wait_for_two_flushes_of_two_minutes(bool isBackup)
+    {
+        var (time, disk, ids) = (new FakeTimeProvider(), new SimDisk(), new RandomIdSource());
+        var flush = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var state = await SwappableShardStateTests.OpenAsync(disk, 1);
+        await using var source = new SnapshotSource(
+            _ => new(state, _ => 7, _ => new(true)), ids, time, NullLogger<SnapshotSource>.Instance);
+        disk.SyncBarrier = flush.Task;
+        state.Apply(1, [new("key"u8.ToArray(), "value"u8.ToArray())]);
+        var reading = new SnapshotReading(
+            new SnapshotTransport(CallAsync, time), new() { FailuresMax = 0 }, ids, time, NullLogger.Instance);
+
+        var (error, snapshot) = await RemoteSnapshot.TryOpenAsync(reading, new(0, isBackup), [Leader], 0, None);
+
+        flush.TrySetResult().ShouldBeFalse();
+        error.ShouldBe(SnapshotError.None);
+        (await snapshot!.ReadAsync(default, 1000, None)).Count.ShouldBe(1);
+        source.SessionCount.ShouldBe(1);
+
+        async ValueTask<MetadataAnswer> CallAsync(DataNodeId _, ReadOnlyMemory<byte> request, CancellationToken token)
+        {
+            var answering = source.AnswerAsync(request, token);
+            if (time.GetUtcNow() - time.Start < TimeSpan.FromMinutes(4))
+            {
+                time.Advance(TimeSpan.FromSeconds(30));
+            }
+            else
+            {
+                flush.TrySetResult();
+            }
+
+            return new MetadataAnswer(PeerError.None, await answering);
+        }
     }
 
     /// <summary>Between a puller and the source: loses and spoils questions and answers, and has the source
