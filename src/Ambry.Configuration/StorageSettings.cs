@@ -22,7 +22,12 @@ internal readonly record struct StorageSettings(
         + "`deletedRetention` it never shrinks.");
 
     public static readonly SettingsKey<long> CompactionRateKey = SettingsKeys.Bytes(
-        "compactionRate", "10MiB", "0", null, "Bytes a second that compaction copies at most; 0 for no limit.");
+        "compactionRate",
+        "10MiB",
+        "0",
+        null,
+        "Bytes a second that compaction copies at most; 0 for no limit. Unless it is set, the rate rises to keep up "
+        + "with overwrites.");
 
     public static readonly SettingsKey<long> ScrubRateKey = SettingsKeys.Bytes(
         "scrubRate",
@@ -48,6 +53,9 @@ internal readonly record struct StorageSettings(
     /// <summary>Whether the operator has set the scrub rate, which then does not rise.</summary>
     public bool IsScrubRateFixed { get; init; }
 
+    /// <summary>The same for the compaction rate.</summary>
+    public bool IsCompactionRateFixed { get; init; }
+
     public static StorageSettings Read(SettingsReader settings) => new(
         settings.Get(RetentionKey),
         settings.Get(CompactionRateKey),
@@ -58,6 +66,7 @@ internal readonly record struct StorageSettings(
         IdleProbeInterval = settings.Get(IdleProbeKey),
         IsSegmentSizeFixed = settings.IsGiven(ServerSettings.SegmentSize.Name),
         IsScrubRateFixed = settings.IsGiven(ScrubRateKey.Name),
+        IsCompactionRateFixed = settings.IsGiven(CompactionRateKey.Name),
     };
 
     public MaintenanceOptions ToMaintenance()
@@ -73,6 +82,10 @@ internal readonly record struct StorageSettings(
                 BytesPerSecondMax = CompactionBytesPerSecond,
                 BytesPerSecondMin = Math.Min(CompactionBytesPerSecond, defaults.BytesPerSecondMin),
             },
+            CompactionFollowsWrites = !IsCompactionRateFixed,
+
+            // A router waits one second for the last replica of a put, and two for any answer of a peer.
+            PutDelayMax = TimeSpan.FromMilliseconds(800),
             ScrubBytesPerSecond = ScrubBytesPerSecond,
 
             // Of 30 days, five remain for the time that the reads themselves take and for the index files.

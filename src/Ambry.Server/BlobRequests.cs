@@ -18,11 +18,11 @@ internal sealed class BlobRequests(
     /// <inheritdoc cref="MaintenanceOptions.ObjectAccount"/>
     public ushort? ObjectAccount { get; init; }
 
-    public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) => ChangeAsync(
-        request.Id,
-        ReplicaOperation.Put,
-        request.Content.Length,
-        store => store.PutAsync(request, token));
+    public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>
+        node.Hosted.Replicas.GetValueOrDefault(request.Id.Partition)?.Host.Pressure?.Charge(request.Content.Length)
+            is { Ticks: > 0 } delay
+            ? PutLaterAsync(request, delay, token)
+            : PutNowAsync(request, token);
 
     public ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id, ReplicaOperation.Delete, 0, store => store.DeleteAsync(request, token));
@@ -206,6 +206,15 @@ internal sealed class BlobRequests(
         Math.Clamp(request.Length ?? BlobLimits.MaxContentBytes, 0, BlobLimits.MaxContentBytes);
 
     private Admitted AdmittedAs(BlobId id, long bytes) => new(admission, AdmissionGate.TenantOf(id), bytes);
+
+    private async ValueTask<PeerError> PutLaterAsync(PutBlobRequest request, TimeSpan delay, CancellationToken token)
+    {
+        await Task.Delay(delay, time, token);
+        return await PutNowAsync(request, token);
+    }
+
+    private ValueTask<PeerError> PutNowAsync(PutBlobRequest request, CancellationToken token) => ChangeAsync(
+        request.Id, ReplicaOperation.Put, request.Content.Length, store => store.PutAsync(request, token));
 
     private async ValueTask<PeerError> ChangeAsync(
         BlobId id, ReplicaOperation operation, long bytes, Func<BlobStore, ValueTask<PeerError>> change)

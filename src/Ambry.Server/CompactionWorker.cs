@@ -16,7 +16,14 @@ public sealed class CompactionWorker
     // new blob becomes garbage sooner.
     private static readonly TimeSpan LookAgain = TimeSpan.FromDays(1);
 
+    // The bytes copied for each byte freed that the default policy accepts, and the same on a nearly full disk.
+    private const int CostMax = 4;
+    private const int NearlyFullCostMax = 16;
+
+    private static readonly StatsBasedPolicy NearlyFullPolicy = new(freedShareMin: 1, NearlyFullCostMax);
+
     private readonly HostedDisk _disk;
+    private readonly SpacePressure _pressure;
     private readonly MaintenanceOptions _options;
     private readonly CompactionThrottle _throttle;
     private readonly TimeProvider _time;
@@ -41,7 +48,16 @@ public sealed class CompactionWorker
         MountPath = disk.MountPath;
         _disk = disk;
         _options = options;
-        _throttle = new CompactionThrottle(options.CompactionRate, disk.Latency, time);
+        disk.Pressure = _pressure = new SpacePressure(disk, options, time);
+        _throttle = new CompactionThrottle(options.CompactionRate, disk.Latency, time)
+        {
+            IsUrgent = () => options.CompactionFollowsWrites && (_pressure.IsShort || HasNoRoom),
+        };
+        if (options.CompactionFollowsWrites)
+        {
+            _pressure.Overwritten = bytes => _throttle.Grant(bytes * (IsNearlyFull ? NearlyFullCostMax : CostMax));
+        }
+
         _time = time;
         _logger = logger;
     }
@@ -50,7 +66,7 @@ public sealed class CompactionWorker
 
     /// <summary>How long the disk retains deleted objects at its present fill.</summary>
     public TimeSpan ObjectRetention =>
-        _options.ObjectAccount is not null && DiskFill.AffordableRetentionOf(_disk) is { } affordable
+        _options.ObjectAccount is not null && AffordableRetention is { } affordable
             ? TimeSpan.FromTicks(Math.Min(
                 Math.Max(affordable.Ticks, _options.DeletedRetentionMin.Ticks), _options.DeletedRetention.Ticks))
             : _options.DeletedRetention;
@@ -65,7 +81,7 @@ public sealed class CompactionWorker
     /// </summary>
     public async ValueTask<int> RunIfFillingAsync(CancellationToken token)
     {
-        if (DiskFill.AffordableRetentionOf(_disk) is not { } affordable)
+        if (AffordableRetention is not { } affordable)
         {
             _filling = null;
             return 0;
@@ -121,7 +137,7 @@ public sealed class CompactionWorker
                     store.LimitRetention(account, _retention);
                 }
 
-                if (all || IsDue(replica, store))
+                if (all || (IsDue(replica, store) && !IsResting(replica, store)))
                 {
                     await _disk.Reserve.ReleaseAsync(_logger);
                     done.Add(await CompactAsync(replica, store, all, token));
@@ -143,6 +159,11 @@ public sealed class CompactionWorker
     /// Whether new content was refused. Space then matters more than disk wear, including space in tail segments.
     /// </summary>
     private bool HasNoRoom => _disk.Health.State == DiskState.Full;
+
+    private bool IsNearlyFull => DiskFill.AffordableRetentionOf(_disk) <= TimeSpan.FromMinutes(1);
+
+    /// <summary>Null while the disk has room for any retention.</summary>
+    private TimeSpan? AffordableRetention => _pressure.IsShort ? TimeSpan.Zero : DiskFill.AffordableRetentionOf(_disk);
 
     private void WarnIfShortened(CompactionRound round)
     {
@@ -176,12 +197,31 @@ public sealed class CompactionWorker
             || (store.LastLsn != look.LastLsn && now - look.At >= LookAgain);
     }
 
+    /// <summary>
+    /// Whether due garbage waits, because a scan reads the whole index. A large store is scanned once a day, or once in
+    /// a shorter retention, unless its space is needed.
+    /// </summary>
+    private bool IsResting(HostedReplica replica, BlobStore store)
+    {
+        if (!_looks.TryGetValue(replica, out Look look) || look.Store != store || HasNoRoom || _pressure.IsShort
+            || store.PutCount + store.DeleteCount <= _options.SmallStoreEntries
+            || (store.IsSealed && store.OverdueDeletes != look.OverdueDeletes))
+        {
+            return false;
+        }
+
+        TimeSpan age = _time.GetUtcNow() - look.At;
+        return age >= TimeSpan.Zero && age < LookAgain && age < _retention && _retention >= look.Retention;
+    }
+
     private async ValueTask<StoreCompaction> CompactAsync(
         HostedReplica replica, BlobStore store, bool all, CancellationToken token)
     {
         // An explicitly requested round reclaims space at any cost.
         all |= HasNoRoom;
-        ICompactionPolicy policy = all ? StatsBasedPolicy.Thorough : _options.CompactionPolicy;
+        ICompactionPolicy policy = all ? StatsBasedPolicy.Thorough
+            : _options.CompactionFollowsWrites && IsNearlyFull ? NearlyFullPolicy
+            : _options.CompactionPolicy;
         var done = new StoreCompaction(replica.Partition, PeerError.None, 0, 0, 0, 0);
         try
         {
@@ -250,7 +290,8 @@ public sealed class CompactionWorker
             }
 
             // Newer garbage waits for the next round. A steady supply of it would keep the other stores waiting.
-            if (done.Error != PeerError.None || done.Cycles == cycles || IsDue(replica, store))
+            if (done.Error != PeerError.None || done.Cycles == cycles || IsDue(replica, store)
+                || (policy != StatsBasedPolicy.Thorough && IsResting(replica, store)))
             {
                 break;
             }

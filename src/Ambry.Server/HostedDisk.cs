@@ -26,6 +26,9 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
 
     public CompactionReserve Reserve => new(this);
 
+    /// <summary>Null until the disk has its compaction worker.</summary>
+    public SpacePressure? Pressure { get; set; }
+
     /// <summary>The client latency that throttles this disk's background work.</summary>
     public ForegroundLatency Latency { get; } = new();
 

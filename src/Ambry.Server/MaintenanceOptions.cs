@@ -22,6 +22,15 @@ public sealed class MaintenanceOptions
 
     public ThrottleOptions CompactionRate { get; set; } = ThrottleOptions.Compaction;
 
+    /// <summary>Whether compaction exceeds its rate as far as overwrites or a lack of space require.</summary>
+    public bool CompactionFollowsWrites { get; set; }
+
+    /// <summary>The longest that a put waits so that compaction can free space in time; zero for no wait.</summary>
+    public TimeSpan PutDelayMax { get; set; }
+
+    /// <summary>A store with no more index entries is scanned whenever garbage is due. Fewer only in tests.</summary>
+    internal long SmallStoreEntries { get; set; } = 10_000;
+
     /// <summary>1 MiB/s: 1 % of a hard disk's sequential rate, or 84 GiB a day. 0 disables the scrubber.</summary>
     public long ScrubBytesPerSecond { get; set; } = 1 << 20;
 

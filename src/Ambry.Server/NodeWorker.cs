@@ -42,6 +42,6 @@ public enum NodeWorkerKind
     /// <summary>Pulls from peers: immediately after progress, otherwise after 50 ms.</summary>
     Replication,
 
-    /// <summary>Compacts a disk that is filling up: about every ten seconds.</summary>
+    /// <summary>Compacts a disk that is filling up: about twice a second.</summary>
     Space,
 }

@@ -94,6 +94,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     /// <summary>Whether a disk has missed its regular probes, because the process is or just was idle.</summary>
     public bool HasUnprobedDisk => _state.Hosted.Disks.Any(disk => disk.Health.IsUnprobed);
 
+    /// <summary>An estimate of the deleted content that compaction has yet to free.</summary>
+    public long DeletedBytes => _state.Hosted.Replicas.Values.Sum(replica => replica.Store?.Deleted.HeldBytes ?? 0);
+
     /// <summary>State of every replica.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas => [.. _state.Hosted.Replicas.Values.Select(StatusOf)];
 

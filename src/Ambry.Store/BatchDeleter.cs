@@ -33,6 +33,7 @@ internal sealed class BatchDeleter(
             {
                 if (entry is { Kind: not StoreRecordKind.Delete } live)
                 {
+                    services.Deleted.OnDeleted(live.SizeBytes);
                     heads.Add((at, new DeleteHead(ids[at], live.LifeVersion, deletedAtMillis)));
                 }
             }

@@ -145,6 +145,8 @@ public sealed class BlobStore : IAsyncDisposable
 
     public DamagedBlobs Damaged => _services.Damaged;
 
+    public DeletedContent Deleted => _services.Deleted;
+
     /// <summary>The clock for expiry and retention. Compaction raises its floor.</summary>
     internal StoreClock Clock => _services.Clock;
 

@@ -72,6 +72,7 @@ internal sealed class ClientWriter(
     private async ValueTask<BlobChange> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
     {
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
+        services.Deleted.OnDeleted(newest is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : 0);
         return newest is not { } found ? PeerError.NotFound
             : found.Kind == StoreRecordKind.Delete ? PeerError.Deleted
             : new DeleteRecord(new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));

@@ -1,3 +1,4 @@
+using Ambry.Store.Compaction;
 using Ambry.Store.Index;
 using Microsoft.Extensions.Logging;
 
@@ -14,6 +15,8 @@ internal sealed record StoreServices(
     public ContentRetention Retention { get; } = new();
 
     public DamagedBlobs Damaged { get; } = new();
+
+    public DeletedContent Deleted { get; } = new();
 
     public StoreMetrics Metrics => Options.Metrics;
 

@@ -105,6 +105,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
                 .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
             SharesSpace = !OnePerFileSystem().Contains(storage),
             Unprobed = storage.HasUnprobedDisk,
+            DeletedBytes = storage.DeletedBytes,
         };
 
     private IEnumerable<StorageNode> OnePerFileSystem() =>

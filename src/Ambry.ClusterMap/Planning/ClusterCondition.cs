@@ -53,6 +53,10 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     /// <summary>1 from the release on in which copies and metadata replicas follow the parity; 0 before.</summary>
     public int Release { get; init; }
 
+    /// <summary>Deleted content, whose space returns as the disks fill.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long DeletedBytes { get; init; }
+
     /// <summary>The first of the nodes that share a device with this one; null if it has a device to itself.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Device { get; init; }

@@ -151,10 +151,14 @@ internal sealed class SetMoves
         where isBehind || bytes >= DiskSetLayout.SegmentBytesFor(source.SizeBytes)
         from to in _space.TargetsFor(partition, [])
         where !_busy.Contains(to.Node)
-            && to.HasRoomFor(bytes + Math.Max(0, source.FreeBytes) + Math.Max(bytes / 4, to.MarginBytes))
+            && to.HasRoomFor(bytes + RoomOf(source) + Math.Max(bytes / 4, to.MarginBytes))
             && KeepsSpread(partition, replica, to)
         let gain = (double)bytes * (to.FreeBytes - source.FreeBytes - bytes)
         select new Choice(partition, replica, to, (isBehind, gain));
+
+    /// <summary>Counts deleted content, or replicas would follow every round of compaction under overwrites.</summary>
+    private long RoomOf(DiskSpace disk) =>
+        disk.IsFull ? 0 : disk.FreeBytes + (_condition.Find(disk.Node)?.DeletedBytes ?? 0);
 
     private bool KeepsSpread(PartitionEntry partition, ReplicaEntry from, DiskSpace to)
     {

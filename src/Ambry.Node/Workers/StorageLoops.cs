@@ -52,7 +52,7 @@ internal sealed class StorageLoops(
         NodeWorkerKind.Compaction => LoopInterval.AfterEveryRun(TimeSpan.FromMinutes(10)),
 
         // A check costs nothing while the disk has room.
-        NodeWorkerKind.Space => LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(10)),
+        NodeWorkerKind.Space => LoopInterval.AfterEveryRun(TimeSpan.FromMilliseconds(500)).OrUntilWork(),
 
         // The worker schedules its peers itself; this bounds the scheduling delay.
         NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)).OrUntilWork(),

@@ -16,6 +16,9 @@ public sealed class CompactionThrottle
 
     private const int StepsToMax = 8;
 
+    // Bounds the burst of a round that starts after a rest.
+    private const long GrantedBytesMax = 256 << 20;
+
     private readonly Lock _gate = new();
     private readonly ThrottleOptions _options;
     private readonly ForegroundLatency? _latency;
@@ -24,6 +27,7 @@ public sealed class CompactionThrottle
     private TimeSpan _windowEnd;
     private TimeSpan _due;
     private long _rate;
+    private long _granted;
 
     public CompactionThrottle(ThrottleOptions options, ForegroundLatency? latency, TimeProvider time)
     {
@@ -48,18 +52,33 @@ public sealed class CompactionThrottle
         }
     }
 
-    /// <summary>Counts bytes read or written and returns the delay before the next ones.</summary>
-    public TimeSpan Charge(long bytes)
+    /// <summary>Lifts the limit while it returns true.</summary>
+    public Func<bool>? IsUrgent { get; init; }
+
+    /// <summary>Allows these bytes in addition to the rate.</summary>
+    public void Grant(long bytes)
     {
         lock (_gate)
         {
-            if (_options.BytesPerSecondMax == 0)
+            _granted = Math.Max(bytes, Math.Min(GrantedBytesMax, _granted + bytes));
+        }
+    }
+
+    /// <summary>Counts bytes read or written and returns the delay before the next ones.</summary>
+    public TimeSpan Charge(long bytes)
+    {
+        bool isUrgent = IsUrgent?.Invoke() == true;
+        lock (_gate)
+        {
+            if (_options.BytesPerSecondMax == 0 || isUrgent)
             {
                 return TimeSpan.Zero;
             }
 
             TimeSpan now = _time.GetElapsedTime(_start);
             AdaptLocked(now);
+            long covered = Math.Min(bytes, _granted);
+            (bytes, _granted) = (bytes - covered, _granted - covered);
 
             // Idle time earns no credit.
             TimeSpan from = _due > now ? _due : now;

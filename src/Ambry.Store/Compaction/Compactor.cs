@@ -93,6 +93,7 @@ internal sealed class Compactor(
         await data.SyncLogAsync(token);
         token.ThrowIfCancellationRequested();
         await SwitchAsync(cycle);
+        services.Deleted.OnDropped(cycle.BytesDropped);
         return cycle.ToResult();
     }
 
@@ -202,6 +203,7 @@ internal sealed class Compactor(
         if (await DecideAsync(cycle, entry, token) != CompactionDecision.Keep)
         {
             cycle.Dropped++;
+            cycle.BytesDropped += entry.SizeBytes;
             await MaintenanceRunner.SpendAsync(throttle, IndexEntry.EncodedLength, token);
             return CopyOutcome.Done;
         }
@@ -341,6 +343,8 @@ internal sealed class Compactor(
         public long Damaged { get; set; }
 
         public long BytesCopied { get; set; }
+
+        public long BytesDropped { get; set; }
 
         public CompactionResult ToResult() => new(
             PeerError.None, CompactedThrough, CompactedThrough >= lastLsn, Kept, Dropped, BytesCopied, 0, Damaged);

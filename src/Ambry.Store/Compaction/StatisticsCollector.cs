@@ -16,6 +16,9 @@ internal sealed class StatisticsCollector(IReadOnlyList<LogSegmentState> segment
     private long _lastLsn;
     private long? _nextGarbageMillis;
 
+    /// <summary>The content of deleted blobs, retained or not.</summary>
+    public long DeletedBytes { get; set; }
+
     /// <summary>Adds a record, unless its segment was created after the collection began.</summary>
     /// <param name="bytes">The record's size in its segment.</param>
     /// <param name="garbageAtMillis">When a valid record becomes garbage without any further change.</param>

@@ -31,6 +31,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
         IReadOnlyList<LogSegmentState> segments = data.Log.Segments;
         var collector = new StatisticsCollector(segments, maintenance.State.Excluded);
+        long deleted = services.Deleted.TotalBytes;
         BloomFilter updated = await FindUpdatedAsync(throttle, token);
         var records = new List<IndexEntry>();
         IndexEntry? last = null;
@@ -55,6 +56,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
             rules.ReferenceMillis, services.Options.CapacityBytes, services.Options.SegmentBytes, data.UsedBytes);
         statistics = statistics with { TargetsAreWhole = services.Options.ReserveSpace };
         ValidBytes = statistics.Segments.Sum(s => s.ValidBytes);
+        services.Deleted.OnScanned(deleted, collector.DeletedBytes);
         return statistics;
     }
 
@@ -124,6 +126,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
             records.Add(entry);
         }
 
+        collector.DeletedBytes += records[0].Kind == StoreRecordKind.Delete ? entry.SizeBytes : 0;
         bool isValid = CompactionFilter.Decide(entry, records, rules) == CompactionDecision.Keep;
         long bytes = next is { } position && position.Segment == entry.Position.Segment
             ? position.Offset - entry.Position.Offset

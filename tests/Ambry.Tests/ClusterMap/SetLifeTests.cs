@@ -47,6 +47,22 @@ public sealed class SetLifeTests
         ((double)set.Fill() / Terabyte).ShouldBeGreaterThan(taken);
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(0.4, false)]
+    public void A_disk_that_is_tight_with_deleted_content_keeps_its_replicas(double deleted, bool moves)
+    {
+        ClusterLayout layout = Set(5);
+        var condition = new ClusterCondition(Reports(layout).Select(node => node with
+        {
+            FreeBytes = Terabyte / (node.Node == "m0:1" ? 10 : 2),
+            DeletedBytes = node.Node == "m0:1" ? (long)(deleted * Terabyte) : 0,
+            Replicas = [.. node.Replicas.Select(replica => replica with { UsedBytes = Terabyte / 20 })],
+        }));
+
+        (new SetMoves(layout, condition).Next().Layout is not null).ShouldBe(moves);
+    }
+
     [Fact]
     public void A_copy_that_lags_on_a_full_disk_moves_away()
     {

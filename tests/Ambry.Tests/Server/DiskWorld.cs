@@ -45,7 +45,7 @@ internal sealed class DiskWorld : IAsyncDisposable
 
     public SimDisk[] Disks { get; }
 
-    public FakeTimeProvider Time { get; } = new();
+    public FakeTimeProvider Time { get; init; } = new();
 
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
