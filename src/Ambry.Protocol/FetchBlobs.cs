@@ -2,7 +2,11 @@ namespace Ambry.Protocol;
 
 /// <summary>The second phase of a pull: requests blobs of a partition, including deleted and expired ones.</summary>
 /// <param name="Ids">1 to <see cref="PeerLimits.MaxBlobsPerFetch"/>, all of <paramref name="Partition"/>.</param>
-public sealed record FetchBlobsRequest(DataNodeId Requester, PartitionId Partition, IReadOnlyList<BlobId> Ids);
+public sealed record FetchBlobsRequest(DataNodeId Requester, PartitionId Partition, IReadOnlyList<BlobId> Ids)
+{
+    /// <summary>The fragment that the replica must hold; null for whole blobs.</summary>
+    public FragmentId? Fragment { get; init; }
+}
 
 /// <summary>
 /// The first requested blobs, in order: as many as fit into <see cref="PeerLimits.MaxFetchBytes"/>, and at least one.

@@ -33,7 +33,7 @@ internal sealed class FetchAnswers(
         bool isHandedOver = false;
         try
         {
-            FetchBlobsResponse response = await ReadAsync(store, request.Ids, owner, token);
+            FetchBlobsResponse response = await ReadAsync(store, request, owner, token);
             isHandedOver = response.Error == PeerError.None;
             return response;
         }
@@ -47,13 +47,16 @@ internal sealed class FetchAnswers(
     }
 
     private async ValueTask<FetchBlobsResponse> ReadAsync(
-        BlobStore store, IReadOnlyList<BlobId> ids, BlobMemory owner, CancellationToken token)
+        BlobStore store, FetchBlobsRequest request, BlobMemory owner, CancellationToken token)
     {
-        var blobs = new List<FetchedBlob>(ids.Count);
+        var blobs = new List<FetchedBlob>(request.Ids.Count);
         long bytes = 0;
-        foreach (BlobId id in ids)
+        foreach (BlobId id in request.Ids)
         {
-            var get = new GetBlobRequest(id, IncludeDeleted: true, IncludeExpired: true);
+            var get = new GetBlobRequest(id, IncludeDeleted: true, IncludeExpired: true)
+            {
+                Fragment = request.Fragment,
+            };
             GetBlobResponse read = await store.GetAsync(get, token);
             if (read.Error is PeerError.ReplicaUnavailable)
             {

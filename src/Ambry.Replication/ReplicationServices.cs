@@ -85,14 +85,19 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
     /// Requests whole blobs from a peer. A response without an error has at least the first of them, in order; the
     /// caller disposes it.
     /// </summary>
+    public ValueTask<FetchBlobsResponse> FetchAsync(
+        DataNodeId peer, PartitionId partition, List<BlobId> ids, CancellationToken token) =>
+        FetchAsync(peer, partition, fragment: null, ids, token);
+
+    /// <summary>The same for one fragment of each blob.</summary>
     public async ValueTask<FetchBlobsResponse> FetchAsync(
-        DataNodeId peer, PartitionId partition, List<BlobId> ids, CancellationToken token)
+        DataNodeId peer, PartitionId partition, FragmentId? fragment, List<BlobId> ids, CancellationToken token)
     {
         using RequestTimeout timeout = StartTimeout(token);
         try
         {
             FetchBlobsResponse response = await setup.Client.FetchBlobsAsync(
-                peer, new FetchBlobsRequest(setup.Self, partition, ids), timeout.Token);
+                peer, new FetchBlobsRequest(setup.Self, partition, ids) { Fragment = fragment }, timeout.Token);
             if (IsAnswerTo(ids, response))
             {
                 return response;

@@ -52,7 +52,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
         if (error == PeerError.None && call is not null
             && call.Type is MessageType.Get or MessageType.ReplicaMetadata or MessageType.ChangedPartitions
                 or MessageType.FetchBlobs or MessageType.ClusterMap or MessageType.MetadataStore or MessageType.Report
-                or MessageType.GetFragment or MessageType.Audit)
+                or MessageType.GetFragment or MessageType.Audit or MessageType.FetchFragments)
         {
             throw new ProtocolException($"A bare success answers no {call.Type.NameOf()}.");
         }

@@ -168,7 +168,7 @@ internal static class BlobCodec
             : null;
     }
 
-    private static void WriteFragment(ref FrameWriter writer, FragmentId? fragment)
+    public static void WriteFragment(ref FrameWriter writer, FragmentId? fragment)
     {
         if (fragment is { } named)
         {
@@ -178,7 +178,7 @@ internal static class BlobCodec
         }
     }
 
-    private static FragmentId ReadFragment(ref FieldReader reader)
+    public static FragmentId ReadFragment(ref FieldReader reader)
     {
         var fragment = new FragmentId(new ErasureCode(reader.ReadByte(), reader.ReadByte()), reader.ReadByte());
         reader.Require(fragment.IsValid);

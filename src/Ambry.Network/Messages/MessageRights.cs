@@ -31,6 +31,7 @@ internal static class MessageRights
         // Gateways compare keys with blobs, and metadata replicas search for their backups.
         [MessageType.ReplicaMetadata] = PeerRoles.All,
         [MessageType.FetchBlobs] = Data,
+        [MessageType.FetchFragments] = Data,
         [MessageType.ClusterMap] = PeerRoles.All,
         [MessageType.ChangedPartitions] = Data,
 

@@ -36,6 +36,9 @@ internal enum MessageType : byte
     /// <summary>A request of the replication audit, carried as opaque JSON. Earlier releases refuse it.</summary>
     Audit = 17,
 
+    /// <summary>A fetch with a fragment's numbers, answered like a fetch. Earlier releases refuse it.</summary>
+    FetchFragments = 18,
+
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
     GetAnswer = 0x82,
@@ -78,6 +81,7 @@ internal static class MessageTypes
         MessageType.PutFragment => "PutFragment",
         MessageType.GetFragment => "GetFragment",
         MessageType.Audit => "Audit",
+        MessageType.FetchFragments => "FetchFragments",
         _ => "Unknown",
     };
 
@@ -87,5 +91,10 @@ internal static class MessageTypes
 
     /// <summary>Whether an answer of a type may follow a request of a type.</summary>
     public static bool MayAnswer(this MessageType answer, MessageType request) => answer == MessageType.Outcome
-        || (byte)answer == ((byte)(request == MessageType.GetFragment ? MessageType.Get : request) | 0x80);
+        || answer == request switch
+        {
+            MessageType.GetFragment => MessageType.GetAnswer,
+            MessageType.FetchFragments => MessageType.FetchBlobsAnswer,
+            _ => (MessageType)((byte)request | 0x80),
+        };
 }

@@ -103,6 +103,7 @@ internal static class ReplicationCodec
     public static EncodedFrame Encode(FetchBlobsRequest request)
     {
         var writer = new FrameWriter(300 + (request.Ids.Count * BlobId.EncodedLength));
+        BlobCodec.WriteFragment(ref writer, request.Fragment);
         writer.Write(request.Requester);
         writer.Write(request.Partition.Value);
         writer.WriteCount(request.Ids.Count);
@@ -111,12 +112,13 @@ internal static class ReplicationCodec
             writer.Write(id);
         }
 
-        return writer.End(MessageType.FetchBlobs);
+        return writer.End(request.Fragment is null ? MessageType.FetchBlobs : MessageType.FetchFragments);
     }
 
-    public static FetchBlobsRequest? TryReadFetch(ReadOnlySpan<byte> body)
+    public static FetchBlobsRequest? TryReadFetch(ReadOnlySpan<byte> body, bool isFragment = false)
     {
         var reader = new FieldReader(body);
+        FragmentId? fragment = isFragment ? BlobCodec.ReadFragment(ref reader) : null;
         DataNodeId requester = reader.ReadNode();
         var partition = new PartitionId(reader.ReadUInt32());
         int count = reader.ReadCount(PeerLimits.MaxBlobsPerFetch);
@@ -133,7 +135,7 @@ internal static class ReplicationCodec
             reader.Require(id.Partition == partition);
         }
 
-        return reader.IsComplete ? new FetchBlobsRequest(requester, partition, ids) : null;
+        return reader.IsComplete ? new FetchBlobsRequest(requester, partition, ids) { Fragment = fragment } : null;
     }
 
     /// <summary>The frame is followed by the user metadata and content of each blob that has content.</summary>

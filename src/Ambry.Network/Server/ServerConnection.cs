@@ -351,6 +351,7 @@ internal sealed partial class ServerConnection : IDisposable
         MessageType.ReplicaMetadata => ReplicationCodec.TryReadMetadataRequest(body),
         MessageType.ChangedPartitions => ChangedPartitionsCodec.TryReadRequest(body),
         MessageType.FetchBlobs => ReplicationCodec.TryReadFetch(body),
+        MessageType.FetchFragments => ReplicationCodec.TryReadFetch(body, isFragment: true),
         MessageType.ClusterMap => ReplicationCodec.TryReadMapRequest(body),
         MessageType.Report => ReportCodec.TryReadRequest(body),
         MessageType.Audit => new AuditBody(body.ToArray()),

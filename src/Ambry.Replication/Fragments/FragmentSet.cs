@@ -1,3 +1,4 @@
+using System.Buffers;
 using Ambry.ClusterMap;
 using Ambry.Coding;
 using Ambry.Protocol;
@@ -14,6 +15,8 @@ internal sealed class FragmentSet(ReplicationServices services, BlobId id, int b
     private readonly List<GetBlobResponse> _responses = [];
     private readonly List<FragmentBytes> _fragments = [];
     private readonly Dictionary<DataNodeId, PeerError> _errors = [];
+
+    public BlobId Id => id;
 
     /// <summary>Null before the first intact fragment.</summary>
     public FragmentHeader? Header { get; private set; }
@@ -66,6 +69,38 @@ internal sealed class FragmentSet(ReplicationServices services, BlobId id, int b
         }
     }
 
+    /// <summary>
+    /// Asks each replica for its fragment of several blobs. Only content counts: a fetch does not show whether the
+    /// replica may vote on an absent blob, and an earlier release refuses it. <see cref="ReadAsync"/> gets the rest.
+    /// </summary>
+    public static async Task ReadTogetherAsync(
+        ReplicationServices services, Replica[] peers, FragmentSet[] sets, CancellationToken token)
+    {
+        List<BlobId> ids = [.. sets.Select(set => set.Id)];
+        Task<FetchBlobsResponse>[] reads = [.. peers.Select(
+            peer => services.FetchAsync(peer.Node, peer.Partition, peer.Fragment, ids, token).AsTask())];
+        try
+        {
+            await Task.WhenAll(reads);
+        }
+        finally
+        {
+            foreach (var (peer, read) in peers.Zip(reads).Where(pair => pair.Second.IsCompletedSuccessfully))
+            {
+                using FetchBlobsResponse response = await read;
+                if (response.Error == PeerError.Unreachable)
+                {
+                    services.Silent.Add(peer.Node, services.Now);
+                }
+
+                foreach ((FragmentSet set, FetchedBlob blob) in sets.Zip(response.Blobs))
+                {
+                    set.AddCopy(peer, blob);
+                }
+            }
+        }
+    }
+
     /// <summary>Sends one request to a fragment replica. The caller disposes the response.</summary>
     public static async Task<GetBlobResponse> GetAsync(
         ReplicationServices services, Replica peer, GetBlobRequest request, CancellationToken token)
@@ -93,6 +128,18 @@ internal sealed class FragmentSet(ReplicationServices services, BlobId id, int b
     private int LengthOf(Replica peer) =>
         Header?.FragmentBytes
         ?? Math.Min(bytesMax, peer.Fragment!.Value.Code.FragmentBytes(BlobLimits.MaxContentBytes));
+
+    /// <summary>Copies the bytes, because a response holds one of its sender's few admissions.</summary>
+    private void AddCopy(Replica peer, in FetchedBlob blob)
+    {
+        if (blob.Error == PeerError.None)
+        {
+            IMemoryOwner<byte> owner = MemoryPool<byte>.Shared.Rent(blob.Content.Length);
+            Memory<byte> content = owner.Memory[..blob.Content.Length];
+            blob.Content.CopyTo(content);
+            _errors[peer.Node] = Add(peer, new(blob.Properties!, blob.UserMetadata.ToArray(), owner, content));
+        }
+    }
 
     private PeerError Add(Replica peer, GetBlobResponse response)
     {

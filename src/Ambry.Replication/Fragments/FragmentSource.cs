@@ -16,8 +16,10 @@ internal sealed class FragmentSource(
     /// </summary>
     private const int GroupBytesMax = 2 * BlobLimits.MaxContentBytes;
 
-    /// <summary>Each has one request to a peer in flight. Many small ones hide the round trips.</summary>
+    /// <summary>The small ones share one request to each peer; each other one has its own in flight.</summary>
     private const int DecodesMax = 32;
+
+    private const int SmallFragmentBytes = BlobLimits.MaxContentBytes / DecodesMax;
 
     private readonly FragmentId? _target = binding.Store.Fragment;
     private readonly ErasureCode _code = partition.Coding!.Value;
@@ -86,10 +88,34 @@ internal sealed class FragmentSource(
 
         foreach (WantedBlob[] some in group.Where(blob => blob.Result is null).ToList().Chunk(DecodesMax))
         {
-            Replica[] holders = [.. OrderPeers().Where(peer => peer.Fragment is not null)];
-            await Task.WhenAll(some.Select(blob => DecodeAsync(blob, holders, token)));
+            await DecodeAsync(some, token);
         }
     }
+
+    private async ValueTask DecodeAsync(WantedBlob[] blobs, CancellationToken token)
+    {
+        FragmentSet[] sets = Array.ConvertAll(blobs, blob => new FragmentSet(services, blob.Id, BytesMaxOf(blob)));
+        try
+        {
+            FragmentSet[] small = [.. sets.Where((_, at) => BytesMaxOf(blobs[at]) <= SmallFragmentBytes)];
+            if (small.Length > 1)
+            {
+                await FragmentSet.ReadTogetherAsync(services, Choose(OrderHolders(), small[0]), small, token);
+            }
+
+            Replica[] holders = OrderHolders();
+            await Task.WhenAll(blobs.Select((blob, at) => DecodeAsync(blob, sets[at], holders, token)));
+        }
+        finally
+        {
+            Array.ForEach(sets, set => set.Dispose());
+        }
+    }
+
+    private static int BytesMaxOf(WantedBlob blob) =>
+        blob.Record is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : int.MaxValue;
+
+    private Replica[] OrderHolders() => Array.FindAll(OrderPeers(), peer => peer.Fragment is not null);
 
     /// <summary>The source has the blob, and a peer that is catching up itself probably does not.</summary>
     private Replica[] OrderPeers() =>
@@ -152,10 +178,9 @@ internal sealed class FragmentSource(
         }
     }
 
-    private async Task DecodeAsync(WantedBlob blob, Replica[] holders, CancellationToken token)
+    private async Task DecodeAsync(WantedBlob blob, FragmentSet set, Replica[] holders, CancellationToken token)
     {
-        using var fragments = new FragmentSet(
-            services, blob.Id, blob.Record is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : int.MaxValue);
+        using FragmentSet fragments = set;
         while (!IsEnough(fragments) && !IsDroppedBySource(fragments) && Choose(holders, fragments) is [_, ..] next)
         {
             await fragments.ReadAsync(next, token);

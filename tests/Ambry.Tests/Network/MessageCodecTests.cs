@@ -71,6 +71,11 @@ public sealed class MessageCodecTests
                 Node, new PartitionId(7), [NetworkKit.Id(1), NetworkKit.Id(2)])),
             body => ReplicationCodec.TryReadFetch(body)),
         new(
+            nameof(MessageType.FetchFragments),
+            () => ReplicationCodec.Encode(
+                new FetchBlobsRequest(Node, new PartitionId(7), [NetworkKit.Id(1)]) { Fragment = Fragment }),
+            body => ReplicationCodec.TryReadFetch(body, isFragment: true)),
+        new(
             nameof(MessageType.ClusterMap),
             () => ReplicationCodec.EncodeMapRequest(17),
             body => ReplicationCodec.TryReadMapRequest(body)),
@@ -178,6 +183,7 @@ public sealed class MessageCodecTests
         Read<UndeleteBlobRequest>("Undelete").ShouldBe(new UndeleteBlobRequest(NetworkKit.Id(1), Time));
         Read<ReplicaMetadataRequest>("ReplicaMetadata").Positions.ShouldBe(
             [new(new PartitionId(1), Token, Token), new(new PartitionId(2), Token, default)]);
+        Read<FetchBlobsRequest>("FetchFragments").Fragment.ShouldBe(Fragment);
         Read<FetchBlobsRequest>("FetchBlobs").Ids.ShouldBe([NetworkKit.Id(1), NetworkKit.Id(2)]);
         Read<object>("ClusterMap").ShouldBe(17L);
         Read<object>("Outcome").ShouldBe(PeerError.NotLevel);

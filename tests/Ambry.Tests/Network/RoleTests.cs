@@ -119,6 +119,8 @@ public sealed class RoleTests : IDisposable
                 node, new ChangedPartitionsRequest(node, default), default)).Error,
             MessageType.FetchBlobs => (await client.FetchBlobsAsync(
                 node, new FetchBlobsRequest(node, id.Partition, [id]), default)).Error,
+            MessageType.FetchFragments => (await client.FetchBlobsAsync(
+                node, new FetchBlobsRequest(node, id.Partition, [id]) { Fragment = fragment }, default)).Error,
             MessageType.ClusterMap => (await client.GetClusterMapAsync(node, 0, default)).Error,
             MessageType.MetadataStore => (await client.CallMetadataAsync(node, new byte[] { 1 }, default)).Error,
             MessageType.Report => (await client.GetReportAsync(node, hasDetails: true, default)).Error,

@@ -50,6 +50,28 @@ public class FragmentRepairTests
         world.FragmentReads.ShouldBe(10 * CodedNodes.Code.Data);
     }
 
+    [Theory]
+    [InlineData(false, 4)]
+    [InlineData(true, 128)]
+    public async Task A_refill_asks_for_32_small_fragments_at_once_unless_the_peer_is_older(bool isOlder, int requests)
+    {
+        await using NodesWorld world = await CodedNodes.StartAsync();
+        world.Older.UnionWith(Enumerable.Range(1, isOlder ? 3 : 0).Select(NodesWorld.IdOf));
+        for (int number = 0; number < 64; number++)
+        {
+            await world.PutFragmentsAsync(number, 0, 1, 2, 3);
+        }
+
+        await world.WipeAsync(0);
+        await world.RunAsync(rounds: 8);
+
+        world.FragmentRequests.ShouldBe(requests);
+        for (int number = 0; number < 64; number++)
+        {
+            (await world.ReadStoredAsync(0, number)).ShouldBe(PeerError.None);
+        }
+    }
+
     [Fact]
     public async Task A_write_in_flight_is_skipped_until_its_next_fragment_and_the_late_put_succeeds()
     {

@@ -21,6 +21,7 @@ internal sealed class NodesWorld : IAsyncDisposable
     private readonly List<Place> _places = [];
     private long _version = 1;
     private int _fragmentReads;
+    private int _fragmentRequests;
 
     public NodesWorld(int nodes = 3, int partitions = 2)
     {
@@ -33,7 +34,7 @@ internal sealed class NodesWorld : IAsyncDisposable
         }
     }
 
-    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    public FakeTimeProvider Time { get; init; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
@@ -50,6 +51,12 @@ internal sealed class NodesWorld : IAsyncDisposable
 
     /// <summary>The requests for fragments that nodes have sent.</summary>
     public int FragmentReads => _fragmentReads;
+
+    /// <summary>The requests that carried them.</summary>
+    public int FragmentRequests => _fragmentRequests;
+
+    /// <summary>These nodes answer a fetch of fragments as an earlier release does.</summary>
+    public HashSet<DataNodeId> Older { get; } = [];
 
     /// <summary>By node, for those that record their positions.</summary>
     public Dictionary<int, ReplicaPositions> Positions { get; } = [];
@@ -241,6 +248,7 @@ internal sealed class NodesWorld : IAsyncDisposable
             DataNodeId node, GetBlobRequest request, CancellationToken token)
         {
             Interlocked.Increment(ref world._fragmentReads);
+            Interlocked.Increment(ref world._fragmentRequests);
             return client.GetFragmentAsync(node, request, token);
         }
 
@@ -253,8 +261,21 @@ internal sealed class NodesWorld : IAsyncDisposable
             client.GetReplicaMetadataAsync(node, request, token);
 
         public ValueTask<FetchBlobsResponse> FetchBlobsAsync(
-            DataNodeId node, FetchBlobsRequest request, CancellationToken token) =>
-            client.FetchBlobsAsync(node, request, token);
+            DataNodeId node, FetchBlobsRequest request, CancellationToken token)
+        {
+            if (request.Fragment is not null)
+            {
+                if (world.Older.Contains(node))
+                {
+                    return new(new FetchBlobsResponse(PeerError.BadRequest, [], null));
+                }
+
+                Interlocked.Add(ref world._fragmentReads, request.Ids.Count);
+                Interlocked.Increment(ref world._fragmentRequests);
+            }
+
+            return client.FetchBlobsAsync(node, request, token);
+        }
 
         public ValueTask<ClusterMapResponse> GetClusterMapAsync(
             DataNodeId node, long knownVersion, CancellationToken token) =>
