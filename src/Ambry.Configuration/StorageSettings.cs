@@ -88,7 +88,7 @@ internal readonly record struct StorageSettings(
             PutDelayMax = TimeSpan.FromMilliseconds(800),
             ScrubBytesPerSecond = ScrubBytesPerSecond,
 
-            // Of 30 days, five remain for the time that the reads themselves take and for the index files.
+            // Of 30 days, five remain for the index files, for restarts and for times of overload.
             ScrubPassTime = IsScrubRateFixed ? null : TimeSpan.FromDays(25),
             HardDelete = HardDelete,
         };

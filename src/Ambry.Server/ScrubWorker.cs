@@ -17,6 +17,7 @@ public sealed class ScrubWorker
     private readonly MaintenanceOptions _options;
     private readonly StoreRotation _stores;
     private readonly CompactionThrottle _throttle;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Action<BlobId>? _repair;
 
@@ -30,7 +31,7 @@ public sealed class ScrubWorker
         MountPath = disk.MountPath;
         _stores = new StoreRotation(disk, "scrub.position", options.ScrubInterval, time, logger) { Loaded = Resume };
         _throttle = new CompactionThrottle(ThrottleOptions.Fixed(options.ScrubBytesPerSecond), latency: null, time);
-        (_disk, _options, _logger, _repair) = (disk, options, logger, repair);
+        (_disk, _options, _time, _logger, _repair) = (disk, options, time, logger, repair);
     }
 
     public string MountPath { get; }
@@ -46,6 +47,7 @@ public sealed class ScrubWorker
             return 0;
         }
 
+        long began = _time.GetTimestamp();
         ScrubStep step;
         try
         {
@@ -64,7 +66,7 @@ public sealed class ScrubWorker
         }
 
         await _stores.OnStepAsync(ToPosition(store.Maintenance.Scrub), step.IsPassDone || step.Error != PeerError.None);
-        await _throttle.SpendAsync((long)(step.Bytes / SpeedUp()), token);
+        await _throttle.SpendAsync(ChargeOf(step.Bytes, _time.GetElapsedTime(began)), token);
         return Math.Max(1, step.Records);
     }
 
@@ -94,16 +96,20 @@ public sealed class ScrubWorker
         }
     }
 
-    /// <summary>By how much the rate must exceed the configured one to finish a pass over the disk in time.</summary>
-    private double SpeedUp()
+    /// <summary>
+    /// The bytes that a step pays for at the configured rate: fewer, if the pass would otherwise not end in time. The
+    /// step's own duration counts, but a busy disk keeps a quarter of its pause.
+    /// </summary>
+    private long ChargeOf(long bytes, TimeSpan took)
     {
         if (_options.ScrubPassTime is not { } limit)
         {
-            return 1;
+            return bytes;
         }
 
         long stored = _disk.Replicas.Sum(replica => replica.Store?.UsedBytes ?? 0);
-        return Math.Max(1, stored / limit.TotalSeconds / _options.ScrubBytesPerSecond);
+        double seconds = limit.TotalSeconds * bytes / Math.Max(1, stored);
+        return (long)Math.Min(bytes, Math.Max(seconds - took.TotalSeconds, seconds / 4) * _options.ScrubBytesPerSecond);
     }
 
     /// <summary>Asks peers for the blobs whose content was found damaged just now.</summary>

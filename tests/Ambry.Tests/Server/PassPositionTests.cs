@@ -48,6 +48,35 @@ public sealed class PassPositionTests
         (await world[0].Audit.FindCopiesAsync([NodesWorld.Blob(2, 1)], default))[0].DamagedAt.ShouldNotBeNull();
     }
 
+    /// <summary>The steps are as slow, against their pauses, as those of a busy 20 TB disk.</summary>
+    [Fact]
+    public async Task With_a_crash_each_day_a_slow_disk_is_verified_within_30_days()
+    {
+        var clock = new SkippingClock();
+        await using var world = new NodesWorld(nodes: 1, partitions: 2) { Time = clock };
+        world.Options.SegmentBytesMin = world.Options.SegmentBytesMax = (1 << 20) + 8192;
+        world.Options.Maintenance = new() { ScrubBytesPerSecond = 4, ScrubPassTime = TimeSpan.FromDays(25) };
+        await world.StartAsync(0);
+        for (int number = 0; number < 30; number++)
+        {
+            (await world.PutLargeAsync(0, (uint)number % 2, number)).ShouldBe(PeerError.None);
+        }
+
+        HashSet<string> read = [];
+        while (read.Count < 30)
+        {
+            world.DiskOf(0, "/d0").ReadFault = path =>
+            {
+                clock.Advance(TimeSpan.FromHours(path.Contains("/log/") && read.Add(path) ? 10 : 0));
+                return null;
+            };
+            await clock.SkipDelaysAsync(world[0].Maintenance.Scrub[0].RunOnceAsync(default).AsTask());
+            (clock.GetUtcNow() - clock.Start).TotalDays.ShouldBeLessThan(30);
+            world.Crash(0);
+            await world.StartAsync(0);
+        }
+    }
+
     [Fact]
     public async Task A_damaged_position_costs_only_the_position()
     {
