@@ -87,6 +87,9 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
 
     public TimeSpan ReadBacklog => _readers.Backlog;
 
+    /// <summary>A timestamp that changes whenever the device completes a read.</summary>
+    public long ReadAt => _readers.ProgressAt;
+
     public bool IsMounted => OperatingSystem.IsLinux() && LibC.IsMountRoot(_root);
 
     public string ReadDeviceState() => DeviceState.Read(_root);

@@ -121,7 +121,7 @@ internal sealed class ServerProcess(ServerOptions options)
         var meters = admin.Services.GetRequiredService<IMeterFactory>();
         var machine = await ClusterMachine.TryStartAsync(
             options, s3Certificate, ToLevel(options.LogLevel), _isReopened, logs, stop);
-        await using (var node = await ServerNode.OpenAsync(machine?.Options ?? options, Layer, logs, meters, stop))
+        await using (var node = await OpenNodeAsync(machine?.Options ?? options, logs, meters, stop))
         {
             view.Opened = node;
             view.Monitor = node.StartMonitor(view);
@@ -154,6 +154,14 @@ internal sealed class ServerProcess(ServerOptions options)
         await HttpServers.DrainAsync(admin, AdminDrainLimit);
         return drained;
     }
+
+    private Task<ServerNode> OpenNodeAsync(
+        ServerOptions formed, ILoggerFactory logs, IMeterFactory meters, CancellationToken stop) =>
+        ServiceManager.ExtendWhileReadingAsync(
+            watch => ServerNode.OpenAsync(formed, disk => Layer(watch(disk)), logs, meters, stop),
+            options.Variables,
+            TimeProvider.System,
+            logs.CreateLogger("Ambry.Host"));
 
     private async Task<BackgroundLoop?> StartMaintenanceAsync(
         ServerNode node, ClusterMachine? machine, ILogger logger, CancellationToken stop) =>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
+using Ambry.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Serving;
@@ -8,6 +10,12 @@ namespace Ambry.Host.Serving;
 internal static class ServiceManager
 {
     private const string Variable = "NOTIFY_SOCKET";
+
+    /// <summary>The unit's own limit of 30 minutes, counted from the last progress.</summary>
+    private const string Extension = "EXTEND_TIMEOUT_USEC=1800000000";
+
+    /// <summary>Below systemd's default limit of 90 seconds.</summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>A manager that does not read its socket must not delay the drain.</summary>
     private static readonly TimeSpan SendLimit = TimeSpan.FromSeconds(1);
@@ -29,6 +37,41 @@ internal static class ServiceManager
 
         await stopped;
         await SendAsync(socket, "STOPPING=1", logger);
+    }
+
+    /// <summary>Runs an opening, and extends the start's timeout for as long as it reads from its disks.</summary>
+    /// <param name="open">Passes each disk through the given layer.</param>
+    public static async Task<T> ExtendWhileReadingAsync<T>(
+        Func<Func<FileDisk, FileDisk>, Task<T>> open,
+        Func<string, string?> variables,
+        TimeProvider time,
+        ILogger logger)
+    {
+        ConcurrentQueue<FileDisk>? disks = [];
+        long reported = 0;
+        try
+        {
+            // A timer, because the opening may block its thread for long.
+            await using ITimer timer = time.CreateTimer(Report, null, ProgressInterval, ProgressInterval);
+            return await open(disk =>
+            {
+                disks?.Enqueue(disk);
+                return disk;
+            });
+        }
+        finally
+        {
+            disks = null;
+        }
+
+        void Report(object? state)
+        {
+            long readAt = disks?.Select(disk => disk.ReadAt).DefaultIfEmpty().Max() ?? 0;
+            if (Interlocked.Exchange(ref reported, readAt) < readAt)
+            {
+                _ = SendAsync(variables(Variable), Extension, logger);
+            }
+        }
     }
 
     private static async Task SendAsync(string? address, string state, ILogger logger)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Ambry.Disks;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
@@ -7,6 +8,7 @@ using Ambry.Log;
 using Ambry.Node.MetadataStore;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.SystemTests.Host;
 
@@ -54,6 +56,30 @@ public sealed class ServiceManagerTests : IDisposable
         await reports;
 
         (await ReceiveAsync()).ShouldBe("STOPPING=1");
+    }
+
+    [Fact]
+    public async Task A_start_extends_its_timeout_only_after_it_has_read_from_a_disk()
+    {
+        _manager.Bind(new UnixDomainSocketEndPoint($"\0{_folder}"));
+        var time = new FakeTimeProvider();
+        using var disk = new FileDisk(_folder, new FileDiskOptions { OpenFilesMax = 1 });
+
+        await ServiceManager.ExtendWhileReadingAsync(OpenAsync, _ => $"@{_folder}", time, NullLogger.Instance);
+
+        async Task<bool> OpenAsync(Func<FileDisk, FileDisk> watch)
+        {
+            using IDiskFile file = watch(disk).Open("read", create: true);
+            time.Advance(TimeSpan.FromMinutes(5));
+            _manager.Available.ShouldBe(0);
+
+            // The second file closes the first, so the page cache cannot answer the read.
+            using IDiskFile other = disk.Open("other", create: true);
+            await file.ReadAsync(0, new byte[1], default);
+            time.Advance(TimeSpan.FromMinutes(5));
+            (await ReceiveAsync()).ShouldBe("EXTEND_TIMEOUT_USEC=1800000000");
+            return true;
+        }
     }
 
     [Fact]
