@@ -55,6 +55,9 @@ internal sealed record MemoryBudget(long HeapBytes, int Cores = 1)
     /// <summary>What a large store may add to its metadata cache, whose limit also sizes its indexes.</summary>
     public long MetadataGrowthBytes => Math.Max(0, HeapBytes - FixedBytes - (FullBytes * Growth)) / 16;
 
+    /// <summary>The Bloom filters of all blob indexes.</summary>
+    public long IndexFilterBytes => SpareBytes / 4;
+
     /// <summary>The compiled statements of all policies.</summary>
     public long PolicyBytes => Math.Min(256 * Mebibyte, SpareBytes / 8);
 

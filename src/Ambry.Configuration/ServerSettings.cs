@@ -121,7 +121,7 @@ internal static class ServerSettings
         "8MiB",
         "1GiB",
         "The unit in which a partition allocates and frees space. Its first segments are smaller, and so are those of "
-        + "a [small disk](operations/space.md#a-store-starts-small).");
+        + "a [small disk](operations/space.md#a-store-starts-small). Unless it is set, a large disk has larger ones.");
 
     public static readonly SettingsKey<bool> ReserveSpace = SettingsKeys.Switch(
         "reserveSpace",

@@ -31,7 +31,7 @@ public sealed class AppendLog : IAppendLog
     {
         _options = options;
         Id = recovered.LogId;
-        _segments = new LogSegmentSet(recovered.Segments);
+        _segments = new LogSegmentSet(recovered.Segments, options);
         _queue = new AppendQueue(disk, folder, options);
         _loop = new AppendLoop(disk, folder, options, _queue, _segments, recovered, time, logger);
         _recycler = new SegmentRecycler(disk, recovered.Pool, _segments, _queue, logger);
@@ -60,7 +60,7 @@ public sealed class AppendLog : IAppendLog
 
     public long FirstLsn => _segments.Oldest.FirstLsn;
 
-    public long UsedBytes => _segments.SealedBytes(_options.BytesOf) + _loop.UsedTailBytes;
+    public long UsedBytes => _segments.SealedBytes + _loop.UsedTailBytes;
 
     public IReadOnlyList<LogSegmentState> Segments
     {
@@ -162,6 +162,11 @@ public sealed class AppendLog : IAppendLog
         _reader.ReadPartRangeAsync(position, header, part, offsetInPart, destination, token);
 
     public LogHold Hold(LogPosition position) => _reader.Hold(position);
+
+    public SealedHeaders CopySealedHeaders() => new(_segments.Live[..^1].Select(live => live.Segment.Header));
+
+    public ValueTask CheckSealedAsync(uint segment, CancellationToken token) =>
+        _reader.CheckSealedAsync(segment, token);
 
     /// <exception cref="ArgumentOutOfRangeException">Truncation has removed a requested record.</exception>
     public IAsyncEnumerable<LogRecord> ReadFromAsync(long lsn, CancellationToken token) =>

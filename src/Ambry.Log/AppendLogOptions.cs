@@ -74,6 +74,9 @@ public sealed class AppendLogOptions
     /// <summary>The LSN of a new log's first record. An existing log ignores it.</summary>
     public long FirstLsn { get; init; } = 1;
 
+    /// <summary>From <see cref="IAppendLog.CopySealedHeaders"/> of an earlier opening.</summary>
+    public SealedHeaders Sealed { get; init; } = SealedHeaders.None;
+
     /// <summary>Generates the id of a new log.</summary>
     public IIdSource Ids { get; init; } = new RandomIdSource();
 

@@ -86,6 +86,13 @@ public interface IAppendLog : IAsyncDisposable
     /// <exception cref="SegmentGoneException">The segment has been rewritten or truncated.</exception>
     LogHold Hold(LogPosition position);
 
+    SealedHeaders CopySealedHeaders();
+
+    /// <summary>Makes the checks that <see cref="AppendLogOptions.Sealed"/> has deferred, if the segment is live.
+    /// </summary>
+    /// <exception cref="CorruptRecordException">The file is damaged, or is another segment.</exception>
+    ValueTask CheckSealedAsync(uint segment, CancellationToken token);
+
     /// <summary>
     /// Reads all live records in order, from an LSN up to the current durable LSN. Verifies the parts, and that LSNs
     /// have gaps only where a rewrite dropped records. Returned memory is valid until the next iteration.

@@ -109,6 +109,29 @@ internal sealed class LogReader(LogSegmentSet segments, SegmentEditor editor)
         }
     }
 
+    public async ValueTask CheckSealedAsync(uint number, CancellationToken token)
+    {
+        if (Array.Find(segments.Live, one => one.Number == number) is not { } live || !live.Segment.TryAcquire())
+        {
+            return;
+        }
+
+        try
+        {
+            var bytes = new byte[SegmentHeader.Bytes];
+            await FillAsync(live.Segment, 0, bytes, token);
+            if (!SegmentHeader.TryRead(bytes, out SegmentHeader header) || header != live.Segment.Header
+                || live.Segment.File.LengthBytes < live.EndOffset)
+            {
+                throw live.Segment.Corrupt(0, "the file is not the segment that was sealed");
+            }
+        }
+        finally
+        {
+            live.Segment.Release();
+        }
+    }
+
     public static async ValueTask FillAsync(
         LogSegment segment, long offset, Memory<byte> destination, CancellationToken token)
     {

@@ -39,7 +39,11 @@ internal sealed class LogRecovery(
 
     public async ValueTask<RecoveredLog> RunAsync(CancellationToken token)
     {
-        var segments = new SegmentRecovery(disk, folder, options.IsNeverTruncated, logger);
+        var segments = new SegmentRecovery(disk, folder, options.IsNeverTruncated, logger)
+        {
+            // An interrupted erasure is about to write into sealed segments.
+            Known = disk.FileExists($"{folder}/{EraseJournal.FileName}") ? SealedHeaders.None : options.Sealed,
+        };
         bool done = false;
         try
         {
@@ -51,6 +55,7 @@ internal sealed class LogRecovery(
             }
 
             LiveSegment[] live = segments.Live();
+            CheckSealed(live[^1].Segment, segments.NextCompacted);
             if (await new RecordEraser(disk, folder).ReplayAsync(live, token) is var erased and > 0)
             {
                 logger.ErasedAgain(folder, erased);
@@ -79,6 +84,16 @@ internal sealed class LogRecovery(
             {
                 segments.ReleaseAll();
             }
+        }
+    }
+
+    /// <summary>A log that was rolled back would give the numbers of copied headers to other segments.</summary>
+    private void CheckSealed(LogSegment tail, uint nextCompacted)
+    {
+        if (options.Sealed.Numbers.Any(
+            number => number >= (number < LogSegmentState.FirstCompactedNumber ? tail.Number : nextCompacted)))
+        {
+            throw tail.Corrupt(0, "the log is older than the copies of its headers");
         }
     }
 

@@ -84,7 +84,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
         }
     }
 
-    /// <summary>Removes the seek points from an LSN on, because those records were not written.</summary>
+    /// <summary>Removes the seek points from an LSN on.</summary>
     public void UnmarkFrom(long lsn)
     {
         lock (_gate)
@@ -94,6 +94,7 @@ internal sealed class LogSegment(SegmentHeader header, string path, IDiskFile fi
             if (kept > 0)
             {
                 _seekPoints.RemoveRange(kept, _seekPoints.Count - kept);
+                _seekPoints.TrimExcess();
             }
         }
     }

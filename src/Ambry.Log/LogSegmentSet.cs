@@ -9,11 +9,13 @@ internal sealed class LogSegmentSet
 {
     private readonly Lock _gate = new();
     private readonly HashSet<LogSegment> _besides = [];
+    private readonly AppendLogOptions _options;
     private volatile View _view;
 
-    public LogSegmentSet(LiveSegment[] live)
+    public LogSegmentSet(LiveSegment[] live, AppendLogOptions options)
     {
-        _view = new View(live, TableOf(live));
+        _options = options;
+        _view = ViewOf(live);
     }
 
     public LiveSegment Oldest => _view.Live[0];
@@ -29,6 +31,7 @@ internal sealed class LogSegmentSet
         {
             LiveSegment[] live = _view.Live;
             Replace([.. live[..^1], live[^1] with { LastLsn = lastLsn }, LiveSegment.Tail(next)]);
+            OnSealed(live[^1].Segment);
         }
     }
 
@@ -38,6 +41,7 @@ internal sealed class LogSegmentSet
         lock (_gate)
         {
             _besides.Add(segment);
+            OnSealed(segment);
             Replace(_view.Live);
         }
     }
@@ -100,17 +104,7 @@ internal sealed class LogSegmentSet
     }
 
     /// <summary>The capacity used by all live segments except the newest.</summary>
-    public long SealedBytes(Func<LiveSegment, long> measure)
-    {
-        LiveSegment[] live = _view.Live;
-        long bytes = 0;
-        for (int i = 0; i < live.Length - 1; i++)
-        {
-            bytes += measure(live[i]);
-        }
-
-        return bytes;
-    }
+    public long SealedBytes => _view.SealedBytes;
 
     public void ReleaseAll()
     {
@@ -138,10 +132,19 @@ internal sealed class LogSegmentSet
         return live[low];
     }
 
-    private SegmentTable TableOf(LiveSegment[] live) =>
-        new([.. live.Select(one => one.Segment), .. _besides]);
+    /// <summary>A log that is never truncated is read by position, and seek points take 64 MB for each TB.</summary>
+    private void OnSealed(LogSegment segment)
+    {
+        if (_options.IsNeverTruncated)
+        {
+            segment.UnmarkFrom(0);
+        }
+    }
 
-    private void Replace(LiveSegment[] live) => _view = new View(live, TableOf(live));
+    private View ViewOf(LiveSegment[] live) => new(
+        live, new([.. live.Select(one => one.Segment), .. _besides]), live.SkipLast(1).Sum(_options.BytesOf));
 
-    private sealed record View(LiveSegment[] Live, SegmentTable Table);
+    private void Replace(LiveSegment[] live) => _view = ViewOf(live);
+
+    private sealed record View(LiveSegment[] Live, SegmentTable Table, long SealedBytes);
 }

@@ -23,7 +23,7 @@ internal sealed class LogWriter(
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];
     private readonly byte[] _headers = new byte[MaxBatchRecords * RecordCodec.HeaderBytes];
     private LogSegment _tail = recovered.Tail;
-    private long _sealedBytes = segments.SealedBytes(options.BytesOf);
+    private long _sealedBytes = segments.SealedBytes;
     private long _writtenTo = recovered.TailOffset;
     private long _offset = recovered.TailOffset;
     private long _zeroedTo;
@@ -280,7 +280,7 @@ internal sealed class LogWriter(
         && _sealedBytes + _tail.SizeBytes + options.SegmentBytes <= options.CapacityBytes;
 
     /// <summary>Recomputes the sealed bytes after segments were removed.</summary>
-    public void Recount() => _sealedBytes = segments.SealedBytes(options.BytesOf);
+    public void Recount() => _sealedBytes = segments.SealedBytes;
 
     /// <summary>
     /// Writes a closing mark that proves the last record durable, so that damage to the record is not mistaken for a

@@ -22,6 +22,9 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
     private readonly List<LogSegment> _ordinary = [];
     private Guid? _logId;
 
+    /// <summary>These segments must exist, but are not opened.</summary>
+    public SealedHeaders Known { get; init; } = SealedHeaders.None;
+
     public int Count => _listed.Count + _ordinary.Count;
 
     /// <summary>Above every number ever given to a target.</summary>
@@ -52,7 +55,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         }
         else
         {
-            await OpenListedAsync(manifest, token);
+            await OpenListedAsync(manifest, numbers, token);
             int from = numbers.FindIndex(number => number >= manifest.OrdinaryFrom);
             await OpenOrdinaryAsync(from < 0 ? [] : numbers[from..Math.Max(from, ordinary)], token);
             CheckOrdinary(manifest);
@@ -118,24 +121,23 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         return count;
     }
 
-    private async ValueTask OpenListedAsync(LogManifest manifest, CancellationToken token)
+    private async ValueTask OpenListedAsync(LogManifest manifest, List<uint> numbers, CancellationToken token)
     {
         _logId = manifest.LogId;
         foreach (ManifestEntry entry in manifest.Entries)
         {
             string path = PathOf(entry.Number);
-            if (!disk.FileExists(path))
+            if (numbers.BinarySearch(entry.Number) < 0)
             {
                 throw new CorruptRecordException($"Segment {path} is in the manifest and missing.");
             }
 
-            IDiskFile file = disk.Open(path, create: false);
-            LogSegment segment = await TryOpenAsync(file, path, entry.Number, token)
+            LogSegment segment = await TryOpenAsync(path, entry.Number, token)
                 ?? throw new CorruptRecordException($"Segment {path}, offset 0: the header is damaged.");
             _listed.Add(new LiveSegment(segment, entry.FirstLsn, entry.LastLsn, entry.EndOffset, entry.Records));
             if (segment.FirstLsn > entry.FirstLsn
                 || segment.SizeBytes < entry.EndOffset
-                || file.LengthBytes < entry.EndOffset)
+                || (segment.File is not DeferredFile && segment.File.LengthBytes < entry.EndOffset))
             {
                 throw segment.Corrupt(entry.EndOffset, "the segment is not the one in the manifest");
             }
@@ -152,8 +154,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
                 throw new CorruptRecordException($"Segment {numbers[i - 1] + 1} is missing before {path}.");
             }
 
-            IDiskFile file = disk.Open(path, create: false);
-            if (await TryOpenAsync(file, path, numbers[i], token) is not { } segment)
+            if (await TryOpenAsync(path, numbers[i], token) is not { } segment)
             {
                 await RemoveUnfinishedAsync(path, isNewest: i == numbers.Count - 1, numbers[i], token);
                 continue;
@@ -184,10 +185,15 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         }
     }
 
-    /// <summary>Closes the file and returns null if its header is damaged.</summary>
-    private async ValueTask<LogSegment?> TryOpenAsync(
-        IDiskFile file, string path, uint number, CancellationToken token)
+    /// <summary>Returns null if the header is damaged.</summary>
+    private async ValueTask<LogSegment?> TryOpenAsync(string path, uint number, CancellationToken token)
     {
+        if (Known.TryGet(number, out SegmentHeader copy) && copy.LogId == (_logId ??= copy.LogId))
+        {
+            return new LogSegment(copy, path, new DeferredFile(disk, path));
+        }
+
+        IDiskFile file = disk.Open(path, create: false);
         var bytes = new byte[SegmentHeader.Bytes];
         bool held = false;
         try

@@ -44,4 +44,7 @@ public enum NodeWorkerKind
 
     /// <summary>Compacts a disk that is filling up: about twice a second.</summary>
     Space,
+
+    /// <summary>Checks and writes summaries: immediately after progress, otherwise after a minute.</summary>
+    Summary,
 }

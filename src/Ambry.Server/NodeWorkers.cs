@@ -58,11 +58,13 @@ internal sealed class NodeWorkers(
             Rebuilder = rebuilder,
         };
         DiskMaintenance ofDisk = maintenance.Of(disk);
+        var summaries = new SummaryWorker(disk, setup.Time, setup.Logger);
         List<NodeWorker> all =
         [
             new(NodeWorkerKind.Disk, $"disk {disk.MountPath}", watch.RunOnceAsync),
             new(NodeWorkerKind.LifeCycle, $"replicas {disk.MountPath}", lifeCycle.RunOnceAsync),
             new(NodeWorkerKind.Compaction, $"compaction {disk.MountPath}", ofDisk.Compaction.RunOnceAsync),
+            new(NodeWorkerKind.Summary, $"summary {disk.MountPath}", summaries.RunOnceAsync),
         ];
         if (setup.Options.Maintenance.ObjectAccount is not null)
         {

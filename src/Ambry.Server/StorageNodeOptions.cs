@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Protocol;
+using Ambry.Store;
 
 namespace Ambry.Server;
 
@@ -16,6 +17,12 @@ public sealed class StorageNodeOptions
 
     /// <summary>The log segment size of a large replica. A small replica has sixteen segments.</summary>
     public long SegmentBytesMax { get; set; } = 1L << 30;
+
+    /// <summary>Segments grow beyond <see cref="SegmentBytesMax"/> to this size, if a replica holds 256.</summary>
+    public long LargeSegmentBytes { get; set; }
+
+    /// <summary>Shared by all nodes of a process.</summary>
+    public FilterBudget Filters { get; set; } = new(long.MaxValue);
 
     /// <summary>
     /// The limit on requests in flight; further ones get Busy. Two cores finish about this many in 0.1 s.
@@ -48,6 +55,9 @@ public sealed class StorageNodeOptions
 
     /// <summary>Entries of an index segment; fewer only in tests.</summary>
     internal int IndexRollEntries { get; set; } = 10_000;
+
+    /// <inheritdoc cref="BlobStoreOptions.SummaryFilesMin"/>
+    internal int SummaryFilesMin { get; set; } = 32;
 
     /// <summary>Raises the limits on work in flight for a large machine, and returns these options.</summary>
     public StorageNodeOptions Multiply(int factor)

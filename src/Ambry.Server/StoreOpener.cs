@@ -25,6 +25,9 @@ internal sealed class StoreOpener(
 
     private const int SegmentsPerReplica = 16;
 
+    /// <summary>A tail and its headroom then cost under 1 % of the replica.</summary>
+    private const int LargeSegmentsPerReplica = 256;
+
     private readonly StorageNodeOptions _options = setup.Options;
     private readonly ILogger _logger = setup.Logger;
     private readonly StoreMetrics _metrics =
@@ -365,14 +368,25 @@ internal sealed class StoreOpener(
     }
 
     private long SegmentBytesOf(Replica replica) => Math.Min(
-        Math.Max(replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin), _options.SegmentBytesMax);
+        Math.Max(replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin),
+        Math.Max(
+            _options.SegmentBytesMax,
+            Math.Min(_options.LargeSegmentBytes, replica.CapacityBytes / LargeSegmentsPerReplica >> 20 << 20)));
 
     /// <summary>
     /// A full disk keeps space for one segment per store for deletes, one for a compaction target, and one for
     /// compaction's other files.
     /// </summary>
-    private long HeadroomOf(Replica replica) =>
-        (View.ReplicasOf(setup.Node).Count(r => r.MountPath == replica.MountPath) + 2) * SegmentBytesOf(replica);
+    private long HeadroomOf(Replica replica)
+    {
+        long[] all =
+            [.. View.ReplicasOf(setup.Node).Where(r => r.MountPath == replica.MountPath).Select(SegmentBytesOf)];
+
+        // Large segments differ among the replicas of a disk, and each must leave room for the others'.
+        return all.Any(bytes => bytes > _options.SegmentBytesMax)
+            ? all.Sum() + (2 * all.Max())
+            : (all.Length + 2) * SegmentBytesOf(replica);
+    }
 
     /// <summary>
     /// The LSN up to which tombstones have reached all peers in the current layout. A new replica has passed none.
@@ -395,6 +409,8 @@ internal sealed class StoreOpener(
         ReserveSpace = _options.ReserveSpace,
         DeletedRetention = _options.Maintenance.DeletedRetention,
         TombstoneFloorLsn = () => FloorOf(replica.Partition),
+        Filters = _options.Filters,
+        SummaryFilesMin = _options.SummaryFilesMin,
         Metrics = _metrics,
         Ids = setup.Ids,
         Pool = setup.Pool,

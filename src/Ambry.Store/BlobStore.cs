@@ -2,6 +2,7 @@ using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Store.Compaction;
 using Ambry.Store.Records;
+using Ambry.Store.Summary;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Store;
@@ -52,12 +53,14 @@ public sealed class BlobStore : IAsyncDisposable
     private readonly Scrubber _scrubber;
     private readonly StatisticsScanner _statistics;
     private readonly CopyFinder _copies;
+    private readonly Summarizer _summary;
 
     private BlobStore(StoreServices services, OpenedStore opened)
     {
         _services = services;
         _descriptor = opened.Descriptor;
         _folderLock = opened.FolderLock;
+        _summary = opened.Summary;
         _lifecycle = new StoreLifecycle(services, opened.Status);
         _data = new IndexedLog(services, _lifecycle, opened.Log, opened.Index);
         _seal = new StoreSeal(services, _data);
@@ -333,6 +336,13 @@ public sealed class BlobStore : IAsyncDisposable
         _scrubber.ScrubIndexAsync(throttle, token);
 
     /// <summary>
+    /// Checks some of the files that the opening took from the summary, or else updates the summary. Returns 0 if there
+    /// was no work. Damage fails the store, and its next opening reads every file. One caller at a time.
+    /// </summary>
+    public ValueTask<int> MaintainSummaryAsync(CancellationToken token) =>
+        _maintenance.RunAsync(stop => _summary.RunOnceAsync(_data, stop), static _ => 0, isExclusive: false, token);
+
+    /// <summary>
     /// Refuses new operations, waits for running ones, closes the log and writes the index. Disk faults are only
     /// logged, because the next start recovers the durable state.
     /// </summary>
@@ -350,6 +360,10 @@ public sealed class BlobStore : IAsyncDisposable
         {
             await _data.CloseAsync(flush: wasRunning);
             IsClosedCleanly = wasRunning;
+            if (_lifecycle.FailedByDamage && _summary.Current is not null)
+            {
+                await _summary.DiscardAsync();
+            }
         }
         catch (IOException fault)
         {
@@ -357,6 +371,7 @@ public sealed class BlobStore : IAsyncDisposable
         }
         finally
         {
+            await _summary.DisposeAsync();
             _maintenance.Dispose();
             _folderLock.Dispose();
         }

@@ -75,6 +75,12 @@ public sealed class BlobStoreOptions
     /// </summary>
     public int ScrubQuarantineThreshold { get; init; } = Compaction.MaintenanceStatus.DamagedMax;
 
+    /// <summary>Shared by all stores of a process.</summary>
+    public FilterBudget Filters { get; init; } = new(long.MaxValue);
+
+    /// <summary>The fewest new segments and index files that are worth a summary: under a second of seeks.</summary>
+    public int SummaryFilesMin { get; init; } = 32;
+
     /// <summary>The metrics, shared by all stores of a node.</summary>
     public StoreMetrics Metrics { get; init; } = StoreMetrics.None;
 
@@ -88,6 +94,7 @@ public sealed class BlobStoreOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(IndexRollEntries, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(IndexRollBytes, Index.IndexEntry.EncodedLength);
         ArgumentOutOfRangeException.ThrowIfLessThan(JournalEntries, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(SummaryFilesMin, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(DeletedRetention, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(TtlUpdateBuffer, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(ScrubQuarantineThreshold, 0);

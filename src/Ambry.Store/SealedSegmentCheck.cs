@@ -13,23 +13,25 @@ internal static class SealedSegmentCheck
     /// <summary>The offset of the kind in a record header. Unwritten space and a closing mark have 0 there.</summary>
     private const int KindAt = 5;
 
+    /// <summary>The last record of each sealed segment that the append loop wrote.</summary>
     /// <param name="indexed">The newest record of each index file.</param>
-    /// <exception cref="CorruptRecordException">A sealed segment ends before its last indexed record.</exception>
-    public static async ValueTask RunAsync(
-        IAppendLog log, IEnumerable<LogRecoveryHint> indexed, CancellationToken token)
+    public static IEnumerable<LogRecoveryHint> FindEnds(IAppendLog log, IEnumerable<LogRecoveryHint> indexed)
     {
         var ends = log.Segments
             .Where(segment => !segment.IsTail && segment.Number < LogSegmentState.FirstCompactedNumber)
             .Select(segment => (segment.Number, segment.LastLsn))
             .ToHashSet();
-        foreach (LogRecoveryHint last in indexed.Where(record => ends.Contains((record.Position.Segment, record.Lsn))))
+        return indexed.Where(record => ends.Contains((record.Position.Segment, record.Lsn)));
+    }
+
+    /// <exception cref="CorruptRecordException">The segment ends before its last record.</exception>
+    public static async ValueTask RunAsync(IAppendLog log, LogRecoveryHint last, CancellationToken token)
+    {
+        if (await IsUnwrittenAsync(log, last.Position, token))
         {
-            if (await IsUnwrittenAsync(log, last.Position, token))
-            {
-                throw new CorruptRecordException(
-                    $"Segment {last.Position.Segment} ends before record {last.Lsn}, which was durable: it was "
-                    + "truncated or is an older copy.");
-            }
+            throw new CorruptRecordException(
+                $"Segment {last.Position.Segment} ends before record {last.Lsn}, which was durable: it was "
+                + "truncated or is an older copy.");
         }
     }
 
@@ -39,6 +41,10 @@ internal static class SealedSegmentCheck
         try
         {
             await log.ReadStartAsync(position, header, token);
+            return false;
+        }
+        catch (SegmentGoneException)
+        {
             return false;
         }
         catch (CorruptRecordException)

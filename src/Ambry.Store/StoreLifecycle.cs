@@ -34,6 +34,9 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
         }
     }
 
+    /// <summary>Whether damaged files, and not the disk, have made the store fail.</summary>
+    public bool FailedByDamage { get; private set; }
+
     /// <summary>Admits an operation, which must call <see cref="Exit"/> when it ends.</summary>
     public bool TryEnter()
     {
@@ -121,6 +124,7 @@ internal sealed class StoreLifecycle(StoreServices services, StoreStatus initial
             }
 
             _status = new StoreStatus(StoreState.Failed, fault.Message);
+            FailedByDamage = fault is CorruptRecordException;
         }
 
         OnChanged();

@@ -3,11 +3,12 @@ using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;
 using Ambry.Store.Records;
+using Ambry.Store.Summary;
 
 namespace Ambry.Store;
 
 /// <summary>The result of opening a store. Damage leaves the index null, and the log too if it did not open.</summary>
-internal sealed record OpenedStore(StoreDescriptor Descriptor, IDisposable FolderLock)
+internal sealed record OpenedStore(StoreDescriptor Descriptor, IDisposable FolderLock, Summarizer Summary)
 {
     public IAppendLog? Log { get; init; }
 
@@ -29,12 +30,17 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         disk.CreateDirectory(folder);
         await SyncAncestorsAsync(token);
         IDisposable folderLock = disk.TryLock($"{folder}/{LockFileName}") ?? throw new StoreLockedException(folder);
+        Summarizer? summary = null;
         try
         {
-            return await RecoverAsync(new OpenedStore(await ReadOrCreateDescriptorAsync(token), folderLock), token);
+            StoreDescriptor descriptor = await ReadOrCreateDescriptorAsync(token);
+            summary = new Summarizer(services, new SummaryFile(disk, folder, descriptor.Incarnation));
+            await summary.ReadAsync(token);
+            return await RecoverAsync(new OpenedStore(descriptor, folderLock, summary), token);
         }
         catch
         {
+            await (summary?.DisposeAsync() ?? ValueTask.CompletedTask);
             folderLock.Dispose();
             throw;
         }
@@ -93,16 +99,17 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         await disk.SyncDirectoryAsync(folder, token);
         var limits = new IndexLimits(services.Options.IndexRollEntries, services.Options.IndexRollBytes);
         var indexServices = new IndexServices(new IndexFolder(disk, indexPath), limits, services.Logger, services.Name);
-        using var recovery = new IndexRecovery(indexServices);
+        using var recovery = new IndexRecovery(indexServices) { Known = store.Summary.Current?.Files ?? [] };
         IAppendLog? log = null;
+        BlobIndex? index = null;
         try
         {
             await recovery.LoadFilesAsync(token);
-            log = await OpenLogAsync(recovery.Hint, token);
-            await SealedSegmentCheck.RunAsync(log, recovery.NewestRecords, token);
+            log = await OpenLogAsync(recovery.Hint, store.Summary.Segments, token);
+            await store.Summary.CheckNewSegmentsAsync(log, recovery.NewestRecords, token);
             var journal = new Journal(services.Options.JournalEntries);
-            (BlobIndex index, RecoveryReport report) = await recovery.RunAsync(
-                new LogIndexSource(log), journal, token);
+            (index, RecoveryReport report) = await recovery.RunAsync(new LogIndexSource(log), journal, token);
+            await store.Summary.PlaceFiltersAsync(index, token);
             Log.Opened(
                 services.Logger,
                 services.Name,
@@ -113,6 +120,15 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
                 report.RecordsScanned);
             return store with { Log = log, Index = index };
         }
+        catch (CorruptRecordException damage) when (store.Summary.Current is not null)
+        {
+            // Only the store's own files can show that it is damaged.
+            Log.SummaryUnusable(services.Logger, services.Name, damage.Message);
+            index?.Dispose();
+            await (log?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await store.Summary.DiscardAsync();
+            return await RecoverAsync(store, token);
+        }
         catch (CorruptRecordException damage)
         {
             Log.Quarantined(services.Logger, services.Name, damage.Message, damage);
@@ -120,12 +136,14 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         }
         catch when (log is not null)
         {
+            index?.Dispose();
             await log.DisposeAsync();
             throw;
         }
     }
 
-    private async ValueTask<IAppendLog> OpenLogAsync(LogRecoveryHint? hint, CancellationToken token)
+    private async ValueTask<IAppendLog> OpenLogAsync(
+        LogRecoveryHint? hint, SealedHeaders known, CancellationToken token)
     {
         var logOptions = new AppendLogOptions
         {
@@ -137,6 +155,7 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
             Mode = services.Options.DurabilityMode,
             IntervalFlush = services.Options.FlushInterval,
             IsNeverTruncated = true,
+            Sealed = known,
             Ids = services.Options.Ids,
         };
         string path = $"{folder}/{BlobStore.LogFolderName}";

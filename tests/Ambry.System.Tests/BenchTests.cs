@@ -13,6 +13,7 @@ public sealed class BenchTests
 {
     [Theory]
     [InlineData("engine", "append", "group 4 KiB, 32 writers / own fdatasync each")]
+    [InlineData("engine", "dense", "opening with a new summary")]
     [InlineData("engine", "compaction", "p99 of reads, during / without")]
     [InlineData("mapping", "commands", "durable commands, 32 writers")]
     [InlineData("mapping", "lookups", "5,000 names, all of them, 8 readers")]

@@ -7,6 +7,7 @@ using Ambry.Node.Fences;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Ambry.Server;
+using Ambry.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Local;
@@ -19,6 +20,8 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
 {
     /// <summary>Shorter than on a node of its own, because an idle member notices no fault of its disk.</summary>
     private static readonly TimeSpan SetProbeInterval = TimeSpan.FromSeconds(10);
+
+    private static readonly FilterBudget Filters = new(MemoryBudget.OfProcess.IndexFilterBytes);
 
     private readonly SemaphoreSlim _following = new(1, 1);
     private readonly ServerOptions _options = node.Options;
@@ -42,6 +45,8 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
         _mounts = _options.Plan.HasOwnMap ? await MountRegister.OpenAsync(folder, node.Ids, token) : null;
         ILogger logger = node.Logs.CreateLogger<StorageNode>();
         StorageNodeOptions options = ToOptions(folder, view);
+        options.Filters = Filters;
+        options.LargeSegmentBytes = await SegmentSizes.FindLargeAsync(folder, _options, token);
         if (_options.Plan == NodePlan.OneDisk)
         {
             options.SegmentBytesMax = await SegmentSizes.FindAsync(folder, _options, token);

@@ -58,7 +58,8 @@ internal sealed class StorageLoops(
         NodeWorkerKind.Replication => LoopInterval.WhenIdle(TimeSpan.FromMilliseconds(50)).OrUntilWork(),
 
         // The rate limit paces a running pass; starting the next one is not urgent.
-        NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete => LoopInterval.WhenIdle(TimeSpan.FromMinutes(1)),
+        NodeWorkerKind.Scrub or NodeWorkerKind.HardDelete or NodeWorkerKind.Summary =>
+            LoopInterval.WhenIdle(TimeSpan.FromMinutes(1)),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Not a kind of worker."),
     };
 

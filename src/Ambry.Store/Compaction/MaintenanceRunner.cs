@@ -32,8 +32,15 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
         throttle?.SpendAsync(bytes, token) ?? ValueTask.CompletedTask;
 
     /// <summary>Runs a task exclusively. The result is Unavailable if the store is not running or closes.</summary>
+    public ValueTask<T> RunAsync<T>(
+        Func<CancellationToken, ValueTask<T>> task, Func<PeerError, T> refuse, CancellationToken token) =>
+        RunAsync(task, refuse, isExclusive: true, token);
+
     public async ValueTask<T> RunAsync<T>(
-        Func<CancellationToken, ValueTask<T>> task, Func<PeerError, T> refuse, CancellationToken token)
+        Func<CancellationToken, ValueTask<T>> task,
+        Func<PeerError, T> refuse,
+        bool isExclusive,
+        CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
         if (!lifecycle.TryEnter())
@@ -45,8 +52,8 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
         bool entered = false;
         try
         {
-            await EnterAsync();
-            entered = true;
+            await (isExclusive ? EnterAsync() : Task.CompletedTask);
+            entered = isExclusive;
             stop.Token.ThrowIfCancellationRequested();
             return await task(stop.Token);
         }

@@ -89,7 +89,8 @@ internal sealed partial class BlobIndex
         RepairBudget? budget,
         CancellationToken token)
     {
-        while (candidate >= 0)
+        FilterProbe? probe = view.ProbeFor(key);
+        while ((candidate = probe is null ? candidate : await probe.ConfirmAsync(view, candidate, token)) >= 0)
         {
             IndexFile file = view.Files[candidate];
             if (!file.TryAcquire())
@@ -136,14 +137,16 @@ internal sealed partial class BlobIndex
             view.Memory[i].FindAll(key, target);
         }
 
-        for (int i = view.LastCandidate(BloomKey.Of(key), view.Files.Length); i >= 0;)
+        FilterProbe? probe = view.ProbeFor(key);
+        int at = view.LastCandidate(BloomKey.Of(key), view.Files.Length);
+        while ((at = probe is null ? at : await probe.ConfirmAsync(view, at, token)) >= 0)
         {
-            if (!await TryReadAsync(view.Files[i], file => file.FindAllAsync(key, target, token), budget, token))
+            if (!await TryReadAsync(view.Files[at], file => file.FindAllAsync(key, target, token), budget, token))
             {
                 return false;
             }
 
-            i = view.LastCandidate(BloomKey.Of(key), i);
+            at = view.LastCandidate(BloomKey.Of(key), at);
         }
 
         return true;
@@ -194,7 +197,7 @@ internal sealed partial class BlobIndex
     /// <summary>
     /// Acquires and reads a file. Returns false if it is retired, or was damaged and has been rebuilt.
     /// </summary>
-    private async ValueTask<bool> TryReadAsync(
+    internal async ValueTask<bool> TryReadAsync(
         IndexFile file, Func<IndexFile, ValueTask> read, RepairBudget budget, CancellationToken token)
     {
         if (!file.TryAcquire())

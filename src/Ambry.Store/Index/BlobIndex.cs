@@ -70,7 +70,16 @@ internal sealed partial class BlobIndex : IDisposable
     /// <summary>The number of files that serve look-ups.</summary>
     public int Files => View.Files.Length;
 
-    private IndexSnapshot View => Volatile.Read(ref _view);
+    public IndexSnapshot View => Volatile.Read(ref _view);
+
+    /// <summary>Makes look-ups use the present <see cref="IndexFile.Place"/> of each file.</summary>
+    public void OnFiltersMoved()
+    {
+        lock (_gate)
+        {
+            Volatile.Write(ref _view, new IndexSnapshot(_view.Files, _view.Memory));
+        }
+    }
 
     /// <summary>Called on the append loop with each durable record. Quick, does not wait.</summary>
     public void Add(in IndexEntry entry)

@@ -30,6 +30,27 @@ internal readonly struct BloomFilter
         _blocks = (uint)blocks;
     }
 
+    /// <summary>Stands in for a filter that is not in memory.</summary>
+    public static BloomFilter OfEverything { get; } = new([.. Enumerable.Repeat(byte.MaxValue, BlockBytes)], 0, 1);
+
+    public Span<byte> Bytes => _bytes.AsSpan(_start, (int)_blocks * BlockBytes);
+
+    public static BloomFilter Create(int blocks)
+    {
+        (byte[] bytes, int start) = Allocate(blocks * BlockBytes);
+        return new BloomFilter(bytes, start, blocks);
+    }
+
+    public static BloomFilter CopyOf(ReadOnlySpan<byte> bytes)
+    {
+        BloomFilter filter = Create(bytes.Length / BlockBytes);
+        bytes.CopyTo(filter.Bytes);
+        return filter;
+    }
+
+    /// <summary>The number of an id's block. It rises with the hash.</summary>
+    public static int BlockNumberOf(in BloomKey key, uint blocks) => (int)Math.BigMul(key.Hash, (ulong)blocks, out _);
+
     public static int BlocksFor(int entries) =>
         Math.Max(1, (int)((((long)entries * BitsPerEntry) + (BlockBytes * 8) - 1) / (BlockBytes * 8)));
 
@@ -55,6 +76,5 @@ internal readonly struct BloomFilter
         return Vector512.AndNot(key.Bits, block) == Vector512<ulong>.Zero;
     }
 
-    private int BlockOf(in BloomKey key) =>
-        _start + ((int)Math.BigMul(key.Hash, (ulong)_blocks, out _) * BlockBytes);
+    private int BlockOf(in BloomKey key) => _start + (BlockNumberOf(key, _blocks) * BlockBytes);
 }

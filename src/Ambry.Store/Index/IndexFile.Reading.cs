@@ -122,6 +122,25 @@ internal sealed partial class IndexFile
         }
     }
 
+    /// <exception cref="IndexDamageException">The file is not the one that the summary describes.</exception>
+    public async ValueTask CheckAsync(CancellationToken token)
+    {
+        if (await TryReadHeaderAsync(_file, token) != _header)
+        {
+            throw Damage("its header is not the one in the summary");
+        }
+
+        _isChecked = true;
+    }
+
+    /// <summary>Reads the filter from this file into memory.</summary>
+    /// <exception cref="IndexDamageException">The file is damaged.</exception>
+    public async ValueTask LoadFilterAsync(CancellationToken token)
+    {
+        await CheckAsync(token);
+        _place = (await TryReadOutlineAsync(_file, _header, token))?.Place ?? throw Damage("its filter is damaged");
+    }
+
     private static bool IsOf(ReadOnlySpan<byte> page, int at, in IndexKey key) =>
         key.CompareTo(page[(at * IndexEntry.EncodedLength)..]) == 0;
 
@@ -176,12 +195,17 @@ internal sealed partial class IndexFile
 
     /// <summary>The last page that begins at or below an id; -1 when all begin above.</summary>
     private int LastPageFor(in IndexKey key) =>
-        key.LastAtOrBelow(Fences, BlobId.EncodedLength, _header.Pages);
+        key.LastAtOrBelow(_fences, BlobId.EncodedLength, _header.Pages);
 
     private int EntriesIn(int page) => Math.Min(IndexPage.EntriesPerPage, Count - (page * IndexPage.EntriesPerPage));
 
     private async ValueTask ReadPagesAsync(int first, Memory<byte> destination, CancellationToken token)
     {
+        if (!_isChecked)
+        {
+            await CheckAsync(token);
+        }
+
         int read = await TryReadAsync(_file, IndexPage.Bytes * (1L + first), destination, token);
         for (int at = 0; at < destination.Length; at += IndexPage.Bytes)
         {

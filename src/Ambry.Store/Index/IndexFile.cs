@@ -7,28 +7,24 @@ using Ambry.Protocol;
 namespace Ambry.Store.Index;
 
 /// <summary>
-/// An immutable index segment on disk. Its Bloom filter and fence keys (each page's first id) stay in memory, at five
-/// bytes per entry, so that a look-up reads one page. They and the header are verified at opening, and each page on
-/// every read. Reference counted: a retired file stays open until its last reader releases it. Thread safe.
+/// An immutable index segment on disk. With its Bloom filter and fence keys (each page's first id), a look-up reads one
+/// page. They and the header are verified at opening, or come from the store's summary; each page is verified on every
+/// read. Reference counted: a retired file stays open until its last reader releases it. Thread safe.
 /// </summary>
 internal sealed partial class IndexFile : IDisposable
 {
     private readonly IDiskFile _file;
     private readonly IndexFileHeader _header;
-
-    // The filter's blocks, from _start on, then the fences.
-    private readonly byte[] _summary;
-    private readonly int _start;
+    private readonly byte[] _fences;
+    private volatile FilterPlace _place;
+    private volatile bool _isChecked;
     private int _references = 1;
     private int _retired;
 
-    private IndexFile(IDiskFile file, in IndexFileHeader header, byte[] summary, int start)
+    public IndexFile(IDiskFile file, in IndexOutline outline)
     {
-        _file = file;
-        _header = header;
-        _summary = summary;
-        _start = start;
-        Filter = new BloomFilter(summary, start, header.FilterBlocks);
+        (_file, _header, _fences, _place) = (file, outline.Header, outline.Fences, outline.Place);
+        _isChecked = file is not DeferredFile;
     }
 
     public IndexRange Range => _header.Range;
@@ -45,23 +41,25 @@ internal sealed partial class IndexFile : IDisposable
 
     public long FileBytes => _header.FileBytes;
 
-    /// <summary>Bytes kept in memory for its filter and fences.</summary>
-    public int SummaryBytes => _header.SummaryBytes;
+    public IndexOutline Outline => new(_header, _fences, _place);
+
+    /// <summary>False until a header from the summary has been compared with the file's.</summary>
+    public bool IsChecked => _isChecked;
 
     /// <summary>The file's newest record, which was synced before the file; LSN 0 if there is none.</summary>
     public LogRecoveryHint Newest => _header.Newest;
 
-    public BloomFilter Filter { get; }
+    public BloomFilter Filter => _place.Filter;
 
-    private ReadOnlySpan<byte> Fences => _summary.AsSpan(_start + _header.FilterBytes, _header.FenceBytes);
+    public FilterPlace Place
+    {
+        get => _place;
+        set => _place = value;
+    }
 
     /// <summary>Opens a newly written file, taking the in-memory data from its image.</summary>
-    public static IndexFile Of(IDiskFile file, IndexFileImage image)
-    {
-        (byte[] summary, int start) = BloomFilter.Allocate(image.Header.SummaryBytes);
-        image.Summary.Span.CopyTo(summary.AsSpan(start));
-        return new IndexFile(file, image.Header, summary, start);
-    }
+    public static IndexFile Of(IDiskFile file, IndexFileImage image) =>
+        new(file, IndexOutline.Of(image.Header, image.Summary.Span));
 
     /// <summary>
     /// Opens a file and verifies its header, filter and fences. Returns null if it is not an index file, is incomplete,
@@ -127,10 +125,7 @@ internal sealed partial class IndexFile : IDisposable
             return null;
         }
 
-        (byte[] summary, int start) = BloomFilter.Allocate(header.SummaryBytes);
-        return await TryReadSummaryAsync(file, header, summary.AsMemory(start, header.SummaryBytes), token)
-            ? new IndexFile(file, header, summary, start)
-            : null;
+        return await TryReadOutlineAsync(file, header, token) is { } outline ? new IndexFile(file, outline) : null;
     }
 
     private static async ValueTask<IndexFileHeader?> TryReadHeaderAsync(IDiskFile file, CancellationToken token)
@@ -145,6 +140,15 @@ internal sealed partial class IndexFile : IDisposable
         {
             ArrayPool<byte>.Shared.Return(page);
         }
+    }
+
+    private static async ValueTask<IndexOutline?> TryReadOutlineAsync(
+        IDiskFile file, IndexFileHeader header, CancellationToken token)
+    {
+        using IMemoryOwner<byte> summary = MemoryPool<byte>.Shared.Rent(header.SummaryBytes);
+        return await TryReadSummaryAsync(file, header, summary.Memory[..header.SummaryBytes], token)
+            ? IndexOutline.Of(header, summary.Memory.Span)
+            : null;
     }
 
     private static async ValueTask<bool> TryReadSummaryAsync(
@@ -163,14 +167,14 @@ internal sealed partial class IndexFile : IDisposable
     /// Treats unreadable bytes as missing, so that the file is rebuilt elsewhere. If the whole device has failed,
     /// reading the log for the rebuild fails too.
     /// </summary>
-    private static async ValueTask<int> TryReadAsync(
+    internal static async ValueTask<int> TryReadAsync(
         IDiskFile file, long offset, Memory<byte> destination, CancellationToken token)
     {
         try
         {
             return await file.ReadAsync(offset, destination, token);
         }
-        catch (DiskException bad) when (bad.Fault == DiskFault.Device)
+        catch (IOException bad) when (bad is DiskException { Fault: DiskFault.Device } or FileNotFoundException)
         {
             return 0;
         }

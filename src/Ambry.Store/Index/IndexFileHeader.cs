@@ -10,6 +10,9 @@ namespace Ambry.Store.Index;
 internal readonly record struct IndexFileHeader(
     IndexRange Range, int Entries, IndexCounts Counts, LogRecoveryHint Newest)
 {
+    /// <summary>The rest of the page is zeros and its checksum.</summary>
+    public const int FieldBytes = 80;
+
     private const ushort Version = 2;
 
     // Flags that every covered record was synced before the file became valid, so a log that ends earlier has lost
@@ -39,7 +42,13 @@ internal readonly record struct IndexFileHeader(
     public static bool TryRead(ReadOnlySpan<byte> page, out IndexFileHeader header)
     {
         header = default;
-        if (!IndexPage.IsIntact(page) || !page.StartsWith(Magic)
+        return IndexPage.IsIntact(page) && TryReadFields(page, out header);
+    }
+
+    public static bool TryReadFields(ReadOnlySpan<byte> page, out IndexFileHeader header)
+    {
+        header = default;
+        if (!page.StartsWith(Magic)
             || BinaryPrimitives.ReadUInt16LittleEndian(page[8..]) != Version
             || BinaryPrimitives.ReadUInt16LittleEndian(page[10..]) != IndexEntry.EncodedLength
             || BinaryPrimitives.ReadInt32LittleEndian(page[44..]) != BloomFilter.BitsSet
@@ -75,6 +84,13 @@ internal readonly record struct IndexFileHeader(
     public void Write(Span<byte> page)
     {
         page[..IndexPage.Bytes].Clear();
+        WriteFields(page);
+        IndexPage.Seal(page);
+    }
+
+    /// <summary>Writes into zeroed bytes.</summary>
+    public void WriteFields(Span<byte> page)
+    {
         Magic.CopyTo(page);
         BinaryPrimitives.WriteUInt16LittleEndian(page[8..], Version);
         BinaryPrimitives.WriteUInt16LittleEndian(page[10..], IndexEntry.EncodedLength);
@@ -91,7 +107,6 @@ internal readonly record struct IndexFileHeader(
         BinaryPrimitives.WriteUInt32LittleEndian(page[60..], (uint)Counts.TtlUpdates);
         BinaryPrimitives.WriteUInt32LittleEndian(page[64..], (uint)Counts.Undeletes);
         BinaryPrimitives.WriteInt64LittleEndian(page[72..], Newest.Lsn);
-        IndexPage.Seal(page);
     }
 
     private bool IsSound()

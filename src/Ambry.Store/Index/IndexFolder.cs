@@ -51,6 +51,8 @@ internal sealed class IndexFolder(IDisk disk, string folder)
     public ValueTask<IndexFile?> TryOpenAsync(IndexFileName name, CancellationToken token) =>
         IndexFile.TryOpenAsync(disk, PathOf(name), token);
 
+    public IndexFile OpenLater(in IndexOutline outline) => new(new DeferredFile(disk, PathOf(outline.Name)), outline);
+
     /// <summary>Deletes a file; durable after <see cref="SyncDropsAsync"/>.</summary>
     public void Drop(IndexFileName name) => disk.Delete(PathOf(name));
 

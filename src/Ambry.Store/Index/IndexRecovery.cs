@@ -13,6 +13,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
 {
     private readonly List<IndexFile> _files = [];
     private readonly List<IndexFile> _segments = [];
+    private ILookup<uint, IndexFile>? _loaded;
     private MemorySegment? _open;
     private int _filesDropped;
     private int _filesLoaded;
@@ -32,12 +33,17 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     /// <summary>The newest record of each loaded file that has one.</summary>
     public IEnumerable<LogRecoveryHint> NewestRecords => _files.Where(file => file.Count > 0).Select(f => f.Newest);
 
+    /// <summary>The files that the summary describes. They are not opened.</summary>
+    public Dictionary<IndexFileName, IndexOutline> Known { get; init; } = [];
+
     /// <summary>Opens the files that are intact and drops the others.</summary>
     public async ValueTask LoadFilesAsync(CancellationToken token)
     {
         foreach (IndexFileName name in services.Folder.List())
         {
-            IndexFile? file = await services.Folder.TryOpenAsync(name, token);
+            IndexFile? file = Known.TryGetValue(name, out IndexOutline outline)
+                ? services.Folder.OpenLater(outline)
+                : await services.Folder.TryOpenAsync(name, token);
             if (file is not null && file.Name == name)
             {
                 _files.Add(file);
@@ -99,7 +105,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
     {
         var segments = live.ToDictionary(segment => segment.Number);
         long next = 1;
-        foreach (IndexFile file in _files.ToArray())
+        foreach (IndexFile file in _files)
         {
             if (file.LastLsn > end)
             {
@@ -107,7 +113,6 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
                     $"The log ends at LSN {end}, but record {file.LastLsn} was durable once.");
             }
 
-            _files.Remove(file);
             if (file.FirstLsn >= next && segments.TryGetValue(file.Range.LogSegment, out LogSegmentState segment)
                 && file.FirstLsn >= segment.FirstLsn && file.LastLsn <= segment.LastLsn)
             {
@@ -121,6 +126,9 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
                 Drop(file.Name);
             }
         }
+
+        _files.Clear();
+        _loaded = _segments.ToLookup(file => file.Range.LogSegment);
     }
 
     /// <summary>Rebuilds the ranges of a sealed segment that no file covers.</summary>
@@ -136,8 +144,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         await FillAsync(source, segment, next, segment.LastLsn, token);
     }
 
-    private IndexFile[] FilesOf(LogSegmentState segment) =>
-        [.. _segments.Where(file => file.Range.LogSegment == segment.Number)];
+    private IEnumerable<IndexFile> FilesOf(LogSegmentState segment) => _loaded![segment.Number];
 
     private async ValueTask FillAsync(
         IIndexSource source, LogSegmentState segment, long from, long to, CancellationToken token)
@@ -160,8 +167,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
         }
         finally
         {
-            int at = _segments.FindIndex(file => file.FirstLsn > to);
-            _segments.InsertRange(at < 0 ? _segments.Count : at, writer.Files);
+            _segments.AddRange(writer.Files);
         }
     }
 
@@ -178,6 +184,7 @@ internal sealed class IndexRecovery(IndexServices services) : IDisposable
             next = file.LastLsn + 1;
         }
 
+        _segments.Sort((one, other) => one.FirstLsn.CompareTo(other.FirstLsn));
         next = await ReopenNewestAsync(tail, next, token);
         if (next > tail.LastLsn)
         {

@@ -10,6 +10,7 @@ internal sealed class IndexSnapshot
 {
     // Parallel to the files, so that probing all filters walks one array.
     private readonly BloomFilter[] _filters;
+    private readonly bool _hasFiltersOnDisk;
 
     public IndexSnapshot(IndexFile[] files, MemorySegment[] memory)
     {
@@ -19,7 +20,9 @@ internal sealed class IndexSnapshot
         for (int i = 0; i < files.Length; i++)
         {
             Invariant.Check(i == 0 || files[i].FirstLsn > files[i - 1].LastLsn);
-            _filters[i] = files[i].Filter;
+            FilterPlace place = files[i].Place;
+            _filters[i] = place.Filter;
+            _hasFiltersOnDisk |= place.Stripes is not null;
         }
     }
 
@@ -41,6 +44,9 @@ internal sealed class IndexSnapshot
 
         return at;
     }
+
+    /// <summary>Null if all filters are in memory.</summary>
+    public FilterProbe? ProbeFor(in IndexKey key) => _hasFiltersOnDisk ? new(BloomKey.Of(key)) : null;
 
     public IndexEntry? FindInMemory(in IndexKey key, StoreRecordKind? kind)
     {

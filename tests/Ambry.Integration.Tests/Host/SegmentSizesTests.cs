@@ -40,6 +40,22 @@ public sealed class SegmentSizesTests
     }
 
     [Theory]
+    [InlineData(500, 400, false, 0)]
+    [InlineData(1500, 400, false, 256)]
+    [InlineData(20_000, 400, false, 1024)]
+    [InlineData(20_000, 400, true, 0)]
+    [InlineData(20_000, 3, false, 0)]
+    public async Task A_large_disk_with_room_gets_large_segments(long gibibytes, long free, bool isSet, long expected)
+    {
+        var disk = new SimDisk { CapacityBytes = gibibytes << 30, KeepsReservations = true };
+        using var filler = disk.Open("filler", create: true);
+        filler.Preallocate((gibibytes - free) << 30);
+        ServerOptions options = Defaults with { Storage = Defaults.Storage with { IsSegmentSizeFixed = isSet } };
+
+        (await SegmentSizes.FindLargeAsync(disk, options, default)).ShouldBe(expected << 20);
+    }
+
+    [Theory]
     [InlineData(128, 10, 1)]
     [InlineData(8192, 32, 64)]
     public void The_metadata_log_fits_its_disk(long disk, int segment, long retained)

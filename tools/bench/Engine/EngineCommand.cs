@@ -6,7 +6,7 @@ namespace Ambry.Bench.Engine;
 internal static class EngineCommand
 {
     private static readonly IEngineCase[] Cases =
-        [new AppendCase(), new ReadCase(), new StartupCase(), new CompactionCase()];
+        [new AppendCase(), new ReadCase(), new StartupCase(), new CompactionCase(), new DenseCase()];
 
     private static readonly Option<string> Dir = BenchOptions.Dir();
 

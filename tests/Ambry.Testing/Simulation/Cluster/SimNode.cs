@@ -233,6 +233,7 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
         SegmentBytesMin = SegmentBytes,
         SegmentBytesMax = SegmentBytes,
         IndexRollEntries = 16,
+        SummaryFilesMin = 1,
         Maintenance = new MaintenanceOptions
         {
             DeletedRetention = ClusterWorld.Retention,
