@@ -110,6 +110,11 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     public void The_gaps_of_an_unfinished_blob_close_once_its_silent_holder_is_replaced() =>
         ClusterSimulation.Run(new(21) { IsCoded = true }).Blobs.ShouldBePositive();
 
+    /// <summary>In this seed a replica is rolled back unnoticed, and a peer then cannot read its disk.</summary>
+    [Fact]
+    public void A_blob_is_not_skipped_while_its_source_is_silent() =>
+        ClusterSimulation.Run(new(25) { IsCoded = true }).Blobs.ShouldBePositive();
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]

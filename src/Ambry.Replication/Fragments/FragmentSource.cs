@@ -237,6 +237,13 @@ internal sealed class FragmentSource(
             decision = PeerError.Unreachable;
         }
 
+        // The source has a record of the blob, so its silence is worth a retry. This replica's own vote is wrong after
+        // a rollback that no peer has detected.
+        if (decision == PeerError.NotFound && source is not null && AnswerOf(source) == ContentAnswer.Silent)
+        {
+            return PeerError.DiskUnavailable;
+        }
+
         if (decision == PeerError.NotFound)
         {
             services.Metrics.Skipped();
