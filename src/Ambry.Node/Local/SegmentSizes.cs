@@ -42,7 +42,7 @@ internal static class SegmentSizes
         long share = Math.Min(AppendLogOptions.MaxSegmentBytes, folder.TotalBytes / LargeSegmentsPerDisk);
         long bytes = 1L << BitOperations.Log2((ulong)share);
         return options.Storage.IsSegmentSizeFixed || options.ReserveSpace || options.Plan.HasOwnMap
-            || bytes <= options.SegmentBytes
+            || options.SegmentBytes != ServerSettings.SegmentSize.Absent || bytes <= options.SegmentBytes
             ? 0
             : await FindAsync(folder, folder.FreeBytes / SegmentsPerDiskMin >= bytes ? bytes : 0, bytes, token);
     }

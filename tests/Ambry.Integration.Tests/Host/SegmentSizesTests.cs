@@ -53,6 +53,7 @@ public sealed class SegmentSizesTests
         ServerOptions options = Defaults with { Storage = Defaults.Storage with { IsSegmentSizeFixed = isSet } };
 
         (await SegmentSizes.FindLargeAsync(disk, options, default)).ShouldBe(expected << 20);
+        (await SegmentSizes.FindLargeAsync(disk, options with { SegmentBytes = 8 << 20 }, default)).ShouldBe(0);
     }
 
     [Theory]
