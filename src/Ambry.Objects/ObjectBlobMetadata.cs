@@ -84,6 +84,9 @@ internal sealed record ObjectBlobMetadata
     /// <summary>The fields of the version. Only those of <see cref="RecoverableFields"/> are stored.</summary>
     public IReadOnlyList<VersionField> Fields { get; init; } = [];
 
+    /// <summary>The number of an imported version; 0 for others, and from earlier releases.</summary>
+    public ulong ImportedNumber { get; init; }
+
     /// <summary>An object's visible checksum, or all checksums computed for a part.</summary>
     public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
 
@@ -122,6 +125,7 @@ internal sealed record ObjectBlobMetadata
         Headers = version.Headers,
         UserMetadata = version.UserMetadata,
         Fields = version.Fields,
+        ImportedNumber = version.IsImported ? version.Number : 0,
         Checksums = version.Checksum is { } checksum ? [checksum] : [],
     };
 
@@ -147,7 +151,7 @@ internal sealed record ObjectBlobMetadata
         WriteText(output, BucketRegion);
         WriteText(output, Owner);
         WriteText(output, ETag);
-        WriteItems(output, RecoverableFields.AddTo(Headers, Fields));
+        WriteItems(output, RecoverableFields.AddTo(Headers, Fields, ImportedNumber));
         WriteItems(output, UserMetadata);
         WriteChecksums(output, Checksums);
         if (SharedPart is not null)
@@ -242,7 +246,7 @@ internal sealed record ObjectBlobMetadata
             new ObjectBlobMetadata { BucketId = 0, BucketName = "", Key = default, Owner = "", ReferenceId = default };
         if (!TryReadText(source, ref at, out string owner) || !TryReadText(source, ref at, out string etag)
             || !TryReadItems(source, ref at, out var headers) || !TryReadItems(source, ref at, out var userMetadata)
-            || !RecoverableFields.TryTake(headers, out var fields))
+            || !RecoverableFields.TryTake(headers, out var fields, out ulong imported))
         {
             return false;
         }
@@ -254,6 +258,7 @@ internal sealed record ObjectBlobMetadata
             Headers = headers,
             UserMetadata = userMetadata,
             Fields = fields,
+            ImportedNumber = imported,
         };
         return true;
     }

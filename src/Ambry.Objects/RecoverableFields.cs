@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Globalization;
 using Ambry.Metadata;
 
 namespace Ambry.Objects;
@@ -10,11 +11,13 @@ namespace Ambry.Objects;
 /// </summary>
 internal static class RecoverableFields
 {
+    private const string NumberName = ":imported";
+
     private static readonly (int Number, string Name)[] Names =
-        [(VersionFields.Lock, ":lock"), (VersionFields.Encryption, ":encryption")];
+        [(VersionFields.Lock, ":lock"), (VersionFields.Encryption, ":encryption"), (VersionFields.SourceId, ":source")];
 
     public static IReadOnlyList<KeyValuePair<string, string>> AddTo(
-        IReadOnlyList<KeyValuePair<string, string>> headers, IReadOnlyList<VersionField> fields)
+        IReadOnlyList<KeyValuePair<string, string>> headers, IReadOnlyList<VersionField> fields, ulong importedNumber)
     {
         foreach (var (number, name) in Names)
         {
@@ -24,13 +27,25 @@ internal static class RecoverableFields
             }
         }
 
-        return headers;
+        return importedNumber == 0
+            ? headers
+            : [.. headers, new(NumberName, importedNumber.ToString(CultureInfo.InvariantCulture))];
     }
 
     /// <summary>Moves the fields out of the headers. Returns false if one is malformed.</summary>
-    public static bool TryTake(List<KeyValuePair<string, string>> headers, out IReadOnlyList<VersionField> fields)
+    public static bool TryTake(
+        List<KeyValuePair<string, string>> headers, out IReadOnlyList<VersionField> fields, out ulong importedNumber)
     {
-        fields = [];
+        (fields, importedNumber) = ([], 0);
+        if (headers is [.., { Key: NumberName, Value: var digits }])
+        {
+            headers.RemoveAt(headers.Count - 1);
+            if (!ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out importedNumber))
+            {
+                return false;
+            }
+        }
+
         foreach (var (number, name) in Names)
         {
             int at = headers.FindIndex(header => header.Key == name);

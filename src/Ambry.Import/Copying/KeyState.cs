@@ -8,11 +8,6 @@ namespace Ambry.Import.Copying;
 /// <summary>The versions of one key at the source and here, both newest first. Immutable.</summary>
 internal sealed class KeyState
 {
-    /// <summary>An imported number has the time in milliseconds above these bits, which order equal times.</summary>
-    private const int TieBits = 20;
-
-    private const long MillisecondsMax = (1L << (62 - TieBits)) - 1;
-
     private readonly Dictionary<string, ObjectVersion> _byId = [];
 
     public KeyState(IReadOnlyList<SourceVersion> source, IReadOnlyList<ObjectVersion> local)
@@ -93,7 +88,8 @@ internal sealed class KeyState
         {
             if (numbers[i] == 0 && below < highest[i])
             {
-                numbers[i] = Skip(Math.Clamp(NumberOf(Source[i].LastModified), below + 1, highest[i]), 1);
+                ulong byTime = VersionOrder.ImportedAt(Source[i].LastModified);
+                numbers[i] = Skip(Math.Clamp(byTime, below + 1, highest[i]), 1);
             }
 
             below = Math.Max(below, numbers[i]);
@@ -111,7 +107,4 @@ internal sealed class KeyState
             return number;
         }
     }
-
-    private static ulong NumberOf(DateTimeOffset time) => VersionOrder.ImportedFrom
-        | (ulong)((Math.Clamp(time.ToUnixTimeMilliseconds(), 0, MillisecondsMax) << TieBits) | (1L << (TieBits - 1)));
 }

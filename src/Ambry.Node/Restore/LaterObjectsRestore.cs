@@ -54,7 +54,8 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         (report.RefusedBuckets.Count, "warning: these later buckets are left out, because an earlier bucket with keys "
             + $"has the name or the owner has too many: {string.Join(", ", report.RefusedBuckets)}."),
         (report.Foreign, $"{report.Foreign} blob(s) of deleted buckets or of another store are left out."),
-        (report.Unreadable, $"warning: {report.Unreadable} later blob(s) cannot be read, and are left out."),
+        (report.Unreadable, $"warning: {report.Unreadable} later blob(s) cannot be read or repeat an imported "
+            + "version, and are left out."),
         (report.WithoutContent, $"warning: the content of {report.WithoutContent} restored version(s) is gone. "
             + "'ambryctl mapping verify' lists those that no later object has replaced."),
         (report.Unlisted.Count, $"warning: later objects were not searched on {report.Unlisted.Count} partition(s), "

@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -10,6 +11,9 @@ namespace Ambry.Objects.Consistency;
 internal sealed record LaterBlob(BlobId Id, DateTimeOffset CreatedAt, ObjectBlobMetadata Root, bool MayBeEarlier)
 {
     public ObjectKey Key => new(Root.Key);
+
+    /// <summary>Whether it keeps its number and its id, which give it its place among the key's versions.</summary>
+    public bool IsImported => Root.ImportedNumber != 0;
 
     /// <summary>Two lists of one upload are one version.</summary>
     public Guid Write => Root.UploadId == Guid.Empty ? Root.ReferenceId : Root.UploadId;
@@ -67,6 +71,13 @@ internal sealed class LaterBlobSearch(
         && root.LastModified > DateTimeOffset.UnixEpoch && root.LastModified < blob.CreatedAt - Overlap
             ? root.LastModified
             : blob.CreatedAt;
+
+    private static ObjectBlobMetadata NumberByTime(ObjectBlobMetadata root) => root with
+    {
+        ImportedNumber =
+            VersionOrder.ImportedAt(root.LastModified) + BitConverter.ToUInt16(root.ReferenceId.ToByteArray()),
+        Fields = root.Fields.With(VersionFields.SourceId, Encoding.UTF8.GetBytes($"{root.ReferenceId}")),
+    };
 
     private async ValueTask SearchAsync(PartitionId partition, DateTimeOffset since, CancellationToken token)
     {
@@ -129,11 +140,13 @@ internal sealed class LaterBlobSearch(
     {
         HashSet<BlobId> used = [];
         ObjectVersion? current = null;
+        bool hasImports = false;
         if (await FindBucketAsync(metadata, blobs[0].Root, token) is { } bucket)
         {
             var references = await metadata.ListReferencesAsync(bucket.Id, blobs[0].Key, token);
             LaterObjects.Require(references.Error);
             used.UnionWith(references.Blobs);
+            hasImports = bucket.HasSetting(BucketSettings.Imported);
             current = (await metadata.FindObjectAsync(bucket, blobs[0].Key, token)).Version;
         }
 
@@ -141,13 +154,23 @@ internal sealed class LaterBlobSearch(
             [.. blobs.Where(blob => used.Contains(blob.Id) || point.Garbage.Contains(blob.Id)).Select(b => b.Write)];
 
         // A later null version has replaced an earlier one, or has taken over its content in an append.
-        var lastNull = blobs.FindLast(blob => blob.Root.Mode != VersionMode.On);
+        var lastNull = blobs.FindLast(blob => blob is { IsImported: false, Root.Mode: not VersionMode.On });
         List<LaterBlob> chosen = [];
-        foreach (var blob in blobs.Where(blob => blob.Root.Mode == VersionMode.On || blob.Id == lastNull?.Id))
+        foreach (var blob in blobs.Where(b => b.IsImported || b.Root.Mode == VersionMode.On || b.Id == lastNull?.Id))
         {
-            if (writes.Add(blob.Write) && (current is null || await FollowsAsync(blob, current, token)))
+            if (!writes.Add(blob.Write))
+            {
+                continue;
+            }
+
+            if (blob.IsImported || current is null || await FollowsAsync(blob, current, token))
             {
                 chosen.Add(blob);
+            }
+            else if (hasImports && blob.Root.Mode == VersionMode.On && WrittenAt(blob) < blob.CreatedAt)
+            {
+                // An earlier release imported it without its number. It still belongs below the current version.
+                chosen.Add(blob with { Root = NumberByTime(blob.Root) });
             }
         }
 

@@ -10,7 +10,11 @@ namespace Ambry.Objects.Consistency;
 /// </summary>
 /// <param name="progress">Receives a line after each small step.</param>
 public sealed class LaterObjects(
-    IBlobListing listing, IBlobRouter router, IMetadataStore metadata, TimeProvider time, Func<string, Task> progress)
+    IBlobListing listing,
+    IBlobRouter router,
+    ShardedMetadataStore metadata,
+    TimeProvider time,
+    Func<string, Task> progress)
 {
     /// <summary>Enough to keep the disks busy, and to let commits share a sync.</summary>
     internal const int InFlight = 32;
@@ -40,6 +44,11 @@ public sealed class LaterObjects(
             if (await PrepareBucketAsync([.. ofBucket.SelectMany(key => key)], token) is not { } bucket)
             {
                 continue;
+            }
+
+            if (ofBucket.Any(key => key.Exists(blob => blob.IsImported)))
+            {
+                bucket = await AllowImportsAsync(bucket, token);
             }
 
             // The null versions from before versioning was enabled must be committed before it is enabled here.
@@ -132,6 +141,19 @@ public sealed class LaterObjects(
         return bucket;
     }
 
+    private async ValueTask<BucketRecord> AllowImportsAsync(BucketRecord bucket, CancellationToken token)
+    {
+        if (bucket.HasSetting(BucketSettings.Imported))
+        {
+            return bucket;
+        }
+
+        Require(await metadata.Imports.RequireUpgradeAsync(token));
+        var result = await metadata.SetBucketSettingAsync(bucket, BucketSettings.Imported, new byte[] { 0 }, token);
+        Require(result.Error);
+        return result.Bucket!;
+    }
+
     private async ValueTask<BucketRecord> EnableVersioningAsync(
         BucketRecord bucket, List<LaterBlob> blobs, CancellationToken token)
     {
@@ -187,6 +209,11 @@ public sealed class LaterObjects(
             return false;
         }
 
+        if (blob.IsImported)
+        {
+            return await TryInsertAsync(bucket, blob, version, token);
+        }
+
         if (BucketLock.Of(bucket) is { } locks && ObjectLock.Of(version) is { Retention: null } own)
         {
             // The default may have been set while the content was uploaded.
@@ -203,6 +230,21 @@ public sealed class LaterObjects(
 
         Require((await metadata.CommitObjectAsync(bucket, blob.Key, version, default, token)).Error);
         return true;
+    }
+
+    /// <summary>The source may be gone, so the blob can be the only copy of the version.</summary>
+    private async ValueTask<bool> TryInsertAsync(
+        BucketRecord bucket, LaterBlob blob, ObjectVersion version, CancellationToken token)
+    {
+        bool isNull = blob.Root.Fields.Find(VersionFields.SourceId) is null;
+        version = version with { Number = blob.Root.ImportedNumber, IsNull = isNull, Fields = blob.Root.Fields };
+        var same = isNull
+            ? (await metadata.FindVersionAsync(bucket, blob.Key, VersionRef.Null, token)).Version
+            : null;
+        var replaced = same is { IsImported: true } && same.LastModified <= version.LastModified ? same : null;
+        var error = (await metadata.Imports.InsertAsync(bucket, blob.Key, Guid.Empty, version, replaced, token)).Error;
+        Require(error is MetadataError.PreconditionFailed or MetadataError.Locked ? MetadataError.None : error);
+        return error == MetadataError.None;
     }
 
     /// <summary>A replaced blob or an upload's part may be a piece of a later object.</summary>

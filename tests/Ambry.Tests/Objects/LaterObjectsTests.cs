@@ -221,7 +221,7 @@ public sealed class LaterObjectsTests : IAsyncLifetime
     [Theory]
     [InlineData("new", 9)]
     [InlineData("old", 1)]
-    public async Task An_older_imported_version_does_not_become_current(string key, byte current)
+    public async Task Imported_versions_return_with_their_ids_below_the_versions_written_here(string key, byte current)
     {
         await _world.SetVersioningAsync(VersioningMode.Enabled);
         (await _store.Imports.RequireUpgradeAsync(default)).ShouldBe(MetadataError.None);
@@ -240,6 +240,31 @@ public sealed class LaterObjectsTests : IAsyncLifetime
         await RestoreAsync();
 
         (await _world.ReadAsync(key)).ShouldBe([current]);
+        (await VersionsAsync()).Select(version => version.SourceId).OfType<string>().ShouldBe(["v9", "v8", "v7"]);
+    }
+
+    [Fact]
+    public async Task Versions_that_an_earlier_release_imported_return_in_the_order_of_their_times()
+    {
+        await _world.SetVersioningAsync(VersioningMode.Enabled);
+        await _store.Imports.RequireUpgradeAsync(default);
+        await _store.SetBucketSettingAsync(await BucketAsync(), BucketSettings.Imported, new byte[1], default);
+        await BackUpAsync();
+        var router = _world.Routing.Router;
+        var current = (await VersionsAsync())[0];
+        var read = await router.GetPropertiesAsync(current.Blob.Id, default);
+        ObjectBlobMetadata.TryDecode(read.UserMetadata, out var own);
+        DateTimeOffset[] times = [DateTimeOffset.UnixEpoch.AddDays(9), DateTimeOffset.UnixEpoch.AddDays(8)];
+        foreach (var time in times)
+        {
+            var root = own! with { ReferenceId = new(time.Day, 0, 0, new byte[8]), LastModified = time };
+            root = root with { Mode = VersionMode.On };
+            await router.PutAsync(new(ObjectStore.Account, ObjectStore.Container, root.Encode()), Stream.Null, default);
+        }
+
+        await RestoreAsync();
+
+        (await VersionsAsync()).Select(version => version.LastModified).ShouldBe([current.LastModified, .. times]);
     }
 
     private async Task<BucketRecord> BucketAsync() => (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
