@@ -9,11 +9,14 @@ public sealed record ClusterLayout(HardwareLayout HardwareLayout, PartitionLayou
     /// <summary>The map of a hundred thousand partitions takes half of it.</summary>
     public const int JsonBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>The newest version of the JSON shape. A layout without machines or codes keeps version 1.</summary>
-    public const int FormatVersion = 2;
+    /// <summary>The newest version of the JSON shape. A layout is written in the oldest that can express it.</summary>
+    public const int FormatVersion = 3;
 
     /// <summary>Orders the layouts of a cluster. Every change raises the hardware or the partition version.</summary>
     public long Version => HardwareLayout.Version + PartitionLayout.Version;
+
+    /// <inheritdoc cref="DiskSet.Tiers"/>
+    public TierPolicy? Tiers => HardwareLayout.DiskSet?.Tiers;
 
     /// <summary>Reads the JSON form; lists every fault it can find, not only the first.</summary>
     public static ClusterLayoutResult Parse(ReadOnlyMemory<byte> utf8Json) => ClusterLayoutReader.Read(utf8Json);

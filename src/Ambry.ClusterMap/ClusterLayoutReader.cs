@@ -39,17 +39,24 @@ internal static class ClusterLayoutReader
     private static HardwareLayout ReadHardware(LayoutNode node)
     {
         node.Expect("clusterName", "version", "diskSet", "datacenters");
-        return new HardwareLayout(
+        var hardware = new HardwareLayout(
             node.Text("clusterName"),
             node.Number("version", 0, long.MaxValue),
-            node.List("datacenters", ClusterLayoutRules.MaxDatacenters, ReadDatacenter))
-        {
-            DiskSet = node.Has("diskSet") ? ReadDiskSet(node.Child("diskSet").Expect("parity")) : null,
-        };
+            node.List("datacenters", ClusterLayoutRules.MaxDatacenters, ReadDatacenter));
+        bool hasFast = hardware.Datacenters.Any(datacenter => datacenter.DataNodes.Any(one => one.IsFast));
+        return hardware with { DiskSet = node.Has("diskSet") ? ReadDiskSet(node.Child("diskSet"), hasFast) : null };
     }
 
-    private static DiskSet ReadDiskSet(LayoutNode node) =>
-        new((int)node.Number("parity", ErasureCode.ParityMin, ErasureCode.ParityMax));
+    private static DiskSet ReadDiskSet(LayoutNode node, bool hasFast) =>
+        new((int)node.Expect("parity", "tiers").Number("parity", ErasureCode.ParityMin, ErasureCode.ParityMax))
+        {
+            Tiers = node.Has("tiers") ? ReadTiers(node.Child("tiers")) : hasFast ? TierPolicy.Default : null,
+        };
+
+    private static TierPolicy ReadTiers(LayoutNode node) => new(
+        node.Expect("bytesPerSecond", "afterSeconds", "fastMajority").Number("bytesPerSecond", 1, long.MaxValue),
+        TimeSpan.FromSeconds(node.OptionalNumber("afterSeconds", 0, int.MaxValue)),
+        node.Flag("fastMajority"));
 
     private static DatacenterLayout ReadDatacenter(LayoutNode node)
     {
@@ -63,7 +70,7 @@ internal static class ClusterLayoutReader
     private static DataNodeLayout ReadDataNode(LayoutNode node)
     {
         node.Expect(
-            "hostname", "port", "adminPort", "rackId", "machineId", "joining", "replacedBy", "retiring",
+            "hostname", "port", "adminPort", "rackId", "machineId", "joining", "replacedBy", "retiring", "fast",
             "hardwareState", "disks");
         return new DataNodeLayout(
             node.Text("hostname"),
@@ -76,6 +83,7 @@ internal static class ClusterLayoutReader
             MachineId = node.OptionalText("machineId"),
             IsJoining = node.Flag("joining"),
             IsRetiring = node.Flag("retiring"),
+            IsFast = node.Flag("fast"),
             ReplacedBy = node.OptionalNode("replacedBy"),
         };
     }
@@ -101,7 +109,8 @@ internal static class ClusterLayoutReader
     private static PartitionEntry ReadPartition(LayoutNode node)
     {
         node.Expect(
-            "id", "partitionClass", "partitionState", "replicaCapacityInBytes", "coding", "conversion", "replicas");
+            "id", "partitionClass", "partitionState", "replicaCapacityInBytes", "coding", "conversion", "cools",
+            "usedSince", "replicas");
         return new PartitionEntry(
             (uint)node.Number("id", 0, uint.MaxValue),
             node.Text("partitionClass"),
@@ -112,6 +121,10 @@ internal static class ClusterLayoutReader
         {
             Coding = node.Has("coding") ? ReadCode(node.Child("coding").Expect("data", "parity")) : null,
             Conversion = node.Has("conversion") ? ReadConversion(node.Child("conversion")) : null,
+            Cools = node.Flag("cools"),
+            UsedSince = node.Has("usedSince")
+                ? DateTimeOffset.FromUnixTimeSeconds(node.Number("usedSince", 0, 1L << 37))
+                : null,
         };
     }
 

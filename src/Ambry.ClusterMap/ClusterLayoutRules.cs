@@ -59,6 +59,11 @@ public static class ClusterLayoutRules
             faults.Add("layout.hardwareLayout.diskSet", "is missing, and only a node of a disk set can be retiring");
         }
 
+        if (layout.HardwareLayout.DiskSet is null && datacenters.Any(d => d.DataNodes.Any(node => node.IsFast)))
+        {
+            faults.Add("layout.hardwareLayout.diskSet", "is missing, and only a node of a disk set can be fast");
+        }
+
         foreach (DatacenterLayout datacenter in datacenters)
         {
             foreach (DataNodeLayout node in datacenter.DataNodes.Where(node => node.ReplacedBy is { } id

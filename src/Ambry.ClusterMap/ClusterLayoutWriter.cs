@@ -12,7 +12,7 @@ internal static class ClusterLayoutWriter
         using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Indented = true }))
         {
             json.WriteStartObject();
-            json.WriteNumber("version", NeedsNewFormat(layout) ? ClusterLayout.FormatVersion : 1);
+            json.WriteNumber("version", layout.Tiers is not null ? 3 : NeedsNewFormat(layout) ? 2 : 1);
             WriteHardware(json, layout.HardwareLayout);
             WritePartitions(json, layout.PartitionLayout);
             json.WriteEndObject();
@@ -37,6 +37,15 @@ internal static class ClusterLayoutWriter
         {
             json.WriteStartObject("diskSet");
             json.WriteNumber("parity", set.Parity);
+            if (set.Tiers is { } tiers)
+            {
+                json.WriteStartObject("tiers");
+                json.WriteNumber("bytesPerSecond", tiers.BytesPerSecond);
+                json.WriteNumber("afterSeconds", (long)Math.Ceiling(tiers.After.TotalSeconds));
+                json.WriteBoolean("fastMajority", tiers.HasFastMajority);
+                json.WriteEndObject();
+            }
+
             json.WriteEndObject();
         }
 
@@ -83,6 +92,11 @@ internal static class ClusterLayoutWriter
         if (node.IsJoining)
         {
             json.WriteBoolean("joining", true);
+        }
+
+        if (node.IsFast)
+        {
+            json.WriteBoolean("fast", true);
         }
 
         if (node.IsRetiring)
@@ -144,6 +158,16 @@ internal static class ClusterLayoutWriter
             json.WriteString("partitionState", LayoutNames<PartitionState>.Of(partition.PartitionState));
             json.WriteNumber("replicaCapacityInBytes", partition.ReplicaCapacityInBytes);
             WriteCodes(json, partition);
+            if (partition.Cools)
+            {
+                json.WriteBoolean("cools", true);
+            }
+
+            if (partition.UsedSince is { } since)
+            {
+                json.WriteNumber("usedSince", since.ToUnixTimeSeconds());
+            }
+
             json.WriteStartArray("replicas");
             foreach (ReplicaEntry replica in partition.Replicas)
             {

@@ -14,6 +14,7 @@ public sealed class ClusterView
 
     private readonly FrozenDictionary<PartitionId, Partition> _partitions;
     private readonly FrozenDictionary<DataNodeId, Replica[]> _replicasByNode;
+    private readonly uint _lastId;
 
     /// <exception cref="ArgumentException">The layout breaks a rule, or the data centre is not in it.</exception>
     public ClusterView(ClusterLayout layout, DataCenterId localDataCenter)
@@ -34,6 +35,7 @@ public sealed class ClusterView
         LocalDataCenter = localDataCenter;
         Partitions = ToPartitions(layout, localDataCenter);
         WritablePartitions = Partitions.Where(partition => IsWritable(partition.Serving)).ToArray();
+        _lastId = Partitions.Select(p => p.Id.Value).DefaultIfEmpty().Max();
         _partitions = Partitions.ToFrozenDictionary(p => p.Id);
         _replicasByNode = Partitions.SelectMany(p => p.Replicas).GroupBy(r => r.Node)
             .ToFrozenDictionary(g => g.Key, g => g.ToArray());
@@ -62,6 +64,19 @@ public sealed class ClusterView
 
     /// <summary>Null when the cluster has no such partition.</summary>
     public Partition? FindPartition(PartitionId id) => _partitions.GetValueOrDefault(id);
+
+    /// <summary>Whether the partition was cooled, became empty and left the map. Ids are never reused.</summary>
+    public bool WasRemoved(PartitionId id) =>
+        Layout.Tiers is not null && id.Value < _lastId && !_partitions.ContainsKey(id);
+
+    /// <summary>
+    /// Whether the partition has cooled away from this fast node, which happens only after its drain. An outdated map
+    /// would say the same of the slow nodes that hold it now.
+    /// </summary>
+    public bool HasCooledFrom(DataNodeId node, PartitionId id) =>
+        FindPartition(id) is ({ Cools: true } or { Tier: PartitionTier.Cooled }) and var partition
+        && partition.Replicas.All(replica => replica.Node != node)
+        && Planning.ClusterPlanner.FindNode(Layout, node) is { TakesReplicas: true, IsFast: true };
 
     /// <summary>The replicas that a node holds; empty for a node that is not in the layout.</summary>
     public IReadOnlyList<Replica> ReplicasOf(DataNodeId node) => _replicasByNode.GetValueOrDefault(node) ?? [];
@@ -104,6 +119,8 @@ public sealed class ClusterView
                 replicas.Where(r => r.DataCenter == local).ToArray())
             {
                 Coding = entry.Coding,
+                Tier = layout.Tiers is null ? PartitionTier.Default : entry.Tier,
+                Cools = layout.Tiers is not null && entry.Cools,
                 NeedsTwoMachines = entry.Coding is null && SharesMachines(replicas.Where(r => r.DataCenter == local)),
                 FragmentQuorum = entry.Coding is { } code ? new FragmentQuorum(code, replicas) : null,
             };
@@ -127,7 +144,13 @@ public sealed class ClusterView
             {
                 Fragment = entry.Fragment is { } number ? new FragmentId(partition.Coding!.Value, number) : null,
                 MachineId = node.MachineId,
+                IsSlow = layout.Tiers is not null && partition.IsFast && !node.IsFast,
+                CoolingBytesPerSecond = TakesOver(partition, entry) ? layout.Tiers?.BytesPerSecond ?? 0 : 0,
             };
         }
+
+        // The successor of a leaving disk is a repair.
+        bool TakesOver(PartitionEntry partition, ReplicaEntry entry) => partition.Cools
+            && (entry.Replaces is { } old ? !nodes[old].Node.IsLeaving : entry.Fragment is not null);
     }
 }

@@ -14,7 +14,11 @@ public sealed record HardwareLayout(string ClusterName, long Version, IReadOnlyL
 /// upper bounds that together may exceed the disk.
 /// </summary>
 /// <param name="Parity">The disks that may fail: the parity fragments of new coded partitions.</param>
-public sealed record DiskSet(int Parity);
+public sealed record DiskSet(int Parity)
+{
+    /// <summary>Null unless the set has or has had a fast disk.</summary>
+    public TierPolicy? Tiers { get; init; }
+}
 
 /// <param name="Id">Part of every blob id written there, so it never changes.</param>
 public sealed record DatacenterLayout(string Name, byte Id, IReadOnlyList<DataNodeLayout> DataNodes);
@@ -37,6 +41,9 @@ public sealed record DataNodeLayout(
 
     /// <summary>Whether the other disks of its set take over its replicas, after which it leaves the map.</summary>
     public bool IsRetiring { get; init; }
+
+    /// <summary>Whether its disk takes the metadata and the new data of a disk set.</summary>
+    public bool IsFast { get; init; }
 
     public bool IsLeaving => IsRetiring || ReplacedBy is not null;
 

@@ -20,6 +20,11 @@ public sealed record Partition(
     /// <summary>Whether copies share a machine, although they lie on enough machines to write without one.</summary>
     public bool NeedsTwoMachines { get; init; }
 
+    public PartitionTier Tier { get; init; }
+
+    /// <inheritdoc cref="PartitionEntry.Cools"/>
+    public bool Cools { get; init; }
+
     public Redundancy Redundancy => new(Replicas.Count, LocalReplicas.Count) { Coding = Coding };
 
     /// <summary>
@@ -81,6 +86,12 @@ public sealed record Replica(
 
     /// <inheritdoc cref="DataNodeLayout.MachineId"/>
     public string MachineId { get; init; } = "";
+
+    /// <summary>Whether it is the slow replica of a partition on fast disks, which may fall behind.</summary>
+    public bool IsSlow { get; init; }
+
+    /// <summary>The rate at which a slow replica of a cooling partition is filled; 0 for any other.</summary>
+    public long CoolingBytesPerSecond { get; init; }
 
     /// <summary>The name of the replica's node, machine or rack. All nodes without a rack share one.</summary>
     public string NameIn(FailureDomain domain) => domain switch

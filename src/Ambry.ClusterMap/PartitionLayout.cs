@@ -16,17 +16,44 @@ public sealed record PartitionEntry(
     /// <summary>The class of a disk set's partition that is sealed only while one of its disks lacks room.</summary>
     public const string AwaitsRoom = "awaits-room";
 
+    public const string Resident = "resident";
+    public const string Staging = "staging";
+    public const string Cooled = "cooled";
+
     /// <summary>The code of the fragment replicas; null for a replicated partition.</summary>
     public ErasureCode? Coding { get; init; }
 
     /// <summary>Null unless a conversion is queued or running.</summary>
     public Conversion? Conversion { get; init; }
 
+    /// <summary>Whether the partition is leaving the fast disks, or waits for its turn.</summary>
+    public bool Cools { get; init; }
+
+    /// <summary>When it was first seen with content, for <see cref="TierPolicy.After"/>; otherwise null.</summary>
+    public DateTimeOffset? UsedSince { get; init; }
+
+    /// <summary>Has no meaning in a map that an operator plans.</summary>
+    public PartitionTier Tier => PartitionClass switch
+    {
+        Resident => PartitionTier.Resident,
+        Staging => PartitionTier.Staging,
+        Cooled => PartitionTier.Cooled,
+        _ => PartitionTier.Default,
+    };
+
+    internal bool IsFast => Tier is PartitionTier.Resident or PartitionTier.Staging;
+
+    internal bool IsOpen => PartitionState != PartitionState.ReadOnly;
+
+    internal PartitionEntry QueueCooling() => this with { Cools = true, PartitionState = PartitionState.ReadOnly };
+
     /// <summary>Sets a state that the servers keep, also when room returns.</summary>
     internal PartitionEntry WithState(PartitionState state) => this with
     {
         PartitionState = state,
-        PartitionClass = PartitionClass == AwaitsRoom ? "default" : PartitionClass,
+        PartitionClass = PartitionClass == AwaitsRoom || (PartitionClass == Cooled && state != PartitionState.ReadOnly)
+            ? "default"
+            : PartitionClass,
     };
 }
 

@@ -47,10 +47,14 @@ public sealed class ClusterCondition
 /// <param name="Node">HOST:PORT.</param>
 public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<ReplicaCondition> Replicas)
 {
+    /// <summary>The free space that the stores of a set's disk keep for deletes and compaction.</summary>
+    public long HeadroomBytes(long diskBytes) => (4 * DiskSetLayout.SegmentBytesFor(diskBytes))
+        + Replicas.Sum(replica => replica.SegmentBytes ?? DiskSetLayout.SegmentBytesFor(diskBytes));
+
     /// <summary>The free space of its disks; null if one has failed or refuses writes.</summary>
     public long? FreeBytes { get; init; }
 
-    /// <summary>1 from the release on in which copies and metadata replicas follow the parity; 0 before.</summary>
+    /// <summary>1 from the release on in which copies and members follow the parity, 2 with tiers; 0 before.</summary>
     public int Release { get; init; }
 
     /// <summary>Deleted content, whose space returns as the disks fill.</summary>
@@ -94,6 +98,14 @@ public sealed record ReplicaCondition(uint Partition, bool InSync, bool Drained,
     /// <summary>How far a conversion's last full replica is compared with the fragments, from 0 to 1.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double ComparedShare { get; init; }
+
+    /// <summary>Whether it has no blob that is live or retained. Only a set with tiers reports it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Empty { get; init; }
+
+    /// <summary>The size of its log segments. Only a set with tiers reports it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? SegmentBytes { get; init; }
 
     /// <summary>The gap or the failed comparison that holds it up; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -48,7 +48,7 @@ internal sealed class ConversionSteps(ClusterLayout layout, PartitionEntry parti
     {
         Coding = _code,
         PartitionState = PartitionState.ReadOnly,
-        Conversion = new Conversion(_code, Reopens: partition.PartitionState != PartitionState.ReadOnly),
+        Conversion = new Conversion(_code, Reopens: partition.IsOpen && (layout.Tiers is null || !partition.IsFast)),
     };
 
     /// <summary>Prefers a replica whose node can take a fragment, which may make the next removal safe.</summary>

@@ -60,20 +60,21 @@ public static class DiskSetLayout
         HardwareLayout before = layout.HardwareLayout;
         DatacenterLayout datacenter = before.Datacenters[0];
         List<DataNodeLayout> nodes = Merge(before, added);
-        int count = nodes.Count(node => node.TakesReplicas);
-        if (count < DisksMin)
+        int count = nodes.Count(SetTiers.IsSlow);
+        bool hasFast = nodes.Exists(node => node.IsFast);
+        if (count < DisksMin && !hasFast)
         {
             return ClusterPlanner.Failed(
                 $"a disk set needs at least {DisksMin} disks, so that a majority survives one; there are {count}");
         }
 
-        int countBefore = datacenter.DataNodes.Count(node => node.TakesReplicas);
+        int countBefore = datacenter.DataNodes.Count(SetTiers.IsSlow);
         int? chosen = before.DiskSet?.Parity is { } old && old != DefaultParity(countBefore) ? old : null;
-        int wanted = parity ?? chosen ?? DefaultParity(count);
+        int wanted = parity ?? chosen ?? Math.Max(DefaultParity(count), before.DiskSet?.Parity ?? 0);
         var hardware = before with
         {
             Datacenters = [datacenter with { DataNodes = nodes }],
-            DiskSet = new DiskSet(wanted),
+            DiskSet = new DiskSet(wanted) { Tiers = layout.Tiers ?? (hasFast ? TierPolicy.Default : null) },
         };
         ClusterLayout next = layout with { HardwareLayout = hardware };
         if (next.ToJson().AsSpan().SequenceEqual(layout.ToJson()))
@@ -83,7 +84,8 @@ public static class DiskSetLayout
 
         next = next with { HardwareLayout = hardware with { Version = before.Version + 1 } };
         bool hasNewParity = before.DiskSet?.Parity != wanted;
-        return !new ErasureCode(Math.Min(count - wanted, ErasureCode.DataMax), wanted).IsValid
+        return SetTiers.FindFault(next) is { } lack ? ClusterPlanner.Failed(lack)
+            : !new ErasureCode(Math.Min(count - wanted, ErasureCode.DataMax), wanted).IsValid
             ? ClusterPlanner.Failed(Impossible(wanted, count))
             : count == countBefore && !hasNewParity ? ClusterLayout.Parse(next.ToJson())
             : WithNewPartitions(next, hasNewParity, condition);
@@ -207,6 +209,7 @@ public static class DiskSetLayout
         MachineId = disk.MachineId,
         AdminPort = disk.AdminPort,
         IsJoining = false,
+        IsFast = disk.IsFast ?? node.IsFast,
         Disks =
         [
             node.Disks[0] with { CapacityInBytes = Math.Min(disk.CapacityBytes, ClusterLayoutRules.MaxDiskBytes) },

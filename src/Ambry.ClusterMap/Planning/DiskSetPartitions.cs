@@ -43,7 +43,7 @@ internal sealed class DiskSetPartitions
         var space = new SetSpace(layout, condition);
         _spansMachines = space.Domains.SpansMachines;
         _copies = CopiesOf(layout, condition);
-        _disks.AddRange(space.InUse
+        _disks.AddRange(space.Slow
             .Where(disk => disk.HasRoomFor(disk.FreeBytes / 2) && (usesMargin || disk.FreeBytes > disk.MarginBytes))
             .Select(disk => new Slot(disk)));
         int parity = layout.HardwareLayout.DiskSet!.Parity;
@@ -52,11 +52,11 @@ internal sealed class DiskSetPartitions
         long smallest = _disks.Select(disk => disk.Space.SizeBytes).DefaultIfEmpty().Min();
         _replicaBytes = Math.Clamp(
             smallest / FirstCodedPerDisk >> 20 << 20, ClusterLayoutRules.MinReplicaBytes, ReplicaBytesMax);
-        IReadOnlyList<PartitionEntry> all = layout.PartitionLayout.Partitions;
-        _nextId = all.Select(partition => partition.Id + 1L).DefaultIfEmpty().Max();
+        PartitionEntry[] all = [.. layout.PartitionLayout.Partitions.Where(partition => !partition.IsFast)];
+        _nextId = layout.PartitionLayout.Partitions.Select(partition => partition.Id + 1L).DefaultIfEmpty().Max();
         Count(all, condition);
 
-        int silent = space.InUse.Count(disk => !disk.Answers);
+        int silent = space.Slow.Count(disk => !disk.Answers);
         _lacksQuorum = silent > 0 && _disks.Count + silent >= _copies
             && !all.Any(partition => partition.Coding is null && IsOpen(partition, condition) && HasQuorum(partition));
 

@@ -74,5 +74,6 @@ internal static class DiskSetPlanner
         return LayoutStep.None;
     }
 
-    private static bool IsOpen(PartitionEntry partition) => partition.PartitionState != PartitionState.ReadOnly;
+    /// <summary><see cref="FastPartitions"/> opens and seals those on fast disks.</summary>
+    private static bool IsOpen(PartitionEntry partition) => partition is { IsOpen: true, IsFast: false };
 }

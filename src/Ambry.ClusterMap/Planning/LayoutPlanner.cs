@@ -40,6 +40,8 @@ public static class LayoutPlanner
         yield return isDiskSet ? new SetMoves(layout, reported).Next() : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.Reopen(layout, reported) : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
+        yield return layout.Tiers is null ? LayoutStep.None : new FastPartitions(layout, reported).Next();
+        yield return layout.Tiers is null ? LayoutStep.None : new CoolingPlanner(layout, reported).Next();
     }
 
     private static LayoutStep AdvanceMoves(ClusterLayout layout, ClusterCondition condition)

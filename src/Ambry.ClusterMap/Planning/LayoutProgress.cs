@@ -12,6 +12,9 @@ namespace Ambry.ClusterMap.Planning;
 public sealed record LayoutProgress(
     int Conversions, int Replacements, int Moves, int Refills, long BytesLeft, string Step, bool IsBlocked)
 {
+    /// <summary>The partitions that are leaving the fast disks; null without tiers.</summary>
+    public int? Coolings { get; init; }
+
     /// <summary>Returns null if there is no work.</summary>
     /// <param name="groups">The Raft groups of the metadata store.</param>
     public static LayoutProgress? Of(
@@ -33,8 +36,13 @@ public sealed record LayoutProgress(
             partitions.Sum(p => p.Replicas.Count(replica => condition.Find(p, replica) is { CatchingUp: true })),
             partitions.Sum(partition => BytesLeftOf(partition, condition)),
             step.Text,
-            step.IsBlocked);
-        return progress is { Conversions: 0, Replacements: 0, Moves: 0, Refills: 0, Step: "" } ? null : progress;
+            step.IsBlocked)
+        {
+            Coolings = layout.Tiers is null ? null : SetTiers.CountCooling(layout),
+        };
+        return progress is { Conversions: 0, Replacements: 0, Moves: 0, Refills: 0, Coolings: not > 0, Step: "" }
+            ? null
+            : progress;
     }
 
     private static long BytesLeftOf(PartitionEntry partition, ClusterCondition condition)
@@ -47,7 +55,7 @@ public sealed record LayoutProgress(
             .Sum(replica => Math.Max(0, (whole / DivisorOf(replica.Entry)) - replica.State!.UsedBytes));
         if (partition.Conversion is not { Code: var target })
         {
-            return copies;
+            return partition is { Cools: true, Coding: null } ? Math.Max(copies, whole) : copies;
         }
 
         int missing = target.Width - partition.Replicas.Select(r => r.Fragment).OfType<int>().Distinct().Count();

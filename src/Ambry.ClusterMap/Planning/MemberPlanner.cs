@@ -64,12 +64,13 @@ public static class MemberPlanner
         layout.HardwareLayout.Datacenters[0].DataNodes.Where(node => node.TakesReplicas);
 
     /// <summary>Takes an odd number from the machines in turn, so that none of them has a majority.</summary>
-    /// <param name="candidates">The preferred ones first.</param>
+    /// <param name="candidates">The preferred ones first. Fast disks come before all others.</param>
     private static DataNodeId[] Choose(ClusterLayout layout, IEnumerable<DataNodeId> candidates, int parity)
     {
         var domains = new NodeDomains(layout);
         bool spansMachines = domains.SpansMachines;
-        DataNodeId[] ordered = [.. candidates.Index()
+        HashSet<DataNodeId> fast = [.. SetTiers.FastNodes(layout)];
+        DataNodeId[] ordered = [.. candidates.OrderBy(node => !fast.Contains(node)).Index()
             .GroupBy(each => DomainOf(each.Item))
             .SelectMany(domain => domain.Select((each, turn) => (Turn: turn, each.Index, Node: each.Item)))
             .OrderBy(each => (each.Turn, each.Index))
@@ -79,6 +80,15 @@ public static class MemberPlanner
         while (count > MembersMin && spansMachines && !SurvivesMachine(domains, ordered[..count]))
         {
             count -= 2;
+        }
+
+        for (int fewer = count; layout.Tiers is { HasFastMajority: true } && fewer >= MembersMin; fewer -= 2)
+        {
+            if (ordered.Take(fewer).Count(fast.Contains) >= MajorityOf(fewer)
+                && (!spansMachines || SurvivesMachine(domains, ordered[..fewer])))
+            {
+                return ordered[..fewer];
+            }
         }
 
         return [.. ordered.Take(count)];

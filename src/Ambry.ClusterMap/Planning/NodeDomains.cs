@@ -30,7 +30,7 @@ internal sealed class NodeDomains(ClusterLayout layout, ClusterCondition? device
 
     /// <summary>Whether a code can be placed with no more than its parity in any one domain.</summary>
     public bool Fits(ErasureCode code, FailureDomain level) => _nodes
-        .Where(node => node.Value is { HardwareState: HardwareState.Available, TakesReplicas: true })
+        .Where(node => node.Value is { HardwareState: HardwareState.Available, TakesReplicas: true, IsFast: false })
         .GroupBy(node => KeyOf(node.Key, level))
         .Sum(domain => Math.Min(domain.Count(), code.Parity)) >= code.Width;
 

@@ -128,7 +128,7 @@ internal sealed class PlacementState
             _nodes.TryAdd(id, slot);
             foreach (DiskLayout disk in node.Disks)
             {
-                bool isAvailable = node.HardwareState == HardwareState.Available && node.TakesReplicas
+                bool isAvailable = node.HardwareState == HardwareState.Available && SetTiers.IsSlow(node)
                     && disk.HardwareState == HardwareState.Available;
                 var place = new DiskSlot(slot, disk.MountPath, disk.CapacityInBytes, _disks.Count)
                 {

@@ -12,7 +12,7 @@ internal static class SetDeparture
     public static string? FindFault(ClusterLayout before, ClusterLayout layout)
     {
         int parity = layout.HardwareLayout.DiskSet!.Parity;
-        int disks = layout.HardwareLayout.Datacenters[0].DataNodes.Count(node => node.TakesReplicas);
+        int disks = layout.HardwareLayout.Datacenters[0].DataNodes.Count(SetTiers.IsSlow);
         ErasureCode widest = layout.PartitionLayout.Partitions.Select(p => p.Coding ?? p.Conversion?.Code)
             .OfType<ErasureCode>().Append(new ErasureCode(ErasureCode.DataMin, parity)).MaxBy(code => code.Width);
         if (disks < widest.Width)
@@ -24,6 +24,11 @@ internal static class SetDeparture
         if (new NodeDomains(before).SpansMachines && !new NodeDomains(layout).SpansMachines)
         {
             return "a cluster needs 3 machines to survive one; replace the machine with a new one";
+        }
+
+        if (SetTiers.FindFault(layout) is { } lack)
+        {
+            return lack;
         }
 
         int needed = Math.Min(MemberPlanner.First(before).Count, (2 * parity) + 1);
@@ -49,7 +54,8 @@ internal static class SetDeparture
                 .Where(replica => valid.All(other => other.Replaces != ClusterPlanner.NodeOf(replica)))
                 .ToLookup(replica => space.DiskOf(replica).Layout.IsLeaving);
             List<ReplicaEntry> kept = [.. byLeaving[false]];
-            foreach (ReplicaEntry replica in byLeaving[true])
+            bool isCooling = partition is { Cools: true, Conversion: not null, Coding: not null };
+            foreach (ReplicaEntry replica in byLeaving[true].Where(one => !(isCooling && space.DiskOf(one).IsFast)))
             {
                 (DiskSpace? to, string fault) = FindTarget(space, partition, replica, kept);
                 if (to is null)
@@ -73,7 +79,9 @@ internal static class SetDeparture
         long bytes = space.BytesOf(partition, replica);
         bool isSpread = space.Domains.SpansMachines && space.Domains.Tolerated(partition, FailureDomain.Machine) > 0;
         ReplicaEntry[] alike = [.. kept.Where(other => other.Fragment.HasValue == replica.Fragment.HasValue)];
-        DiskSpace[] free = [.. space.TargetsFor(partition, kept)];
+        IEnumerable<DiskSpace> fast = space.Fast.Where(disk => from.IsFast && disk.Node == from.Layout.ReplacedBy)
+            .Except(partition.Replicas.Concat(kept).Select(space.DiskOf));
+        DiskSpace[] free = [.. space.TargetsFor(partition, kept), .. fast];
         DiskSpace[] safe = [.. free.Where(disk => !isSpread || KeepsMachine(disk))];
 
         // A new disk of the same size holds what a full one did, although the estimate leaves it no room.

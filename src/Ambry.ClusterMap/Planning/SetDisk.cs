@@ -9,4 +9,7 @@ public sealed record SetDisk(DataNodeId Node, string MachineId, long CapacityByt
 {
     /// <summary>The port of its process's admin listener; 0 if unspecified.</summary>
     public int AdminPort { get; init; }
+
+    /// <summary>Null keeps the mark that the map has.</summary>
+    public bool? IsFast { get; init; }
 }

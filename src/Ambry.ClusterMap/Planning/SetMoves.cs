@@ -148,7 +148,7 @@ internal sealed class SetMoves
         where ClusterPlanner.IsOn(replica, source.Node) && MayMove(partition)
         let bytes = _space.BytesOf(partition, replica)
         let isBehind = source.IsFull && _condition.Find(partition, replica) is { InSync: false } or { Lags: true }
-        where isBehind || bytes >= DiskSetLayout.SegmentBytesFor(source.SizeBytes)
+        where isBehind || (!source.IsFast && bytes >= DiskSetLayout.SegmentBytesFor(source.SizeBytes))
         from to in _space.TargetsFor(partition, [])
         where !_busy.Contains(to.Node)
             && to.HasRoomFor(bytes + RoomOf(source) + Math.Max(bytes / 4, to.MarginBytes))

@@ -51,9 +51,14 @@ internal sealed class SetSpace
         && disk.Layout.HardwareState == HardwareState.Available
         && disk.Layout.Disks[0].HardwareState == HardwareState.Available);
 
+    /// <summary>All disks in use, unless the set has tiers.</summary>
+    public IEnumerable<DiskSpace> Slow => InUse.Where(disk => !disk.IsFast);
+
+    public IEnumerable<DiskSpace> Fast => InUse.Where(disk => disk.IsFast);
+
     /// <summary>The free bytes of a disk above the headroom of its stores; 0 if it does not answer.</summary>
     public static long UsableBytes(NodeCondition? node, long diskBytes) => FreeBytesOf(node, diskBytes) is { } free
-        ? Math.Min(free, diskBytes) - ((node!.Replicas.Count + 4) * DiskSetLayout.SegmentBytesFor(diskBytes))
+        ? Math.Min(free, diskBytes) - node!.HeadroomBytes(diskBytes)
         : 0;
 
     /// <summary>The space that a new replica with so much content takes.</summary>
@@ -75,9 +80,9 @@ internal sealed class SetSpace
         int DivisorOf(ReplicaEntry each) => each.Fragment is null ? 1 : partition.Coding!.Value.Data;
     }
 
-    /// <summary>The disks without a replica of the partition: on the least used machine, then emptiest.</summary>
+    /// <summary>The slow disks without a replica of the partition: on the least used machine, then emptiest.</summary>
     /// <param name="kept">The replicas that stay, including planned ones.</param>
-    public IEnumerable<DiskSpace> TargetsFor(PartitionEntry partition, IReadOnlyList<ReplicaEntry> kept) => InUse
+    public IEnumerable<DiskSpace> TargetsFor(PartitionEntry partition, IReadOnlyList<ReplicaEntry> kept) => Slow
         .Except(partition.Replicas.Concat(kept).Select(DiskOf))
         .OrderBy(disk => CountOn(disk.Machine, kept))
         .ThenByDescending(disk => disk.FreeBytes);
@@ -105,6 +110,11 @@ internal sealed class DiskSpace(DataNodeLayout layout, string machine)
     public DataNodeId Node => ClusterPlanner.IdOf(layout);
 
     public string Machine => machine;
+
+    public bool IsFast => layout.IsFast;
+
+    /// <summary>The used share. Stored bytes are current, while free space is measured every few seconds.</summary>
+    public double Fill => (double)Math.Max(SizeBytes - FreeBytes, StoredBytes) / SizeBytes;
 
     public string MountPath => layout.Disks[0].MountPath;
 

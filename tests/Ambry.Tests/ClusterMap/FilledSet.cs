@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
+using Ambry.Testing.Simulation.Cluster;
 using Shouldly;
 using static Ambry.Tests.ClusterMap.Clusters;
 using static Ambry.Tests.ClusterMap.PlannedCluster;
@@ -24,7 +25,8 @@ internal sealed class FilledSet(ClusterLayout first)
 
     public ClusterCondition Condition => new(Reports(Layout, Silent).Select(node => node with
     {
-        Replicas = [.. node.Replicas.Select(r => r with { UsedBytes = BytesOf(r.Partition), Sealed = IsSealed(r) })],
+        Replicas = [.. node.Replicas.Select(r => r with { UsedBytes = BytesOf(r.Partition), Sealed = IsSealed(r) })
+            .Select(r => r with { LastLsn = r.UsedBytes, Empty = r.UsedBytes == 0 })],
         FreeBytes = node.FreeBytes
             - node.Replicas.Sum(r => BytesOf(r.Partition) + (2 * DiskSetLayout.SegmentBytesFor(node.FreeBytes!.Value))),
     }));
@@ -34,6 +36,11 @@ internal sealed class FilledSet(ClusterLayout first)
     public void Apply(ClusterLayoutResult change)
     {
         LayoutChangeRules.Check(Layout, Good(change)).ShouldBeEmpty();
+        if (Layout.Tiers is not null)
+        {
+            TierInvariants.Check(Layout, Good(change));
+        }
+
         Layout = Good(change);
         RoomByNode().Values.ShouldAllBe(room => room >= 0, "the headroom of a disk is used");
     }
@@ -85,6 +92,9 @@ internal sealed class FilledSet(ClusterLayout first)
         return total;
     }
 
+    /// <summary>Sets the size of each replica of a partition.</summary>
+    public void Store(PartitionEntry partition, long bytes) => _replicaBytes[partition.Id] = bytes;
+
     private static long LimitOf(PartitionEntry partition) => (long)(partition.ReplicaCapacityInBytes * 0.95);
 
     private long Write(PartitionEntry partition, Dictionary<DataNodeId, long> room)
@@ -103,7 +113,7 @@ internal sealed class FilledSet(ClusterLayout first)
     private long BytesOf(uint partition) => _replicaBytes.GetValueOrDefault(partition);
 
     private bool IsSealed(ReplicaCondition replica) =>
-        BytesOf(replica.Partition) >= LimitOf(Partitions[(int)replica.Partition]);
+        BytesOf(replica.Partition) >= LimitOf(Partitions.First(partition => partition.Id == replica.Partition));
 
     private Dictionary<DataNodeId, long> RoomByNode()
     {
