@@ -149,4 +149,7 @@ public sealed record GatewayOptions
     /// An unread body up to this length is drained after an error, so that the connection can be kept.
     /// </summary>
     public long DrainBytesMax { get; init; } = 64 * 1024;
+
+    /// <summary>Whether the store has fast disks now, so that a storage class decides where content lies.</summary>
+    public Func<bool> HasTiers { get; init; } = () => false;
 }

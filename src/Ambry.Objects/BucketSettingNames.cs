@@ -47,6 +47,9 @@ public static class BucketSettingNames
     /// <summary>The default Cache-Control by prefix, as a JSON object.</summary>
     public const string CacheDefaults = "cache-defaults";
 
+    /// <summary>The text fast or slow; see <see cref="ObjectPlacement"/>.</summary>
+    public const string Tier = "tier";
+
     /// <summary>The rule of the upload check, as a JSON object.</summary>
     public const string Scan = "scan";
 

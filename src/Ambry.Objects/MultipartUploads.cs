@@ -64,7 +64,8 @@ internal sealed class MultipartUploads(
         var upload = located.Upload;
         var begun = await pending.BeginAsync(located.Bucket, upload.Key, upload.Owner, upload.Id, token);
         var write = new PartWrite(begun, partNumber, content, clock.Now);
-        var options = PendingBlobs.ToOptions(write.BlobMetadata, content.LengthBytes, write.Describe);
+        var tier = ObjectPlacement.Of(located.Bucket, upload.Headers);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, content.LengthBytes, write.Describe, tier);
         var claim = new QuotaClaim(located.Bucket, upload.Key, new PartName(upload.Id, partNumber));
         var (refusal, put) = await _content.PutAsync(claim, content, options, token);
         if (refusal != ObjectError.None)

@@ -44,7 +44,8 @@ internal sealed class ObjectAppends(
         var key = new ObjectKey(current.Path.Key);
         var begun = await pending.BeginAsync(bucket, key, current.Version.Owner, ids.NextId(), token);
         var write = new PartWrite(begun, Math.Max(current.Version.Parts.Count, 1) + 1, request.Content, clock.Now);
-        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
+        var tier = ObjectPlacement.Of(bucket, current.Version.Headers);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe, tier);
         var claim = new QuotaClaim(bucket, key, KeptBytes: current.Version.SizeBytes);
         var (error, put) = await _content.PutAsync(claim, request.Content, options, token);
         if (error != ObjectError.None)

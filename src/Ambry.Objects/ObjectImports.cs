@@ -47,8 +47,9 @@ public sealed class ObjectImports
         var begun = await _pending.BeginAsync(bucket, key, bucket.Owner, _ids.NextId(), token);
         long length = request.Content.LengthBytes ?? 0;
         begun = begun with { CommitDeadline = begun.CommitDeadline.AddSeconds(length / BytesPerSecondMin) };
+        var tier = ObjectPlacement.Of(bucket, request.Headers);
         var options = PendingBlobs.ToOptions(
-            begun, request.Content.LengthBytes, () => begun.Describe(imported.Describe(begun.Owner)));
+            begun, request.Content.LengthBytes, () => begun.Describe(imported.Describe(begun.Owner)), tier);
         var (error, put) = await _content.PutAsync(new QuotaClaim(bucket, key), request.Content, options, token);
         if (error != ObjectError.None)
         {

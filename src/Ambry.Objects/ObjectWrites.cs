@@ -34,7 +34,8 @@ internal sealed class ObjectWrites(
 
         var begun = await pending.BeginAsync(bucket, key, request.Owner, ids.NextId(), token);
         var write = new ObjectWrite(begun, request, bucket, clock, locks);
-        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe);
+        var tier = ObjectPlacement.Of(bucket, request.Headers);
+        var options = PendingBlobs.ToOptions(write.BlobMetadata, request.Content.LengthBytes, write.Describe, tier);
         var (error, put) = await _content.PutAsync(new QuotaClaim(bucket, key), request.Content, options, token);
         if (error != ObjectError.None)
         {

@@ -33,9 +33,10 @@ internal sealed class PendingBlobs(
         };
 
     public static PutBlobOptions ToOptions(
-        ObjectBlobMetadata blobMetadata, long? lengthBytes, Func<ObjectBlobMetadata> describe) =>
+        ObjectBlobMetadata blobMetadata, long? lengthBytes, Func<ObjectBlobMetadata> describe, BlobPlacement tier) =>
         new(ObjectStore.Account, ObjectStore.Container, default, lengthBytes)
         {
+            Placement = tier,
             DescribeChunks = () => blobMetadata.ForChunk().Encode(),
             Describe = () => describe().Encode(),
         };

@@ -64,7 +64,8 @@ public sealed class SiteContent
             CommitDeadline = begun.CommitDeadline.AddSeconds(length / ObjectImports.BytesPerSecondMin),
         };
         await using var stream = new BlobReaderStream(incoming.Content);
-        var sliced = new SlicedPut(_router, _pending, begun.Describe(version), SliceBytes);
+        var tier = ObjectPlacement.Of(bucket, version.Headers);
+        var sliced = new SlicedPut(_router, _pending, begun.Describe(version), SliceBytes, tier);
         var put = await sliced.PutAsync(stream, length, token);
         if (put.Error != RouterError.None)
         {

@@ -7,7 +7,8 @@ namespace Ambry.Objects;
 /// Stores content of a known length that may exceed one put, whose list of chunks is limited. Longer content becomes
 /// numbered slices under a composite, like the parts of an upload. A failure leaves nothing behind. Used once.
 /// </summary>
-internal sealed class SlicedPut(IBlobRouter router, PendingBlobs pending, ObjectBlobMetadata described, long sliceBytes)
+internal sealed class SlicedPut(
+    IBlobRouter router, PendingBlobs pending, ObjectBlobMetadata described, long sliceBytes, BlobPlacement tier)
 {
     private readonly List<BlobPart> _slices = [];
 
@@ -15,7 +16,8 @@ internal sealed class SlicedPut(IBlobRouter router, PendingBlobs pending, Object
     {
         if (length <= sliceBytes)
         {
-            return await router.PutAsync(PendingBlobs.ToOptions(described, length, () => described), content, token);
+            var options = PendingBlobs.ToOptions(described, length, () => described, tier);
+            return await router.PutAsync(options, content, token);
         }
 
         PutBlobResult? whole = null;
@@ -39,7 +41,7 @@ internal sealed class SlicedPut(IBlobRouter router, PendingBlobs pending, Object
             var part = described.ForChunk() with { IsChunk = false, PartNumber = _slices.Count + 1 };
             long bytes = Math.Min(sliceBytes, length - done);
             await using var slice = new Slice(content, bytes);
-            var put = await router.PutAsync(PendingBlobs.ToOptions(part, bytes, () => part), slice, token);
+            var put = await router.PutAsync(PendingBlobs.ToOptions(part, bytes, () => part, tier), slice, token);
             if (put.Error != RouterError.None)
             {
                 return put;

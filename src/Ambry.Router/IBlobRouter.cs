@@ -90,6 +90,8 @@ public sealed record PutBlobOptions(
     long? SizeHint = null,
     DateTimeOffset? ExpiresAt = null)
 {
+    public BlobPlacement Placement { get; init; }
+
     /// <summary>Supplies the metadata of every chunk. Called once, and only if the content has several.</summary>
     public Func<ReadOnlyMemory<byte>>? DescribeChunks { get; init; }
 

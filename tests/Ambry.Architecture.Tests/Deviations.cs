@@ -54,7 +54,7 @@ internal static class Deviations
             "Differ in price and medium",
             "The class is stored and shown; GLACIER, DEEP_ARCHIVE and the classes of special buckets answer "
             + "InvalidStorageClass",
-            "There is one storage tier, and clients of archive classes would need RestoreObject"),
+            "Every tier is readable at once, and clients of archive classes would need RestoreObject"),
         new(
             "Creating a bucket",
             "Repeated in us-east-1: 200. The location is required in other regions and refused in that one",

@@ -51,7 +51,10 @@ internal static class LifecycleRuleReader
     private static void RefuseUnimplemented(XmlTree xml)
     {
         var move = xml.Children.FirstOrDefault(child => child.Name is "Transition" or "NoncurrentVersionTransition");
-        Check(move is null, S3Errors.NotImplemented, $"This store has one storage tier. Remove the {move?.Name}.");
+        Check(
+            move is null,
+            S3Errors.NotImplemented,
+            $"Rules move no data here; with fast disks, the setting tier.after does. Remove the {move?.Name}.");
         var own = xml["DelMarkerExpiration"] ?? xml["AllVersionsExpiration"]
             ?? xml["Expiration"]?["ExpiredObjectAllVersions"];
         Check(own is null, S3Errors.NotImplemented, $"MinIO's {own?.Name} is not implemented. Use {Noncurrent}.");

@@ -17,7 +17,7 @@ namespace Ambry.Gateway.Operations;
 
 /// <summary>
 /// PUT with a copy source: adds a second key for the same bytes. The bytes are read only to compute a checksum of a
-/// different algorithm than the source's, to change their encryption, or for an upload check.
+/// different algorithm than the source's, to change their encryption or tier, or for an upload check.
 /// </summary>
 internal sealed class CopyObjectHandler(
     IObjectStore store,
@@ -84,7 +84,8 @@ internal sealed class CopyObjectHandler(
         BlobReference? scanned = UploadChecks.AppliesTo(call)
             ? await KeepAlive.WaitAsync(call, time, checks.CheckObjectAsync(call, source, sourceKey.Bytes))
             : null;
-        if (await encryption.TryShareAsync(call, sourceKey, key) is not { } sharedKey)
+        if (ChangesTier(call, source, request)
+            || await encryption.TryShareAsync(call, sourceKey, key) is not { } sharedKey)
         {
             return await KeepAlive.WaitAsync(
                 call, time, RewrittenCopy.WriteAsync(store, changes, call, source, request, algorithm, key));
@@ -113,6 +114,11 @@ internal sealed class CopyObjectHandler(
             call.Aborted);
         return copied.Require(call);
     }
+
+    /// <summary>A larger object is shared all the same, because one put cannot rewrite it.</summary>
+    private bool ChangesTier(S3Call call, StoredObject source, CopyObjectRequest copy) =>
+        options.HasTiers() && source.Version.SizeBytes <= CopySources.PartBytesMax && call.Approved is { } bucket
+        && ObjectPlacement.IsSlow(bucket, copy.Headers) != ObjectPlacement.IsSlow(bucket, source.Version.Headers);
 
     private static ReadOnlySpan<byte> EnvelopeOf(StoredObject found) =>
         found.Version.Fields.Find(VersionFields.Encryption).GetValueOrDefault().Span;

@@ -6,7 +6,7 @@ using Ambry.S3.Errors;
 
 namespace Ambry.Gateway.Operations;
 
-/// <summary>A copy whose encryption differs from its source's: reads the content and stores it as one put.</summary>
+/// <summary>A copy with another encryption or tier: reads the content and stores it as one put.</summary>
 internal static class RewrittenCopy
 {
     /// <param name="algorithm">Null keeps the algorithm of the source's checksum.</param>

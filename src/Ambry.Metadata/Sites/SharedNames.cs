@@ -42,7 +42,8 @@ public static class SharedNames
         return rank;
     }
 
-    /// <summary>Rules that name targets, the marks of imports, and holds belong to one site.</summary>
+    /// <summary>Rules that name targets, the marks of imports, holds and tiers belong to one site.</summary>
     public static bool IsOfBucket(string setting) => setting is not (
-        BucketSettings.Notification or "replication" or "replica-writers" or "import" or "fallback" or DeletionHold);
+        BucketSettings.Notification or "replication" or "replica-writers" or "import" or "fallback" or DeletionHold
+        or "tier");
 }

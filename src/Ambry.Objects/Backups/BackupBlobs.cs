@@ -63,6 +63,8 @@ public sealed class BackupBlobs(IBlobRouter router)
         BackupSummary summary = default;
         var options = new PutBlobOptions(ObjectStore.Account, Container, default)
         {
+            // A backup must outlive the fast disks, which hold most of the metadata replicas.
+            Placement = BlobPlacement.Slow,
             DescribeChunks = label.Encode,
             Describe = () => (label with { Items = summary.Items }).Encode(),
         };

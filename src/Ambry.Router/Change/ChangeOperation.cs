@@ -78,7 +78,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             : ReplicaSelector.ForChange(partition, ReplicaOperation.UpdateTtl);
         if (partition is null || replicas.Count == 0 || LacksFragments(partition, replicas))
         {
-            return RouterError.Unavailable;
+            return ErrorWithoutReplicas(request.Id);
         }
 
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
@@ -113,7 +113,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     {
         if (services.Map.Current.FindPartition(request.Id.Partition)?.Serving is not { } partition)
         {
-            return RouterError.Unavailable;
+            return ErrorWithoutReplicas(request.Id);
         }
 
         Replica[] asked = ReplicaSelector.ForChange(partition, ReplicaOperation.Undelete)
@@ -184,4 +184,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
 
     /// <param name="IncludeDeleted">Whether the parts of a deleted composite are changed.</param>
     private sealed record Change(bool IncludeDeleted, Func<BlobId, Task<RouterError>> ApplyAsync);
+
+    private RouterError ErrorWithoutReplicas(BlobId id) =>
+        services.Map.Current.WasRemoved(id.Partition) ? RouterError.NotFound : RouterError.Unavailable;
 }

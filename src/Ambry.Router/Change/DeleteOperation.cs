@@ -60,7 +60,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             : ReplicaSelector.ForChange(partition, ReplicaOperation.Delete);
         if (partition is null || replicas.Count == 0)
         {
-            return new DeleteOneResult(RouterError.Unavailable, AllAnswered: false);
+            bool isGone = services.Map.Current.WasRemoved(id.Partition);
+            return new DeleteOneResult(isGone ? RouterError.NotFound : RouterError.Unavailable, AllAnswered: isGone);
         }
 
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);

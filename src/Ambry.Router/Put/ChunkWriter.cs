@@ -34,12 +34,13 @@ internal sealed class ChunkWriter(
         try
         {
             ClusterView view = services.Map.Current;
+            PartitionTier tier = view.Layout.Tiers is null ? default : TierOf(options.Placement, kind, buffer.Length);
             for (int slips = 0; slips <= services.Options.SlippedPutAttempts && error != RouterError.BadRequest;)
             {
                 // After a missed quorum a replicated partition is the better chance, because it needs fewer nodes.
                 bool prefersCoded = slips == 0 && buffer.Length >= services.Options.CodeFromBytes;
                 using PartitionChoice choice =
-                    chooser.OfThread.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded);
+                    chooser.OfThread.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded, tier);
                 if (choice.Partition is not { } partition)
                 {
                     error = tried.Length == 0 ? choice.Error : error;
@@ -65,7 +66,10 @@ internal sealed class ChunkWriter(
                 error = last?.Responses.Failure ?? error;
                 Invariant.Check(error != RouterError.None);
                 bool isSealed = last is not null && CleanUp(id, last.Responses, error, choice.WasSealed, buffer.Length);
-                slips += isSealed && tried.Length <= MaxSealedTries ? 0 : 1;
+                
+                // Fast partitions open and close all the time. If one fails, the blob begins anew on slow disks.
+                slips += partition.Tier != default || (isSealed && tried.Length <= MaxSealedTries) ? 0 : 1;
+                tier = partition.Tier == default || isSealed ? tier : default;
             }
 
             return new ChunkResult(error, default, 0);
@@ -83,6 +87,15 @@ internal sealed class ChunkWriter(
             }
         }
     }
+
+    /// <summary>A list is never staged, because a repeated delete needs it after a conversion too.</summary>
+    private PartitionTier TierOf(BlobPlacement placement, BlobKind kind, int bytes) => placement switch
+    {
+        BlobPlacement.Slow => PartitionTier.Default,
+        BlobPlacement.Fast => PartitionTier.Resident,
+        _ when bytes < services.Options.CodeFromBytes || kind == BlobKind.Composite => PartitionTier.Resident,
+        _ => placement == BlobPlacement.Auto ? PartitionTier.Staging : PartitionTier.Default,
+    };
 
     /// <summary>
     /// A full replica never catches up, so in a disk set its refusal outweighs the quorum. A refusal needs no sync and
@@ -164,8 +177,9 @@ internal sealed class ChunkWriter(
     /// </summary>
     private bool CleanUp(BlobId id, QuorumTracker tracker, RouterError error, bool wasSealed, int bytes)
     {
-        // A full store would otherwise log several lines for each refused upload.
-        if (!wasSealed || !tracker.ReadOnlySeen)
+        // A full store would otherwise log several lines for each refused upload, and a fast disk at each seal.
+        bool isRoutine = tracker.CertainRefusals > 0 && services.Map.Current.FindPartition(id.Partition)?.Tier > 0;
+        if (!isRoutine && (!wasSealed || !tracker.ReadOnlySeen))
         {
             Log.PutSlipped(services.Logger, id, error);
         }

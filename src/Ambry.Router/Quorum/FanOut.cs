@@ -89,7 +89,9 @@ internal sealed class FanOut
             error = PeerError.Internal;
         }
 
-        if (error != PeerError.Unreachable || !abandoned.IsCancellationRequested || (_wasHanging && !wasUnderWay))
+        // A slow replica cannot keep up with fast ones. It pulls what it has missed.
+        bool hasHung = _wasHanging && !wasUnderWay && !replica.IsSlow;
+        if (error != PeerError.Unreachable || !abandoned.IsCancellationRequested || hasHung)
         {
             _services.FailureDetector.Report(replica, error);
         }

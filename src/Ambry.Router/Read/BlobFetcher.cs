@@ -82,7 +82,8 @@ internal sealed class BlobFetcher(RouterServices services, ReplicaSelector selec
         if (view.FindPartition(fetch.Get.Id.Partition) is not { } partition)
         {
             // The view may be older than the id: no evidence that the blob is not there.
-            return new(new FetchResult(RouterError.Unavailable, null));
+            bool isGone = view.WasRemoved(fetch.Get.Id.Partition);
+            return new(new FetchResult(isGone ? RouterError.NotFound : RouterError.Unavailable, null));
         }
 
         return partition.IsConverting ? FetchDuringConversionAsync(view, partition, fetch, token)

@@ -64,18 +64,30 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
     /// Picks a partition that is not excluded, or returns why not: all are read-only or have too few replicas.
     /// </summary>
     /// <param name="isSmall">Whether the blob should share a sync. The caller then disposes the choice.</param>
+    /// <param name="tier">Such a partition comes first if all its replicas are up.</param>
     /// <returns>A partition with only the replicas that serve.</returns>
     public PartitionChoice Pick(
-        ClusterView view, IReadOnlyList<PartitionId> excluded, bool isSmall = false, bool prefersCoded = false)
+        ClusterView view,
+        IReadOnlyList<PartitionId> excluded,
+        bool isSmall = false,
+        bool prefersCoded = false,
+        PartitionTier tier = PartitionTier.Default)
     {
         lock (_gate)
         {
             Refresh(view);
+            if (DealFast(Grade.AllUp, tier, excluded) is { } fast)
+            {
+                return isSmall ? JoinLocked(fast, excluded) : new(_candidates[fast], RouterError.None);
+            }
+
             Grade worst = excluded.Count < SealedTriesMax ? Grade.Sealed : Grade.QuorumEligible;
             foreach ((Grade grade, bool isPreferred) in Order)
             {
                 bool? isCoded = _hasBothKinds ? prefersCoded == isPreferred : null;
-                if (grade <= worst && (isPreferred || _hasBothKinds) && Deal(grade, isCoded, excluded) is { } dealt)
+                int? found = grade <= worst && (isPreferred || _hasBothKinds) ? Deal(grade, isCoded, excluded) : null;
+                found ??= grade == Grade.QuorumUp && !isPreferred ? DealFast(grade, tier, excluded) : null;
+                if (found is { } dealt)
                 {
                     return isSmall && grade != Grade.Sealed
                         ? JoinLocked(dealt, excluded)
@@ -212,19 +224,22 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
     private bool IsUp(Replica replica) =>
         TakesPuts(replica) && services.FailureDetector.Look(replica) != ReplicaHealth.Down;
 
+    private int? DealFast(Grade grade, PartitionTier tier, IReadOnlyList<PartitionId> excluded) =>
+        tier == PartitionTier.Default ? null : Deal(grade, isCoded: null, excluded, tier);
+
     /// <summary>
     /// One Fisher-Yates step among this grade's partitions not yet chosen in the round; other grades stay eligible.
     /// Starts a new round if none is left. Returns the index of the partition.
     /// </summary>
     /// <param name="isCoded">Null for any kind.</param>
-    private int? Deal(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded)
+    private int? Deal(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded, PartitionTier tier = default)
     {
-        int at = Find(grade, isCoded, excluded);
+        int at = Find(grade, isCoded, excluded, tier);
         if (at < 0 && _dealt > 0)
         {
             int dealt = _dealt;
             _dealt = 0;
-            at = Find(grade, isCoded, excluded);
+            at = Find(grade, isCoded, excluded, tier);
             _dealt = at < 0 ? dealt : 0;
         }
 
@@ -237,7 +252,7 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
         return _deck[_dealt++];
     }
 
-    private int Find(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded)
+    private int Find(Grade grade, bool? isCoded, IReadOnlyList<PartitionId> excluded, PartitionTier tier)
     {
         int left = _deck.Length - _dealt;
         int start = left > 1 ? services.Ids.NextInt(left) : 0;
@@ -245,7 +260,7 @@ internal sealed class PartitionChooser(RouterServices services, ConditionalWeakT
         {
             int at = _dealt + ((start + i) % left);
             if (_grades[_deck[at]] == grade && (isCoded is null || _isCoded[_deck[at]] == isCoded)
-                && !excluded.Contains(_candidates[_deck[at]].Id))
+                && _candidates[_deck[at]].Tier == tier && !excluded.Contains(_candidates[_deck[at]].Id))
             {
                 return at;
             }

@@ -17,6 +17,7 @@ internal sealed class ReplicaSelector(RouterServices services)
     private const int OtherRank = 20;
     private const int MayNotVote = 1;
     private const int Slow = 2;
+    private const int SlowTier = 4;
     private const int Behind = 50;
     private const int Down = 100;
     private const int Offline = 200;
@@ -46,6 +47,7 @@ internal sealed class ReplicaSelector(RouterServices services)
             int rank = isLocal ? LocalRank : replica.DataCenter == id.Origin ? OriginRank : OtherRank;
             rank += ReplicaEligibility.MayVoteNotFound(replica.State) ? 0 : MayNotVote;
             rank += isLocal && services.Latencies.IsSlow(replica.Node, sizeClass, slowFrom) ? Slow : 0;
+            rank += replica.IsSlow ? SlowTier : 0;
             rank += services.PendingChanges.Contains(id, replica) ? Behind : 0;
             rank += services.FailureDetector.Look(replica) == ReplicaHealth.Down ? Down : 0;
             rank += ReplicaEligibility.AllowsLastResortGet(replica.State) ? Offline : 0;

@@ -34,7 +34,7 @@ internal sealed class SyncGroup
         return Array.ConvertAll(partitions, partition =>
         {
             var each = partition.LocalReplicas.Select(replica => $"{replica.Node} {replica.MountPath}")
-                .Append(partition.ServesFragments ? "coded" : "");
+                .Append(partition.ServesFragments ? "coded" : $"{partition.Tier}");
             string disks = string.Join('\n', each.Order(StringComparer.Ordinal));
             return groups.TryGetValue(disks, out SyncGroup? group) ? group : groups[disks] = new SyncGroup();
         });
