@@ -129,7 +129,7 @@ internal sealed class PullRound(
 
     private async ValueTask<bool> TryChooseAsync(ReplicaSyncState sync, TimeSpan now, CancellationToken token)
     {
-        if (!ReplicaSyncState.IsPulledFrom(sync.Local.State)
+        if (!ReplicaSyncState.IsPulledFrom(sync.Local.State) || sync.Cooling?.NotBefore(now) is not null
             || await sync.BindAsync(token) is not { } binding
             || binding.PullFrom(link.Node) is not { } pull
             || !ReplicaSyncState.IsPulledFrom(pull.Peer.State) || !pull.IsDue(now))
@@ -236,9 +236,15 @@ internal sealed class PullRound(
                 return;
             }
 
+            if (session.Cooling?.NotBefore(services.Now) is not null)
+            {
+                continue;
+            }
+
             long before = session.Bytes;
             await session.StepAsync(token);
             throttle.Spend(services.Now, session.Bytes - before);
+            session.Cooling?.Spend(services.Now, session.Bytes - before);
             _spentBytes += session.Bytes - before;
             if (!session.IsDone)
             {

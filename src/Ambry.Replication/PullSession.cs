@@ -25,6 +25,8 @@ internal sealed class PullSession(
     private int _next;
     private PullApplier? _applier;
 
+    public ByteThrottle? Cooling => sync.Cooling;
+
     public bool IsDone => Stop is not null || _next == changes.Entries.Count;
 
     /// <summary>Why the session has stopped for this round.</summary>

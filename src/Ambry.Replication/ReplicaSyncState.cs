@@ -17,6 +17,12 @@ internal sealed class ReplicaSyncState(PartitionId partition, ReplicationService
     /// </summary>
     private static readonly TimeSpan DrainGrace = TimeSpan.FromSeconds(10);
 
+    /// <summary>Limits the filling of a replica that takes over from fast disks; otherwise null.</summary>
+    public ByteThrottle? Cooling =>
+        Local is { Place.CoolingBytesPerSecond: > 0 and var rate, State: ReplicaState.Bootstrap }
+            ? field ??= new ByteThrottle(rate)
+            : null;
+
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _binding = new(1);
     private volatile ILocalReplica? _local;

@@ -272,6 +272,8 @@ internal sealed class HostedReplica(
             IsDamaged = _isDamaged,
             Incarnation = store?.IncarnationId,
             LastLsn = store?.LastLsn ?? 0,
+            IsEmpty = IsRunning && store is { IsEmpty: true },
+            SegmentBytes = store?.SegmentBytes,
             Disabled = [.. Enum.GetValues<PeerOperation>().Where(IsDisabled)],
         };
     }

@@ -142,7 +142,9 @@ internal sealed class LayoutFollower(
     {
         foreach (HostedReplica replica in change.Removed)
         {
-            bool mayDelete = replica.OnRemoved();
+            bool isEmpty = replica is { IsRunning: true, Store.IsEmpty: true };
+            bool mayDelete = replica.OnRemoved() || (isEmpty && opener.View.WasRemoved(replica.Partition))
+                || (replica.Disk is not null && opener.View.HasCooledFrom(opener.Node, replica.Partition));
             await replica.Host.EnterAsync();
             try
             {

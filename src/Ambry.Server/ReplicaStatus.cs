@@ -56,6 +56,12 @@ public sealed record ReplicaStatus(
 
     public long LastLsn { get; init; }
 
+    /// <summary>Whether the store is known to have no blob that is live or retained.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <summary>Null without a store.</summary>
+    public long? SegmentBytes { get; init; }
+
     /// <summary>The operations that the operator disabled here.</summary>
     public IReadOnlyList<PeerOperation> Disabled { get; init; } = [];
 }

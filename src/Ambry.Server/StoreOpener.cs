@@ -338,7 +338,7 @@ internal sealed class StoreOpener(
             foreach (string folder in found.Where(f => !expected.Contains(f)))
             {
                 var flags = new ReplicaFlags(disk.Disk!, $"{PartitionsFolder}/{folder}");
-                if (flags.HasDropped)
+                if (flags.HasDropped || (uint.TryParse(folder, out uint id) && View.HasCooledFrom(Node, new(id))))
                 {
                     await flags.DeleteFolderAsync(token);
                 }

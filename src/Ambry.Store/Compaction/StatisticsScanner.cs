@@ -16,6 +16,10 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
     private const int UpdatedBlobsMax = 1_800_000;
 
     private long _validBytes;
+    private long _emptyAtLsn;
+
+    /// <summary>The newest record before the last pass that found no valid blob.</summary>
+    public long EmptyAtLsn => Volatile.Read(ref _emptyAtLsn);
 
     public long ValidBytes
     {
@@ -28,6 +32,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
 
     private async ValueTask<StoreStatistics?> CollectAsync(CompactionThrottle? throttle, CancellationToken token)
     {
+        long lastLsn = data.LastLsn;
         CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
         IReadOnlyList<LogSegmentState> segments = data.Log.Segments;
         var collector = new StatisticsCollector(segments, maintenance.State.Excluded);
@@ -57,6 +62,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         statistics = statistics with { TargetsAreWhole = services.Options.ReserveSpace };
         ValidBytes = statistics.Segments.Sum(s => s.ValidBytes);
         services.Deleted.OnScanned(deleted, collector.DeletedBytes);
+        Volatile.Write(ref _emptyAtLsn, statistics.Containers.All(container => container.Blobs == 0) ? lastLsn : 0);
         return statistics;
     }
 
