@@ -92,6 +92,9 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         IProgress<MetadataProgress>? progress, CancellationToken token) =>
         _admin.BalanceLeadersAsync(progress, token);
 
+    public ValueTask<int> MoveLeadersAsync(IReadOnlyCollection<DataNodeId> preferred, CancellationToken token) =>
+        _admin.MoveLeadersAsync(preferred, token);
+
     public ValueTask<BackupSummary> BackupAsync(Stream target, string? name, CancellationToken token)
     {
         var header = new BackupHeader(_setup.Time.GetUtcNow(), ShardCount, name, StoreId: null);

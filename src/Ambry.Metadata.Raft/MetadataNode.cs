@@ -229,7 +229,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// </summary>
     internal async ValueTask<bool> BalanceOnceAsync(CancellationToken token)
     {
-        if (IsChangingMembers())
+        if (IsChangingMembers() || !_setup.SpreadsLeaders())
         {
             return false;
         }

@@ -33,6 +33,9 @@ public sealed record MetadataNodeSetup
     /// </summary>
     public Action? RefuseEmptyGroup { get; init; }
 
+    /// <summary>False while others choose the leaders, by <see cref="IMetadataAdmin.MoveLeadersAsync"/>.</summary>
+    public Func<bool> SpreadsLeaders { get; init; } = () => true;
+
     public required IMetadataClient Client { get; init; }
 
     public required IIdSource Ids { get; init; }

@@ -19,6 +19,10 @@ public interface IMetadataAdmin
     ValueTask<MetadataChange> RemoveMemberAsync(
         DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token);
 
+    /// <summary>Tries once to spread the leaders over those of these members that are in sync.</summary>
+    /// <returns>The shards that were asked to elect another leader.</returns>
+    ValueTask<int> MoveLeadersAsync(IReadOnlyCollection<DataNodeId> preferred, CancellationToken token);
+
     /// <summary>Spreads the shards' leaders over the members.</summary>
     ValueTask<MetadataChange> BalanceLeadersAsync(IProgress<MetadataProgress>? progress, CancellationToken token);
 }

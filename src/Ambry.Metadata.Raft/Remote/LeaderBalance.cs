@@ -10,6 +10,34 @@ internal readonly record struct LeaderMove(int Shard, DataNodeId From, DataNodeI
 /// </summary>
 internal static class LeaderBalance
 {
+    /// <summary>The statuses are not of one moment, so under load every follower seems a little behind.</summary>
+    private const int EntriesBehindMax = 1000;
+
+    /// <summary>Takes the leaders from the other members, and then evens them out among the preferred ones.</summary>
+    public static IReadOnlyList<LeaderMove> Plan(MetadataOverview overview, IReadOnlyCollection<DataNodeId> preferred)
+    {
+        var leaders = overview.Nodes
+            .SelectMany(node => node.Shards.Where(s => s.Role == MetadataRole.Leader), (node, led) => (node.Self, led))
+            .ToList();
+        var ready = overview.Nodes.Where(node => preferred.Contains(node.Self) && leaders.TrueForAll(leader =>
+            node.Shards[leader.led.Shard] is { IsReady: true } own && leader.led.Members.Contains(node.Self)
+            && leader.led.CommittedIndex - own.AppliedIndex <= EntriesBehindMax)).ToList();
+        if (ready.Count == 0 || leaders.Count != overview.ShardCount)
+        {
+            return [];
+        }
+
+        var moves = new List<LeaderMove>();
+        foreach (var (from, led) in leaders.Where(leader => !preferred.Contains(leader.Self)))
+        {
+            var to = ready.Select(node => node.Self)
+                .MinBy(node => leaders.Count(leader => leader.Self == node) + moves.Count(move => move.To == node));
+            moves.Add(new LeaderMove(led.Shard, from, to));
+        }
+
+        return moves.Count > 0 || overview.Silent.Count > 0 ? moves : Plan(overview with { Nodes = ready });
+    }
+
     public static IReadOnlyList<LeaderMove> Plan(MetadataOverview overview)
     {
         var led = overview.Nodes.ToDictionary(node => node.Self, _ => new List<int>());

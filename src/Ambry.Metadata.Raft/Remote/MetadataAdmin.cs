@@ -65,18 +65,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
                     return Balanced(overview, progress);
                 }
 
-                foreach (var move in moves)
-                {
-                    // The other followers come first, and leave the election to the chosen one.
-                    var request = new GiveLeadershipRequest(move.Shard, move.To);
-                    var others = overview.Nodes.Select(node => node.Self).Except([move.From, move.To]);
-                    foreach (var member in others.Append(move.From))
-                    {
-                        await caller.CallMemberAsync(member, request, caller.Limits.Call, token).ConfigureAwait(false);
-                    }
-                }
-
-                await AwaitLeadersAsync(token).ConfigureAwait(false);
+                await HandOverAsync(overview, moves, token).ConfigureAwait(false);
             }
 
             return new MetadataChange(
@@ -91,7 +80,43 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
         }
     }
 
+    public async ValueTask<int> MoveLeadersAsync(IReadOnlyCollection<DataNodeId> preferred, CancellationToken token)
+    {
+        await _one.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            var overview = await StatusAsync(token).ConfigureAwait(false);
+            var moves = LeaderBalance.Plan(overview, preferred);
+            if (moves.Count > 0)
+            {
+                await HandOverAsync(overview, moves, token).ConfigureAwait(false);
+            }
+
+            return moves.Count;
+        }
+        finally
+        {
+            _one.Release();
+        }
+    }
+
     public void Dispose() => _one.Dispose();
+
+    private async Task HandOverAsync(MetadataOverview overview, IEnumerable<LeaderMove> moves, CancellationToken token)
+    {
+        foreach (var move in moves)
+        {
+            // The other followers come first, and leave the election to the chosen one.
+            var request = new GiveLeadershipRequest(move.Shard, move.To);
+            var others = overview.Nodes.Select(node => node.Self).Except([move.From, move.To]);
+            foreach (var member in others.Append(move.From))
+            {
+                await caller.CallMemberAsync(member, request, caller.Limits.Call, token).ConfigureAwait(false);
+            }
+        }
+
+        await AwaitLeadersAsync(token).ConfigureAwait(false);
+    }
 
     private static MetadataChange Balanced(MetadataOverview overview, IProgress<MetadataProgress>? progress)
     {
