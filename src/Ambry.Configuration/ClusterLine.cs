@@ -12,16 +12,18 @@ internal sealed partial record ClusterLine(IReadOnlyList<LineMachine> Machines, 
     /// <summary>Every URL with its port, sorted. Two lines are the same if these are.</summary>
     public IReadOnlyList<string> Urls =>
         [.. Machines.SelectMany(machine => machine.Folders.Order(StringComparer.Ordinal)
-            .Select(folder => OriginOf(machine) + folder))];
+            .Select(folder => OriginOf(machine) + folder + (machine.Fast.Contains(folder) ? " as fast" : "")))];
 
     public static bool IsUrl(string drive) => drive.Contains("://", StringComparison.Ordinal);
 
     /// <param name="urls">Without ranges.</param>
     /// <param name="port">The port of this process's S3 listener, for URLs without one.</param>
     /// <exception cref="StartupException">The URLs make no cluster.</exception>
-    public static ClusterLine Parse(IReadOnlyList<string> urls, int port)
+    public static ClusterLine Parse(IReadOnlyList<string> urls, int port, IEnumerable<string>? fastUrls = null)
     {
         (bool IsSecure, string Host, int Port, string Folder)[] drives = [.. urls.Select(url => ParseUrl(url, port))];
+        var fast = (fastUrls ?? []).Select(url => ParseUrl(url, port)).ToList();
+        drives = [.. drives, .. fast.Except(drives)];
         if (drives.DistinctBy(drive => drive.IsSecure).Count() > 1)
         {
             throw new StartupException("the URLs mix http and https; use one of them.");
@@ -35,7 +37,10 @@ internal sealed partial record ClusterLine(IReadOnlyList<LineMachine> Machines, 
         LineMachine[] machines =
         [
             .. drives.GroupBy(drive => (drive.Host, drive.Port))
-                .Select(same => new LineMachine(same.Key.Host, same.Key.Port, [.. same.Select(drive => drive.Folder)]))
+                .Select(same => new LineMachine(same.Key.Host, same.Key.Port, [.. same.Select(drive => drive.Folder)])
+                {
+                    Fast = [.. same.Where(fast.Contains).Select(drive => drive.Folder)],
+                })
                 .OrderBy(machine => machine.Port).ThenBy(machine => machine.Host, StringComparer.Ordinal),
         ];
         return machines.Length >= MachinesMin
@@ -76,6 +81,9 @@ internal sealed partial record ClusterLine(IReadOnlyList<LineMachine> Machines, 
 /// <param name="Port">The port of its S3 listener.</param>
 internal sealed record LineMachine(string Host, int Port, IReadOnlyList<string> Folders)
 {
+    /// <summary>Those of its folders that are fast disks.</summary>
+    public IReadOnlyList<string> Fast { get; init; } = [];
+
     /// <summary>The machine's id in the cluster map.</summary>
     public string Name => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 

@@ -24,10 +24,13 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
 
     public Func<string, FolderDevice> FindDevice { get; init; } = FolderDevice.Of;
 
+    public TierSettings Tiers { get; init; } = new(null, null, null);
+
     /// <summary>Returns null for a process with one data folder.</summary>
     public static DiskSetOptions? Read(SettingsReader settings)
     {
         int parity = settings.Get(ParityKey);
+        var tiers = TierSettings.Read(settings);
         if (settings.Get(ModeSettings.Folders) is not { } folders)
         {
             if (parity > 0)
@@ -45,6 +48,6 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
                 "cannot be interval with several folders: a power cut would take the same writes from all disks");
         }
 
-        return new DiskSetOptions(folders, parity > 0 ? parity : null);
+        return new DiskSetOptions(folders, parity > 0 ? parity : null) { Tiers = tiers };
     }
 }

@@ -8,7 +8,8 @@ internal static class LineSetup
     public static async Task<LineOptions> ReadAsync(SettingsReader settings, string[] urls, CancellationToken token)
     {
         ListenAddress listen = settings.Get(S3Settings.Listen)!;
-        var line = ClusterLine.Parse([.. urls.SelectMany(Ellipsis.Expand)], listen.Port);
+        var line =
+            ClusterLine.Parse([.. urls.SelectMany(Ellipsis.Expand)], listen.Port, TierSettings.ListFast(settings));
         if (line.IsSecure != settings.GetPath(S3Settings.Certificate) is not null)
         {
             throw new StartupException(line.IsSecure

@@ -30,7 +30,8 @@ internal sealed class MinioSetup(
     {
         if (await ReadFolderAsync() is null && _urls is null)
         {
-            settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}.");
+            settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}."
+                + (settings.IsGiven(TierSettings.FastKey.Name) ? " Name the slow folders before --fast." : ""));
             return;
         }
 
@@ -90,12 +91,34 @@ internal sealed class MinioSetup(
             return;
         }
 
-        string[] folders = await MinioFolder.ChooseAsync(drives);
+        string[] folders = await MinioFolder.ChooseAsync(AddFast(drives));
         settings.Set(ServerSettings.DataDir, folders[0], origin);
         if (folders.Length > 1 && settings.OriginOf(ServerSettings.DataDir.Name) == origin)
         {
             UseDiskSet(folders);
         }
+    }
+
+    /// <summary>A fast folder may be among the others too.</summary>
+    private string[] AddFast(string[] drives)
+    {
+        string[] fast = TierSettings.ListFast(settings);
+        if (fast is [])
+        {
+            return drives;
+        }
+
+        if (Array.Find(fast, word => ClusterLine.IsUrl(word) || string.IsNullOrWhiteSpace(word)) is { } other)
+        {
+            throw new StartupException($"the fast disk '{other}' must be a folder, like the other disks.");
+        }
+
+        fast = Array.ConvertAll(fast, MinioFolder.ToFullPath);
+        string[] named = [.. drives.SelectMany(Ellipsis.Expand).Select(d => d is "" ? d : MinioFolder.ToFullPath(d))];
+        settings.SetDefault(TierSettings.OwnFolders, fast);
+        return named.Except(fast).Count() is < 3 and var slow
+            ? throw new StartupException($"fast disks need at least three slow ones, and there are {slow}.")
+            : [.. named, .. fast.Except(named)];
     }
 
     private async Task ReadUrlsAsync(CancellationToken token)
@@ -110,6 +133,11 @@ internal sealed class MinioSetup(
         if (settings.OriginOf(ServerSettings.DataDir.Name) != origin)
         {
             throw new StartupException($"{settings.NameOf(ServerSettings.DataDir)} does not go with URLs.");
+        }
+
+        if (line.Line.Machines.Any(machine => machine.Fast.Count > 0))
+        {
+            settings.SetDefault(TierSettings.OwnFolders, [.. line.Self.Fast.Select(MinioFolder.ToFullPath)]);
         }
 
         settings.SetDefault(ModeSettings.Line, line);

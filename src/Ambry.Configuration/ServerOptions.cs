@@ -83,7 +83,8 @@ internal sealed record ServerOptions
 
     /// <summary>The drives of MinIO in which a single server's folders lie; mostly none.</summary>
     public IReadOnlyList<string> MinioDrives =>
-        Minio is null || Line is not null ? [] : [.. Folders.Select(MinioFolder.DriveOf).OfType<string>()];
+        Minio is null || Line is not null ? [] : [.. Folders.Select(MinioFolder.DriveOf).OfType<string>()
+            .Where(drive => DiskSet?.Tiers.IsFast(drive) != true || Path.Exists($"{drive}/{MinioFolder.OfMinio}"))];
 
     public OutboundNetwork Outbound { get; init; } = OutboundNetwork.Direct;
 

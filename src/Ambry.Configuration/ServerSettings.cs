@@ -175,6 +175,7 @@ internal static class ServerSettings
         typeof(ConsoleSettings),
         typeof(EncryptionSettings),
         typeof(DiskSetOptions),
+        typeof(TierSettings),
         typeof(StorageSettings),
         typeof(MetadataSettings),
         typeof(MaintenanceSettings),

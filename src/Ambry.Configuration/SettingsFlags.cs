@@ -89,6 +89,9 @@ internal static class SettingsFlags
             : key.IsList ? new Option<string[]>(flag)
             : new Option<string>(flag);
         option.Description = description;
+
+        // A shell expands /ssd{1..3} to three words, of which two would otherwise become slow disks.
+        option.AllowMultipleArgumentsPerToken = key == TierSettings.FastKey;
         option.Hidden = description is null;
         option.HelpName = key switch
         {

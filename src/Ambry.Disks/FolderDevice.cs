@@ -9,6 +9,19 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
 {
     private const string Mounts = "/proc/self/mountinfo";
 
+    /// <summary>Whether the kernel calls a disk rotational. Virtual disks often misreport it.</summary>
+    public bool? FindRotation()
+    {
+        try
+        {
+            return Devices.Any(disk => File.ReadAllText($"/sys/block/{disk}/queue/rotational").StartsWith('1'));
+        }
+        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Where the system gives no answer, the folder's drive stands for its device.</summary>
     public static FolderDevice Of(string folder)
     {

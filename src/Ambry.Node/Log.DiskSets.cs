@@ -16,4 +16,11 @@ internal static partial class Log
 
     [LoggerMessage(8693, LogLevel.Warning, "{Folders}. Put each on a disk of its own to survive a failure.")]
     public static partial void SharedDevice(ILogger logger, string folders);
+
+    [LoggerMessage(
+        8694, LogLevel.Warning, "{Folders} seem to be SSDs among hard disks. See --fast in docs/operations/tiers.md.")]
+    public static partial void UnmarkedFastDisks(ILogger logger, string folders);
+
+    [LoggerMessage(8695, LogLevel.Warning, "{Limit} See docs/operations/tiers.md.")]
+    public static partial void FewFastDisks(ILogger logger, string limit);
 }

@@ -99,7 +99,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
     }
 
     private NodeCondition ConditionOf(StorageNode storage, NodeStatus status) =>
-        ClusterConditions.Of(status, storage.Replication) with
+        WithTierFacts(storage, ClusterConditions.Of(status, storage.Replication)) with
         {
             Device = SharedDevices.Of(view.Node.Local.All)
                 .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
@@ -107,6 +107,22 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             Unprobed = storage.HasUnprobedDisk,
             DeletedBytes = storage.DeletedBytes,
         };
+
+    private static NodeCondition WithTierFacts(StorageNode storage, NodeCondition node)
+    {
+        if (storage.View.Layout.Tiers is null)
+        {
+            return node;
+        }
+
+        var stores = storage.Replicas.ToDictionary(replica => replica.Partition.Value);
+        return node with
+        {
+            Replicas = [.. node.Replicas.Select(replica => stores.TryGetValue(replica.Partition, out var store)
+                ? replica with { Empty = store.IsEmpty, SegmentBytes = store.SegmentBytes }
+                : replica)],
+        };
+    }
 
     private IEnumerable<StorageNode> OnePerFileSystem() =>
         view.Node.Local.All.DistinctBy(node => node.Device?.Space).Select(node => node.Storage).OfType<StorageNode>();

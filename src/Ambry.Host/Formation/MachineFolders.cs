@@ -57,7 +57,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
             [
                 .. plan.Folders
                     .Where(folder => folder.Node is { } node && plan.Roster.Find(node) is { IsAdded: false })
-                    .Select(folder => new SetDisk(folder.Node!.Value, _line.Self.Name, folder.Facts.TotalBytes)),
+                    .Select(folder => DiskOf(folder.Node!.Value, folder.Facts)),
             ]);
     }
 
@@ -82,7 +82,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
                 $"{shards} metadata shards",
                 MakesRing ? "no configured key ring" : "a configured key ring",
             ],
-            [.. ports.Zip(facts, (port, disk) => new OfferedDisk(port, disk.TotalBytes))]);
+            [.. ports.Zip(facts, (port, disk) => new OfferedDisk(port, disk.TotalBytes, IsFast(disk)))]);
         FormationStep step = await WaitAsync(
             () => formation.StepAsync(ask, all => ClusterSeeds.Create(all, parity, shards, MakesRing), token), token);
         StoreSeed seed = ClusterSeeds.ToStore(step.Seed!);
@@ -97,12 +97,16 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
             Log.ClusterCreated(logger, _line.Line.Machines.Count, seed.StoreId);
         }
 
-        return new MachinePlace(
-            seed.Layout, [.. nodes.Zip(facts, (node, disk) => new SetDisk(node, _line.Self.Name, disk.TotalBytes))]);
+        return new MachinePlace(seed.Layout, [.. nodes.Zip(facts, DiskOf)]);
     }
 
     /// <summary>Releases the folders' locks.</summary>
     public void Dispose() => _folders.Dispose();
+
+    private bool? IsFast(FolderFacts disk) => options.DiskSet!.Tiers.IsFast(disk.Folder);
+
+    private SetDisk DiskOf(DataNodeId node, FolderFacts disk) =>
+        new(node, _line.Self.Name, disk.TotalBytes) { IsFast = IsFast(disk) };
 
     /// <summary>A machine may take a new name if the URLs have dropped its old one, and no other has the new.</summary>
     private void RequireOwnName(SetPlan plan, DataNodeLayout[] all)

@@ -4,6 +4,7 @@ using Ambry.Access.Policies;
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Status;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Feed;
@@ -57,6 +58,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private readonly RateLimits _rates = new(TimeProvider.System);
     private NodeContext _node;
     private IDisk? _folder;
+    private volatile StatusMonitor? _monitor;
 
     private ServerNode(NodeContext node) => _node = node;
 
@@ -195,7 +197,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     }
 
     /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
-    public StatusMonitor StartMonitor(ProcessView view) => StatusMonitor.Start(view, _node, _folder!, Local.Network);
+    public StatusMonitor StartMonitor(ProcessView view) =>
+        _monitor = StatusMonitor.Start(view, _node, _folder!, Local.Network);
 
     public Task DeliverBucketLogsAsync() => S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask;
 
@@ -311,8 +314,14 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         Secrets.Drive(MetadataStore);
     }
 
+    private async Task<ClusterCondition> ReadConditionAsync(CancellationToken token) =>
+        _monitor is { } monitor ? await monitor.Survey.ReadConditionAsync(token) : new([]);
+
     private SharedClusterMap ShareMap(ISystemSettings settings) => SharedMap ??= new SharedClusterMap(
-        settings, Maps, _node.Logs.CreateLogger("Ambry.Host.ClusterMap"));
+        settings, Maps, _node.Logs.CreateLogger("Ambry.Host.ClusterMap"))
+    {
+        Survey = Options.Plan.HasPeers ? ReadConditionAsync : null,
+    };
 
     private void OpenGateway(VaultTransit? vault)
     {
@@ -327,6 +336,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
         options = options with { Scanners = Scanners, RootAccessKey = Secrets.Root?.AccessKey, RateLimits = _rates };
         var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
+        options = options with { HasTiers = () => SetTiers.FastNodes(Maps.Live.Current.Layout).Any() };
         var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
         {
             Leads = MetadataStore.Leads,

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -16,6 +17,9 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
 
     /// <summary>Larger maps are compressed: maps are repetitive, and settings have a size limit.</summary>
     private const int PlainBytesMax = 64 * 1024;
+
+    /// <summary>Asks the data nodes before the map gets its first fast disk; null without other processes.</summary>
+    public Func<CancellationToken, Task<ClusterCondition>>? Survey { get; init; }
 
     /// <summary>Installs the map from the setting, or publishes the local map if that is newer.</summary>
     /// <exception cref="IOException">The setting is temporarily unavailable.</exception>
@@ -106,6 +110,12 @@ internal sealed class SharedClusterMap(ISystemSettings settings, ClusterMapStore
     /// <summary>Writes the map to the setting. Returns null on success, else the reason for the failure.</summary>
     private async ValueTask<MapAnswer?> AgreeAsync(ClusterLayout next, long editedFrom, CancellationToken token)
     {
+        if (next.Tiers is not null && mapStore.Live.Current.Layout is { Tiers: null } own && Survey is not null
+            && SetTiers.FindEarlierRelease(own, await Survey(token)) is { } wait)
+        {
+            return new MapAnswer(MapResult.Unavailable, own.Version, next.Version, [wait]);
+        }
+
         Setting? setting = await settings.FindAsync(SettingName, token);
         byte[] json = next.ToJson();
         if (setting is not null && TryDecode(setting.Value) is { } kept

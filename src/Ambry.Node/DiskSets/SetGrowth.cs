@@ -10,7 +10,7 @@ using Ambry.Protocol;
 namespace Ambry.Node.DiskSets;
 
 /// <summary>
-/// Puts new disks, their sizes and a new parity into the cluster map, and records the metadata replicas in the roster.
+/// Puts new disks, their sizes, tiers and a new parity into the map, and records the metadata replicas in the roster.
 /// Every step can be repeated, so the next start resumes the work.
 /// </summary>
 /// <param name="sharedMap">Returns null until the metadata store is available.</param>
@@ -25,8 +25,8 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
     /// <summary>Completes once the map has this start's disks.</summary>
     public Task Mapped => _mapped.Task;
 
-    public static SetDisk DiskOf(DataNodeId node, long bytes, ServerOptions options) =>
-        new(node, OwnMachine, bytes) { AdminPort = options.Admin.Port };
+    public static SetDisk DiskOf(DataNodeId node, string folder, long bytes, ServerOptions options) =>
+        new(node, OwnMachine, bytes) { AdminPort = options.Admin.Port, IsFast = options.DiskSet!.Tiers.IsFast(folder) };
 
     /// <summary>Returns the same layout if nothing changes. Leaves out disks that wait for an operator.</summary>
     public static ClusterLayoutResult Plan(
@@ -45,13 +45,13 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
             .. from disk in disks
                where known.ContainsKey(disk.Node) || (known.Count > 0 && roster.Find(disk.Node)!.IsAdded)
                let sibling = known.GetValueOrDefault(disk.Node) ?? known.Values.First()
-               select isAlone
-                   ? DiskOf(disk.Node, disk.Bytes, options)
-                   : new SetDisk(disk.Node, sibling.MachineId, disk.Bytes) { AdminPort = sibling.AdminPort },
+               let own = DiskOf(disk.Node, roster.Find(disk.Node)!.Place.Folder, disk.Bytes, options)
+               select isAlone ? own : own with { MachineId = sibling.MachineId, AdminPort = sibling.AdminPort },
         ];
-        return listed.Length == 0
+        ClusterLayoutResult grown = listed.Length == 0
             ? new ClusterLayoutResult(layout, [])
             : DiskSetLayout.Grow(layout, listed, options.DiskSet!.Parity, condition);
+        return grown.Layout is { } next ? SetTiers.WithPolicy(next, options.DiskSet!.Tiers.Apply) : grown;
     }
 
     public void Drive()
@@ -116,7 +116,11 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         await set.ChangeRosterAsync(roster => roster.Disks.Where(disk => disk.IsAdded && mapped.Contains(disk.Node))
             .Aggregate(roster, (changed, disk) => changed.With(disk with { IsAdded = false })));
         _known = disks;
-        _mapped.TrySetResult();
+        if (_mapped.TrySetResult() && SetTiers.DescribeLimit(next) is { } limit)
+        {
+            Log.FewFastDisks(local.Process.Logs.CreateLogger("Ambry.Host.Disks"), limit);
+        }
+
         return 1;
     }
 

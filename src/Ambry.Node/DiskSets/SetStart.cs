@@ -46,8 +46,9 @@ internal static class SetStart
             [.. facts.Select((_, i) => ModeSettings.SingleNode with { Port = ModeSettings.SingleNode.Port + i })];
         RequireSize(facts);
         ClusterLayoutResult made = DiskSetLayout.Create(
-            [.. nodes.Zip(facts, (node, folder) => SetGrowth.DiskOf(node, folder.TotalBytes, options))],
+            [.. nodes.Zip(facts, (node, disk) => SetGrowth.DiskOf(node, disk.Folder, disk.TotalBytes, options))],
             options.DiskSet!.Parity);
+        made = made.Layout is null ? made : SetTiers.WithPolicy(made.Layout, options.DiskSet.Tiers.Apply);
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the store cannot be created: {string.Join("; ", made.Faults)}.");
         DataNodeId[] members = [.. MemberPlanner.First(layout)];

@@ -50,6 +50,7 @@ internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncD
             Log.SharedDevice(process.Logs.CreateLogger("Ambry.Host.Disks"), shared);
         }
 
+        HintAtFastDisks();
         set.OnStarted();
         local.Maps.Use((_, stop) => FollowAsync(stop));
         foreach ((DiskSupervisor disk, SetSlot slot) in _disks.Zip(set.Slots))
@@ -65,6 +66,17 @@ internal sealed class SetSupervision(RunningSet set, LocalNodes local) : IAsyncD
     }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_disks.Select(disk => disk.StopAsync()));
+
+    private void HintAtFastDisks()
+    {
+        var byRotation = set.Nodes.ToLookup(node => node.Device?.FindRotation(), node => node.Folder);
+        if (set.Layout.Tiers is null && local.Process.Options.DiskSet!.Tiers.Folders is null
+            && byRotation[true].Count() >= DiskSetLayout.DisksMin && byRotation.Contains(false))
+        {
+            string folders = string.Join(", ", byRotation[false]);
+            Log.UnmarkedFastDisks(local.Process.Logs.CreateLogger("Ambry.Host.Disks"), folders);
+        }
+    }
 
     /// <summary>An open node reports its own disk.</summary>
     private IEnumerable<Measurement<long>> ClosedDisks() =>

@@ -22,7 +22,10 @@ internal static class ClusterSeeds
         SetDisk[][] disks =
         [
             .. machines.Select(one => one.Disks
-                .Select(disk => new SetDisk(new(one.Machine.Host, disk.Port), one.Machine.Name, disk.CapacityBytes))
+                .Select(disk => new SetDisk(new(one.Machine.Host, disk.Port), one.Machine.Name, disk.CapacityBytes)
+                {
+                    IsFast = disk.IsFast,
+                })
                 .ToArray()),
         ];
         var id = new Guid(RandomNumberGenerator.GetBytes(16));

@@ -45,7 +45,7 @@ internal enum MachineState
 internal sealed record EmptyMachine(string Epoch, IReadOnlyList<string> Terms, IReadOnlyList<OfferedDisk> Disks);
 
 /// <param name="Port">The port of the disk's node.</param>
-internal sealed record OfferedDisk(int Port, long CapacityBytes);
+internal sealed record OfferedDisk(int Port, long CapacityBytes, bool? IsFast = null);
 
 /// <param name="Cluster">The id of the store.</param>
 /// <param name="HasData">Whether the cluster's metadata store has existed, as far as this machine knows.</param>

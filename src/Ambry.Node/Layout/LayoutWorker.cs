@@ -23,6 +23,10 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
     {
         node.Drive("layout", EditMapAsync, Interval);
         node.Drive("layout members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(3)).OrUntilWork());
+        if (node.Options.Plan.HasSet)
+        {
+            new TierWorker(cluster, this, node.Time).Drive(node);
+        }
     }
 
     /// <summary>Returns 1 if it changed the map.</summary>
@@ -51,6 +55,12 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
             WorkerStatus.KeepActive();
         }
 
+        return await OfferAsync(layout, step, token);
+    }
+
+    /// <inheritdoc cref="EditMapAsync"/>
+    public async ValueTask<int> OfferAsync(ClusterLayout layout, LayoutStep step, CancellationToken token)
+    {
         if (step.Layout is not { } next)
         {
             return 0;

@@ -293,6 +293,7 @@ internal sealed class LocalNode : IMetadataService
             setup = setup with
             {
                 Client = _guard!,
+                SpreadsLeaders = () => !SetTiers.FastNodes(Set.Layout).Any(),
                 FirstMembers = Options.MetadataStore.Members,
                 Options = options with
                 {

@@ -66,7 +66,11 @@ public sealed class EveryKeyTests : IDisposable
         }
         """)!;
 
-    private static readonly SettingsKey Parity = DiskSetOptions.ParityKey;
+    private static readonly SettingsKey[] OfSets =
+    [
+        DiskSetOptions.ParityKey, TierSettings.FastKey, TierSettings.RateKey, TierSettings.AfterKey,
+        TierSettings.FastMajorityKey,
+    ];
 
     private readonly string _file = Path.GetTempFileName();
 
@@ -93,7 +97,7 @@ public sealed class EveryKeyTests : IDisposable
     {
         var mode = Enum.Parse<ServerMode>(name);
         string usual = (await ReadAsync(mode, null, SettingsLayer.Default)).Options.ShouldNotBeNull();
-        foreach (SettingsKey key in ServerSettings.All.Where(key => Applies(key, mode) && key != Parity))
+        foreach (SettingsKey key in ServerSettings.All.Where(key => Applies(key, mode) && !OfSets.Contains(key)))
         {
             var read = await ReadAsync(mode, key, SettingsLayer.File);
 
@@ -105,12 +109,12 @@ public sealed class EveryKeyTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_layer_sets_the_parity_which_one_folder_cannot_use()
+    public async Task Each_layer_sets_the_keys_that_one_folder_cannot_use()
     {
         SettingsLayer[] layers = [SettingsLayer.File, SettingsLayer.Variable, SettingsLayer.Flag];
-        foreach (SettingsLayer layer in layers)
+        foreach ((SettingsLayer layer, SettingsKey key) in layers.SelectMany(_ => OfSets, ValueTuple.Create))
         {
-            (await ReadAsync(ServerMode.Minio, Parity, layer)).Messages.ShouldHaveSingleItem()
+            (await ReadAsync(ServerMode.Minio, key, layer)).Messages.ShouldHaveSingleItem()
                 .ShouldEndWith("has no effect: it needs several folders.");
         }
     }
