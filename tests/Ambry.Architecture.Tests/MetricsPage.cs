@@ -114,6 +114,9 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
             collected._meters.Create(new MeterOptions(ReadinessMetrics.MeterName)),
             () => new("protected", 1, 1, 1, 1, ""),
             () => false);
+        TierMetrics.Watch(
+            collected._meters.Create(ReadinessMetrics.MeterName),
+            () => new(new([], 0, 0, 0), new([], 0, 0, 0), 3, 3, 5, 3, true, true, false, 0, 0, 0, 0));
         AuditMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName), () => new([], false), TimeProvider.System);
         var workers = new WorkerRegistry(TimeProvider.System);

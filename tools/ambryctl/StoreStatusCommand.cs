@@ -78,6 +78,11 @@ internal static class StoreStatusCommand
             await output.WriteLineAsync($"{tolerance.Text}\n");
         }
 
+        if (summary.Tiers is { } tiers)
+        {
+            await output.WriteLineAsync($"{tiers.Text}\n");
+        }
+
         if (summary.Progress is { } progress)
         {
             string step = progress.Step.Length > 0 ? $"; {progress.Step}" : "";

@@ -56,6 +56,9 @@ public sealed record StatusSummary(
 
     /// <summary>Null unless replicas are being converted, moved or refilled.</summary>
     public LayoutProgress? Progress { get; init; }
+
+    /// <summary>Null unless the store has or has had fast disks.</summary>
+    public TierStatus? Tiers { get; init; }
 }
 
 /// <param name="Severity">attention or failing.</param>

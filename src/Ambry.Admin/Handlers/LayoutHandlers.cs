@@ -60,6 +60,14 @@ internal static class LayoutHandlers
             ?? DiskSetLayout.Use(layout, request.Names?.SelectMany(name => IdsOf(layout, name)).ToList(), condition));
     });
 
+    public static readonly AdminHandler FlushTier = AdminHandler.Of(TierApi.Flush, async (call, _) =>
+    {
+        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        return call.Process.Node.Maps.Live.Current.Layout.Tiers is null
+            ? AdminError.Conflict(SetTiers.NoTiers)
+            : await EditAsync(call, isDryRun: false, layout => SetTiers.Flush(layout, condition));
+    });
+
     private static DataNodeId[] IdsOf(ClusterLayout layout, string name) =>
         [.. NodeNames.Find(layout, name).Select(node => new DataNodeId(node.Hostname, node.Port))];
 

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Jobs;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
 using Ambry.Protocol;
@@ -25,7 +26,10 @@ internal static class MetadataHandlers
         MetadataApi.RemoveMember, (call, request) => MembersOf(call).Remove(NodeOf(request)));
 
     public static readonly AdminHandler Balance = JobHandlers.Starting(
-        MetadataApi.Balance, (call, _) => MembersOf(call).Balance());
+        MetadataApi.Balance,
+        (call, _) => SetTiers.FastNodes(call.Process.Node.Maps.Live.Current.Layout).Any()
+            ? throw new AdminException(AdminError.Conflict("the servers spread the leaders over the fast disks"))
+            : MembersOf(call).Balance());
 
     public static readonly AdminHandler Verify = JobHandlers.Starting(
         MetadataApi.Verify, (call, request) => ConsistencyOf(call).Verify(request.Bucket, request.Content));

@@ -51,6 +51,9 @@ internal sealed class MetricsText : IDisposable
     public void WatchTolerance(Func<FaultTolerance?> latest, Func<bool> isDiskSet) =>
         ToleranceMetrics.Watch(_process, latest, isDiskSet);
 
+    /// <inheritdoc cref="TierMetrics.Watch"/>
+    public void WatchTiers(Func<TierStatus?> latest) => TierMetrics.Watch(_process, latest);
+
     /// <inheritdoc cref="AuditMetrics.Watch"/>
     public void WatchAudit(Func<AuditResult?> latest, TimeProvider time) => AuditMetrics.Watch(_process, latest, time);
 

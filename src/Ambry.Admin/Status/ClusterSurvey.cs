@@ -34,12 +34,16 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     private readonly ConcurrentDictionary<string, string> _paths = new();
     private volatile FaultTolerance? _tolerance;
     private volatile StoreMachines? _machines;
+    private volatile TierStatus? _tiers;
 
     /// <summary>The result of the last survey; null before the first.</summary>
     public FaultTolerance? Tolerance => _tolerance;
 
     /// <inheritdoc cref="Tolerance"/>
     public StoreMachines? Machines => _machines;
+
+    /// <inheritdoc cref="Tolerance"/>
+    public TierStatus? Tiers => _tiers;
 
     private string OwnName => Layout is not null && (OwnNodes.Cast<DataNodeId?>().FirstOrDefault() ?? self) is { } id
         ? id.ToString()
@@ -86,6 +90,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             findings.Insert(finding.Severity == StatusSummary.Failing ? 0 : findings.Count, finding);
         }
 
+        findings.AddRange(TierRules.Check(_tiers));
         findings.AddRange([.. await ofImports ?? [], .. IdentityRules.Check(view.Node.Iam?.Keys.Iam)]);
         if (metadata is null && view.Node.MetadataStore.Store is not null)
         {
@@ -117,6 +122,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         {
             Tolerance = tolerance,
             Progress = progress,
+            Tiers = _tiers,
         };
     }
 
@@ -236,6 +242,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             {
                 var protection = new Protection(layout, proven, groups);
                 _tolerance = protection.Tolerance;
+                _tiers = TierStatus.Of(layout, last, groups);
                 return protection;
             }
 

@@ -16,5 +16,5 @@ internal sealed record Protection(ClusterLayout Layout, ClusterCondition Conditi
             group.InSync.Count > 0 && (!group.Members.Contains(node) || group.InSync.Contains(node)));
 
     private bool IsFull(DataNodeId node, NodeCondition own) => NodeNames.Find(Layout, node.ToString()) is [var listed]
-        && own.FreeBytes < (own.Replicas.Count + 4) * DiskSetLayout.SegmentBytesFor(listed.Disks[0].CapacityInBytes);
+        && own.FreeBytes < own.HeadroomBytes(listed.Disks[0].CapacityInBytes);
 }

@@ -67,6 +67,7 @@ internal sealed class StatusMonitor
             view.Metrics.WatchTolerance(
                 () => monitor.Survey.Tolerance,
                 () => view.Node.Maps.Live.Current.Layout.HardwareLayout.DiskSet is not null);
+            view.Metrics.WatchTiers(() => monitor.Survey.Tiers);
             node.Drive("tolerance", monitor.Survey.RefreshToleranceAsync, ToleranceInterval);
         }
 

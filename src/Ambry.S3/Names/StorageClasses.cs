@@ -1,8 +1,8 @@
 namespace Ambry.S3.Names;
 
 /// <summary>
-/// Storage class names. The store has one tier, so a class with immediate reads is only recorded and reported. Classes
-/// that need a restore before a read are not supported.
+/// Storage class names. A class with immediate reads is recorded, and chooses the tier in a store with fast disks.
+/// Classes that need a restore before a read are not supported.
 /// </summary>
 public static class StorageClasses
 {

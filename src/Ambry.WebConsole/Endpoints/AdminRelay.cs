@@ -29,7 +29,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
         "POST /buckets/{bucket}/inventory/run", "POST /rate-limits", "DELETE /rate-limits",
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
         "POST /imports", "POST /imports/{name}/finish", "POST /imports/free",
-        "POST /feed/enable", "POST /targets/{name}",
+        "POST /tiers/flush", "POST /buckets/{bucket}/tier", "POST /feed/enable", "POST /targets/{name}",
         "POST /targets/{name}/retry", "POST /targets/{name}/skip",
         "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
         "POST /targets/{name}/resync", "POST /sites/verify", "POST /sites/repair", "POST /sites/promote",

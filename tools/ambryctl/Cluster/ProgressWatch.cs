@@ -23,7 +23,7 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
         (int Count, string Noun)[] kinds =
         [
             (progress.Conversions, "conversion"), (progress.Replacements, "leaving node"), (progress.Moves, "move"),
-            (progress.Refills, "replica refill"),
+            (progress.Refills, "replica refill"), (progress.Coolings ?? 0, "cooling partition"),
         ];
         return string.Join(", ", kinds.Where(kind => kind.Count > 0)
             .Select(kind => Formats.Count(kind.Count, kind.Noun))

@@ -15,6 +15,7 @@ import { allowLogDelivery } from "./log-delivery.js";
 import { usageCard } from "./quota.js";
 import { replicationCard } from "./replication.js";
 import { scanCard } from "./scan.js";
+import { tierCard } from "./tier.js";
 import { cacheCard, websiteCard } from "./website.js";
 
 const editable = (title, content, mayEdit, edit, label = "Edit") =>
@@ -205,6 +206,7 @@ export function settingsPage(bucket) {
         group(
             "General",
             usageCard(bucket),
+            tierCard(bucket),
             may.GetBucketTagging && tagsCard(bucket.name, undefined, may.PutBucketTagging),
         ),
         group(

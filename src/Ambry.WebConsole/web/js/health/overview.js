@@ -4,6 +4,7 @@ import { bytes, count, number, time } from "../kit/format.js";
 import { region } from "../kit/layout.js";
 import { historyPart } from "./history.js";
 import { findingsCard, REFRESH } from "./parts.js";
+import { tiersCard } from "./tiers.js";
 
 const VERDICTS = {
     well: ["All is well", "success", "circle-check"],
@@ -83,7 +84,13 @@ export function overviewPage(signal, { last }) {
             const status = await admin("GET /status", {}, { signal });
             if (announcement.textContent !== `Status: ${status.verdict}`)
                 announcement.textContent = `Status: ${status.verdict}`;
-            return [banner(status), protection(status), findingsCard(status.findings), tiles(status)];
+            return [
+                banner(status),
+                protection(status),
+                findingsCard(status.findings),
+                tiles(status),
+                tiersCard(status),
+            ];
         },
         { every: REFRESH, signal },
     );
