@@ -13,6 +13,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
     public const string Maps = "maps";
     public const string Coded = "coded";
     public const string Conversion = "conversion";
+    public const string Tiers = "tiers";
     public const string Objects = "objects";
     public const string Sites = "sites";
     public const string OneReplica = "one-replica";
@@ -48,6 +49,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
             ChangesMap = Name is Maps or Conversion,
             IsCoded = Name is Coded or Conversion,
         };
+        options = Name == Tiers ? ClusterSimulationOptions.OfTiers(seed) with { Write = Write } : options;
         options = Plant switch
         {
             OneReplica => PlantedFaults.AcknowledgeAtOneReplica(options),

@@ -21,7 +21,8 @@ internal static class SimulatorCommand
             DefaultValueFactory = _ => Scenario.Cluster,
         };
         scenario.AcceptOnlyFromAmong(
-            Scenario.Cluster, Scenario.Maps, Scenario.Coded, Scenario.Conversion, Scenario.Objects, Scenario.Sites);
+            Scenario.Cluster, Scenario.Maps, Scenario.Coded, Scenario.Conversion, Scenario.Tiers, Scenario.Objects,
+            Scenario.Sites);
         var jobs = new Option<int>("--jobs")
         {
             Description = "Threads, each with a seed of its own.",

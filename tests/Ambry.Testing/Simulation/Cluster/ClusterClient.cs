@@ -112,7 +112,10 @@ internal sealed class ClusterClient(ClusterWorld world, ClusterModel model, SimG
         byte[] metadata = new byte[_random.Next(200)];
         _random.NextBytes(metadata);
         DateTimeOffset? expires = NewExpiry(2, 6);
-        var options = new PutBlobOptions(Account, Container, metadata, null, expires);
+        var options = new PutBlobOptions(Account, Container, metadata, null, expires)
+        {
+            Placement = operation % 8 == 0 ? BlobPlacement.Fast : BlobPlacement.Auto,
+        };
         string what = $"{Name()} put {operation} of {content.Length}";
         model.Trace.Add($"begin {what}");
         using var hangUp = new CancellationTokenSource();

@@ -13,7 +13,8 @@ namespace Ambry.Testing.Simulation.Cluster;
 internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, SimOperator maps)
 {
     /// <summary>Longer than any back-off of the product together with what is then to be done.</summary>
-    private static readonly TimeSpan LevelWithin = TimeSpan.FromMinutes(4);
+    /// <remarks>Cooling drains many replicas one after the other.</remarks>
+    private TimeSpan LevelWithin => TimeSpan.FromMinutes(world.Options.FastDisks > 0 ? 12 : 4);
 
     /// <summary>Failure detectors try what they gave up at least as often.</summary>
     private static readonly TimeSpan DetectorBackoff = TimeSpan.FromSeconds(61);
@@ -59,7 +60,9 @@ internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, 
     /// <summary>Compares the replicas with each other and with what was acknowledged, and reads every blob.</summary>
     public async Task CheckEverythingAsync()
     {
+        maps.IsPaused = true;
         await CheckReplicasAsync();
+        maps.IsPaused = false;
         foreach (SimGateway gateway in world.Gateways)
         {
             var client = new ClusterClient(world, model, gateway);
@@ -107,7 +110,7 @@ internal sealed class ClusterQuiescence(ClusterWorld world, ClusterModel model, 
         {
             if (!coded.TryGetValue(blob.Id.Partition, out FragmentContents? fragments))
             {
-                Settle(blob, contents[blob.Id.Partition].Find(blob.Id));
+                Settle(blob, contents.GetValueOrDefault(blob.Id.Partition)?.Find(blob.Id));
             }
             else if (blob.Fate != BlobFate.Open || !fragments.IsUnfinished(blob.Id))
             {

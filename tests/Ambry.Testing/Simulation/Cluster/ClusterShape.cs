@@ -15,6 +15,7 @@ internal sealed class ClusterShape
 
     public const long ReplicaBytes = 16L << 20;
 
+    public const long DiskBytes = 16 * ReplicaBytes;
     private const int Port = 6001;
     private const int ReplicasPerDataCenter = 3;
 
@@ -108,6 +109,28 @@ internal sealed class ClusterShape
             });
     }
 
+    /// <summary>A disk set of 2+1 or 2+2 with a slow disk in each machine. Some machines have fast disks too.</summary>
+    public static ClusterShape OfTiers(Random random, ClusterSimulationOptions options)
+    {
+        var code = new ErasureCode(2, options.WipeAt is null ? 1 + random.Next(2) : 2);
+        int sharers = options.WipeAt is null && random.Next(4) == 0 ? 2 : 1;
+        DataNodeLayout[] slow = [.. Enumerable.Range(0, code.Width).SelectMany(at => MachineOf("dc1", at, 1))];
+        IEnumerable<DataNodeLayout> fast = MachineOf("dc1", code.Width, options.FastDisks)
+            .Select((node, at) => node with { IsFast = true, MachineId = slow[at / sharers].MachineId });
+        var hardware = new HardwareLayout("simulated", 1, [new("dc1", 1, [.. slow, .. fast])])
+        {
+            DiskSet = new DiskSet(code.Parity) { Tiers = TierPolicy.Default with { BytesPerSecond = 8192 } },
+        };
+        PartitionEntry copies = new(0, "default", PartitionState.ReadWrite, DiskBytes, [.. slow[..3].Select(PlaceOn)]);
+        PartitionEntry coded = copies with
+        {
+            Id = 1,
+            Coding = code,
+            Replicas = [.. slow.Select((node, number) => PlaceOn(node) with { Fragment = number })],
+        };
+        return new(new(hardware, new("simulated", 1, [copies, coded])), DurabilityMode.Group) { Code = code };
+    }
+
     /// <summary>The nodes of one more machine, in no rack.</summary>
     public static DataNodeLayout[] MachineOf(string center, int firstNumber, int nodes) =>
     [
@@ -124,7 +147,7 @@ internal sealed class ClusterShape
         Port,
         string.Create(CultureInfo.InvariantCulture, $"rack{number % 3}"),
         HardwareState.Available,
-        [new DiskLayout(MountPath, 16 * ReplicaBytes, HardwareState.Available)]);
+        [new DiskLayout(MountPath, DiskBytes, HardwareState.Available)]);
 
     private static ReplicaEntry PlaceOn(DataNodeLayout node) => new(node.Hostname, node.Port, MountPath);
 

@@ -57,7 +57,12 @@ public sealed class ClusterSimulation
 
         var quiescence = new ClusterQuiescence(_world, _model, _maps);
         await quiescence.BecomeLevelAsync();
-        for (int epoch = 0; epoch < _options.Epochs; epoch++)
+        if (_options.FastDisks > 0)
+        {
+            await BeginCoolingAsync();
+        }
+
+        for (int epoch = 0; epoch < _options.Epochs && _options.WipeAt is null; epoch++)
         {
             if (_faults.Plan())
             {
@@ -83,8 +88,18 @@ public sealed class ClusterSimulation
         {
             CodedBlobs = quiescence.CodedBlobs,
             Conversions = _maps.Conversions,
+            CooledPartitions = _maps.Cooled,
             LostMachines = _maps.LostMachines,
         };
+    }
+
+    /// <summary>The faults then meet any of its steps.</summary>
+    private async Task BeginCoolingAsync()
+    {
+        await WorkAsync(_options.Operations / 2);
+        _model.HasFaults = _options.WipeAt is not null;
+        _maps.Begin();
+        await _world.Time.WaitAsync(TimeSpan.FromSeconds(_world.Random.Next(_world.Random.Next(100))));
     }
 
     private ClusterSimulationResult Result()
@@ -98,7 +113,7 @@ public sealed class ClusterSimulation
             _world.Network.Messages,
             _faults.Count,
             _world.Nodes.Sum(node => node.Starts - 1),
-            _faults.Wipes,
+            _faults.Wipes + _maps.Wipes,
             _maps.Changes,
             OneThread.Steps + _world.Time.Fired,
             _world.Time.Elapsed);

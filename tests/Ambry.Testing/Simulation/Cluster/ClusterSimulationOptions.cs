@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -22,6 +23,15 @@ public sealed record ClusterSimulationOptions(int Seed)
     /// <summary>Whether partitions are coded. With <see cref="ChangesMap"/> the operator also converts them.</summary>
     public bool IsCoded { get; init; }
 
+    /// <summary>Makes a coded cluster whose map changes a disk set with so many fast disks, from 1 to 3.</summary>
+    public int FastDisks { get; init; }
+
+    /// <summary>Replaces all faults: the fast disks are flushed, and one disk is wiped at one step of that.</summary>
+    public (int Step, int Disk)? WipeAt { get; init; }
+
+    /// <summary>Plants a fault in the choice of the map's next change.</summary>
+    public Func<ClusterLayout, ClusterCondition, LayoutStep>? Planner { get; init; }
+
     /// <summary>Told every event of the run; null when nobody reads it.</summary>
     public Action<string>? Write { get; init; }
 
@@ -43,6 +53,7 @@ public sealed record ClusterSimulationOptions(int Seed)
     /// <summary>The name of the scenario in tools/ambry-sim.</summary>
     public string Scenario => (IsCoded, ChangesMap) switch
     {
+        _ when FastDisks > 0 => "tiers",
         (false, false) => "cluster",
         (false, true) => "maps",
         (true, false) => "coded",
@@ -54,7 +65,11 @@ public sealed record ClusterSimulationOptions(int Seed)
         CultureInfo.InvariantCulture,
         $"new ClusterSimulationOptions({Seed}) {{ Clients = {Clients}, Operations = {Operations}, "
             + $"Epochs = {Epochs}, ChangesMap = {(ChangesMap ? "true" : "false")}, "
-            + $"IsCoded = {(IsCoded ? "true" : "false")} }}");
+            + $"IsCoded = {(IsCoded ? "true" : "false")}, FastDisks = {FastDisks}, "
+        + $"WipeAt = {WipeAt?.ToString() ?? "null"} }}");
+
+    public static ClusterSimulationOptions OfTiers(int seed) =>
+        new(seed) { IsCoded = true, ChangesMap = true, FastDisks = 1 + (seed % 3), Epochs = 1 };
 }
 
 /// <param name="TraceHash">Over every message, answer, fault and choice of the run: equal for equal seeds.</param>
@@ -77,6 +92,8 @@ public sealed record ClusterSimulationResult(
     public int CodedBlobs { get; init; }
 
     public int Conversions { get; init; }
+
+    public int CooledPartitions { get; init; }
 
     /// <summary>Machines that never came back, and whose replicas were made anew elsewhere.</summary>
     public int LostMachines { get; init; }

@@ -24,7 +24,8 @@ internal sealed class ClusterWorld
         Trace = new ClusterTrace(Time, options.Write);
         Network = new SimNetwork(Time, Random, Trace);
         Ids = new SequentialIds(Random.Next());
-        Shape = options.IsCoded ? ClusterShape.OfCoded(Random, options.ChangesMap) : ClusterShape.Of(Random);
+        Shape = options.FastDisks > 0 ? ClusterShape.OfTiers(Random, options)
+            : options.IsCoded ? ClusterShape.OfCoded(Random, options.ChangesMap) : ClusterShape.Of(Random);
         Layout = Shape.Layout;
         foreach (DatacenterLayout center in Shape.DataCenters)
         {

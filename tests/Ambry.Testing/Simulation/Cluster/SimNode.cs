@@ -76,7 +76,9 @@ internal sealed class SimNode(ClusterWorld world, DataNodeId id, SimSite site, C
             new TraceLogger<StorageNode>(world.Trace, site.Name))
         {
             Replication = world.Options.NodeClient?.Invoke(client) ?? client,
-            ReplicationOptions = new ReplicationOptions { WorkersWithin = 2, WorkersBetween = 1 },
+            ReplicationOptions = world.Options.FastDisks == 0
+                ? new() { WorkersWithin = 2, WorkersBetween = 1 }
+                : new() { WorkersWithin = 1, WorkersBetween = 1, PollWithin = TimeSpan.FromSeconds(2) },
         };
         world.Trace.Add($"start {site.Name}");
         StorageNode node = await StorageNode.OpenAsync(setup, _ => timed, CancellationToken.None);

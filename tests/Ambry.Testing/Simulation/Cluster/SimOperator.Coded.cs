@@ -14,7 +14,8 @@ internal sealed partial class SimOperator
 
     public int LostMachines { get; private set; }
 
-    private string? UnfinishedCoded => _wanted is not null || LayoutPlanner.HasWork(world.Layout)
+    private string? UnfinishedCoded =>
+        _wanted is not null || (HasTiers ? !_isAtRest : LayoutPlanner.HasWork(world.Layout))
         ? $"the layout {_waitsFor}"
         : null;
 
@@ -35,6 +36,12 @@ internal sealed partial class SimOperator
 
     private void BeginCoded()
     {
+        if (HasTiers)
+        {
+            BeginCooling();
+            return;
+        }
+
         PartitionEntry? replicated = world.Layout.PartitionLayout.Partitions.FirstOrDefault(p => p.Coding is null);
         if (replicated is null || _random.Next(4) == 0)
         {
@@ -64,16 +71,22 @@ internal sealed partial class SimOperator
 
     private void AdvanceCoded()
     {
-        var condition = new ClusterCondition(
-            world.Nodes.Where(node => node is { Node: not null, Site.IsPaused: false }).Select(ConditionOf));
+        ClusterCondition condition = Survey();
         if (_wanted is { } wanted)
         {
             RequestReplacement(wanted.Old, wanted.New, condition);
             return;
         }
 
-        LayoutStep step = LayoutPlanner.Next(world.Layout, condition, []);
-        ClusterModel.Demand(!step.IsBlocked, $"the layout is blocked: {step.Text}");
+        LayoutStep step = world.Options.Planner?.Invoke(world.Layout, condition)
+            ?? LayoutPlanner.Next(world.Layout, condition, []);
+        if (HasTiers)
+        {
+            Observe(step, condition);
+        }
+
+        // A set calls a move blocked whose only target is silent. If that lasts, the cluster never becomes level.
+        ClusterModel.Demand(HasTiers || !step.IsBlocked, $"the layout is blocked: {step.Text}");
         _waitsFor = step.Text;
         if (step.Layout is null)
         {
@@ -107,7 +120,10 @@ internal sealed partial class SimOperator
         }
     }
 
-    private static NodeCondition ConditionOf(SimNode node) => new(
+    private ClusterCondition Survey() =>
+        new(world.Nodes.Where(node => node is { Node: not null, Site.IsPaused: false }).Select(ConditionOf));
+
+    private NodeCondition ConditionOf(SimNode node) => new(
         node.Id.ToString(),
         node.Node!.View.Layout.Version,
         [
@@ -116,9 +132,15 @@ internal sealed partial class SimOperator
                 replica is { State: ReplicaState.Standby or ReplicaState.Leader, IsInSync: true },
                 replica is { State: ReplicaState.Inactive, IsDrained: true },
                 replica.IsSealed,
-                replica.UsedBytes)),
+                replica.UsedBytes)
+            {
+                CatchingUp = replica.State == ReplicaState.Bootstrap,
+                LastLsn = replica.LastLsn,
+                Empty = replica.IsEmpty,
+                SegmentBytes = replica.SegmentBytes,
+            }),
         ])
     {
-        FreeBytes = ClusterShape.ReplicaBytes,
+        FreeBytes = HasTiers ? FreeBytesOf(node) : ClusterShape.ReplicaBytes,
     };
 }

@@ -42,7 +42,11 @@ internal sealed partial class SimOperator(ClusterWorld world)
         while (!_isOver)
         {
             await world.Time.WaitAsync(Pause);
-            Advance();
+            if (!IsPaused)
+            {
+                Advance();
+            }
+
             HandOut();
         }
     }
@@ -163,14 +167,17 @@ internal sealed partial class SimOperator(ClusterWorld world)
     {
         ClusterModel.Demand(result.Layout is not null, $"cannot {what}: {string.Join("; ", result.Faults)}");
         world.Layout = result.Layout!;
+        _isAtRest = false;
         world.Trace.Add($"map {world.Layout.Version}: {what}");
     }
 
-    /// <summary>To one node; the others ask each other.</summary>
+    /// <summary>To one node, or to most of a set; the others ask each other.</summary>
     private void HandOut()
     {
-        SimNode node = world.Nodes[_random.Next(world.Nodes.Count)];
-        if (!node.Site.IsPaused && node.View.Layout.Version < world.Layout.Version)
+        IEnumerable<SimNode> nodes = HasTiers
+            ? [.. world.Nodes.Where(_ => _random.Next(4) > 0)]
+            : [world.Nodes[_random.Next(world.Nodes.Count)]];
+        foreach (SimNode node in nodes.Where(n => !n.Site.IsPaused && n.View.Layout.Version < world.Layout.Version))
         {
             var view = new ClusterView(world.Layout, node.Site.DataCenter);
             world.Watch(node.OfferAsync(view), $"{node.Site.Name}, following map {world.Layout.Version},");
