@@ -155,6 +155,8 @@ run_disks() {
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
     COMPAT_PARTS=small suites "disks that are small" --suite disks
+    COMPAT_PARTS=tiers suites "disks that are fast" --suite disks
+    COMPAT_PARTS="fast-set fast-cluster" suites "disks that are fast, added to 0.3.0" --suite release3
     COMPAT_PARTS=idle suites "disks of an idle set" --suite disks
     COMPAT_PARTS=alerts suites "disks under MinIO's alert rules" --suite disks
   else
@@ -221,7 +223,7 @@ run_website() { suites website --suite website; }
 run_seeds() {
   local scenario first
   first=$((1000 + $(git rev-parse HEAD | cksum | cut -d ' ' -f 1) % 1000000))
-  for scenario in objects cluster maps coded conversion sites; do
+  for scenario in objects cluster maps coded conversion tiers sites; do
     check "seeds of $scenario" tool ambry-sim --scenario $scenario --seeds "$first-$((first + 39))"
   done
 }

@@ -2,20 +2,18 @@
 
 import json
 import os
-import re
 import subprocess
 import sys
-import time
 from contextlib import ExitStack
 from pathlib import Path
 
 from checks import check
 from hardware import run
 from server import Server
+from steps import has_gained_fast_disks, kill_at_every_step, make_fast_disks
 
 ROOT = Path(os.environ["COMPAT_ROOT"])
 SAMPLES = ROOT / "tests/Ambry.Integration.Tests/Formats/format-2"
-LOGGED_STEP = re.compile(r"(?m)^\S+ info: \S+ This process ((?:made version|finished the change).*)\n")
 
 
 def unpack(sample):
@@ -27,45 +25,6 @@ def compare(manifest, endpoint, *urls):
         [sys.executable, ROOT / "compat-tests/suites/format2_manifest.py", *urls], capture_output=True, text=True,
         input=run("zstd", "-dc", str(SAMPLES / f"{manifest}.json.zst")), env=os.environ | {"AWS_ENDPOINT_URL": endpoint})
     assert done.returncode == 0, done.stdout[-1000:] + done.stderr[-1000:]
-
-
-def read_map(folder):
-    return json.loads(Path(folder, "cluster-map.json").read_text())
-
-
-def is_converted(folder):
-    """Whether the sample's partitions hold nothing but fragments."""
-    old = read_map(folder)["partitionLayout"]["partitions"][:4]
-    return all("conversion" not in partition and all("fragment" in one for one in partition["replicas"]) for partition in old)
-
-
-def kind_of(step):
-    """Steps that differ only in their partition or node count once, unless COMPAT_EVERY_STEP is set."""
-    return step if os.environ.get("COMPAT_EVERY_STEP") else re.sub(r"\d+", "", step)
-
-
-def kill_at_every_step(servers, folders):
-    """A step is a new name in the first folder or in the others, or a logged change of the map or the metadata members."""
-    def steps():
-        found = {(servers[0], folder == folders[0], name) for folder in folders for name in os.listdir(folder)}
-        for server in servers:
-            server.assert_alive()
-            found |= {(server, kind_of(line)) for line in LOGGED_STEP.findall(server.log.read_text())}
-        return found - seen
-
-    kills, seen = 0, set()
-    seen.update(steps())
-    deadline = time.monotonic() + 840
-    while not is_converted(folders[0]):
-        assert time.monotonic() < deadline, servers[0].status().get("progress")
-        new = steps()
-        seen.update(new)
-        for server in {step[0] for step in new}:
-            server.kill()
-            server.start()
-            kills += 1
-        time.sleep(0.05)
-    print(f"# {kills} kills", flush=True)
 
 
 @check
@@ -83,6 +42,18 @@ def a_folder_of_format_2_grows_to_four_disks_through_kills():
         run("find", "dev", "-mindepth", "1", "-delete")
         server.start()
         server.wait_ready()
+        compare("dev", "http://127.0.0.1:9000", "http://127.0.0.1:9001")
+
+
+@check
+def a_folder_of_format_2_gains_slow_and_fast_disks_through_kills():
+    run("rm", "-rf", "dev")
+    unpack("dev")
+    folders = ["dev", *make_fast_disks(["ssd1", "ssd2", "ssd3"])]
+    line = ["dev", "hdd{2...4}", "--fast", "ssd{1...3}", "--customer-keys-without-tls", "--log-level", "information"]
+    with Server("tiers", line) as server:
+        kill_at_every_step([server], folders, has_gained_fast_disks)
+        server.wait_in_sync()
         compare("dev", "http://127.0.0.1:9000", "http://127.0.0.1:9001")
 
 

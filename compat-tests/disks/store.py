@@ -12,11 +12,12 @@ from server import Server
 class Store:
     """The disks are numbered from 1, machine after machine. All machines listen on the loopback."""
 
-    def __init__(self, name, sizes, machines=1, variables=()):
+    def __init__(self, name, sizes, machines=1, variables=(), fast=(), flags=("--segment-size", "8MiB")):
         self.root = Path(name).absolute()
         self.disks, self.servers = {}, []
         self._machines, self._variables = machines, variables
         self._dead, self._ports = set(), []
+        self.fast, self._flags = fast, flags
         self.add(sizes)
 
     def __enter__(self):
@@ -38,7 +39,8 @@ class Store:
         """Starts every machine that has a disk left."""
         ports = {disk: 9000 + 10 * ((disk - 1) * self._machines // len(self.disks)) for disk in self.disks}
         line = [f"http://127.0.0.1:{ports[disk]}{folder}" if self._machines > 1 else folder for disk, folder in self.disks.items()]
-        line += ["--segment-size", "8MiB", "--metadata-shards", "2", "--log-level", "information"]
+        line += [*self._flags, *(f"--fast={line[disk - 1]}" for disk in self.fast)]
+        line += [ "--metadata-shards", "2", "--log-level", "information"]
         self._ports = sorted({port for disk, port in ports.items() if disk not in self._dead})
         self.servers = [
             Server(f"{self.root}-{port}", [*line, "--address", f"127.0.0.1:{port}"], ["env", *self._variables], f"127.0.0.1:{port + 1}")

@@ -1,11 +1,14 @@
 """Each part runs in an unpacked sample, and passes `expect` a path in the manifest with the answer for it."""
 
 import shutil
+import subprocess
+from pathlib import Path
 
 import servers
 from format2_answers import ask
 from questions import Store
 from servers import running, until
+from steps import has_gained_fast_disks, kill_at_every_step, make_fast_disks
 
 
 def open_set(given, expect):
@@ -73,6 +76,24 @@ def open_cluster(given, expect):
         expect("finished", store.finish(stored["buckets"]))
 
 
+def gain_fast_disks(machines, given, expect):
+    folders = make_fast_disks([f"{Path.cwd()}/ssd{number}" for number in (1, 2, 3)])
+    urls = [f"http://{server.address}{folder}" for server, folder in zip(machines, folders, strict=False)]
+    try:
+        for server in machines:
+            server.arguments += ("--fast", *(urls if len(machines) > 1 else folders), "--log-level", "information")
+            server.start()
+        kill_at_every_step(machines, [machines[0].folder / "d1", *folders], has_gained_fast_disks)
+        until(lambda: all(server.is_ready() for server in machines), "the store is ready")
+        store = Store(machines[0], given)
+        expect("stored/buckets", store.buckets())
+        expect("stored/accounts/root", store.account("root"))
+    finally:
+        for server in machines:
+            server.kill()
+        subprocess.run(["umount", *folders], check=True)
+
+
 # The sample, the steps and the fact of each part.
 PARTS = {
     "set": ("set", open_set, "a disk set of 0.3.0 opens whole and delivers its backlog"),
@@ -80,4 +101,6 @@ PARTS = {
     "restored": ("set", open_restored, "a disk set of 0.3.0 restores from the backup on its disks"),
     "sites": ("sites", open_sites, "two sites of 0.3.0 open whole and merge their changes"),
     "cluster": ("cluster", open_cluster, "a cluster of 0.3.0 opens whole and serves without one machine"),
+    "fast-set": ("set", lambda *rest: gain_fast_disks([servers.disk_set()], *rest), "a disk set of 0.3.0 gains SSDs through kills"),
+    "fast-cluster": ("cluster", lambda *rest: gain_fast_disks(servers.cluster(), *rest), "a cluster of 0.3.0 gains SSDs through kills"),
 }

@@ -31,20 +31,24 @@ class Server:
         self.address, self.admin_address = f"127.0.0.1:{port}", f"127.0.0.1:{port + 1}"
         self.arguments = arguments
         self.process = None
+        self.log = Path(f"{self.name}.log")
 
     def admin_token(self):
         return next(self.folder.glob("**/admin-token")).read_text().strip()
 
-    def launch(self):
+    def start(self):
         command = [AMBRY, "server", *self.arguments, "--address", self.address, "--console-address", self.admin_address,
                    "--segment-size", "8MiB", "--customer-keys-without-tls"]
         keys = {"MINIO_ROOT_USER": ROOT_KEYS[0], "MINIO_ROOT_PASSWORD": ROOT_KEYS[1]}
-        with open(f"{self.name}.log", "ab") as log:
+        with self.log.open("ab") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT | keys)
 
-    def is_ready(self):
+    def assert_alive(self):
         if self.process.poll() is not None:
             raise ChildProcessError(f"{self.name} ended with {self.process.returncode}")
+
+    def is_ready(self):
+        self.assert_alive()
         try:
             return http(f"http://{self.admin_address}/health/ready").status == 200
         except OSError:
@@ -59,7 +63,7 @@ class Server:
 def running(*servers):
     with ExitStack() as stack:
         for server in servers:
-            server.launch()
+            server.start()
             stack.callback(server.kill)
         for server in servers:
             until(server.is_ready, f"{server.name} is ready")

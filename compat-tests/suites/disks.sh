@@ -18,7 +18,7 @@ export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL
 export AMBRY_ADMIN_TOKEN=compat-admin-token-of-disks
 
 # Mounts, links and servers end with these namespaces. Two parts run side by side, since they often wait.
-for part in ${COMPAT_PARTS:-$(sized "growth losses pairs recovery parity space overwrites small alerts idle" "losses pairs")}; do
+for part in ${COMPAT_PARTS:-$(sized "growth losses pairs recovery parity space overwrites small alerts idle tiers" "losses pairs tiers")}; do
   [ "$(jobs -pr | wc -l)" -lt 2 ] || wait -n
   mkdir "$COMPAT_SCRATCH/$part" && cd "$COMPAT_SCRATCH/$part" || exit 1
   unshare --mount --net --pid --fork --kill-child --mount-proc "$PYTHON" "$COMPAT_HERE/disks/suite.py" "$part" ||

@@ -10,7 +10,7 @@ for program in ip zstd; do
 done
 need_boto3
 AMBRY=$(realpath "$(server_binary)")
-export AMBRY PYTHONPATH=$COMPAT_HERE/suites
+export AMBRY PYTHONPATH=$COMPAT_HERE/suites:$COMPAT_HERE/lib
 
 # The samples store the ports of their peers and targets, so each part has its own loopback. Its servers end with the namespaces.
 isolate=(unshare --net --pid --fork --kill-child --mount-proc)
