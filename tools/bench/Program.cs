@@ -2,6 +2,7 @@ using System.CommandLine;
 using Ambry.Bench;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Crowd;
+using Ambry.Bench.DiskSets;
 using Ambry.Bench.Engine;
 using Ambry.Bench.Feed;
 using Ambry.Bench.Lifecycle;
@@ -18,6 +19,8 @@ var root = new RootCommand(
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
     MetadataChildCommand.Create(), FeedCommand.Create(), SitesCommand.Create(), RateLimitCommand.Create(),
-    S3Command.CreateFind(),
+    S3Command.CreateFind(), SlowServer.Create(),
 };
-return await root.Parse(args).InvokeAsync();
+ParseResult parsed = root.Parse(args);
+SlowServer.Prepare(parsed);
+return await parsed.InvokeAsync();

@@ -135,14 +135,15 @@ internal static class S3Command
 
     public static Command CreateDisks()
     {
-        var only = BenchOptions.Only(["kernel", "loads", "refill"]);
+        var only = BenchOptions.Only(["kernel", "loads", "refill", "tiers"]);
         var command = new Command("disks", "Erasure coding on four folders, beside MinIO and ISA-L. Needs wrk.")
         {
             Dir, Binary, Quick, only, Rounds, Seconds, Json,
         };
         command.SetAction((parsed, token) =>
         {
-            IS3Case[] cases = [new KernelCase(), new LoadsCase(), new RefillCase(parsed.GetValue(Quick) ? 32 : 500)];
+            IS3Case[] cases =
+                [new KernelCase(), new LoadsCase(), new RefillCase(parsed.GetValue(Quick) ? 32 : 500), new TiersCase()];
             return RunAsync(
                 cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
                 ContextOf(parsed),
