@@ -131,21 +131,29 @@ public sealed class GarbageScanWorker(
         {
             FirstPartition = new PartitionId(pass.From ?? pass.Position?.Partition ?? 0),
         };
-        int saving = 0;
+        var (gate, saving) = (new Lock(), Task.CompletedTask);
         progress.Checkpoint = async (_, stop) =>
         {
-            if (time.GetElapsedTime(savedAt) >= SavePeriod && Interlocked.Exchange(ref saving, 1) == 0)
+            // All partitions wait for the one check, so that none deletes on without the lease or a right clock.
+            lock (gate)
             {
-                await SaveAsync(pass.At(progress), stop);
-                savedAt = time.GetTimestamp();
-                if (!await IsClockRightAsync(isNeeded: true, stop))
-                {
-                    throw new IOException("A gateway's clock has changed.");
-                }
-
-                Volatile.Write(ref saving, 0);
+                bool isDue = saving.IsCompletedSuccessfully && time.GetElapsedTime(savedAt) >= SavePeriod;
+                saving = isDue ? SaveAndCheckAsync(stop) : saving;
             }
+
+            await saving;
         };
+
+        async Task SaveAndCheckAsync(CancellationToken stop)
+        {
+            await SaveAsync(pass.At(progress), stop);
+            savedAt = time.GetTimestamp();
+            if (!await IsClockRightAsync(isNeeded: true, stop))
+            {
+                throw new IOException("A gateway's clock has changed.");
+            }
+        }
+
         var report = await scan.RunAsync(options, progress, token);
         await SaveAsync(new GarbageScanPass(time.GetUtcNow(), null), token);
         if (report.Of(GarbageScanResult.Withheld) is { Blobs: > 0 } withheld)
