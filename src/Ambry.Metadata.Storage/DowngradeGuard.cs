@@ -26,6 +26,11 @@ internal sealed class DowngradeGuard(IDisk disk, string folder, ILogger logger)
                 _hasDeltas = true;
             }
 
+            foreach (var state in _hasDeltas ? states : [])
+            {
+                state.AllowDeltas();
+            }
+
             var system = states.First();
             if (_recorded == CommandLevel.Newest || system.HasFailed || system.IsDamaged)
             {

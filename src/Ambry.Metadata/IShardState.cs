@@ -27,6 +27,11 @@ internal interface IShardState : IAsyncDisposable
     /// <summary>Whether the state is so large that its flushes use a format which older releases lack.</summary>
     bool MayWriteDeltas => false;
 
+    /// <summary>Tells the state that older releases refuse its folder, which its first delta waits for.</summary>
+    void AllowDeltas()
+    {
+    }
+
     ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token);
 
     /// <summary>The first items with <paramref name="from"/> ≤ key &lt; <paramref name="to"/>, in order; an empty

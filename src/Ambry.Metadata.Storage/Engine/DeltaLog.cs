@@ -48,6 +48,9 @@ internal sealed class DeltaLog(LeafStore store)
     /// <summary>The rows of the blocks that are not retired.</summary>
     public long Length { get; private set; }
 
+    /// <summary>The blocks that are retired and still stored, mostly for a snapshot.</summary>
+    public long RetiredBlocks => First - _firstStored;
+
     /// <summary>Whether the file has no block, and so has the format that every release reads.</summary>
     public bool IsAbsent => _firstStored == _next;
 

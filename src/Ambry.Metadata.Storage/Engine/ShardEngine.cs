@@ -79,6 +79,8 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
 
     public bool MayWriteDeltas => LeafCount >= _deltaLeavesMin;
 
+    public void AllowDeltas() => _flusher.AllowDeltas();
+
     /// <summary>Leaves fetched from LiteDB since it was opened last.</summary>
     public long LeavesRead => _leaves.Store.Reader.LeavesRead;
 

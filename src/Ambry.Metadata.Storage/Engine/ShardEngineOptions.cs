@@ -36,6 +36,9 @@ internal sealed record ShardEngineOptions
     /// <summary>A flush of a smaller shard rewrites few leaves anyway. This is about 100,000 keys.</summary>
     public int DeltaLeavesMin { get; init; } = 1024;
 
+    /// <summary>Whether the first delta waits for <see cref="ShardEngine.AllowDeltas"/>.</summary>
+    public bool AwaitsDeltaMark { get; init; }
+
     /// <summary>The memory for the places of deltas, which decides how many a leaf collects.</summary>
     public long DeltaBytes { get; init; } = 4 << 20;
 
@@ -79,6 +82,7 @@ internal sealed record ShardEngineOptions
         long growth = options.CacheGrowthBytes / shards;
         return new ShardEngineOptions
         {
+            AwaitsDeltaMark = true,
             CacheBytes = cache,
             CacheGrowthBytes = growth,
             HintBytes = (cache + growth) / 2,

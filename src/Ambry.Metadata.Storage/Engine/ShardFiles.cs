@@ -15,6 +15,8 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
     private readonly string _bad = $"{folder}/shard.bad";
     private readonly string _half = $"{folder}/shard.half";
 
+    public long FreeBytes => disk.FreeBytes;
+
     public string Name => $"{disk.Name}/{folder}";
 
     public bool IsMarkedCorrupt => disk.FileExists(_bad);

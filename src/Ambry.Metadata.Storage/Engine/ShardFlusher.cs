@@ -24,6 +24,11 @@ internal sealed class ShardFlusher(
     TimeProvider time,
     ILogger logger)
 {
+    private const int RetiredBlocksMin = 1024;
+
+    /// <summary>With less, flushes keep rewriting leaves, or each would first fail for its deltas.</summary>
+    private const long DeltaRoomBytes = 32 << 20;
+
     private readonly ITimer _retryTimer = time.CreateTimer(
         _ => memtables.EndPause(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
@@ -36,11 +41,19 @@ internal sealed class ShardFlusher(
 
     // Attempts on a full disk alternate: deltas need new pages, and rewritten leaves need more of the journal.
     private bool _avoidsDeltas;
+    private volatile bool _mayBeginDeltas = !options.AwaitsDeltaMark;
 
     public bool IsClosed { get; private set; }
 
     /// <summary>Whether no flush is running or interrupted, so the leaves are the state at the flushed index.</summary>
     public bool IsIdle => _flush is null && _commit is null && memtables.View.ImmutableIndex <= memtables.FlushedIndex;
+
+    /// <summary>A snapshot keeps all later blocks, so beyond the size of the leaves they are rewritten again.</summary>
+    private bool UsesDeltas => !isDamaged && !_avoidsDeltas && (_mayBeginDeltas || !leaves.Store.Deltas.IsAbsent)
+        && leaves.Store.Deltas.RetiredBlocks <= Math.Max(RetiredBlocksMin, memtables.View.Directory.LeafCount);
+
+    /// <summary>Any thread may call it.</summary>
+    public void AllowDeltas() => _mayBeginDeltas = true;
 
     /// <summary>Runs one step of a flush or commit. Returns whether another step should follow soon.</summary>
     public bool BackgroundStep()
@@ -162,7 +175,7 @@ internal sealed class ShardFlusher(
     }
 
     private FlushRun? StartIfDue() => memtables.FreezeIfDue() is { } view
-        ? new FlushRun(leaves.Store, leaves.Pins, view, usesDeltas: !isDamaged && !_avoidsDeltas, options)
+        ? new FlushRun(leaves.Store, leaves.Pins, view, UsesDeltas, options)
         : null;
 
     /// <summary>Commits on another thread. Meanwhile the engine thread serves reads and stages nothing.</summary>
@@ -199,7 +212,7 @@ internal sealed class ShardFlusher(
         }
 
         leaves.FinishCommit(memtables.View.Directory);
-        _avoidsDeltas = false;
+        _avoidsDeltas = _avoidsDeltas && files.FreeBytes < DeltaRoomBytes;
         _reopened = false;
         EngineLog.Flushed(logger, files.Name, _flush!.Index, memtables.View.Immutable.Count);
         options.Metrics.Flushed(_flush.BegunAt);

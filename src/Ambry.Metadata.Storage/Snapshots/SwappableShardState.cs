@@ -56,6 +56,8 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
 
     public bool MayWriteDeltas => _engine?.MayWriteDeltas ?? false;
 
+    public void AllowDeltas() => _engine?.AllowDeltas();
+
     public bool HasFailed => _failure is not null || (_engine?.HasFailed ?? false);
 
     public bool IsDamaged => _engine?.IsDamaged ?? false;

@@ -186,6 +186,20 @@ public sealed class DeltaLogTests
     }
 
     [Fact]
+    public async Task The_first_delta_waits_until_older_releases_refuse_the_folder()
+    {
+        var model = NewModel(Small with { AwaitsDeltaMark = true });
+        await using var engine = await FillAsync(model, 300);
+        foreach (bool isMarked in (bool[])[false, true])
+        {
+            model.Apply(engine, Set(7, $"{isMarked}"));
+            await engine.FlushAsync(default);
+            engine.Flushed.Store.Deltas.IsAbsent.ShouldBe(!isMarked);
+            engine.AllowDeltas();
+        }
+    }
+
+    [Fact]
     public async Task A_replaced_setting_leaves_the_file_with_its_flush()
     {
         var model = NewModel();
