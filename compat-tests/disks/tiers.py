@@ -81,7 +81,7 @@ def overflow():
 
 
 def wipe_while_cooling(name, slow, fast, machines=1):
-    """Each new version of the map costs the next disk."""
+    """Every eighth version of the map costs a disk. The simulation wipes each disk at each step."""
     with tiered(name, slow, fast, machines) as store:
         def version():
             return json.loads((store.disks[1] / "cluster-map.json").read_text())["partitionLayout"]["version"]
@@ -90,8 +90,8 @@ def wipe_while_cooling(name, slow, fast, machines=1):
         store.servers[0].wait_in_sync(disks=2)
         store.servers[0].ctl("tier", "flush", "--no-wait")
         for wipes, disk in enumerate(itertools.cycle(reversed(store.disks))):
-            seen = version()
-            until(lambda old=seen: version() > old or tiers(store).get("coolingPartitions") == 0, store.servers[0].status, pause=0.2)
+            goal = version() + (8 if wipes else 1)
+            until(lambda goal=goal: version() >= goal or tiers(store).get("coolingPartitions") == 0, store.servers[0].status)
             if tiers(store).get("coolingPartitions") == 0:
                 print(f"# {name}: {wipes} wipes", flush=True)
                 break
