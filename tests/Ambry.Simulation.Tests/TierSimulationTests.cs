@@ -41,7 +41,7 @@ public sealed class TierSimulationTests(ITestOutputHelper output)
     [Theory]
     [Trait("Form", "Long")]
     [InlineData(nameof(PlantedTierFaults.IgnoreMachines), "too many copies on one machine")]
-    [InlineData(nameof(PlantedTierFaults.RemoveBeforeDrain), Lost)]
+    [InlineData(nameof(PlantedTierFaults.RemoveBeforeDrain), "before its drain")]
     [InlineData(nameof(PlantedTierFaults.RemoveLiveBlobs), Lost)]
     [InlineData(nameof(PlantedTierFaults.RefuseOverflow), "InsufficientCapacity")]
     [InlineData(nameof(PlantedTierFaults.MoveBack), "moves to a fast disk")]
@@ -51,7 +51,7 @@ public sealed class TierSimulationTests(ITestOutputHelper output)
         var planner = typeof(PlantedTierFaults).GetMethod(name)
             ?.CreateDelegate<Func<ClusterLayout, ClusterCondition, LayoutStep>>();
 
-        var found = Enumerable.Range(1, 300)
+        var found = Enumerable.Range(1, 40)
             .Select(seed => ClusterSimulationOptions.OfTiers(seed) with { FastDisks = 3 })
             .FirstOrDefault(ShowsSymptom).ShouldNotBeNull();
 

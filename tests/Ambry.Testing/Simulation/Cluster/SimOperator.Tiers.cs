@@ -34,6 +34,21 @@ internal sealed partial class SimOperator
     private long FreeBytesOf(SimNode node) =>
         _areFastFull && SetTiers.FastNodes(world.Layout).Contains(node.Id) ? 0 : ClusterShape.DiskBytes;
 
+    /// <summary>The copies are so small that they usually arrive in time, even if the planner does not wait.</summary>
+    private void DemandDrains(ClusterLayout next, ClusterCondition condition)
+    {
+        var view = new ClusterView(next, world.Nodes[0].Site.DataCenter);
+        var before = new ClusterView(world.Layout, view.LocalDataCenter);
+        IEnumerable<string> early =
+            from node in SetTiers.FastNodes(world.Layout)
+            from replica in before.ReplicasOf(node)
+            where view.HasCooledFrom(node, replica.Partition)
+                && condition.Find(node, replica.Partition.Value) is not { Drained: true }
+            select $"partition {replica.Partition} leaves {node} before its drain";
+        string? fault = early.FirstOrDefault();
+        ClusterModel.Demand(fault is null, $"{fault}");
+    }
+
     private void Observe(LayoutStep step, ClusterCondition condition)
     {
         _isAtRest = step.Text.Length == 0
@@ -44,6 +59,7 @@ internal sealed partial class SimOperator
         }
 
         TierInvariants.Check(world.Layout, next);
+        DemandDrains(next, condition);
         _cooled.UnionWith(next.PartitionLayout.Partitions.Where(p => p.Tier == PartitionTier.Cooled).Select(p => p.Id));
         if (world.Options.WipeAt is var (at, disk) && _coolingSteps++ == at)
         {
