@@ -371,7 +371,12 @@ internal sealed class StoreOpener(
         Math.Max(replica.CapacityBytes / SegmentsPerReplica, _options.SegmentBytesMin),
         Math.Max(
             _options.SegmentBytesMax,
-            Math.Min(_options.LargeSegmentBytes, replica.CapacityBytes / LargeSegmentsPerReplica >> 20 << 20)));
+            LargeSegmentBytesOf(replica)));
+
+    /// <summary>A slow disk collects hundreds of cooled replicas, each with a tail and a spare segment.</summary>
+    private long LargeSegmentBytesOf(Replica replica) => View.FindPartition(replica.Partition)?.Tier > 0
+        ? 0
+        : Math.Min(_options.LargeSegmentBytes, replica.CapacityBytes / LargeSegmentsPerReplica >> 20 << 20);
 
     /// <summary>
     /// A full disk keeps space for one segment per store for deletes, one for a compaction target, and one for
@@ -383,8 +388,8 @@ internal sealed class StoreOpener(
             [.. View.ReplicasOf(setup.Node).Where(r => r.MountPath == replica.MountPath).Select(SegmentBytesOf)];
 
         // Large segments differ among the replicas of a disk, and each must leave room for the others'.
-        return all.Any(bytes => bytes > _options.SegmentBytesMax)
-            ? all.Sum() + (2 * all.Max())
+        return View.Layout.Tiers is not null || all.Any(bytes => bytes > _options.SegmentBytesMax)
+            ? all.Sum() + (2 * all.DefaultIfEmpty().Max())
             : (all.Length + 2) * SegmentBytesOf(replica);
     }
 

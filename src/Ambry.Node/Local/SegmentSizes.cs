@@ -31,7 +31,7 @@ internal static class SegmentSizes
 
     /// <summary>A filling disk keeps the size of its segments, because the reserve must hold a copy of one.</summary>
     public static Task<long> FindAsync(IDisk folder, ServerOptions options, CancellationToken token) =>
-        FindAsync(folder, ForNewStore(folder, options), options.SegmentBytes, token);
+        FindAsync(folder, ForNewStore(folder, options), options.SegmentBytes, isLarge: false, token);
 
     /// <summary>
     /// The segment size of large replicas, on one disk or in a set; 0 for none. A nearly full disk keeps the size of
@@ -44,10 +44,12 @@ internal static class SegmentSizes
         return options.Storage.IsSegmentSizeFixed || options.ReserveSpace || options.Plan.HasOwnMap
             || options.SegmentBytes != ServerSettings.SegmentSize.Absent || bytes <= options.SegmentBytes
             ? 0
-            : await FindAsync(folder, folder.FreeBytes / SegmentsPerDiskMin >= bytes ? bytes : 0, bytes, token);
+            : await FindAsync(
+                folder, folder.FreeBytes / SegmentsPerDiskMin >= bytes ? bytes : 0, bytes, isLarge: true, token);
     }
 
-    private static async Task<long> FindAsync(IDisk folder, long bytes, long bytesMax, CancellationToken token)
+    private static async Task<long> FindAsync(
+        IDisk folder, long bytes, long bytesMax, bool isLarge, CancellationToken token)
     {
         string partitions = $"{DevLayout.MountPath[1..]}/partitions";
         try
@@ -62,8 +64,8 @@ internal static class SegmentSizes
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // The replica's opening meets the same fault, and reports it.
-            return bytesMax;
+            // The replica's opening meets the same fault, and reports it. Large segments need proof of room.
+            return isLarge ? Math.Min(bytes, bytesMax) : bytesMax;
         }
     }
 }
