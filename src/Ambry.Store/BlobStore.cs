@@ -363,7 +363,7 @@ public sealed class BlobStore : IAsyncDisposable
         {
             await _data.CloseAsync(flush: wasRunning);
             IsClosedCleanly = wasRunning;
-            if (_lifecycle.FailedByDamage && _summary.Current is not null)
+            if ((_lifecycle.FailedByDamage || _summary.HasFailedCheck) && _summary.Current is not null)
             {
                 await _summary.DiscardAsync();
             }

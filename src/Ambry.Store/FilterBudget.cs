@@ -8,6 +8,7 @@ public sealed class FilterBudget(long bytesMax)
 {
     private readonly Lock _gate = new();
     private long _usedBytes;
+    private long _idleBytesMax = bytesMax / 4 * 3;
 
     public long UsedBytes => Interlocked.Read(ref _usedBytes);
 
@@ -17,7 +18,13 @@ public sealed class FilterBudget(long bytesMax)
     {
         lock (_gate)
         {
-            long granted = _usedBytes - held + wanted <= (takesPuts ? bytesMax : bytesMax / 4 * 3) ? wanted : least;
+            long granted = _usedBytes - held + wanted <= (takesPuts ? bytesMax : _idleBytesMax) ? wanted : least;
+            if (takesPuts && granted < wanted && wanted <= bytesMax)
+            {
+                // The other stores give way at their next exchange.
+                _idleBytesMax = Math.Min(_idleBytesMax, bytesMax - wanted);
+            }
+
             _usedBytes += granted - held;
             return granted;
         }

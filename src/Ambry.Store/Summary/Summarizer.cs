@@ -27,6 +27,9 @@ internal sealed class Summarizer(StoreServices services, SummaryFile file) : IAs
 
     public StoreSummary? Current { get; private set; }
 
+    /// <summary>Such a store must open without its summary, or it would serve and fail in turn.</summary>
+    public bool HasFailedCheck { get; private set; }
+
     public SealedHeaders Segments => Current?.Segments ?? SealedHeaders.None;
 
     public async ValueTask ReadAsync(CancellationToken token) => Current = await file.ReadAsync(token);
@@ -62,9 +65,17 @@ internal sealed class Summarizer(StoreServices services, SummaryFile file) : IAs
     /// <exception cref="IOException">The store must be opened again, and then finds any damage itself.</exception>
     public async ValueTask<int> RunOnceAsync(IndexedLog data, CancellationToken token)
     {
-        if (await CheckSomeAsync(data, token) is > 0 and var count)
+        try
         {
-            return count;
+            if (await CheckSomeAsync(data, token) is > 0 and var count)
+            {
+                return count;
+            }
+        }
+        catch (IOException)
+        {
+            HasFailedCheck = true;
+            throw;
         }
 
         bool isWritten = await TryWriteAsync(data, token);
@@ -172,7 +183,8 @@ internal sealed class Summarizer(StoreServices services, SummaryFile file) : IAs
         StoreSummary? written;
         try
         {
-            long headroom = services.Options.HeadroomBytes;
+            // A full disk needs its summaries most, and they are a thousandth of its content.
+            long headroom = services.Options.HeadroomBytes / 8 * 7;
             written = await file.WriteAsync(segments, Array.ConvertAll(files, one => one.Outline), headroom, token);
         }
         catch (IOException fault)
