@@ -10,7 +10,7 @@ from pathlib import Path
 from checks import check
 from hardware import run
 from server import Server
-from steps import has_gained_fast_disks, kill_at_every_step, make_fast_disks
+from steps import has_gained_fast_disks, kill_at_every_step, mount_disks
 
 ROOT = Path(os.environ["COMPAT_ROOT"])
 SAMPLES = ROOT / "tests/Ambry.Integration.Tests/Formats/format-2"
@@ -49,7 +49,7 @@ def a_folder_of_format_2_grows_to_four_disks_through_kills():
 def a_folder_of_format_2_gains_slow_and_fast_disks_through_kills():
     run("rm", "-rf", "dev")
     unpack("dev")
-    folders = ["dev", *make_fast_disks(["ssd1", "ssd2", "ssd3"])]
+    folders = ["dev", *mount_disks(["hdd2", "hdd3", "hdd4", "ssd1", "ssd2", "ssd3"])]
     line = ["dev", "hdd{2...4}", "--fast", "ssd{1...3}", "--customer-keys-without-tls", "--log-level", "information"]
     with Server("tiers", line) as server:
         kill_at_every_step([server], folders, has_gained_fast_disks)

@@ -20,7 +20,7 @@ def is_converted(folder):
     return all("conversion" not in partition and all("fragment" in one for one in partition["replicas"]) for partition in old)
 
 
-def make_fast_disks(folders):
+def mount_disks(folders):
     """The caller has a mount namespace of its own."""
     for folder in folders:
         Path(folder).mkdir()

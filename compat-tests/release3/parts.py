@@ -8,7 +8,7 @@ import servers
 from format2_answers import ask
 from questions import Store
 from servers import running, until
-from steps import has_gained_fast_disks, kill_at_every_step, make_fast_disks
+from steps import has_gained_fast_disks, kill_at_every_step, mount_disks
 
 
 def open_set(given, expect):
@@ -77,7 +77,7 @@ def open_cluster(given, expect):
 
 
 def gain_fast_disks(machines, given, expect):
-    folders = make_fast_disks([f"{Path.cwd()}/ssd{number}" for number in (1, 2, 3)])
+    folders = mount_disks([f"{Path.cwd()}/ssd{number}" for number in (1, 2, 3)])
     urls = [f"http://{server.address}{folder}" for server, folder in zip(machines, folders, strict=False)]
     try:
         for server in machines:
