@@ -1,7 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Testing;
-using Ambry.Testing.Simulation;
 using Ambry.Testing.Simulation.Cluster;
 using Shouldly;
 using Xunit;

@@ -1,6 +1,5 @@
 using System.Text;
 using Ambry.Admin.Api;
-using Ambry.Admin.Dispatch;
 using Ambry.ClusterMap.Planning;
 using Ambry.Metadata;
 using Ambry.Objects;

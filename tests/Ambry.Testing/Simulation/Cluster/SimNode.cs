@@ -1,6 +1,5 @@
 using Ambry.ClusterMap;
 using Ambry.Protocol;
-using Ambry.Replication;
 using Ambry.Server;
 using Ambry.Store.Compaction;
 
