@@ -115,7 +115,7 @@ internal sealed class MinioSetup(
 
         fast = Array.ConvertAll(fast, MinioFolder.ToFullPath);
         string[] named = [.. drives.SelectMany(Ellipsis.Expand).Select(d => d is "" ? d : MinioFolder.ToFullPath(d))];
-        settings.SetDefault(TierSettings.OwnFolders, fast);
+        settings.SetDefault(ModeSettings.FastFolders, fast);
         return named.Except(fast).Count() is < 3 and var slow
             ? throw new StartupException($"fast disks need at least three slow ones, and there are {slow}.")
             : [.. named, .. fast.Except(named)];
@@ -137,7 +137,7 @@ internal sealed class MinioSetup(
 
         if (line.Line.Machines.Any(machine => machine.Fast.Count > 0))
         {
-            settings.SetDefault(TierSettings.OwnFolders, [.. line.Self.Fast.Select(MinioFolder.ToFullPath)]);
+            settings.SetDefault(ModeSettings.FastFolders, [.. line.Self.Fast.Select(MinioFolder.ToFullPath)]);
         }
 
         settings.SetDefault(ModeSettings.Line, line);

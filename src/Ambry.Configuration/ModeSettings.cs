@@ -41,6 +41,10 @@ internal static class ModeSettings
     public static readonly SettingsKey<IReadOnlyList<string>> Folders =
         SettingsKeys.Unlisted<IReadOnlyList<string>>("folders", null);
 
+    /// <summary>The full paths of this machine's fast folders; null unless the operator names fast disks.</summary>
+    public static readonly SettingsKey<IReadOnlyList<string>> FastFolders =
+        SettingsKeys.Unlisted<IReadOnlyList<string>>("fastFolders", null);
+
     public static readonly SettingsKey<LineOptions> Line = SettingsKeys.Unlisted<LineOptions>("line", null);
 
     public static readonly SettingsKey<int> MetadataSegment =

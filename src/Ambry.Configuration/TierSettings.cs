@@ -27,11 +27,7 @@ internal sealed record TierSettings(long? BytesPerSecond, TimeSpan? After, bool?
         "Keeps so few metadata replicas that the fast disks are their majority. Writes get faster, and "
         + "[fewer disks may fail](operations/tiers.md#one-or-two-ssds) than the parity says.");
 
-    /// <summary>The full paths of this machine's fast folders; null without the key.</summary>
-    public static readonly SettingsKey<IReadOnlyList<string>> OwnFolders =
-        SettingsKeys.Unlisted<IReadOnlyList<string>>("fastFolders", null);
-
-    /// <inheritdoc cref="OwnFolders"/>
+    /// <inheritdoc cref="ModeSettings.FastFolders"/>
     public IReadOnlyList<string>? Folders { get; init; }
 
     public static TierSettings Read(SettingsReader settings)
@@ -43,7 +39,10 @@ internal sealed record TierSettings(long? BytesPerSecond, TimeSpan? After, bool?
                 .Select(key => $"{settings.NameOf(key)} has no effect: it needs several folders."));
         }
 
-        return new(Given(RateKey), Given(AfterKey), Given(FastMajorityKey)) { Folders = settings.Get(OwnFolders) };
+        return new(Given(RateKey), Given(AfterKey), Given(FastMajorityKey))
+        {
+            Folders = settings.Get(ModeSettings.FastFolders),
+        };
 
         T? Given<T>(SettingsKey<T> key)
             where T : struct => settings.IsGiven(key.Name) ? settings.Get(key) : null;

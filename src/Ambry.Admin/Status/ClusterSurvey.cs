@@ -110,12 +110,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
                 "status.md#fault-tolerance"));
         }
 
-        string?[] notes =
-        [
-            network is null ? null : "Gateways without disks or metadata are checked only when you ask them directly.",
-            metadata is null ? "The metadata store is not checked, because this process has no answer from it." : null,
-            .. await plain ?? [],
-        ];
+        string?[] notes = [.. NotesOn(metadata), .. await plain ?? []];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(
             verdict, view.Time.GetUtcNow(), findings, [.. notes.OfType<string>()], ReadCapacity(), nodes, metadata)
@@ -217,6 +212,12 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             },
         };
     }
+
+    private string?[] NotesOn(MetadataReport? metadata) =>
+    [
+        network is null ? null : "Gateways without disks or metadata are checked only when you ask them directly.",
+        metadata is null ? "The metadata store is not checked, because this process has no answer from it." : null,
+    ];
 
     private static IEnumerable<DataNodeId> MembersOf(MetadataReport? metadata) => (metadata?.Members ?? [])
         .Select(member => PeerRoutes.TryNode(member.Node, out DataNodeId node) ? node : (DataNodeId?)null)

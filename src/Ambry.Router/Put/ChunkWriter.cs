@@ -76,15 +76,20 @@ internal sealed class ChunkWriter(
         }
         finally
         {
-            if (last is null || last.FanOut.Settled.IsCompleted)
-            {
-                last?.Dispose();
-                buffer.Dispose();
-            }
-            else
-            {
-                _ = DisposeWhenSettledAsync(last, buffer);
-            }
+            Release(last, buffer);
+        }
+    }
+
+    private void Release(ChunkAttempt? last, ChunkBuffer buffer)
+    {
+        if (last is null || last.FanOut.Settled.IsCompleted)
+        {
+            last?.Dispose();
+            buffer.Dispose();
+        }
+        else
+        {
+            _ = DisposeWhenSettledAsync(last, buffer);
         }
     }
 
