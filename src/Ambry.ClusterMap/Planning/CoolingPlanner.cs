@@ -17,7 +17,8 @@ internal sealed class CoolingPlanner(ClusterLayout layout, ClusterCondition cond
     public LayoutStep Next()
     {
         // A disk that was marked as fast later also gives its other replicas away.
-        PartitionEntry[] due = [.. _all.Where(p => (p.Cools || !p.IsFast) && !IsChanging(p) && IsOnFastDisk(p))];
+        PartitionEntry[] due = [.. _all.Where(p => (p.Cools || !p.IsFast) && !IsChanging(p) && IsOnFastDisk(p))
+            .OrderBy(p => p.Tier != PartitionTier.Staging)];
         if (SetTiers.IsUnsettled(layout, condition))
         {
             return due is [] ? LayoutStep.None : LayoutStep.Wait("cooling waits for all disks to follow the map");
