@@ -6,21 +6,29 @@ using Ambry.Bench.S3;
 
 namespace Ambry.Bench.DiskSets;
 
-/// <summary>Six delayed disks with none, two and three fast ones, against six fast disks; then while cooling.</summary>
-internal sealed class TiersCase : IS3Case
+/// <summary>Six delayed disks with none, two and three fast ones, against six fast disks.</summary>
+/// <param name="isCooling">Compares each set during a flush with itself instead.</param>
+internal sealed class TiersCase(bool isCooling) : IS3Case
 {
     private const int CoolingMebibytesPerSecond = 32;
 
     private static readonly ComparedLoad[] Loads = [Comparison.SmallPuts, Comparison.Gets.First(), Comparison.List];
 
-    public string Name => "tiers";
+    public string Name => isCooling ? "cooling" : "tiers";
 
     public async Task RunAsync(S3Context context, CancellationToken token)
     {
+        if (isCooling)
+        {
+            await CompareWhileCoolingAsync(context, Three, token);
+            await CompareWhileCoolingAsync(context, Two, token);
+            return;
+        }
+
         await using var fast = new Set(context, "all fast", "ssd{1...6}");
         await using var slow = new Set(context, "all slow", "hdd{1...6}");
-        await using var two = new Set(context, "two SSDs", "hdd{1...6}", "--fast=ssd{1...2}", "--tier-fast-majority");
-        await using var three = new Set(context, "three SSDs", "hdd{1...6}", "--fast=ssd{1...3}");
+        await using var two = Two(context);
+        await using var three = Three(context);
         Set[] sets = [fast, slow, two, three];
         await Task.WhenAll(sets.Select(set => set.Server.CreateBucketAsync(token)));
         await Task.WhenAll(sets.Select(set => set.FillAsync(token)));
@@ -39,18 +47,27 @@ internal sealed class TiersCase : IS3Case
                 context.Report.Add(Name, figure, "×", Comparison.Ratios(row, rows[0]), target);
             }
         }
-
-        await CompareWhileCoolingAsync(context, two, token);
-        await CompareWhileCoolingAsync(context, three, token);
     }
 
+    private static Set Two(S3Context context) =>
+        new(context, "two SSDs", "hdd{1...6}", "--fast=ssd{1...2}", "--tier-fast-majority");
+
+    private static Set Three(S3Context context) => new(context, "three SSDs", "hdd{1...6}", "--fast=ssd{1...3}");
+
     /// <summary>A second server would share the processors with the cooling, so the set is its own measure.</summary>
-    private async Task CompareWhileCoolingAsync(S3Context context, Set set, CancellationToken token)
+    private async Task CompareWhileCoolingAsync(S3Context context, Func<S3Context, Set> start, CancellationToken token)
     {
+        await using Set set = start(context);
+        await set.Server.CreateBucketAsync(token);
+        await set.FillAsync(token);
+        foreach (ComparedLoad load in Loads)
+        {
+            await Comparison.OptimizeAsync(context, load, set.Subject, token);
+        }
+
         double seconds = (Loads.Length * context.Rounds * context.Length.TotalSeconds) + 20;
         var large = new ObjectSet("4 MiB", 4 << 20, (int)seconds * CoolingMebibytesPerSecond / 4, 2, OfNginx: 0);
         await Filling.PutAsync(set.Server.Target, large.Paths, S3Loads.Content(large.Bytes), token, large.Connections);
-        await set.UntilAsync(status => (bool)status["tolerance"]!["inSync"]!, token);
         List<LoadRow> resting = await MeasureAsync();
         await set.AskAsync(HttpMethod.Post, "/tiers/flush", token);
         await set.UntilAsync(status => (int?)status["progress"]?["conversions"] > 0, token);
@@ -65,8 +82,6 @@ internal sealed class TiersCase : IS3Case
         {
             throw new InvalidOperationException("The cooling ended before the loads did.");
         }
-
-        await set.DisposeAsync();
 
         async Task<List<LoadRow>> MeasureAsync()
         {
@@ -133,12 +148,9 @@ internal sealed class TiersCase : IS3Case
 
         public async ValueTask DisposeAsync()
         {
-            if (Directory.Exists(_folder))
-            {
-                await Server.DisposeAsync();
-                _admin.Dispose();
-                Directory.Delete(_folder, recursive: true);
-            }
+            await Server.DisposeAsync();
+            _admin.Dispose();
+            Directory.Delete(_folder, recursive: true);
         }
     }
 }

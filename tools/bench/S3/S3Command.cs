@@ -135,7 +135,7 @@ internal static class S3Command
 
     public static Command CreateDisks()
     {
-        var only = BenchOptions.Only(["kernel", "loads", "refill", "tiers"]);
+        var only = BenchOptions.Only(["kernel", "loads", "refill", "tiers", "cooling"]);
         var command = new Command("disks", "Erasure coding on four folders, beside MinIO and ISA-L. Needs wrk.")
         {
             Dir, Binary, Quick, only, Rounds, Seconds, Json,
@@ -143,7 +143,10 @@ internal static class S3Command
         command.SetAction((parsed, token) =>
         {
             IS3Case[] cases =
-                [new KernelCase(), new LoadsCase(), new RefillCase(parsed.GetValue(Quick) ? 32 : 500), new TiersCase()];
+            [
+                new KernelCase(), new LoadsCase(), new RefillCase(parsed.GetValue(Quick) ? 32 : 500),
+                new TiersCase(isCooling: false), new TiersCase(isCooling: true),
+            ];
             return RunAsync(
                 cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
                 ContextOf(parsed),
