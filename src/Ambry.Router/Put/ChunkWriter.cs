@@ -66,7 +66,7 @@ internal sealed class ChunkWriter(
                 error = last?.Responses.Failure ?? error;
                 Invariant.Check(error != RouterError.None);
                 bool isSealed = last is not null && CleanUp(id, last.Responses, error, choice.WasSealed, buffer.Length);
-                
+
                 // Fast partitions open and close all the time. If one fails, the blob begins anew on slow disks.
                 slips += partition.Tier != default || (isSealed && tried.Length <= MaxSealedTries) ? 0 : 1;
                 tier = partition.Tier == default || isSealed ? tier : default;
