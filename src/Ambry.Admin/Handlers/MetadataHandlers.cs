@@ -27,9 +27,9 @@ internal static class MetadataHandlers
 
     public static readonly AdminHandler Balance = JobHandlers.Starting(
         MetadataApi.Balance,
-        (call, _) => SetTiers.FastNodes(call.Process.Node.Maps.Live.Current.Layout).Any()
+        (call, _) => MembersOf(call) is var jobs && SetTiers.FastNodes(call.Process.Node.Maps.Live.Current.Layout).Any()
             ? throw new AdminException(AdminError.Conflict("the servers spread the leaders over the fast disks"))
-            : MembersOf(call).Balance());
+            : jobs.Balance());
 
     public static readonly AdminHandler Verify = JobHandlers.Starting(
         MetadataApi.Verify, (call, request) => ConsistencyOf(call).Verify(request.Bucket, request.Content));
