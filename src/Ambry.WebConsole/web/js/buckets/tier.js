@@ -16,7 +16,7 @@ export async function tierCard({ name: bucket }) {
     const help = "Existing objects stay where they are.";
     const edit = () =>
         change("Tier", [select("New objects begin", "tier", Object.entries(TIERS), { value: tier, help })], {
-            submit: (body) => admin(SET, { bucket }, { body }),
+            submit: (chosen) => admin(SET, { bucket, tier: chosen.tier }),
         });
     const controls = mayAdmin(SET) && button("Choose tier", edit, { small: true });
     return hasFastDisks && card("Where new objects begin", TIERS[tier], { controls });
