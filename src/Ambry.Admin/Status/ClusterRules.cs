@@ -29,7 +29,8 @@ internal static class ClusterRules
                 .Where(finding => !missing.Contains(finding.Peer))
                 .Select(finding => finding with { Node = node.Name })),
             .. layout is null ? [] : CheckPartitions(nodes, layout).Concat(CheckMaintenance(layout)),
-            .. metadata is null ? [] : CheckMetadata(metadata).Where(finding => !missing.Contains(finding.Node)),
+            .. metadata is null ? [] : CheckMetadata(layout?.Tiers is null ? metadata : WithoutFormer(metadata))
+                .Where(finding => !missing.Contains(finding.Node)),
             .. CheckMemberCount(metadata, layout),
             .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()], layout),
         ];
@@ -152,6 +153,13 @@ internal static class ClusterRules
             $"Afterwards, run `ambryctl cluster maintenance off {name}{(isWhole ? "" : $" --disk {disk}")}`.",
             "resize.md#maintenance")
         select finding with { Node = name };
+
+    /// <summary>A slow disk that gave its replica to a fast one is still asked, and is not meant to return.</summary>
+    private static MetadataReport WithoutFormer(MetadataReport metadata) => metadata with
+    {
+        Members = [.. metadata.Members.Where(member => metadata.Shards.Any(
+            shard => shard.Leader is null || shard.Members.Any(copy => copy.Node == member.Node)))],
+    };
 
     private static IEnumerable<StatusFinding> CheckMetadata(MetadataReport metadata)
     {

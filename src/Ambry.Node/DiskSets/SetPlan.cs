@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Node.Credentials;
 using Ambry.Protocol;
@@ -212,6 +213,9 @@ internal sealed record SetPlan(
             Folders.Where(plan => plan.Step != FolderStep.Keep)
                 .Select(plan => $"{plan.Facts.Folder} {plan.Fault ?? plan.Facts.State}")
                 .DefaultIfEmpty($"the store has {Roster.Disks.Count} disks here, and {Folders.Count} are named"));
+        string[] fast = [.. Roster.Disks.IntersectBy(SetTiers.FastNodes(Layout).Intersect(lost), disk => disk.Node)
+            .Select(disk => disk.Place.Folder).Except(Folders.Select(plan => plan.Facts.Folder))];
+        states += fast is [] ? "" : $"; the command line lacks --fast {string.Join(' ', fast)}";
         (AcceptedLoss Part, string? Loss)[] losses =
         [
             (AcceptedLoss.Metadata, SetRules.FindMetadataLoss(Roster, lost)),

@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Status;
 using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Protocol;
 
@@ -101,6 +102,18 @@ public sealed class StatusRulesTests
         MetadataReport metadata = new("replicated", [new("n:1", null)], [new(0, null, 1, 20_000, [new("n:1", 1)])]);
 
         KindsOf(ClusterRules.Check([], null, metadata)).ShouldBe("failing noLeader, attention metadataReplica");
+    }
+
+    [Fact]
+    public void A_slow_disk_that_gave_its_metadata_replica_away_needs_no_attention()
+    {
+        SetDisk[] disks = [.. Enumerable.Range(1, 4).Select(i => new SetDisk(new("n", i), "", 1L << 40))];
+        var layout = DiskSetLayout.Create([disks[0] with { IsFast = true }, .. disks[1..]], null).Layout;
+        MetadataReport metadata =
+            new("replicated", [new("n:1", "fails"), new("n:2", "waits")], [new(0, "n:1", 1, 1, [new("n:1", 1)])]);
+
+        ClusterRules.Check([], layout, metadata).Where(finding => finding.Kind == "metadataReplica")
+            .ShouldHaveSingleItem().Node.ShouldBe("n:1");
     }
 
     [Theory]
