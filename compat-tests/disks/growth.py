@@ -8,9 +8,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from checks import check
+from growth_kills import has_gained_fast_disks, kill_at_every_step, mount_disks
 from hardware import run
 from server import Server
-from steps import has_gained_fast_disks, kill_at_every_step, mount_disks
 
 ROOT = Path(os.environ["COMPAT_ROOT"])
 SAMPLES = ROOT / "tests/Ambry.Integration.Tests/Formats/format-2"
