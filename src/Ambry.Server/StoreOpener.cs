@@ -25,6 +25,9 @@ internal sealed class StoreOpener(
 
     private const int SegmentsPerReplica = 16;
 
+    /// <summary>In a set the capacities reserve nothing, so a replica may pass its own.</summary>
+    private const int SlackSegments = 4;
+
     /// <summary>A tail and its headroom then cost under 1 % of the replica.</summary>
     private const int LargeSegmentsPerReplica = 256;
 
@@ -408,6 +411,7 @@ internal sealed class StoreOpener(
         CapacityBytes = replica.CapacityBytes,
         SegmentBytes = SegmentBytesOf(replica),
         HeadroomBytes = HeadroomOf(replica),
+        SlackBytes = View.IsDiskSet ? SlackSegments * SegmentBytesOf(replica) : 0,
         DurabilityMode = _options.DurabilityMode,
         IndexRollEntries = _options.IndexRollEntries,
         FlushInterval = _options.LogFlushInterval,

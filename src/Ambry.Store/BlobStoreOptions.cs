@@ -64,6 +64,12 @@ public sealed class BlobStoreOptions
     public long HeadroomBytes { get; init; }
 
     /// <summary>
+    /// How far replicated blobs and deletes may exceed the capacity. A copy packs its segments otherwise than its
+    /// source, and so may need more than a small capacity leaves.
+    /// </summary>
+    public long SlackBytes { get; init; }
+
+    /// <summary>
     /// Tombstones up to this LSN have reached every other replica and may be purged. The default, 0, keeps all of them,
     /// because a lost tombstone resurrects a deleted blob.
     /// </summary>

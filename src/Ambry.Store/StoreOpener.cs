@@ -149,7 +149,7 @@ internal sealed class StoreOpener(StoreServices services, IDisk disk, string fol
         {
             SegmentBytes = services.Options.SegmentBytes,
             FirstSegmentBytes = BlobLimits.SmallestSegmentBytes,
-            CapacityBytes = services.Options.CapacityBytes,
+            CapacityBytes = services.Options.CapacityBytes + services.Options.SlackBytes,
             ReserveBytes = services.Options.ReserveSpace ? ReserveBytes() : 0,
             HeadroomBytes = services.Options.ReserveSpace ? 0 : services.Options.HeadroomBytes,
             Mode = services.Options.DurabilityMode,

@@ -15,7 +15,7 @@ internal sealed class StoreSeal(StoreServices services, IndexedLog data)
     private volatile bool _sealed;
 
     public bool HasRoomForReplicated(int contentBytes) =>
-        data.UsedBytes + contentBytes <= services.Options.CapacityBytes * FullAbove;
+        data.UsedBytes + contentBytes <= (services.Options.CapacityBytes + services.Options.SlackBytes) * FullAbove;
 
     /// <summary>Seals or unseals the store, and returns whether it is sealed for clients.</summary>
     public bool Refresh()

@@ -265,6 +265,30 @@ public class BlobStoreRecoveryTests(ITestOutputHelper output)
         }
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(4, true)]
+    public async Task A_small_copy_holds_all_that_clients_stored_only_with_slack(int segments, bool fits)
+    {
+        var options = new BlobStoreOptions
+        {
+            PartitionId = Options().PartitionId,
+            Ids = Options().Ids,
+            SegmentBytes = 64 * 1024,
+            CapacityBytes = 4 * 64 * 1024,
+            SlackBytes = segments * 64 * 1024,
+        };
+        await using BlobStore source = await OpenAsync(new SimDisk(), options);
+        await using BlobStore copy = await OpenAsync(new SimDisk(), options);
+
+        int stored = await FillAsync(
+            0, number => source.PutAsync(Put(number, Content(number, 21_000)), default), PeerError.PartitionReadOnly);
+        int copied = await FillAsync(
+            0, number => copy.PutReplicatedAsync(Put(number, Content(number, 21_000)), 0, default), PeerError.Full);
+
+        (copied >= stored).ShouldBe(fits);
+    }
+
     [Fact]
     public async Task A_full_disk_refuses_puts_and_goes_on_reading_until_there_is_room()
     {
