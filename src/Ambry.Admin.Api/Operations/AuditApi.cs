@@ -15,7 +15,7 @@ public static class AuditApi
         OperatorRight.Read,
         "Asks all data nodes for the blobs that are not on all their replicas, oldest first.")
     {
-        Page = "audit.md",
+        Page = "verify.md#replication-audit",
     };
 
     public static readonly AdminOperation<ObjectCopiesRequest, CopiesReport> GetObject = new(
@@ -24,7 +24,7 @@ public static class AuditApi
         OperatorRight.Read,
         "Returns the disks that hold an object, and when the scrub verified each copy.")
     {
-        Page = "audit.md#one-object",
+        Page = "verify.md#one-object",
         Timeout = TimeSpan.FromMinutes(5),
     };
 
@@ -34,7 +34,7 @@ public static class AuditApi
         OperatorRight.Read,
         "Returns the disks that hold a blob and the blobs that it lists.")
     {
-        Page = "audit.md#one-object",
+        Page = "verify.md#one-object",
         Timeout = TimeSpan.FromMinutes(5),
     };
 }

@@ -16,7 +16,7 @@ const PAGES = new Map([
     ["sites", "sites.md"],
     ["activity", "access-log.md"],
     ["health", "operations/status.md"],
-    ["health/audit", "operations/audit.md"],
+    ["health/audit", "operations/verify.md#replication-audit"],
     ["health/jobs", "operations/jobs.md"],
     ["health/workers", "operations/jobs.md#workers"],
 ]);
