@@ -3,7 +3,7 @@
 # 100 MB on a real node and reads them back, with a heap that cannot hold them.
 mkdir "$work/client" "$work/node"
 cd "$work/client" || exit
-awk '/^```/ { inside = ($0 == "```csharp"); next } inside' "$root/docs/client.md" >Program.cs
+awk '/^```/ { if (inside) exit; inside = ($0 == "```csharp"); next } inside' "$root/docs/client.md" >Program.cs
 cat >client.csproj <<EOF
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>

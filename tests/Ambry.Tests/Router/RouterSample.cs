@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Tests.Router;
 
-/// <summary>The sample of docs/router.md, word for word, between the two marks.</summary>
+/// <summary>The sample of docs/client.md, word for word, between the two marks.</summary>
 internal static class RouterSample
 {
     // <sample>

@@ -20,7 +20,7 @@ public class RouterSampleTests
     public void The_page_shows_what_runs()
     {
         string here = Path.GetDirectoryName(PathOfThisFile())!;
-        string page = File.ReadAllText(Path.Combine(here, "..", "..", "..", "docs", "router.md"));
+        string page = File.ReadAllText(Path.Combine(here, "..", "..", "..", "docs", "client.md"));
         string[] lines = File.ReadAllLines(Path.Combine(here, "RouterSample.cs"));
         int from = Array.FindIndex(lines, l => l.Trim() == "// <sample>") + 1;
         int to = Array.FindIndex(lines, l => l.Trim() == "// </sample>");
