@@ -44,7 +44,7 @@ internal static class ManualPage
             <script src="{root}js/theme.js?v={StaticFiles.Version}" type="module"></script>
             </head>
             <body>
-            <nav aria-label="Manual"><a href="{root}manual/README.md">Contents of the manual</a></nav>
+            <nav aria-label="Manual"><a href="{root}manual/docs/README.md">Contents of the manual</a></nav>
             <main>{body}</main>
             </body>
             </html>
