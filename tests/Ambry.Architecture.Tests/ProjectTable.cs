@@ -55,7 +55,7 @@ internal static class ProjectTable
         // Access, because an object is only reached with a grant.
         new("Objects", ["Protocol", "Access", "Router", "Metadata"], ["Polly.Core"]),
 
-        // Router and Objects, for the stored bytes of versions. Node supplies the connections and the secrets.
+        // Router and Objects, for the stored bytes of versions. Sites.Transport supplies connections and secrets.
         new("Sites", ["Protocol", "Router", "Metadata", "Objects"], []),
 
         // Access, for whom a signature proves.
@@ -128,13 +128,25 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Replaced under simulation. Identity and Gateway, for secrets and keys; Configuration, for addresses.
+        new(
+            "Sites.Transport",
+            [
+                "Protocol", "Access", "Network", "Metadata", "Objects", "Sites", "S3", "Gateway", "Identity",
+                "Configuration",
+            ],
+            [])
+        {
+            UsesAspNet = true,
+        },
+
         // What a process keeps up beside its requests.
         new(
             "Node",
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Identity",
-                "Configuration", "Sites",
+                "Configuration",
             ],
             ["YamlDotNet"])
         {
@@ -174,7 +186,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar", "Feed.Brokers",
+                "Columnar", "Feed.Brokers", "Sites.Transport",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

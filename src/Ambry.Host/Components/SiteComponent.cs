@@ -4,10 +4,10 @@ using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Node;
-using Ambry.Node.Sites;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Sites;
+using Ambry.Sites.Transport;
 
 namespace Ambry.Host.Components;
 
@@ -15,6 +15,8 @@ namespace Ambry.Host.Components;
 internal static class SiteComponent
 {
     private const string Category = "Ambry.Sites";
+
+    private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
 
     /// <summary>The node does nothing while the store is in no group.</summary>
     public static SiteNode Open(
@@ -42,7 +44,7 @@ internal static class SiteComponent
             LowerMarksAsync = (limit, token) => RuleStarts.LowerAsync(metadata, limit, token),
         }));
         var work = new SiteWork(site, metadata, seal, node.Time);
-        parts.Drive("sites", work.RunOnceAsync, SiteWork.Interval, node.Time, node.WorkerLog);
+        parts.Drive("sites", work.RunOnceAsync, Interval, node.Time, node.WorkerLog);
         return site;
     }
 

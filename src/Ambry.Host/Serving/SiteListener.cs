@@ -4,7 +4,7 @@ using Ambry.Configuration;
 using Ambry.Host.Connections;
 using Ambry.Identity.Secrets;
 using Ambry.Network;
-using Ambry.Node.Sites;
+using Ambry.Sites.Transport;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;

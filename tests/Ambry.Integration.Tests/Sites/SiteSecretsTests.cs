@@ -7,7 +7,7 @@ using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Integration.Tests.Host;
-using Ambry.Node.Sites;
+using Ambry.Sites.Transport;
 
 namespace Ambry.Integration.Tests.Sites;
 

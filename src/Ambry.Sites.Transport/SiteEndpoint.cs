@@ -1,12 +1,11 @@
 using System.Text;
 using Ambry.Gateway;
-using Ambry.Sites;
 using Ambry.Sites.Serving;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>Passes the requests of the site listener to the site's service. Thread safe.</summary>
 /// <param name="findService">Returns null until the gateway is open.</param>

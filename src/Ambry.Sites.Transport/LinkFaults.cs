@@ -1,7 +1,6 @@
 using System.Security.Authentication;
-using Ambry.Sites;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>Translates the faults of the HTTP client into IOExceptions for an operator. Pure.</summary>
 internal static class LinkFaults

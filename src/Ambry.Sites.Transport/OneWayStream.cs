@@ -1,4 +1,4 @@
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>A stream that cannot seek, and that a subclass reads or writes only asynchronously.</summary>
 internal abstract class OneWayStream : Stream

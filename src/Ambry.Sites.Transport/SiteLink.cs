@@ -5,9 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Ambry.Configuration;
 using Ambry.Network;
-using Ambry.Sites;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// Calls other sites over HTTP/1.1 with mutual TLS. Each call has a connection to itself, so no flow-control window

@@ -9,9 +9,8 @@ using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
-using Ambry.Sites;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// Converts access keys, master keys and the session key between this site's sealed form and a portable form in

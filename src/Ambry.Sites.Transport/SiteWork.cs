@@ -2,11 +2,9 @@ using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
-using Ambry.Node.Workers;
 using Ambry.Protocol;
-using Ambry.Sites;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// The worker of a gateway's site. It also stores the keys that a single store creates at their first use, so that all
@@ -14,8 +12,6 @@ namespace Ambry.Node.Sites;
 /// </summary>
 internal sealed class SiteWork(SiteNode site, ShardedMetadataStore metadata, SecretSeal seal, TimeProvider time)
 {
-    public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1));
-
     private bool _hasSessionKey;
     private bool _hasDefaultKey;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Ambry.Identity.Secrets;
 
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// The one self-signed certificate of a site, which all its gateways present as clients and as servers. Peers pin its

@@ -1,4 +1,4 @@
-namespace Ambry.Node.Sites;
+namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// The body of another site's response. Dispose does not wait: the HTTP client reads a short rest in the background to
