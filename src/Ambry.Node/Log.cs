@@ -126,9 +126,6 @@ internal static partial class Log
     [LoggerMessage(8490, LogLevel.Warning, "The last uses of access keys were not stored: {Fault}")]
     public static partial void KeyUsesNotStored(ILogger logger, string fault);
 
-    [LoggerMessage(8395, LogLevel.Warning, "An inventory report of bucket {BucketId} was not written: {Fault}")]
-    public static partial void InventoryNotWritten(ILogger logger, string bucketId, string fault);
-
     [LoggerMessage(8380, LogLevel.Warning, "The access log lost {Count} records: {Fault}")]
     public static partial void AccessRecordsDropped(ILogger logger, long count, string fault);
 

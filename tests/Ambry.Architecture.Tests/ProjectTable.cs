@@ -113,6 +113,9 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Gateway writes the reports, but may not use the metadata store, which holds their schedule.
+        new("Inventory", ["Protocol", "Metadata", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
+
         // Keeps the Parquet library in. The embedded package lacks this project.
         new("Columnar", [], ["Parquet*"]),
 
@@ -162,7 +165,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
                 "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api", "S3.Client",
-                "Import", "Feed", "Sites",
+                "Import", "Feed", "Sites", "Inventory",
             ],
             [])
         {
@@ -186,7 +189,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar", "Feed.Brokers", "Sites.Transport",
+                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

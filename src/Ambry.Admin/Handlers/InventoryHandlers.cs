@@ -1,6 +1,6 @@
 using Ambry.Admin.Api;
+using Ambry.Inventory;
 using Ambry.Metadata;
-using Ambry.Node.Inventory;
 
 namespace Ambry.Admin.Handlers;
 

@@ -6,7 +6,7 @@ using Ambry.Protocol;
 using Ambry.S3.Errors;
 using Microsoft.Extensions.Logging;
 
-namespace Ambry.Node.Inventory;
+namespace Ambry.Inventory;
 
 /// <summary>
 /// Writes the inventory reports that are due, one at a time. An interrupted report stays due, and continues

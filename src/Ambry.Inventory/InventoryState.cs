@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using Ambry.Gateway.Inventory;
 using Ambry.Metadata;
 
-namespace Ambry.Node.Inventory;
+namespace Ambry.Inventory;
 
 /// <summary>
 /// The outcome of an inventory's latest attempts. Stored as a system setting; see docs/formats.md, "Inventory".
