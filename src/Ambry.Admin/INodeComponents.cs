@@ -71,6 +71,8 @@ internal interface INodeComponents
 
     ImportServices? Imports { get; }
 
+    IAccountImport? AccountImport { get; }
+
     TargetHost? Targets { get; }
 
     SiteNode? Sites { get; }

@@ -172,6 +172,18 @@ internal static class ProjectTable
             UsesAspNet = true,
         },
 
+        // Translates MinIO's admin API and its exports into IAM changes and admin operations.
+        new(
+            "Admin.Minio",
+            [
+                "Protocol", "Access", "ClusterMap", "Metadata", "Objects", "Sites", "S3", "S3.Client", "Gateway",
+                "Identity", "Import", "Feed", "Configuration", "Node", "Admin.Api", "Admin",
+            ],
+            [])
+        {
+            UsesAspNet = true,
+        },
+
         // A client of the gateway and of the admin operations. Network, for the guard of calls to an OIDC provider.
         new(
             "WebConsole",
@@ -189,7 +201,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory",
+                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory", "Admin.Minio",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

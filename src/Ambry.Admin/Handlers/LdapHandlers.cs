@@ -1,5 +1,4 @@
 using Ambry.Admin.Api;
-using Ambry.Admin.Minio;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;

@@ -1,4 +1,3 @@
-using Ambry.Admin.Minio.Import;
 using Ambry.Import;
 using Ambry.Import.Drives;
 using Ambry.Import.Sources;
@@ -14,7 +13,7 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
     public const string FinishKind = "import finish";
     public const string FreeKind = "import free";
 
-    private MinioAccountImport Accounts => new(node.Iam!, services.Metadata);
+    private IAccountImport Accounts => node.AccountImport!;
 
     public static string ClaimOf(string name) => $"{Kind} {name}";
 

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Ambry.Access.Policies;
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Minio.Import;
 using Ambry.Admin.Status;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
@@ -115,6 +116,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public InventoryWorker? Inventories => Gateway?.S3?.Inventories;
 
     public ImportServices? Imports => Gateway?.S3?.Imports;
+
+    public IAccountImport? AccountImport =>
+        Imports is { } imports ? new MinioAccountImport(Iam!, imports.Metadata) : null;
 
     public TargetHost? Targets => Gateway?.S3?.Targets;
 

@@ -57,6 +57,8 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
 
     public ImportServices? Imports => null;
 
+    public IAccountImport? AccountImport => null;
+
     public TargetHost? Targets => null;
 
     public SiteNode? Sites => null;

@@ -1,7 +1,7 @@
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 
-namespace Ambry.Admin.Minio;
+namespace Ambry.Admin;
 
 /// <summary>
 /// Finds and describes IAM entities as MinIO's admin API does. Its names have case and IAM's do not, so a name in

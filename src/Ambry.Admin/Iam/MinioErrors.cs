@@ -2,7 +2,7 @@ using Ambry.Admin.Api;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Query;
 
-namespace Ambry.Admin.Minio;
+namespace Ambry.Admin;
 
 /// <summary>The errors of MinIO's admin API, under the codes that its clients and scripts test.</summary>
 internal static class MinioErrors

@@ -4,7 +4,7 @@ using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Ldap;
 using Ambry.Identity.Query;
 
-namespace Ambry.Admin.Minio;
+namespace Ambry.Admin;
 
 /// <summary>
 /// The policies of the directory's users and groups, for both admin APIs. Refusals throw <see cref="QueryException"/>.
