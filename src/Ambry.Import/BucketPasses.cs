@@ -3,6 +3,7 @@ using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
+using Ambry.Objects.Consistency;
 using Polly;
 
 namespace Ambry.Import;
@@ -25,8 +26,8 @@ internal sealed class BucketPasses(
     private readonly ResiliencePipeline _retries =
         Retries.Create(Retries.Patient, StoreException.IsTransient, services.Time).Build();
 
-    private readonly Throttle? _throttle =
-        options.BytesPerSecond > 0 ? new Throttle(options.BytesPerSecond, services.Time) : null;
+    private readonly RateLimit? _throttle =
+        options.BytesPerSecond > 0 ? new RateLimit(services.Time, options.BytesPerSecond) : null;
 
     /// <summary>Repeats a step while this store is briefly unavailable.</summary>
     public async Task RetryAsync(Func<CancellationToken, Task> step, CancellationToken token) =>

@@ -1,13 +1,13 @@
+using Ambry.Protocol;
+
 namespace Ambry.Sites.Transport;
 
 /// <summary>
 /// The body of another site's response. Dispose does not wait: the HTTP client reads a short rest in the background to
 /// keep the connection, and closes it otherwise. One reader at a time.
 /// </summary>
-internal sealed class SiteAnswerStream(string address, HttpResponseMessage response, Stream body) : OneWayStream
+internal sealed class SiteAnswerStream(string address, HttpResponseMessage response, Stream body) : ForwardStream
 {
-    public override bool CanRead => true;
-
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         try
@@ -19,9 +19,6 @@ internal sealed class SiteAnswerStream(string address, HttpResponseMessage respo
             throw LinkFaults.Translate(address, fault, cancellationToken);
         }
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     protected override void Dispose(bool disposing)
     {

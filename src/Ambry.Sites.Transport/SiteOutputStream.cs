@@ -7,7 +7,7 @@ namespace Ambry.Sites.Transport;
 /// The body of a response to another site. Small writes, such as the heads of frames, share packets with later ones;
 /// the end of the request sends the rest. One writer at a time.
 /// </summary>
-internal sealed class SiteOutputStream(PipeWriter body, TimeProvider time) : OneWayStream
+internal sealed class SiteOutputStream(PipeWriter body, TimeProvider time) : Stream
 {
     private const int HeldBytesMax = 64 * 1024;
 
@@ -18,6 +18,18 @@ internal sealed class SiteOutputStream(PipeWriter body, TimeProvider time) : One
     private long _heldSince;
 
     public override bool CanWrite => true;
+
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
 
     /// <summary>Whether it is too late for an error response.</summary>
     public bool HasWritten { get; private set; }
@@ -41,6 +53,16 @@ internal sealed class SiteOutputStream(PipeWriter body, TimeProvider time) : One
 
     public override Task FlushAsync(CancellationToken cancellationToken) =>
         SendAsync(default, cancellationToken).AsTask();
+
+    public override void Flush() => throw new NotSupportedException();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
 
     private async ValueTask SendAsync(ReadOnlyMemory<byte> last, CancellationToken token)
     {

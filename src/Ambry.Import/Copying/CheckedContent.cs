@@ -1,5 +1,6 @@
 using Ambry.Import.Sources;
 using Ambry.Objects;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 
 namespace Ambry.Import.Copying;
@@ -13,7 +14,7 @@ internal sealed class CheckedContent(
     SourceVersion version,
     SourceObject opened,
     Func<ContentCheck, string, bool> accepts,
-    Throttle? throttle,
+    RateLimit? throttle,
     ImportMetrics metrics) : ForwardStream
 {
     private readonly ContentDigests _digests = new(version, opened);
@@ -25,6 +26,9 @@ internal sealed class CheckedContent(
     /// <summary>Needs the end.</summary>
     public ContentDigest Digest => _digests.Stored;
 
+    /// <summary>A throttled reader that takes no more at once is never silent for long, even beside others.</summary>
+    private int StepBytes => throttle is null ? int.MaxValue : (int)Math.Clamp(throttle.PerSecond / 16, 1024, 4 << 20);
+
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (buffer.IsEmpty || Check != ContentCheck.Unknown)
@@ -32,7 +36,7 @@ internal sealed class CheckedContent(
             return 0;
         }
 
-        int wanted = (int)Math.Min(Math.Min(buffer.Length, throttle?.StepBytes ?? int.MaxValue), _left);
+        int wanted = (int)Math.Min(Math.Min(buffer.Length, StepBytes), _left);
         int count = wanted == 0 ? 0 : await ReadSourceAsync(buffer[..wanted], cancellationToken);
         _left -= count;
         if (_left > 0 ? count == 0 : await ReadSourceAsync(new byte[1], cancellationToken) > 0)

@@ -3,6 +3,7 @@ using Ambry.Gateway.InProcess;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.S3.Errors;
 using Ambry.S3.Xml;
@@ -23,7 +24,7 @@ internal sealed record BucketPair(ImportDefinition Import, IImportSource Source,
             ? new Guid(id.Span, bigEndian: true)
             : default;
 
-    public Throttle? Throttle { get; init; }
+    public RateLimit? Throttle { get; init; }
 
     /// <summary>Whether the source's files go once they are copied.</summary>
     public bool IsFreeing { get; init; }

@@ -19,8 +19,6 @@ public sealed record ListUploadsQuery(
 
     public string DelimiterText => Encoding.UTF8.GetString(Delimiter.Span);
 
-    public string KeyMarkerText => Encoding.UTF8.GetString(KeyMarker.Span);
-
     /// <exception cref="Errors.S3Exception">InvalidArgument.</exception>
     public static ListUploadsQuery Parse(S3Query query)
     {
