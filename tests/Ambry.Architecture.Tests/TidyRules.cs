@@ -10,9 +10,9 @@ internal sealed record TidyFault(string Path, string Rule, int Size, string Wher
 internal static partial class TidyRules
 {
     public const int LineLengthMax = 120;
-    public const int FileLengthMax = 500;
-    public const int MethodLengthMax = 60;
-    public const int TypeLengthMax = 600;
+    public const int FileLengthMax = 450;
+    public const int MethodLengthMax = 56;
+    public const int TypeLengthMax = 450;
 
     /// <summary>Nearly every edit changes the length of a type, so its ratchet entry need not be exact.</summary>
     private const int TypeLengthSlack = 200;
@@ -29,8 +29,8 @@ internal static partial class TidyRules
         TidyFault?[] faults =
         [
             Count(path, "line-length", Numbers(lines, line => line.TrimEnd('\r').Length > LineLengthMax)),
-            Size(path, "file-length", lines.Length - (lines[^1].Length == 0 ? 1 : 0), FileLengthMax),
-            LongestMember(path, outline),
+            Size(path, "file-length", Length(lines), FileLengthMax),
+            LongestMember(path, outline, lines),
             PublicTypes(path, outline),
             Count(path, "empty-catch", Matches(source.Code, EmptyCatch())),
             Count(path, "todo-without-issue", Matches(source.Comments, TodoWithoutIssue())),
@@ -43,10 +43,12 @@ internal static partial class TidyRules
 
     /// <summary>Finds the types that are too long over all their partial files, and names each in full.</summary>
     public static IEnumerable<TidyFault> CheckTypes(IEnumerable<string> texts) =>
-        from source in texts.Select(SourceText.Parse)
+        from text in texts
+        let source = SourceText.Parse(text)
         let space = Namespace().Match(source.Code).Groups[1].Value
         from type in SourceOutline.Of(source).TopLevelTypes
-        group type.Lines by $"{space}.{TypeName().Match(type.Header).Groups[1].Value}" into parts
+        let length = Length(text.Split('\n'), type)
+        group length by $"{space}.{TypeName().Match(type.Header).Groups[1].Value}" into parts
         let lines = parts.Sum()
         where lines > TypeLengthMax
         select new TidyFault(parts.Key, "type-length", lines, $"{lines} lines", TypeLengthSlack);
@@ -76,11 +78,16 @@ internal static partial class TidyRules
         path.StartsWith("tests/", StringComparison.Ordinal)
         || path.StartsWith("compat-tests/", StringComparison.Ordinal);
 
-    private static TidyFault? LongestMember(string path, SourceOutline outline)
+    /// <summary>Skips lines that are blank or only open or close a block, so that an <c>if</c> costs little.</summary>
+    private static int Length(string[] lines) => lines.Count(line => line.AsSpan().ContainsAnyExcept(" \r{});,"));
+
+    private static int Length(string[] lines, OutlineItem item) => Length(lines[(item.FirstLine - 1)..item.LastLine]);
+
+    private static TidyFault? LongestMember(string path, SourceOutline outline, string[] lines)
     {
-        var longest = outline.Members.MaxBy(member => member.Lines);
-        return longest is { Lines: > MethodLengthMax }
-            ? new TidyFault(path, "method-length", longest.Lines, $"line {longest.FirstLine}: {longest.Header}")
+        var longest = outline.Members.MaxBy(member => Length(lines, member));
+        return longest is not null && Length(lines, longest) is > MethodLengthMax and var length
+            ? new TidyFault(path, "method-length", length, $"line {longest.FirstLine}: {longest.Header}")
             : null;
     }
 

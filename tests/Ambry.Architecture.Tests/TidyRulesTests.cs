@@ -35,20 +35,20 @@ public sealed class TidyRulesTests
         TidyRules.Check("src/A.cs", "await Task.Delay(1);").ShouldBeEmpty();
 
     [Theory]
-    [InlineData(60, 0)]
-    [InlineData(61, 1)]
-    public void A_method_has_at_most_60_lines(int lines, int faults)
+    [InlineData(56, 0)]
+    [InlineData(57, 1)]
+    public void A_method_has_at_most_56_lines_besides_braces_and_blank_ones(int lines, int faults)
     {
-        var body = string.Concat(Enumerable.Repeat("A();\n", lines - 3));
+        var body = string.Concat(Enumerable.Repeat("A(() =>\n    {\n\n    });\n", lines - 1));
 
         TidyRules.Check("src/A.cs", $"class A\n{{\nvoid B()\n{{\n{body}}}\n}}\n").Count().ShouldBe(faults);
     }
 
     [Theory]
-    [InlineData(500, 0)]
-    [InlineData(501, 1)]
-    public void A_file_has_at_most_500_lines(int lines, int faults) =>
-        TidyRules.Check("src/A.cs", string.Concat(Enumerable.Repeat("//\n", lines))).Count().ShouldBe(faults);
+    [InlineData(450, 0)]
+    [InlineData(451, 1)]
+    public void A_file_has_at_most_450_lines_besides_blank_ones(int lines, int faults) =>
+        TidyRules.Check("src/A.cs", string.Concat(Enumerable.Repeat("//\n\n", lines))).Count().ShouldBe(faults);
 
     [Theory]
     [InlineData(120, 0)]
@@ -84,14 +84,15 @@ public sealed class TidyRulesTests
     public void A_type_is_measured_over_all_its_partial_files()
     {
         static string Part(string space, string name, int lines) =>
-            $"namespace {space};\ninternal partial record struct {name}\n{{{new string('\n', lines - 2)}}}\n";
+            $"namespace {space};\ninternal partial record struct {name}\n{{\n"
+            + string.Concat(Enumerable.Repeat("int a;\n\n", lines - 1)) + "}\n";
 
-        TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 300), Part("N", "B", 9), Part("M", "A", 9)])
+        TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 150), Part("N", "B", 9), Part("M", "A", 9)])
             .ShouldBeEmpty();
-        var fault = TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 301)]).ShouldHaveSingleItem();
+        var fault = TidyRules.CheckTypes([Part("N", "A", 300), Part("N", "A", 151)]).ShouldHaveSingleItem();
 
-        Ratchet.Parse("N.A type-length 600").Compare([fault]).ShouldHaveSingleItem().ShouldContain("601 lines");
-        Ratchet.Parse("N.A type-length 801").Compare([fault]).ShouldBeEmpty();
-        Ratchet.Parse("N.A type-length 802").Compare([fault]).ShouldHaveSingleItem().ShouldContain("shrunk");
+        Ratchet.Parse("N.A type-length 450").Compare([fault]).ShouldHaveSingleItem().ShouldContain("451 lines");
+        Ratchet.Parse("N.A type-length 651").Compare([fault]).ShouldBeEmpty();
+        Ratchet.Parse("N.A type-length 652").Compare([fault]).ShouldHaveSingleItem().ShouldContain("shrunk");
     }
 }
