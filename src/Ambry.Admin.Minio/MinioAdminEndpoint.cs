@@ -86,7 +86,11 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
 
         exchange.Request.Detail = $"{exchange.Request.Detail} {exchange.Call?.Note}".Trim();
-        await (http.Response.HasStarted ? Task.CompletedTask : WriteAsync(exchange));
+        if (!http.Response.HasStarted)
+        {
+            await WriteAsync(exchange);
+        }
+
         exchange.Request.Finish(error?.Error.Code, exchange.Body.Length);
     }
 

@@ -13,7 +13,10 @@ internal static class MinioJson
         {
             for (var reader = new Utf8JsonReader(json); reader.Read();)
             {
-                _ = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
+                if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
+                {
+                    _ = reader.GetString();
+                }
             }
         }
         catch (InvalidOperationException fault)

@@ -162,7 +162,11 @@ internal static class MinioRemotes
         }
 
         // An operator's target has left the bucket with its last rule.
-        await (own is null ? Task.CompletedTask : call.Targets.Services.RemoveTargetAsync(own.Name, call.Token));
+        if (own is not null)
+        {
+            await call.Targets.Services.RemoveTargetAsync(own.Name, call.Token);
+        }
+
         return null;
     }
 

@@ -195,7 +195,11 @@ internal static class MinioServiceAccounts
 
                 // Two external users may have one login.
                 string shown = NameOf(call, account, id);
-                shown = found.ContainsKey(shown) && IamArn.IsArn(name) ? name : shown;
+                if (found.ContainsKey(shown) && IamArn.IsArn(name))
+                {
+                    shown = name;
+                }
+
                 found[shown] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
             }
         }

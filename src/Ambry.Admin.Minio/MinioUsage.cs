@@ -40,7 +40,10 @@ internal sealed record MinioUsage(string Bucket, long Bytes, long Versions, long
                     (last, left) = (item.Key, left - 1);
                 }
 
-                usage = left > 0 ? usage with { Objects = objects, Markers = markers } : usage;
+                if (left > 0)
+                {
+                    usage = usage with { Objects = objects, Markers = markers };
+                }
             }
 
             all.Add(usage);

@@ -83,7 +83,11 @@ internal sealed class MinioVariables
         }
 
         string mounted = Path.Combine(SecretsFolder, file);
-        file = Path.Exists(mounted) ? mounted : file;
+        if (Path.Exists(mounted))
+        {
+            file = mounted;
+        }
+
         if (!Exists(variable, file))
         {
             return plain;

@@ -73,7 +73,10 @@ internal sealed class OwnMachine(
         {
             // Debian resolves a machine's own name to 127.0.1.1, whatever address the others know it by.
             var bound = Array.FindAll(local, host => host.Addresses.Contains(listen.ToEndPoint().Address));
-            local = bound.Length > 0 || listen.IsLoopback ? bound : local;
+            if (bound.Length > 0 || listen.IsLoopback)
+            {
+                local = bound;
+            }
         }
 
         string[] unresolved = [.. hosts.Where(host => host.Addresses is []).Select(host => host.Machine.Host)];

@@ -194,7 +194,11 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
             }
 
             SafeFileHandle? held = error == 0 ? file : null;
-            file = error == 0 ? null : file;
+            if (error == 0)
+            {
+                file = null;
+            }
+
             return held;
         }
         catch (IOException other) when (DiskErrors.IsSharingViolation(other))

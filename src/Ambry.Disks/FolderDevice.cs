@@ -68,7 +68,11 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
     internal static IEnumerable<string> DisksOf(string link)
     {
         string device = Resolve(link);
-        device = File.Exists($"{device}/partition") ? Path.GetDirectoryName(device)! : device;
+        if (File.Exists($"{device}/partition"))
+        {
+            device = Path.GetDirectoryName(device)!;
+        }
+
         string[] members = Directory.Exists($"{device}/slaves") ? Directory.GetDirectories($"{device}/slaves") : [];
         return members.SelectMany(DisksOf).DefaultIfEmpty(Path.GetFileName(device));
     }

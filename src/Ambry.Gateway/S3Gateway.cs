@@ -209,7 +209,14 @@ public sealed class S3Gateway : IDisposable
         Search.Pace.NoteRequest();
         try
         {
-            await (visit is null ? RunAsync(call) : _website.RunAsync(call, visit));
+            if (visit is null)
+            {
+                await RunAsync(call);
+            }
+            else
+            {
+                await _website.RunAsync(call, visit);
+            }
         }
         catch (Exception gone) when (RequestFaults.IsClientGone(gone, context))
         {

@@ -64,7 +64,10 @@ internal static class HttpServers
         {
             sockets.CreateBoundListenSocket = UnsentBytes.Listen;
             sockets.MaxReadBufferSize = MemoryBudget.OfProcess.Scale(ReadAheadBytesMax);
-            sockets.MaxWriteBufferSize = isDirect ? DirectWriter.PipeBytesMax : sockets.MaxWriteBufferSize;
+            if (isDirect)
+            {
+                sockets.MaxWriteBufferSize = DirectWriter.PipeBytesMax;
+            }
 
             // A request runs on the pool thread that received it, and its response is sent from there. That is safe
             // because no handler blocks a thread.

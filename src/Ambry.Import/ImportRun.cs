@@ -175,8 +175,11 @@ internal sealed class ImportRun
                 SourceSettings settings = await _source.ReadSettingsAsync(name, stop);
 
                 // Clients expect each bucket of the server's own drives, also one that cannot be listed.
-                _ = _source.Own is null
-                    && await _source.ListAsync(settings.Bucket, new SourceQuery(FirstPage: 1), stop).AnyAsync(stop);
+                if (_source.Own is null)
+                {
+                    await _source.ListAsync(settings.Bucket, new SourceQuery(FirstPage: 1), stop).AnyAsync(stop);
+                }
+
                 admitted.AddRange(await _setup.PlanAsync(settings, _job, stop) ? [settings.Bucket] : []);
             }
         }

@@ -45,8 +45,15 @@ internal static class KeyGroups
         {
             int order = !hasLeft ? 1 : !hasRight ? -1 : lefts.Current.Key.CompareTo(rights.Current.Key);
             yield return (order <= 0 ? lefts.Current : null, order >= 0 ? rights.Current : null);
-            hasLeft = order <= 0 ? await lefts.MoveNextAsync() : hasLeft;
-            hasRight = order >= 0 ? await rights.MoveNextAsync() : hasRight;
+            if (order <= 0)
+            {
+                hasLeft = await lefts.MoveNextAsync();
+            }
+
+            if (order >= 0)
+            {
+                hasRight = await rights.MoveNextAsync();
+            }
         }
     }
 

@@ -229,9 +229,10 @@ public static class LogInspector
         if (verifyParts)
         {
             bytes = await reader.ReadAsync(offset, size, token);
-            state = bytes.Length == size && RecordCodec.PartsAreIntact(header, bytes.Span)
-                ? state
-                : InspectedRecordState.DamagedPart;
+            if (bytes.Length != size || !RecordCodec.PartsAreIntact(header, bytes.Span))
+            {
+                state = InspectedRecordState.DamagedPart;
+            }
         }
 
         return new InspectedRecord(

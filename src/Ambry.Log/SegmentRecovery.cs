@@ -37,7 +37,11 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         List<uint> numbers = SegmentNumbers(disk, folder);
         LogManifest? manifest = await _manifestFile.ReadAsync(token);
         int ordinary = numbers.FindIndex(number => number >= LogSegmentState.FirstCompactedNumber);
-        ordinary = ordinary < 0 ? numbers.Count : ordinary;
+        if (ordinary < 0)
+        {
+            ordinary = numbers.Count;
+        }
+
         if (manifest is null)
         {
             if (ordinary < numbers.Count)

@@ -24,7 +24,10 @@ internal sealed class PauseSwitch
             }
 
             _all = isPaused;
-            _some = isPaused ? _some : [];
+            if (!isPaused)
+            {
+                _some = [];
+            }
         }
     }
 }

@@ -83,7 +83,10 @@ internal sealed class PeerSchedule(TimeSpan poll, TimeSpan maxWait, Backoff back
             if (_timings.TryGetValue(peer, out PeerTiming? timing) && timing.Failures > 0)
             {
                 timing.Failures = 0;
-                timing.DueAt = now < timing.DueAt ? now : timing.DueAt;
+                if (now < timing.DueAt)
+                {
+                    timing.DueAt = now;
+                }
             }
         }
     }

@@ -50,8 +50,10 @@ internal static class RequestSigner
         foreach ((string name, string value) in headers.Select(one => (one.Key, one.Value))
             .Concat(request.UnsignedHeaders))
         {
-            _ = message.Headers.TryAddWithoutValidation(name, value)
-                || message.Content!.Headers.TryAddWithoutValidation(name, value);
+            if (!message.Headers.TryAddWithoutValidation(name, value))
+            {
+                message.Content!.Headers.TryAddWithoutValidation(name, value);
+            }
         }
 
         return message;

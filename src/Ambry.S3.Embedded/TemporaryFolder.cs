@@ -45,7 +45,10 @@ internal sealed class TemporaryFolder : IDisposable
         var noLinks = new EnumerationOptions { AttributesToSkip = FileAttributes.ReparsePoint };
         foreach (DirectoryInfo folder in new DirectoryInfo(parent).EnumerateDirectories($"{Prefix}*", noLinks))
         {
-            _ = folder.LastWriteTimeUtc < before && TryDeleteUnlocked(folder.FullName);
+            if (folder.LastWriteTimeUtc < before)
+            {
+                TryDeleteUnlocked(folder.FullName);
+            }
         }
     }
 

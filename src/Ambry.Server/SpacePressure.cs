@@ -144,7 +144,11 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
         {
             long overwritten = Math.Clamp(deleted - _deletedBytes, 0, _unmatchedBytes + _putBytes);
             _unmatchedBytes = Math.Min(_unmatchedBytes + _putBytes - overwritten, 8 * _putBytes);
-            _deletesUntil = deleted > _deletedBytes ? Now + Horizon + Linger : _deletesUntil;
+            if (deleted > _deletedBytes)
+            {
+                _deletesUntil = Now + Horizon + Linger;
+            }
+
             if (isLimited && room < RoomSegmentsMin * segment && _deletesUntil > _shortUntil)
             {
                 _shortUntil = _deletesUntil;

@@ -37,7 +37,11 @@ internal sealed class SiteOutputStream(PipeWriter body, TimeProvider time) : Str
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
     {
         HasWritten = true;
-        _heldSince = _heldBytes == 0 ? time.GetTimestamp() : _heldSince;
+        if (_heldBytes == 0)
+        {
+            _heldSince = time.GetTimestamp();
+        }
+
         if (buffer.Length >= HeldBytesMax - _heldBytes || time.GetElapsedTime(_heldSince) >= HoldLimit)
         {
             return SendAsync(buffer, cancellationToken);

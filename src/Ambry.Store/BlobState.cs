@@ -48,8 +48,10 @@ internal readonly record struct BlobState(IndexEntry Newest, IndexEntry? Put, lo
                     record.ExpiresAtMillis, late) : record.ExpiresAtMillis;
             }
 
-            recorded = TombstoneExpiry.Decode(
-                record.ExpiresAtMillis) is { } more ? LifetimeRules.Later(recorded, more) : recorded;
+            if (TombstoneExpiry.Decode(record.ExpiresAtMillis) is { } more)
+            {
+                recorded = LifetimeRules.Later(recorded, more);
+            }
         }
 
         return null;

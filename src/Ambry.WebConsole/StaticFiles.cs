@@ -28,7 +28,11 @@ internal static class StaticFiles
     public static async Task SendAsync(HttpContext http, string path)
     {
         (HttpRequest request, HttpResponse response) = (http.Request, http.Response);
-        path = path == "/" ? "/index.html" : path;
+        if (path == "/")
+        {
+            path = "/index.html";
+        }
+
         ResponsePolicy.Apply(response, ResponsePolicy.Page);
         if (request.Method is not ("GET" or "HEAD") || !Files.TryGetValue(path, out Lazy<Prepared>? file))
         {

@@ -49,7 +49,11 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
             ChangesMap = Name is Maps or Conversion,
             IsCoded = Name is Coded or Conversion,
         };
-        options = Name == Tiers ? ClusterSimulationOptions.OfTiers(seed) with { Write = Write } : options;
+        if (Name == Tiers)
+        {
+            options = ClusterSimulationOptions.OfTiers(seed) with { Write = Write };
+        }
+
         options = Plant switch
         {
             OneReplica => PlantedFaults.AcknowledgeAtOneReplica(options),

@@ -60,7 +60,15 @@ internal static class StoreStatusCommand
             where T : class
         {
             (T value, string json) = await target.CallAsync(operation, request, token);
-            await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(json) : print(value, io.Output));
+            if (parsed.GetValue(Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await print(value, io.Output);
+            }
+
             return value;
         }
     }

@@ -25,7 +25,15 @@ internal static class WorkersCommand
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
             (WorkerList list, string json) = await target.CallAsync(JobApi.ListWorkers, new NoRequest(), token);
-            await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(json) : ToTable(list).PrintAsync(io.Output));
+            if (parsed.GetValue(Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await ToTable(list).PrintAsync(io.Output);
+            }
+
             return list.Workers.Any(worker => worker.IsFailing) ? ControlLine.Failed : 0;
         });
         return command;

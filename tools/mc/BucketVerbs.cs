@@ -74,7 +74,11 @@ internal static class BucketVerbs
         {
             try
             {
-                await (run.Has("force") ? EmptyAsync(target) : Task.CompletedTask);
+                if (run.Has("force"))
+                {
+                    await EmptyAsync(target);
+                }
+
                 await target.S3.SendAsync(target.OfBucket(HttpMethod.Delete), default);
                 run.Report(new { bucket = $"{target}" }, $"Removed `{target}` successfully.");
             }

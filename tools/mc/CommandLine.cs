@@ -63,9 +63,12 @@ internal static class CommandLine
 
         (plain, ILookup<string, string> flags) = Parse(words, $"{GlobalFlags} {verb.Flags}", isStrict: true);
         using var invocation = new Invocation(plain[length..], flags, output);
-        await (verb.Takes(plain.Count - length)
-            ? verb.Run(invocation)
-            : throw new CommandException($"Usage: {UsageOf(verb)}"));
+        if (!verb.Takes(plain.Count - length))
+        {
+            throw new CommandException($"Usage: {UsageOf(verb)}");
+        }
+
+        await verb.Run(invocation);
     }
 
     private static bool IsGroup(IEnumerable<string> words) =>

@@ -95,7 +95,14 @@ internal sealed class Invocation(List<string> arguments, ILookup<string, string>
             {
                 socket.Dispose();
                 string note = $"mc: waiting for {context.DnsEndPoint.Host}:{context.DnsEndPoint.Port}: {fault.Message}";
-                await (isFirst ? output.Terminal.Error.WriteLineAsync(note) : Task.Delay(ConnectPause, token));
+                if (isFirst)
+                {
+                    await output.Terminal.Error.WriteLineAsync(note);
+                }
+                else
+                {
+                    await Task.Delay(ConnectPause, token);
+                }
             }
         }
     }

@@ -125,9 +125,15 @@ internal static class LifecycleVerbs
             throw new CommandException($"`{target}` has no rule '{id}'.");
         }
 
-        await (rules is []
-            ? target.S3.SendAsync(target.OfBucket(HttpMethod.Delete, Name), default)
-            : target.PutAsync(Name, new XElement(Root, rules)));
+        if (rules is [])
+        {
+            await target.S3.SendAsync(target.OfBucket(HttpMethod.Delete, Name), default);
+        }
+        else
+        {
+            await target.PutAsync(Name, new XElement(Root, rules));
+        }
+
         run.Report(
             new { id = id ?? "", target = run.Arguments[0], all },
             all ? $"Rules for `{target}` removed." : $"Rule ID `{id}` from target {target} removed.");

@@ -51,16 +51,22 @@ internal static class MirrorVerb
             present.Remove(name, out ListedEntry? old);
             if (NeedsCopy(run, entry, old))
             {
-                await (run.Has("dry-run")
-                    ? Task.CompletedTask
-                    : CopyVerb.CopyAsync(run, source + entry.Name, target + name, isUpload: to is not null));
+                if (!run.Has("dry-run"))
+                {
+                    await CopyVerb.CopyAsync(run, source + entry.Name, target + name, isUpload: to is not null);
+                }
+
                 tally.Add(source + entry.Name, target + name, entry.SizeBytes);
             }
         }
 
         foreach (string name in present.Keys.Where(name => run.Has("remove") && IsMirrored(run, name)))
         {
-            await (run.Has("dry-run") ? Task.CompletedTask : RemoveAsync(run, target + name));
+            if (!run.Has("dry-run"))
+            {
+                await RemoveAsync(run, target + name);
+            }
+
             tally.Add("", target + name, 0);
         }
 

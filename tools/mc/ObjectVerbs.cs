@@ -108,7 +108,11 @@ internal static class ObjectVerbs
             if (!run.Has("recursive"))
             {
                 // S3 reports success for a missing key, and a misspelt name must not pass.
-                await (run.Has("force") ? Task.CompletedTask : RequireAsync(target));
+                if (!run.Has("force"))
+                {
+                    await RequireAsync(target);
+                }
+
                 await RemoveAsync(run, target);
                 continue;
             }

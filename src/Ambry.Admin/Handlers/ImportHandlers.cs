@@ -121,7 +121,11 @@ internal static class ImportHandlers
         var (buckets, listed) = await start.ProbeAsync(import, keys, options.Buckets, token);
         ImportDefinition? open = await services.Catalog.FindAsync(import.Name, token);
         var origin = await services.Origins.IdentifyAsync(import, request.Name is not null, listed, token);
-        origin = open is null ? origin : origin with { Id = open.Origin, IsSuccessor = false };
+        if (open is not null)
+        {
+            origin = origin with { Id = open.Origin, IsSuccessor = false };
+        }
+
         import = import with { Origin = origin.Id, Waived = [.. (request.Waive ?? []).Union(open?.Waived ?? [])] };
         string[] leftOut = import.Name == OwnDrives.Name && options.HasAllBuckets
             ? await DriveState.ListDeletedAsync(services, token)

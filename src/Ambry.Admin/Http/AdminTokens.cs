@@ -48,7 +48,10 @@ internal sealed class AdminTokens
             {
                 bool isIt = CryptographicOperations.FixedTimeEquals(
                     digest, SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-                found = isIt && (found is null || source.Caller.Right > found.Right) ? source.Caller : found;
+                if (isIt && (found is null || source.Caller.Right > found.Right))
+                {
+                    found = source.Caller;
+                }
             }
         }
 

@@ -72,7 +72,10 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             throw SourceException.Refused($"{running}; stop it first");
         }
 
-        await (NeedsSetUp() && !_isSettled ? ConfirmAsync(token) : Task.CompletedTask);
+        if (NeedsSetUp() && !_isSettled)
+        {
+            await ConfirmAsync(token);
+        }
 
         // Also after a return from MinIO, unless this store has the only copies.
         bool NeedsSetUp() => !state.IsSetUp
@@ -90,7 +93,11 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
         }
 
         DriveState state = await RecordAsync(import, token);
-        _look = _look is { IsCompleted: false } ? _look : Task.Run(() => _drives.Watch.Look(), token);
+        if (_look is not { IsCompleted: false })
+        {
+            _look = Task.Run(() => _drives.Watch.Look(), token);
+        }
+
         MinioSighting seen = await _look.WaitAsync(LookLimit, services.Time, token);
         bool isOutdated = !state.IsManual && seen.Stamp > state.Stamp;
         _isSettled = import is null && !isOutdated && !state.IsManual;
@@ -114,10 +121,21 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             node.Workers.Activity.Note();
         }
 
-        await (isOutdated && last is not null ? _jobs.StopAsync(last, token) : Task.CompletedTask);
+        if (isOutdated && last is not null)
+        {
+            await _jobs.StopAsync(last, token);
+        }
+
         if (seen.Running is null && last is not { End: null })
         {
-            await (isOutdated ? StartAsync(token) : GoOnAsync(state, last, seen.IsQuiet, token));
+            if (isOutdated)
+            {
+                await StartAsync(token);
+            }
+            else
+            {
+                await GoOnAsync(state, last, seen.IsQuiet, token);
+            }
         }
 
         return 0;

@@ -20,8 +20,13 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
     /// <summary>The newest job of an import in this process.</summary>
     public AdminJob? Find(string name) => node.Jobs.All.FirstOrDefault(job => job.Record.Claim == ClaimOf(name));
 
-    public async Task StopAsync(AdminJob job, CancellationToken token) =>
-        await (await node.Jobs.TryCancelAsync(job.Id) ? job.Ended.WaitAsync(token) : Task.CompletedTask);
+    public async Task StopAsync(AdminJob job, CancellationToken token)
+    {
+        if (await node.Jobs.TryCancelAsync(job.Id))
+        {
+            await job.Ended.WaitAsync(token);
+        }
+    }
 
     /// <summary>The import must be recorded.</summary>
     public JobPlan Plan(ImportProgress start) =>
@@ -42,7 +47,11 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
             import, report, new ImportEnd(services).FinishAsync(import, isForced, Accounts, report, token), token);
 
         // An earlier backup would fall back to files that the operator may now remove.
-        await (result.IsClean && import.Name == OwnDrives.Name ? BackUpAsync(report, token) : Task.CompletedTask);
+        if (result.IsClean && import.Name == OwnDrives.Name)
+        {
+            await BackUpAsync(report, token);
+        }
+
         return result;
     })
     {
@@ -77,7 +86,11 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
         }
 
         var report = new Report(job, [], services.Metrics);
-        await (job.CountOf(ImportCounters.VersionsFreed) == 0 ? BackUpAsync(report, token) : Task.CompletedTask);
+        if (job.CountOf(ImportCounters.VersionsFreed) == 0)
+        {
+            await BackUpAsync(report, token);
+        }
+
         var freeing = new DriveFreeing(services, source, report, AdvanceAsync) { CompactAsync = CompactAsync };
         string line = await freeing.RunAsync(token);
         await BackUpAsync(report, token);

@@ -121,7 +121,11 @@ internal sealed class InstrumentSeries
             _ => "",
         };
         string name = instrument.Name.Replace('.', '_').Replace('-', '_');
-        name = name.EndsWith(unit, StringComparison.Ordinal) ? name : name + unit;
+        if (!name.EndsWith(unit, StringComparison.Ordinal))
+        {
+            name += unit;
+        }
+
         return isCounter ? name + "_total" : name;
     }
 }

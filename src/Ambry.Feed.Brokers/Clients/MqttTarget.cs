@@ -54,7 +54,11 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
                 throw (int)result.ReasonCode == 0x95 ? new RejectedException(reason) : new IOException(reason);
             }
 
-            await (settings.Qos == 0 ? client.PingAsync(token) : Task.CompletedTask);
+            if (settings.Qos == 0)
+            {
+                await client.PingAsync(token);
+            }
+
             if (result.ReasonCode == MqttClientPublishReasonCode.NoMatchingSubscribers)
             {
                 throw new UnreceivedException("the topic has no subscriber");
@@ -115,9 +119,15 @@ internal sealed class MqttTarget(MqttSettings settings, IMqttClient client, Mqtt
         var options = new MqttClientOptionsBuilder().WithCleanSession();
         var tls = settings.Tls.IsOn ? settings.Tls.Load(settings.Server.Host) : null;
         bool hasChain = tls?.ClientCertificateContext is { IntermediateCertificates.Count: > 0 };
-        _ = settings.Broker.Scheme is "ws" or "wss" && !hasChain
-            ? options.WithWebSocketServer(socket => socket.WithUri(settings.Broker.AbsoluteUri))
-            : options.WithTcpServer(settings.Server.Host, settings.Server.Port);
+        if (settings.Broker.Scheme is "ws" or "wss" && !hasChain)
+        {
+            options.WithWebSocketServer(socket => socket.WithUri(settings.Broker.AbsoluteUri));
+        }
+        else
+        {
+            options.WithTcpServer(settings.Server.Host, settings.Server.Port);
+        }
+
         if (settings.User is not null)
         {
             options.WithCredentials(settings.User, settings.Password);

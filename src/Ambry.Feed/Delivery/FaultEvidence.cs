@@ -30,7 +30,11 @@ internal sealed class FaultEvidence
     public void Succeeded(long began, bool hadFailed)
     {
         (_success, _failingKeys) = (Math.Max(_success, began), 0);
-        _promptSuccess = hadFailed ? _promptSuccess : Math.Max(_promptSuccess, began);
+        if (!hadFailed)
+        {
+            _promptSuccess = Math.Max(_promptSuccess, began);
+        }
+
         _recoveries += hadFailed ? 1 : 0;
     }
 

@@ -44,8 +44,15 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
             try
             {
                 var reader = await TryClaimAsync(token);
-                _fault = reader is null ? null : _fault;
-                await (reader is null ? Task.CompletedTask : RunLeasedAsync(reader, token));
+                if (reader is null)
+                {
+                    _fault = null;
+                }
+
+                if (reader is not null)
+                {
+                    await RunLeasedAsync(reader, token);
+                }
             }
             catch (Exception fault)
             {
@@ -98,7 +105,10 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                 await queue.AddAsync(scanned ?? [], queue.Read);
                 isScanning = scanned is not null;
                 _isAtHead &= !isScanning;
-                await (isScanning ? Task.CompletedTask : PauseAsync(TimeSpan.Zero, leased.Token));
+                if (!isScanning)
+                {
+                    await PauseAsync(TimeSpan.Zero, leased.Token);
+                }
             }
         }
         catch (OperationCanceledException) when (leased.IsCancellationRequested)
@@ -230,7 +240,11 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
                     ? await Feed.Readers.AdvanceAsync(shard, next, leased.Token)
                     : (await Feed.Readers.FindAsync(shard, Name, leased.Token))?.Generation == stored.Generation;
                 _failingTicks = services.IsShared && target.Retries.Fault is not null ? _failingTicks + 1 : 0;
-                await (isKept && _failingTicks < FailingTicksMax ? Task.CompletedTask : leased.CancelAsync());
+                if (!isKept || _failingTicks >= FailingTicksMax)
+                {
+                    await leased.CancelAsync();
+                }
+
                 stored = next;
             }
             catch (Exception fault)
@@ -242,7 +256,10 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
                 // Another process may reach the shard, and takes over once the lease has ended.
                 bool hasEnded = services.IsShared && stored.LeaseEnd < services.Time.GetUtcNow();
-                await (hasEnded ? leased.CancelAsync() : Task.CompletedTask);
+                if (hasEnded)
+                {
+                    await leased.CancelAsync();
+                }
             }
         }
     }

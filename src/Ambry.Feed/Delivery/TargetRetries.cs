@@ -54,7 +54,10 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
         lock (_gate)
         {
             _keys += change;
-            _fault = _keys == 0 ? null : _fault;
+            if (_keys == 0)
+            {
+                _fault = null;
+            }
         }
     }
 
@@ -98,7 +101,11 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
         {
             bool isDue = !_isAway && _evidence.IsUndecided(history, attempts)
                 && services.Time.GetElapsedTime(_ahead.At) >= _ahead.Pause;
-            _ahead = isDue ? (services.Time.GetTimestamp(), AheadPauseMin + (100 * duration)) : _ahead;
+            if (isDue)
+            {
+                _ahead = (services.Time.GetTimestamp(), AheadPauseMin + (100 * duration));
+            }
+
             return isDue;
         }
     }
@@ -121,9 +128,11 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
         lock (_gate)
         {
             _isAway = attempt.IsAway;
-            history = _isAway
-                ? history
-                : _evidence.Failed(history, attempt.Began, attempt.IsTimeout ? TimeoutWeight : 1);
+            if (!_isAway)
+            {
+                history = _evidence.Failed(history, attempt.Began, attempt.IsTimeout ? TimeoutWeight : 1);
+            }
+
             _fault = _isAway || !history!.HasCounted ? Describe(attempt.Fault!) : null;
             if (!_isLogged && _fault is { } fault && (_isAway || _probes > 1))
             {

@@ -41,7 +41,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             {
                 (var page, goesOn) =
                     await Services.Feed.Replication.ListVersionsAsync(source.Bucket, key, below, ListedMax, token);
-                below = page is [.., var last] ? last.Number : below;
+                if (page is [.., var last])
+                {
+                    below = last.Number;
+                }
+
                 foreach (var owed in page.SelectMany(one => ListOwed(source, key, one)))
                 {
                     if (owed.Copy is { IsOvertaken: false, IsSkipped: false })
@@ -76,7 +80,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             .MinBy(one => one.Name, StringComparer.Ordinal);
         if (await FindAsync(bucket, token) is { } source)
         {
-            cursor = bucket!.Name == cursor.Bucket ? cursor : new FailureCursor(cursor.Shard, Bucket: bucket.Name);
+            if (bucket!.Name != cursor.Bucket)
+            {
+                cursor = new FailureCursor(cursor.Shard, Bucket: bucket.Name);
+            }
+
             if (await VisitPageAsync(source, cursor, token) is { } next)
             {
                 return next;
@@ -127,7 +135,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
                 ItemState state = Query.Action == FailureAction.Skip ? ItemState.Skipped
                     : cause is null ? ItemState.Delivered
                     : ItemState.SetAside;
-                await (state == ItemState.SetAside ? Task.CompletedTask : letters.RemoveAsync(name, token));
+                if (state != ItemState.SetAside)
+                {
+                    await letters.RemoveAsync(name, token);
+                }
+
                 Add(new(letter.Bucket, letter.Key, change.Version.Id, state, cause ?? letter.Reason));
             }
 
@@ -149,7 +161,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
         bool skips = Query.Action == FailureAction.Skip;
         foreach (var (bucket, _) in cursor is { Number: 0, Key: "" } ? gaps.Select(gap => gap.Source).Distinct() : [])
         {
-            await (skips ? missed.AcceptAsync(bucket.Id, token) : Task.CompletedTask);
+            if (skips)
+            {
+                await missed.AcceptAsync(bucket.Id, token);
+            }
+
             ItemState state = skips ? ItemState.Skipped : ItemState.SetAside;
             Add(new(bucket.Name, "", null, state, missed.DescribeGap(bucket.Name)));
         }

@@ -44,7 +44,11 @@ internal sealed record DeadLetter(EventMessage Message, string Bucket, string Ke
                 return null;
             }
 
-            name = name.StartsWith("s3:", StringComparison.Ordinal) ? name : $"s3:{name}";
+            if (!name.StartsWith("s3:", StringComparison.Ordinal))
+            {
+                name = $"s3:{name}";
+            }
+
             var message = new EventMessage(id, name, $"{bucket}/{key}", time, body)
             {
                 RemovesKey = name.Split(':')[1] is "ObjectRemoved" or "LifecycleExpiration",

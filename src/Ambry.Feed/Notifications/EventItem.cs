@@ -22,7 +22,11 @@ internal sealed class EventItem(
         bool sends = !_isSent;
         if (sends)
         {
-            _message = _message is null || IsOvertaken ? await compose(IsOvertaken, token) : _message;
+            if (_message is null || IsOvertaken)
+            {
+                _message = await compose(IsOvertaken, token);
+            }
+
             await route.Connection.SendAsync(_message, token);
             services.Metrics.Attempted(route.Letters.Target, "sent");
             _isSent = true;

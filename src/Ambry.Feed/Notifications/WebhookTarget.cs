@@ -87,7 +87,11 @@ internal sealed class WebhookTarget : IEventTarget
                 "webhook-signature", $"v1,{Convert.ToBase64String(HMACSHA256.HashData(_secret, signed))}");
         }
 
-        _ = _authorization is not null && request.Headers.TryAddWithoutValidation("Authorization", _authorization);
+        if (_authorization is not null)
+        {
+            request.Headers.TryAddWithoutValidation("Authorization", _authorization);
+        }
+
         using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
         int status = (int)response.StatusCode;
         bool isMoved = status is 301 or 307 or 308 && response.Headers.Location is not null;

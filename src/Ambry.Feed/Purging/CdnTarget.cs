@@ -105,7 +105,11 @@ internal sealed class CdnTarget(FeedServices services, TargetDefinition target, 
                 ? [.. all.Take(1)]
                 : [.. all.Where(one => !api.GoesAlone(one.Name)).Take(api.BatchMax)];
             Array.ForEach(batch, one => _waiting.Remove(one.Name));
-            _sending = batch is [] ? null : _sending;
+            if (batch is [])
+            {
+                _sending = null;
+            }
+
             return batch;
         }
     }

@@ -27,7 +27,11 @@ internal sealed class CloudflareApi : CdnApi
         : base(settings, "https://api.cloudflare.com")
     {
         // The API also confirms a URL that nobody visits, so a guessed host would fail unseen.
-        _ = Site.IsByKey ? "" : settings.Require("hosts");
+        if (!Site.IsByKey)
+        {
+            settings.Require("hosts");
+        }
+
         (_zone, _token) = (RequireId(settings, "zone_id"), FindWord(settings, "api_token")!);
         _scheme = settings.Choice("scheme", "https", "http");
         BatchMax = settings.Number("batch", absent: 100, min: 1, max: Site.IsByKey ? 100 : 500);

@@ -26,7 +26,11 @@ internal sealed class FastlyApi : CdnApi
     private FastlyApi(TargetSettings settings)
         : base(settings, "https://api.fastly.com")
     {
-        _ = Site.IsByKey ? "" : settings.Require("hosts");
+        if (!Site.IsByKey)
+        {
+            settings.Require("hosts");
+        }
+
         _service = Site.IsByKey ? RequireId(settings, "service_id") : null;
         (_token, _isSoft) = (FindWord(settings, "api_token")!, settings.IsOn("soft"));
         BatchMax = settings.Number("batch", absent: 256, min: 1, max: 256);
@@ -52,7 +56,11 @@ internal sealed class FastlyApi : CdnApi
             ? Post($"/service/{_service}/purge", new { surrogate_keys = names })
             : Post($"/purge/{names.Single()}", json: null);
         request.Headers.Add("Fastly-Key", _token);
-        _ = _isSoft && request.Headers.TryAddWithoutValidation("Fastly-Soft-Purge", "1");
+        if (_isSoft)
+        {
+            request.Headers.TryAddWithoutValidation("Fastly-Soft-Purge", "1");
+        }
+
         return request;
     }
 

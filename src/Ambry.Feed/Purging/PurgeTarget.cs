@@ -160,8 +160,16 @@ internal sealed class PurgeTarget : IEventTarget
         using var request = new HttpRequestMessage(new HttpMethod("PURGE"), url);
         request.Headers.Host = host;
         request.Headers.Add("User-Agent", "Ambry.S3");
-        _ = _site.IsByKey && request.Headers.TryAddWithoutValidation(WebsiteUrls.SurrogateKeyHeader, surrogateKey);
-        _ = _authorization is not null && request.Headers.TryAddWithoutValidation("Authorization", _authorization);
+        if (_site.IsByKey)
+        {
+            request.Headers.TryAddWithoutValidation(WebsiteUrls.SurrogateKeyHeader, surrogateKey);
+        }
+
+        if (_authorization is not null)
+        {
+            request.Headers.TryAddWithoutValidation("Authorization", _authorization);
+        }
+
         return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
     }
 }

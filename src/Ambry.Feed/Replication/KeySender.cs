@@ -91,7 +91,11 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         for (bool hasMore = true; hasMore;)
         {
             (var unsent, hasMore, ulong? settled) = await ListUnsentAsync(source, doneUpTo, token);
-            first = doneUpTo is null ? settled : first;
+            if (doneUpTo is null)
+            {
+                first = settled;
+            }
+
             if (!hasAsked && unsent.Any(one => one.Version.IsImported))
             {
                 // An import that has ended by now may have added versions since the listing.
@@ -113,7 +117,10 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
                 // The removal of a version may have moved an older one past the listing, so that is read again.
                 bool exists = await SendVersionAsync(version, rule, mode, cause, token);
                 hasMore |= !exists && await sender.FindAsync(VersionRef.Of(version), token) is null;
-                doneUpTo = exists ? version.Number : doneUpTo;
+                if (exists)
+                {
+                    doneUpTo = version.Number;
+                }
             }
         }
 

@@ -70,7 +70,10 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
         // A marker without an id may well be there, unless an own copy shows in its place.
         bool isUncovered = all is [(var newest, _), ..] && new CurrentCopy(to, FindRule(newest)!, both) is var current
             && current.Version == newest && await current.FindObstacleAsync(token) == Obstacle.OwnCopy;
-        all = isUncovered ? [(all[0].Version, null), .. all[1..]] : all;
+        if (isUncovered)
+        {
+            all = [(all[0].Version, null), .. all[1..]];
+        }
 
         // Lost versions above an old one go too, or it would be current.
         int oldest = all.FindLastIndex(one => one.Id is null && one.Version.LastModified < origin.Resync!.Before
@@ -84,7 +87,11 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
             RemoteCopy copy = id is not null ? to.CopyOf(version) ?? new(to.Hash, id, attributes, null)
                 : isHidden ? pending.AsOvertaken().AsDemanded()
                 : pending;
-            await (copy == to.CopyOf(version) ? default : to.StoreAsync(version, copy, token));
+            if (copy != to.CopyOf(version))
+            {
+                await to.StoreAsync(version, copy, token);
+            }
+
             isHidden |= id is not null;
         }
 

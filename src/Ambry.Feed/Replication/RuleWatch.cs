@@ -61,7 +61,10 @@ internal sealed class RuleWatch(FeedServices services)
         {
             await ListAsync(token);
             await RemoveUnusedAsync(token);
-            await (services.Sites?.Place is { } place ? AnnounceAsync(place.Number, token) : Task.CompletedTask);
+            if (services.Sites?.Place is { } place)
+            {
+                await AnnounceAsync(place.Number, token);
+            }
         }
         catch (IOException fault)
         {

@@ -57,7 +57,11 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         using var limit = new CancellationTokenSource(StallLimit, services.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         var (client, marked) = await PrepareAsync(request, either.Token);
-        marked = body is null ? marked : marked with { Content = () => body(() => limit.CancelAfter(StallLimit)) };
+        if (body is not null)
+        {
+            marked = marked with { Content = () => body(() => limit.CancelAfter(StallLimit)) };
+        }
+
         bool isTagging = request.Query.Any(parameter => parameter.Name == "tagging");
         if (isTagging && OmitsTags(definition))
         {

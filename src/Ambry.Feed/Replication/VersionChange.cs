@@ -67,7 +67,11 @@ internal sealed record VersionChange(
 
         var named = new VersionRef(Version.Id == VersionIds.Null ? null : Version.Number);
         var present = (await services.Metadata.FindVersionAsync(source.Bucket, ObjectKey, named, token)).OrAbsent();
-        present = present?.ReferenceId == Version.ReferenceId ? present : null;
+        if (present?.ReferenceId != Version.ReferenceId)
+        {
+            present = null;
+        }
+
         bool[] sent = await Task.WhenAll(
             from rule in source.Rules.Select(ObjectKey, present?.Tags ?? [])
             where rule.Target == known.Name && Concerns(rule)
@@ -126,7 +130,11 @@ internal sealed record VersionChange(
     {
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
         List<string> ids = await both.FindDeletableAsync(Version, token);
-        ids = ids is [] && Version.IsDeleteMarker ? await FindMarkerAsync(both, token) : ids;
+        if (ids is [] && Version.IsDeleteMarker)
+        {
+            ids = await FindMarkerAsync(both, token);
+        }
+
         bool uncovers = both.There is [var top, ..] && ids.Contains(top.Id);
         both.There.RemoveAll(one => ids.Contains(one.Id));
         var current = new CurrentCopy(to, rule, both);
@@ -139,13 +147,21 @@ internal sealed record VersionChange(
         };
 
         // An object goes first, so that no wrong one shows meanwhile. A marker is not sent while another is current.
-        await (resends && !current.Version!.IsDeleteMarker ? current.ResendAsync(token) : Task.CompletedTask);
+        if (resends && !current.Version!.IsDeleteMarker)
+        {
+            await current.ResendAsync(token);
+        }
+
         foreach (string id in ids)
         {
             await to.Target.SendAsync(new(HttpMethod.Delete, to.Path) { Query = [("versionId", id)] }, token);
         }
 
-        await (resends && current.Version!.IsDeleteMarker ? current.ResendAsync(token) : Task.CompletedTask);
+        if (resends && current.Version!.IsDeleteMarker)
+        {
+            await current.ResendAsync(token);
+        }
+
         return resends || ids.Count > 0;
 
         // A later deletion may remove the obstacle, and looks again.

@@ -40,7 +40,11 @@ internal sealed class VersionChangeItem(
                 route.Services.Metrics.Attempted(route.Known.Name, "sent");
             }
 
-            await (IsRecorded ? Letters.RemoveAsync(Letters.NameOf(ToMessage()), token) : Task.CompletedTask);
+            if (IsRecorded)
+            {
+                await Letters.RemoveAsync(Letters.NameOf(ToMessage()), token);
+            }
+
             return hasSent;
         }
         catch (S3ClientException refusal) when (!TargetAwayException.IsShownBy(refusal))

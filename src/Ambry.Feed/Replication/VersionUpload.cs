@@ -134,7 +134,11 @@ internal sealed class VersionUpload(
             }
         }
 
-        _ = piece.Answer.Checksums.Contains(sum.Value) || target.UnknownChecksums.TryAdd(sum.Algorithm, true);
+        if (!piece.Answer.Checksums.Contains(sum.Value))
+        {
+            target.UnknownChecksums.TryAdd(sum.Algorithm, true);
+        }
+
         return piece;
     }
 

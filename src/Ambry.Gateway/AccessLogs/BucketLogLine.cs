@@ -118,7 +118,14 @@ internal static class BucketLogLine
         foreach (var octet in Encoding.UTF8.GetBytes(text ?? ""))
         {
             var isPlain = (char)octet is > ' ' and <= '~' and not ('"' or '\\') || (octet == ' ' && keepsBlanks);
-            _ = isPlain ? encoded.Append((char)octet) : encoded.Append($"%{octet:X2}");
+            if (isPlain)
+            {
+                encoded.Append((char)octet);
+            }
+            else
+            {
+                encoded.Append($"%{octet:X2}");
+            }
         }
 
         return encoded.ToString();

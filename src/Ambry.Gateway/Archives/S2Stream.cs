@@ -25,7 +25,11 @@ internal sealed class S2Stream(Stream input) : ForwardStream
         {
             var (type, length) = (_chunk[0], (int)(BinaryPrimitives.ReadUInt32LittleEndian(_chunk) >> 8));
             ArchiveInput.Require(length <= BlockBytesMax + 16, TooLarge);
-            _chunk = _chunk.Length < length ? new byte[length] : _chunk;
+            if (_chunk.Length < length)
+            {
+                _chunk = new byte[length];
+            }
+
             await input.FillAsync(_chunk.AsMemory(0, length), cancellationToken);
 
             // The types from 0x80 are the stream's name, padding and indexes.
@@ -85,7 +89,11 @@ internal sealed class S2Stream(Stream input) : ForwardStream
             ArchiveInput.Require(shift <= 14 && size <= BlockBytesMax, TooLarge);
         }
 
-        _block = _block.Length < size ? new byte[size] : _block;
+        if (_block.Length < size)
+        {
+            _block = new byte[size];
+        }
+
         var (at, offset) = (0, 0L);
         while (!source.IsEmpty)
         {

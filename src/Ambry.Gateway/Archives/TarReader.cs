@@ -68,7 +68,11 @@ internal sealed class TarReader(Stream input) : ForwardStream
 
     private static string ParseText(ReadOnlySpan<byte> field)
     {
-        field = field.IndexOf((byte)0) is >= 0 and var end ? field[..end] : field;
+        if (field.IndexOf((byte)0) is >= 0 and var end)
+        {
+            field = field[..end];
+        }
+
         return Utf8.IsValid(field) ? Encoding.UTF8.GetString(field) : throw ArchiveInput.Invalid("a name is not UTF-8");
     }
 

@@ -13,8 +13,16 @@ public static class KeyNames
     public static string? Parse(string? keyId)
     {
         string name = keyId ?? IKeyService.DefaultKey;
-        name = name.StartsWith("arn:aws:kms:", StringComparison.Ordinal) ? name[(name.LastIndexOf(':') + 1)..] : name;
-        name = name.Split('/', 2) is ["key" or "alias", var rest] ? rest : name;
+        if (name.StartsWith("arn:aws:kms:", StringComparison.Ordinal))
+        {
+            name = name[(name.LastIndexOf(':') + 1)..];
+        }
+
+        if (name.Split('/', 2) is ["key" or "alias", var rest])
+        {
+            name = rest;
+        }
+
         return name == IKeyService.DefaultKey || IsValid(name) ? name : null;
     }
 }

@@ -71,7 +71,11 @@ public sealed class FeedStream(ChangeFeed feed, FeedSelection selection, TimePro
             await target.WriteAsync(_buffer.WrittenMemory, token);
             await target.FlushAsync(token);
             _buffer.ResetWrittenCount();
-            _buffer = Reserve is not null && _buffer.Capacity > KeptBytesMax ? new() : _buffer;
+            if (Reserve is not null && _buffer.Capacity > KeptBytesMax)
+            {
+                _buffer = new();
+            }
+
             json.Reset(_buffer);
             return time.GetTimestamp();
         }

@@ -139,7 +139,11 @@ public sealed class InventoryReports
         }
 
         await RequireUnchangedAsync(source.Bucket, inventory, token);
-        await (rows.Count > 0 ? files.AddAsync(rows, token) : Task.CompletedTask);
+        if (rows.Count > 0)
+        {
+            await files.AddAsync(rows, token);
+        }
+
         return count;
     }
 }

@@ -46,7 +46,11 @@ internal sealed class RecursiveDeletion(IObjectStore store, SiteRules sites, S3C
         var key = call.Target.Key;
         bool isFolder = key.Span[^1] == '/';
         await DeleteAllAsync(isFolder ? key : (byte[])[.. key.Span, (byte)'/'], isExact: false);
-        await (isFolder ? Task.CompletedTask : DeleteAllAsync(key, isExact: true));
+        if (!isFolder)
+        {
+            await DeleteAllAsync(key, isExact: true);
+        }
+
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
     }
 

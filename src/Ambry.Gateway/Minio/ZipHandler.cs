@@ -72,9 +72,16 @@ internal sealed class ZipHandler(IObjectStore store, ObjectEncryption encryption
         {
             await foreach (var block in reader.ReadAsync(file))
             {
-                await (call.Rates?.LimitsBytes(isUpload: false) == true
-                    ? call.Rates.Pace(new MemoryStream(block.ToArray()), false).CopyToAsync(response.Body, call.Aborted)
-                    : response.Body.WriteAsync(block, call.Aborted).AsTask());
+                if (call.Rates?.LimitsBytes(isUpload: false) == true)
+                {
+                    await call.Rates.Pace(new MemoryStream(block.ToArray()), false)
+                        .CopyToAsync(response.Body, call.Aborted);
+                }
+                else
+                {
+                    await response.Body.WriteAsync(block, call.Aborted);
+                }
+
                 call.BytesSent += block.Length;
             }
         }

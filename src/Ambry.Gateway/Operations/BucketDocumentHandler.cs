@@ -24,7 +24,14 @@ internal sealed class BucketDocumentHandler(S3Operation operation, BucketDocumen
         }
 
         var isPut = operation.Method == HttpMethods.Put;
-        await (isPut ? document.SetAsync(call, _rules, options) : document.DeleteAsync(call));
+        if (isPut)
+        {
+            await document.SetAsync(call, _rules, options);
+        }
+        else
+        {
+            await document.DeleteAsync(call);
+        }
 
         // minio-go takes AWS's 204 for a failure.
         bool isOk = isPut ? !document.ConfirmsWithNoContent : Kind == S3OperationKind.DeleteBucketReplication

@@ -118,7 +118,11 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         {
             // The key may be deleted all the same.
             var (result, status) = Failed(item, S3Errors.InternalError);
-            status = call.Aborted.IsCancellationRequested ? AccessRecord.ClientGoneStatus : status;
+            if (call.Aborted.IsCancellationRequested)
+            {
+                status = AccessRecord.ClientGoneStatus;
+            }
+
             Record(call, result with { Code = "Interrupted" }, status, deciding);
             throw;
         }

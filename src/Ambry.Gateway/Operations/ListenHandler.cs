@@ -74,10 +74,15 @@ internal sealed class ListenHandler(
             GoesOn = goesOn,
             Reserve = call.Shares!.FindPageReservation(call),
         };
-        await (isFeed
-            ? stream.WriteAsync(response.Body, start, call.Aborted)
-            : WriteEventsAsync(
-                call, feed, start, page => ToEventsAsync(call, feed, selection, events, page), goesOn));
+        if (isFeed)
+        {
+            await stream.WriteAsync(response.Body, start, call.Aborted);
+        }
+        else
+        {
+            await WriteEventsAsync(
+                call, feed, start, page => ToEventsAsync(call, feed, selection, events, page), goesOn);
+        }
     });
 
     /// <summary>mc asks for reads beside changes by default, so one name that has events is enough.</summary>
@@ -171,7 +176,10 @@ internal sealed class ListenHandler(
             return false;
         }
 
-        target = key is null ? target : target with { Keys = ConditionValues.Empty.With("s3:prefix", key) };
+        if (key is not null)
+        {
+            target = target with { Keys = ConditionValues.Empty.With("s3:prefix", key) };
+        }
 
         // A stream outlasts the matching budget of one request.
         call.Keys = null;

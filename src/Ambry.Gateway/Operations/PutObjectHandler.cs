@@ -36,9 +36,14 @@ internal sealed class PutObjectHandler(IObjectStore store, GatewayOptions option
     private async Task AppendAsync(S3Call call, WriteConditions conditions)
     {
         // If the object does not exist, do not overwrite one that is created concurrently.
-        await (await _appender.AppendAsync(call, conditions) is { } stored
-            ? AnswerAsync(call, stored)
-            : PutAsync(call, new WriteConditions(null, "*")));
+        if (await _appender.AppendAsync(call, conditions) is { } stored)
+        {
+            await AnswerAsync(call, stored);
+        }
+        else
+        {
+            await PutAsync(call, new WriteConditions(null, "*"));
+        }
     }
 
     private async Task PutAsync(S3Call call, WriteConditions conditions)

@@ -13,7 +13,11 @@ internal static class RequestBody
     /// <summary>Validates the body's headers and wraps a stream that holds the body or its payload part.</summary>
     public static S3BodyStream Open(OperationCall call, Stream stream, BodyRules rules)
     {
-        stream = call is S3Call { Rates: { } rates, IsUpload: true } ? rates.Pace(stream, isUpload: true) : stream;
+        if (call is S3Call { Rates: { } rates, IsUpload: true })
+        {
+            stream = rates.Pace(stream, isUpload: true);
+        }
+
         call.Body = S3BodyStream.Create(call.Request, call.Authentication, stream, rules);
         return call.Body;
     }

@@ -55,7 +55,11 @@ public sealed class ContentSender(HttpContext http, TimeProvider time)
                 : 0;
             if (written == 0)
             {
-                block = block.IsEmpty ? await reader.ReadAsync(_sliceBytes, token) : block;
+                if (block.IsEmpty)
+                {
+                    block = await reader.ReadAsync(_sliceBytes, token);
+                }
+
                 written = Write(block.Span, length, direct);
                 block = reader.TryOffer(written) ? default : block[written..];
             }

@@ -53,7 +53,14 @@ internal sealed class ErrorResponses(GatewayOptions options, Action<S3Call> appl
             return;
         }
 
-        await (call.Website is null ? WriteXmlAsync(call, exception) : WebsiteErrorPage.WriteAsync(call, exception));
+        if (call.Website is null)
+        {
+            await WriteXmlAsync(call, exception);
+        }
+        else
+        {
+            await WebsiteErrorPage.WriteAsync(call, exception);
+        }
     }
 
     private static Task WriteXmlAsync(S3Call call, S3Exception exception)

@@ -96,9 +96,15 @@ public sealed class ContentScan : IAsyncDisposable
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             int read = await content.ReadAsync(buffer, cancellationToken);
-            await (read == 0 && !buffer.IsEmpty
-                ? scan.FinishAsync(cancellationToken)
-                : scan.WriteAsync(buffer[..read], cancellationToken));
+            if (read == 0 && !buffer.IsEmpty)
+            {
+                await scan.FinishAsync(cancellationToken);
+            }
+            else
+            {
+                await scan.WriteAsync(buffer[..read], cancellationToken);
+            }
+
             return read;
         }
     }

@@ -32,7 +32,11 @@ internal sealed class UploadChecks(IObjectStore store, ObjectEncryption encrypti
         }
 
         var request = new ScanRequest(rule, call.Approved.Name, lengthBytes, call.Ids.RequestId, ToException);
-        request = call.Caller.IsOfAccount ? request with { Caller = CallerId.Of(call.Caller) } : request;
+        if (call.Caller.IsOfAccount)
+        {
+            request = request with { Caller = CallerId.Of(call.Caller) };
+        }
+
         return scanners is null
             ? throw ToException(new ScanVerdict(ScanOutcome.Unavailable))
             : await scanners.BeginAsync(request, call.Aborted);

@@ -24,7 +24,11 @@ internal static class ScanComponent
 
         async ValueTask<int> TestAsync(CancellationToken token)
         {
-            await (metadata.IsNeeded ? metadata.StoreAsync(token) : Task.CompletedTask);
+            if (metadata.IsNeeded)
+            {
+                await metadata.StoreAsync(token);
+            }
+
             return await scanners.RunOnceAsync(token);
         }
 

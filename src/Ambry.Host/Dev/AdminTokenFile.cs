@@ -37,7 +37,11 @@ internal static class AdminTokenFile
     /// <exception cref="StartupException">The file holds no usable token.</exception>
     public static async Task<AdminTokenSetting> FindAsync(RunningSet set, CancellationToken token)
     {
-        await (set.FindText(FileName) is null ? CreateAsync(set, token) : ValueTask.CompletedTask);
+        if (set.FindText(FileName) is null)
+        {
+            await CreateAsync(set, token);
+        }
+
         string text = set.FindText(FileName)!.Trim();
         return AdminToken.FaultOf(text, null) is { } fault
             ? throw new StartupException($"{set.Name}/{FileName} {fault}.")

@@ -32,7 +32,11 @@ internal static class DriveStart
             using DriveSource source = plan is null
                 ? opener.OpenOwn()
                 : new DriveSource(opener.Own!.Paths, watch: null) { Own = opener.Own, Root = opener.Root };
-            await (plan is null ? Task.CompletedTask : new DrivePlan(source, plan).WriteAsync(token));
+            if (plan is not null)
+            {
+                await new DrivePlan(source, plan).WriteAsync(token);
+            }
+
             return null;
         }
         catch (SourceException fault)

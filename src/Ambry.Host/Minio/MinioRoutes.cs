@@ -69,9 +69,14 @@ internal sealed class MinioRoutes(ServerOptions options, ServerNode node, Proces
         bool isAdmin = context.Request.Headers.UserAgent.ToString().Contains("madmin-go/", StringComparison.Ordinal)
             || MinioAdminEndpoint.FindSubResource(context.Request) is not null
             || await process.Store.FindBucketAsync("minio", context.RequestAborted) is null;
-        await (isAdmin && node is { S3: { } s3, Iam: { } iam }
-            ? admin.InvokeAsync(context, s3, iam, node.Secrets.Accounts!.RootKeys.AccessKey)
-            : gateway(context));
+        if (isAdmin && node is { S3: { } s3, Iam: { } iam })
+        {
+            await admin.InvokeAsync(context, s3, iam, node.Secrets.Accounts!.RootKeys.AccessKey);
+        }
+        else
+        {
+            await gateway(context);
+        }
     }
 
     /// <summary>Null when the request belongs to S3.</summary>

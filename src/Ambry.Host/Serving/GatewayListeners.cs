@@ -52,7 +52,11 @@ internal sealed class GatewayListeners(LogLevel level, ListenerCertificate? cert
         if (options.S3 is { } s3)
         {
             // A cluster's metadata store may need this listener first, so its machines create the buckets later.
-            await (options.Line is null ? CreateBucketsAsync(s3, node, logs, token) : Task.CompletedTask);
+            if (options.Line is null)
+            {
+                await CreateBucketsAsync(s3, node, logs, token);
+            }
+
             RequestDelegate gateway = node.Gateway!.InvokeAsync;
             RequestDelegate answer = Middleware?.Before(gateway) ?? gateway;
 

@@ -108,7 +108,11 @@ internal sealed class NodeSecrets
         {
             try
             {
-                await (Seal.IsAlone ? RingCheck.MakeMissingRingAsync(token) : Task.CompletedTask);
+                if (Seal.IsAlone)
+                {
+                    await RingCheck.MakeMissingRingAsync(token);
+                }
+
                 await _maintenance!.SealSetAsync(settings, token);
                 return;
             }

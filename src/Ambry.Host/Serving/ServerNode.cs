@@ -196,7 +196,11 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         // A job would take the drain for a fault of the store.
         await Jobs.DisposeAsync();
         await DeliverBucketLogsAsync();
-        await (Disks is { IsAlone: true } ? Task.CompletedTask : DrainMetadataAsync());
+        if (Disks is not { IsAlone: true })
+        {
+            await DrainMetadataAsync();
+        }
+
         await (Local.Network?.DrainAsync() ?? Task.CompletedTask);
     }
 
@@ -364,7 +368,11 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private async Task PrepareSiteAsync(ComponentLifetime lifetime, OpenS3 s3, CancellationToken token)
     {
         // A site's feed is on, so any other store needs no look-up.
-        await (MetadataStore.Store!.Feed.IsOn ? SiteComponent.LearnGroupAsync(s3.Sites, token) : Task.CompletedTask);
+        if (MetadataStore.Store!.Feed.IsOn)
+        {
+            await SiteComponent.LearnGroupAsync(s3.Sites, token);
+        }
+
         await Secrets.ResumeAccessFileAsync(lifetime, token);
     }
 
@@ -374,7 +382,11 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         ShardedMetadataStore store = await MetadataStore.StoreAsync(token);
         await Local.WaitForMarkAsync(token);
         bool isChecked = MetadataStore.Place == MetadataPlace.Local;
-        await (isChecked ? Task.CompletedTask : Secrets.WaitForRingAsync(store.Settings, token));
+        if (!isChecked)
+        {
+            await Secrets.WaitForRingAsync(store.Settings, token);
+        }
+
         await FeedComponent.LearnStateAsync(store.Feed, token);
         return store;
     }

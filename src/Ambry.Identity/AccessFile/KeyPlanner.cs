@@ -97,7 +97,11 @@ internal sealed class KeyPlanner(IamServices services, string source)
 
         // A key that moves to another user stays disabled: it may have leaked.
         bool wasEnabled = old?.IsEnabled ?? true;
-        old = old?.IamUserId == user.Id ? old : null;
+        if (old?.IamUserId != user.Id)
+        {
+            old = null;
+        }
+
         var wanted = new CredentialRecord(
             key.AccessKey,
             key.SecretKey,

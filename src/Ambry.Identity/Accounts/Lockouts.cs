@@ -109,7 +109,10 @@ internal sealed class Lockouts(IamServices iam)
 
         Require(await iam.Settings.UpdateAsync(name, _ => disables ? Encoding.UTF8.GetBytes(person) : null, token));
         await iam.Store.ChangeAsync(iam.Keys.Iam.Root.Id, source: null, FollowMarksAsync, token);
-        await (disables ? Sessions.RevokeAsync(WebPersons.SourceOf(person), iam.Time.GetUtcNow(), token) : default);
+        if (disables)
+        {
+            await Sessions.RevokeAsync(WebPersons.SourceOf(person), iam.Time.GetUtcNow(), token);
+        }
 
         // The entity decides on the keys. It stays disabled while any of its names has a mark.
         async ValueTask<bool> FollowMarksAsync(IamEdit edit)

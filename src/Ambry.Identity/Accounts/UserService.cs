@@ -115,7 +115,10 @@ internal sealed class UserService(
         MetadataError error = await _removed.AddAsync(user, token);
         foreach (string name in (string[])[BlockPrefix + user.Id, user.SettingName])
         {
-            error = error == MetadataError.None ? (await settings.DeleteAsync(name, null, token)).Error : error;
+            if (error == MetadataError.None)
+            {
+                error = (await settings.DeleteAsync(name, null, token)).Error;
+            }
         }
 
         if (error == MetadataError.None)

@@ -143,7 +143,12 @@ internal sealed class AccessFollower(IKeyCache keys, SessionKeys sessions, TimeP
         {
             if (arrival >= _expiry)
             {
-                await (failures == _failures ? ApplyAsync(token) : throw Expired());
+                if (failures != _failures)
+                {
+                    throw Expired();
+                }
+
+                await ApplyAsync(token);
             }
         }
         finally

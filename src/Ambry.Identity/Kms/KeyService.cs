@@ -50,7 +50,11 @@ internal sealed class KeyService(KmsKeyStore store, VaultTransit? vault, TimePro
         }
 
         // Another gateway may already write with a newer version.
-        key = key.FindVersion(id) is null ? await RequireAsync(keyName, isCacheAllowed: false, token) : key;
+        if (key.FindVersion(id) is null)
+        {
+            key = await RequireAsync(keyName, isCacheAllowed: false, token);
+        }
+
         return Unwrap(Open(key, id));
 
         byte[] Unwrap(byte[] material) => KeyWrap.TryUnwrap(material, wrapped.AsSpan(KeyVersion.IdBytes), context)

@@ -87,9 +87,17 @@ internal sealed class LdapCheck(IamServices iam, LdapDirectory directory)
             }
 
             // The directory may take spellings of a DN as equal that the store keeps apart.
-            stated = stated.Key == user.Name ? stated : stated with { Subject = user.Identity.Subject };
+            if (stated.Key != user.Name)
+            {
+                stated = stated with { Subject = user.Identity.Subject };
+            }
+
             bool isSame = IamCodec.AreEqual(user, user with { Identity = stated });
-            await (isSame ? default : _users.UpdateAsync(stated, askedAt, token));
+            if (!isSame)
+            {
+                await _users.UpdateAsync(stated, askedAt, token);
+            }
+
             iam.Keys.Iam.Outdated.Settle(user, askedAt);
             Confirmed++;
         }

@@ -43,7 +43,11 @@ internal sealed class LdapClient(
             {
                 await using Stream plain = await ConfiguredServers.ConnectAsync(host, port, either.Token);
                 await using SslStream? secure = options.Transport == LdapTransport.Plain ? null : new(plain);
-                await (secure is null ? Task.CompletedTask : SecureAsync(plain, secure, host, either.Token));
+                if (secure is not null)
+                {
+                    await SecureAsync(plain, secure, host, either.Token);
+                }
+
                 await using var tunnel = new LoopbackTunnel(secure ?? plain, ConnectionBytesMax, either.Token);
                 return await Task.Factory.StartNew(
                     () => Run(tunnel.Port, limit, at), token, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -107,7 +111,11 @@ internal sealed class LdapClient(
 
     private async Task SecureAsync(Stream plain, SslStream secure, string host, CancellationToken token)
     {
-        await (options.Transport == LdapTransport.StartTls ? RequestTlsAsync(plain, token) : Task.CompletedTask);
+        if (options.Transport == LdapTransport.StartTls)
+        {
+            await RequestTlsAsync(plain, token);
+        }
+
         var tls = new SslClientAuthenticationOptions { TargetHost = host };
         if (options.SkipsVerification)
         {

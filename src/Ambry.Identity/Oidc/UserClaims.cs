@@ -21,7 +21,10 @@ internal sealed record UserClaims(JsonElement Document)
 
         foreach (var (name, values) in WebClaims.Flatten(Document, clientId))
         {
-            _ = values.All(text => text.Length <= TextLengthMax) && claims.TryAdd(name, values);
+            if (values.All(text => text.Length <= TextLengthMax))
+            {
+                claims.TryAdd(name, values);
+            }
         }
 
         return true;

@@ -97,7 +97,10 @@ internal sealed class WebToken
         var reader = new Utf8JsonReader(payload);
         while (reader.Read())
         {
-            _ = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
+            if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
+            {
+                _ = reader.GetString();
+            }
         }
 
         return JsonElement.Parse(payload, new JsonDocumentOptions { AllowDuplicateProperties = allowsDuplicates });

@@ -88,7 +88,14 @@ internal sealed class SecretSealing(ISystemSettings settings, SecretSeal seal)
 
             CredentialRecord next = SecretSeal.Seal(record with { SecretKey = secret }, ring, ring.FirstId);
             SettingResult kept = await _settings.PutAsync(next.SettingName, next.ToJson(), setting.Version, token);
-            _ = kept.Error == MetadataError.None ? closed++ : left++;
+            if (kept.Error == MetadataError.None)
+            {
+                closed++;
+            }
+            else
+            {
+                left++;
+            }
         }
 
         return (closed, left, unreadable);

@@ -64,7 +64,11 @@ internal sealed class ShareLinks(SessionKeys keys, S3Credential maker, DateTimeO
         (_, byte[] key) = await keys.ReadForIssueAsync(token);
         string? source = SessionTokens.TryOpen(sessionToken, accessKey, key)?.Lineage.Keys
             .FirstOrDefault(name => Begins(name, OfIdentity) && name.EndsWith(accessKey, StringComparison.Ordinal));
-        await (source is null ? default : RevokeAsync(source, token));
+        if (source is not null)
+        {
+            await RevokeAsync(source, token);
+        }
+
         return source is not null;
     }
 

@@ -41,7 +41,11 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
             }
 
             // A source that is being written may have changed once more.
-            listed = outcome.Copied > 0 ? await Pair.Source.ListKeyAsync(Pair.There, key, token) : listed;
+            if (outcome.Copied > 0)
+            {
+                listed = await Pair.Source.ListKeyAsync(Pair.There, key, token);
+            }
+
             state = new KeyState(listed, await copier.ListHereAsync(key, token));
             await JudgeAsync(key, state, outcome, token);
         }
@@ -90,7 +94,10 @@ internal sealed class KeyComparer(ImportServices services, KeyCopier copier, Dat
         bool isShownWhole = !Pair.There.DeniesVersions
             && (Pair.There.ShowsDrives || !state.Source.Any(version => version.IsHidden));
         bool removes = Removes && !isChanged && outcome.Missing is [] && isShownWhole;
-        await (IsSourceFreed ? Task.CompletedTask : JudgeExtraAsync(key, state, removes, outcome, token));
+        if (!IsSourceFreed)
+        {
+            await JudgeExtraAsync(key, state, removes, outcome, token);
+        }
     }
 
     /// <summary>Judges a version that a client has deleted or overwritten during the fall-back.</summary>

@@ -24,7 +24,10 @@ internal sealed class DriveMarks(IReadOnlyList<string> folders)
     {
         Task[] writes = [.. folders.Where(Directory.Exists).Select(WriteAsync)];
         await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await (Array.Exists(writes, one => one.IsCompletedSuccessfully) ? Task.CompletedTask : Task.WhenAll(writes));
+        if (!Array.Exists(writes, one => one.IsCompletedSuccessfully))
+        {
+            await Task.WhenAll(writes);
+        }
 
         async Task WriteAsync(string folder)
         {

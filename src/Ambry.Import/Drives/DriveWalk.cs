@@ -44,7 +44,10 @@ internal sealed class DriveWalk(DriveLayout layout)
             {
                 bool isRolledUp = isWithin && key != query.Prefix && query.Delimiter.Span is [(byte)'/'];
                 found = List(bucket, $"{key}", query, token);
-                found = isRolledUp ? found.Take(1) : found;
+                if (isRolledUp)
+                {
+                    found = found.Take(1);
+                }
             }
 
             foreach (SourceVersion version in found)

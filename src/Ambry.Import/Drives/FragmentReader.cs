@@ -94,7 +94,11 @@ internal sealed class FragmentReader(StoredVersion version, long offset) : Forwa
     {
         int needed = _record.DataCount;
         int places = version.Copies.Any(copy => copy.Record.Fragment >= needed) ? 2 * needed : needed;
-        _buffer = _buffer.Length < places * each ? new byte[places * each] : _buffer;
+        if (_buffer.Length < places * each)
+        {
+            _buffer = new byte[places * each];
+        }
+
         List<FragmentBytes> read = [];
         foreach ((KeyFile file, XlVersion own) in _copies)
         {

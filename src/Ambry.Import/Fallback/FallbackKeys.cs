@@ -76,7 +76,10 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
             await pulls.PullAsync(copier, key, await ListAsync(copier, key, token), only: null, token);
         }
 
-        await (mark == KeyMark.Changed ? Task.CompletedTask : copier.MarkAsync(key, KeyMark.Changed, token));
+        if (mark != KeyMark.Changed)
+        {
+            await copier.MarkAsync(key, KeyMark.Changed, token);
+        }
     }
 
     public async ValueTask<Outcome<ObjectReader>> OpenRemoteAsync(

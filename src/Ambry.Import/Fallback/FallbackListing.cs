@@ -93,7 +93,10 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
             }
 
             hasMore = page is { IsTruncated: true, Items.Count: > 0 };
-            query = hasMore ? query with { After = page.Items[^1].Key } : query;
+            if (hasMore)
+            {
+                query = query with { After = page.Items[^1].Key };
+            }
         }
     }
 

@@ -180,10 +180,16 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
 
         // An object that is deleted whatever it is need not be copied first. But a copy from an earlier run may be
         // outdated, and must not be left over if the delete fails after the mark.
-        await (request.VersionId is null && request.Condition == default
-            && await copier.FindCurrentAsync(key, token) is not { IsImported: true }
-                ? copier.MarkAsync(key, KeyMark.Changed, token)
-                : _keys.TakeOverAsync(copier, key, token));
+        if (request.VersionId is null && request.Condition == default
+            && await copier.FindCurrentAsync(key, token) is not { IsImported: true })
+        {
+            await copier.MarkAsync(key, KeyMark.Changed, token);
+        }
+        else
+        {
+            await _keys.TakeOverAsync(copier, key, token);
+        }
+
         return await _store.DeleteObjectAsync(path, request, token);
     }
 
@@ -222,7 +228,11 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     /// <summary>Returns the stored form of a version that is about to change; null if it is gone.</summary>
     private async ValueTask<StoredObject?> TakeOverAsync(StoredObject found, CancellationToken token)
     {
-        await (found.Version.IsImported ? TakeOverAsync(found.Path, token) : default);
+        if (found.Version.IsImported)
+        {
+            await TakeOverAsync(found.Path, token);
+        }
+
         return !FallbackKeys.IsRemote(found) ? found
             : await _store.FindObjectAsync(found.Path, VersionIds.Format(found.Version), token)
                 is { Error: ObjectError.None, Value: { Version.IsImported: true } stored }

@@ -62,7 +62,11 @@ internal sealed class SettingPlan(
 
     public async Task MakeAsync(CancellationToken token)
     {
-        _ledger = here is null ? _ledger : await services.Ledgers.ReadAsync(here, token);
+        if (here is not null)
+        {
+            _ledger = await services.Ledgers.ReadAsync(here, token);
+        }
+
         foreach (BucketDocumentKind kind in Names.Keys.Except(source.Unknown))
         {
             string? there = source.Documents.Find(one => one.Kind == kind).Text;

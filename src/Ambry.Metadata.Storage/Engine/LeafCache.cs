@@ -94,7 +94,11 @@ internal sealed class LeafCache(long bytesMax)
     {
         while (true)
         {
-            _hand = _hand < _ring.Count ? _hand : 0;
+            if (_hand >= _ring.Count)
+            {
+                _hand = 0;
+            }
+
             var leaf = _ring[_hand].Leaf;
             if (!leaf.Touched)
             {

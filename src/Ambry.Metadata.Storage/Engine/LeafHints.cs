@@ -38,7 +38,11 @@ internal sealed class LeafHints(long bytesMax)
         long kept = 0;
         foreach (var leaf in leaves)
         {
-            leaf.Filter = kept < bytesMax / 2 ? leaf.Filter : null;
+            if (kept >= bytesMax / 2)
+            {
+                leaf.Filter = null;
+            }
+
             kept += leaf.Filter?.MemoryBytes ?? 0;
         }
 

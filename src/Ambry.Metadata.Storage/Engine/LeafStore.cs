@@ -162,7 +162,11 @@ internal sealed class LeafStore : IDisposable
         Deltas.WriteRoot(value.AsSpan(RootBytes));
 
         // Releases that know no deltas refuse the longer root.
-        value = Deltas.IsAbsent ? value[..RootBytes] : value;
+        if (Deltas.IsAbsent)
+        {
+            value = value[..RootBytes];
+        }
+
         Write(Root, RootId, SortedBlockWriter.Encode(BlockKind.Root, RootId, [new ShardItem(default, value)]));
         FlushedIndex = flushedIndex;
     }

@@ -46,7 +46,11 @@ internal static class ShardReader
         List<ShardItem> items = [];
         var active = new MemtableCursor(view.Active, range);
         var immutable = new MemtableCursor(view.Immutable, range);
-        source = range.Projection is { } projection ? LeafSummary.Over(source, projection, hints) : source;
+        if (range.Projection is { } projection)
+        {
+            source = LeafSummary.Over(source, projection, hints);
+        }
+
         var leaves = new LeafCursor(view.Directory, range, source);
         long bytes = 0;
         bool hasMore = true;

@@ -161,7 +161,10 @@ internal sealed class ConnectionPool(
         PoolSlot best = _slots[0];
         for (int i = 1; i < _slots.Length && best.Calls >= sharedCalls; i++)
         {
-            best = _slots[i].Calls < best.Calls ? _slots[i] : best;
+            if (_slots[i].Calls < best.Calls)
+            {
+                best = _slots[i];
+            }
         }
 
         return best;

@@ -30,7 +30,10 @@ public sealed class PeerSecrets(IReadOnlyList<ClusterSecret> secrets, bool isReq
         foreach (ClusterSecret secret in _known.Taken)
         {
             // Tries all secrets, so that timing does not reveal which one matched.
-            found = secret.IsProof(transcript, proof) ? secret : found;
+            if (secret.IsProof(transcript, proof))
+            {
+                found = secret;
+            }
         }
 
         return found;

@@ -65,7 +65,11 @@ internal sealed class LiveTrace(string id, AccessFilter filter, string? grouping
 
     private void CountLocked(AccessTotal one)
     {
-        one = _totals.Count < ItemsMax || _totals.ContainsKey(one.Name) ? one : one with { Name = AccessTotal.Others };
+        if (_totals.Count >= ItemsMax && !_totals.ContainsKey(one.Name))
+        {
+            one = one with { Name = AccessTotal.Others };
+        }
+
         _totals[one.Name] = _totals.TryGetValue(one.Name, out AccessTotal? sum) ? sum.Add(one) : one;
     }
 }

@@ -59,7 +59,10 @@ internal sealed class LogSearch(IDisk disk, LogFiles[] categories, LogQuery quer
         BackwardReader? newest = null;
         foreach (BackwardReader reader in readers)
         {
-            newest = reader.Line.IsEmpty || reader.Time <= newest?.Time ? newest : reader;
+            if (!reader.Line.IsEmpty && (newest is null || reader.Time > newest.Time))
+            {
+                newest = reader;
+            }
         }
 
         return newest;

@@ -49,7 +49,11 @@ internal sealed class RootKeyFile(ISecretFolder disk, CredentialCache accounts, 
         }
         catch (Exception fault) when (fault is StartupException or IOException)
         {
-            _fault = fault is StartupException ? fault.Message : _fault;
+            if (fault is StartupException)
+            {
+                _fault = fault.Message;
+            }
+
             WorkerStatus.Fail(fault.Message);
             Log.RootKeysKept(logger, fault.Message);
             return 0;

@@ -87,7 +87,11 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
         {
             // A member that had no entry yet lost nothing.
             _isRejoining |= !HasOthers || _expected is not { Lsn: 0 };
-            _lost = _expected is { Lsn: > 0 } ? _expected : _lost;
+            if (_expected is { Lsn: > 0 })
+            {
+                _lost = _expected;
+            }
+
             _expected = null;
         }
 

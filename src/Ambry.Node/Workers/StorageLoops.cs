@@ -26,7 +26,11 @@ internal sealed class StorageLoops(
         {
             WorkerStatus status = registry.Add(worker.Name, worker.Backlog);
             LoopInterval interval = IntervalOf(worker.Kind);
-            interval = worker.PollsPeers && hasRemotePeers ? interval.OrEveryTick() : interval;
+            if (worker.PollsPeers && hasRemotePeers)
+            {
+                interval = interval.OrEveryTick();
+            }
+
             _loops.Add(worker, new BackgroundLoop(status, worker.RunOnceAsync, interval, time, logger, stopping));
         }
 

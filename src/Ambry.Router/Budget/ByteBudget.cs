@@ -172,7 +172,11 @@ internal sealed class ByteBudget(long capacityBytes, int maxWaiters, TimeSpan ma
 
         lock (_gate)
         {
-            _releasedAt = bytes > 0 ? time.GetTimestamp() : _releasedAt;
+            if (bytes > 0)
+            {
+                _releasedAt = time.GetTimestamp();
+            }
+
             GrantLocked();
         }
     }

@@ -54,7 +54,10 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
                 batch.Select(part => RunAsync(part.Id, isNested: true, change, token))))
             {
                 // A part that is not deleted counts as success: an earlier attempt reached it.
-                error = result == RouterError.NotDeleted ? error : RouterErrorMap.Combine(error, result);
+                if (result != RouterError.NotDeleted)
+                {
+                    error = RouterErrorMap.Combine(error, result);
+                }
             }
 
             if (error != RouterError.None)

@@ -142,7 +142,10 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             foreach (RouterError result in results)
             {
                 // A missing part counts as deleted.
-                error = result == RouterError.NotFound ? error : RouterErrorMap.Combine(error, result);
+                if (result != RouterError.NotFound)
+                {
+                    error = RouterErrorMap.Combine(error, result);
+                }
             }
         }
 

@@ -43,7 +43,11 @@ internal sealed class ChunkWriter(
                     chooser.OfThread.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded, tier);
                 if (choice.Partition is not { } partition)
                 {
-                    error = tried.Length == 0 ? choice.Error : error;
+                    if (tried.Length == 0)
+                    {
+                        error = choice.Error;
+                    }
+
                     break;
                 }
 
@@ -69,7 +73,10 @@ internal sealed class ChunkWriter(
 
                 // Fast partitions open and close all the time. If one fails, the blob begins anew on slow disks.
                 slips += partition.Tier != default || (isSealed && tried.Length <= MaxSealedTries) ? 0 : 1;
-                tier = partition.Tier == default || isSealed ? tier : default;
+                if (partition.Tier != default && !isSealed)
+                {
+                    tier = default;
+                }
             }
 
             return new ChunkResult(error, default, 0);

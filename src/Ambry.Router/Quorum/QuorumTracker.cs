@@ -60,7 +60,11 @@ internal sealed class QuorumTracker(int sent, int successTarget, ReplicaOperatio
 
     public void Report(Replica replica, PeerError error)
     {
-        ReadOnlyNodes = error == PeerError.PartitionReadOnly ? [.. ReadOnlyNodes, replica.Node] : ReadOnlyNodes;
+        if (error == PeerError.PartitionReadOnly)
+        {
+            ReadOnlyNodes = [.. ReadOnlyNodes, replica.Node];
+        }
+
         Report(error);
     }
 

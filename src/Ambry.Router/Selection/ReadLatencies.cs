@@ -93,7 +93,10 @@ internal sealed class ReadLatencies(RouterOptions options, TimeProvider time, II
         foreach (Replica replica in replicas)
         {
             TimeSpan? usual = Find(replica.Node, size);
-            fastest = usual < fastest ? usual.Value : fastest;
+            if (usual < fastest)
+            {
+                fastest = usual.Value;
+            }
         }
 
         return fastest == TimeSpan.MaxValue ? fastest : (fastest * 2) + SlowMargin;

@@ -22,7 +22,10 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
         {
             if (name == "Owner")
             {
-                owner = ReadName(reader) is ("ID", var id) ? id : owner;
+                if (ReadName(reader) is ("ID", var id))
+                {
+                    owner = id;
+                }
             }
             else if (name == List)
             {

@@ -101,7 +101,11 @@ internal static class CanonicalUri
         while (!raw.IsEmpty)
         {
             var plain = raw.IndexOfAnyExcept(isQuery ? Unreserved : UnreservedInPath);
-            plain = plain < 0 ? raw.Length : plain;
+            if (plain < 0)
+            {
+                plain = raw.Length;
+            }
+
             output.Advance(Encoding.ASCII.GetBytes(raw[..plain], output.GetSpan(plain + 1)));
             raw = raw[plain..];
             if (!raw.IsEmpty)

@@ -116,7 +116,11 @@ internal static class OldSignature
     {
         var path = request.PathAndQuery.AsSpan();
         int question = path.IndexOf('?');
-        path = question < 0 ? path : path[..question];
+        if (question >= 0)
+        {
+            path = path[..question];
+        }
+
         return path.Length > 1 && path.LastIndexOf('/') == 0;
     }
 

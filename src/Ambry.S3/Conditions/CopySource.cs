@@ -39,7 +39,11 @@ public sealed record CopySource(string Bucket, ReadOnlyMemory<byte> Key, string?
         }
 
         var path = (TryDecode(raw, plusIsSpace: true) ?? throw Invalid(value)).AsSpan();
-        path = path.StartsWith("/"u8) ? path[1..] : path;
+        if (path.StartsWith("/"u8))
+        {
+            path = path[1..];
+        }
+
         var slash = path.IndexOf((byte)'/');
         if (slash <= 0 || slash == path.Length - 1)
         {

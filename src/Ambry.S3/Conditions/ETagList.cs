@@ -22,7 +22,11 @@ internal static class ETagList
             }
 
             var isWeak = rest.StartsWith("W/");
-            rest = isWeak ? rest[2..] : rest;
+            if (isWeak)
+            {
+                rest = rest[2..];
+            }
+
             var tag = Take(ref rest, out var isQuoted);
             if ((tag is Any && !isQuoted && !isWeak) || ((weak || !isWeak) && tag.SequenceEqual(etag)))
             {

@@ -160,7 +160,11 @@ internal sealed class AwsChunkedReader : BodyReader
 
         _chunkRest -= read;
         _lengthRest -= read;
-        _expect = _chunkRest == 0 ? Expect.ChunkEnd : _expect;
+        if (_chunkRest == 0)
+        {
+            _expect = Expect.ChunkEnd;
+        }
+
         return read;
     }
 

@@ -30,9 +30,14 @@ public static class WebsiteUrls
         var escaped = new StringBuilder(text.Length);
         foreach (var value in Encoding.UTF8.GetBytes(text))
         {
-            _ = value is > 0x20 and < 0x7F && !reserved.Contains((char)value, StringComparison.Ordinal)
-                ? escaped.Append((char)value)
-                : escaped.Append('%').Append(Convert.ToHexString([value]));
+            if (value is > 0x20 and < 0x7F && !reserved.Contains((char)value, StringComparison.Ordinal))
+            {
+                escaped.Append((char)value);
+            }
+            else
+            {
+                escaped.Append('%').Append(Convert.ToHexString([value]));
+            }
         }
 
         return escaped.ToString();

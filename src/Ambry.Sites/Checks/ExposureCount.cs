@@ -25,7 +25,14 @@ internal sealed class ExposureCount(ChangeFeed feed, int shard)
         _sums.RemoveAll(one => one.End.Sequence <= start.Sequence);
         if (_sums is [var first, ..] && first.After != start)
         {
-            await (first.After.Sequence < start.Sequence ? RecountFirstAsync(start, token) : ClearAsync());
+            if (first.After.Sequence < start.Sequence)
+            {
+                await RecountFirstAsync(start, token);
+            }
+            else
+            {
+                await ClearAsync();
+            }
         }
 
         var position = _sums is [.., var last] ? last.End : start;

@@ -31,16 +31,20 @@ public sealed class SiteRepair
         var view = await _membership.RequireAsync(token);
         BucketRecord[] buckets =
             [.. (await _services.Metadata.ListBucketsAsync(token)).Where(one => one.Name == (bucketName ?? one.Name))];
-        var result = buckets.Length > 0 || bucketName is null
-            ? new RepairResult(0, 0, 0, 0, [])
-            : throw new SiteRefusedException($"there is no bucket {bucketName}");
+        if (buckets.Length == 0 && bucketName is not null)
+        {
+            throw new SiteRefusedException($"there is no bucket {bucketName}");
+        }
+
+        var result = new RepairResult(0, 0, 0, 0, []);
         foreach (var bucket in buckets)
         {
             var items = _services.Metadata.WalkVersionsAsync(bucket, VersionWalk.All with { Prefix = prefix }, token);
             await foreach (var some in items.Where(item => !item.Version!.IsDeleteMarker).Chunk(Reads))
             {
                 var results = await Task.WhenAll(some.Select(item => CheckAsync(view, bucket, item, token)));
-                onProgress(result = results.Aggregate(result, Add));
+                result = results.Aggregate(result, Add);
+                onProgress(result);
             }
         }
 

@@ -96,7 +96,11 @@ public sealed class SiteVerification
         List<(VersionKey Name, byte[]? Here, byte[]? There)> states = [];
         for (int round = 0; round < (waits ? Rechecks : 1) && names.Count > 0; round++)
         {
-            _ = waits && await pass.Survey.WaitForPairAsync(pass.Peer, pass.Patience, token);
+            if (waits)
+            {
+                await pass.Survey.WaitForPairAsync(pass.Peer, pass.Patience, token);
+            }
+
             var (here, there) = (await FindAsync(null, names, token), await FindAsync(pass.Peer, names, token));
             states = [.. names.Select(
                 name => (name, here.GetValueOrDefault(IdOf(name)), there.GetValueOrDefault(IdOf(name))))];

@@ -35,7 +35,10 @@ internal sealed class BucketCopies(SiteServices services, Membership membership)
         var open = _open.Clear();
         foreach (var entry in entries.Values)
         {
-            open = await CopyAsync(entry, token) is { } note ? open.Add(entry.Name, (entry, note)) : open;
+            if (await CopyAsync(entry, token) is { } note)
+            {
+                open = open.Add(entry.Name, (entry, note));
+            }
         }
 
         _open = open;
@@ -118,7 +121,11 @@ internal sealed class BucketCopies(SiteServices services, Membership membership)
         }
 
         string? note = NoteOf((await services.Local.CreateBucketAsync(state.ToSeed(name), token)).Error);
-        await (note is null ? _steps.ForgetClosedAsync(key, token) : default);
+        if (note is null)
+        {
+            await _steps.ForgetClosedAsync(key, token);
+        }
+
         return note;
     }
 

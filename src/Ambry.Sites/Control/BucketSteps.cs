@@ -48,8 +48,15 @@ internal sealed class BucketSteps(SiteServices services)
                     : await FindClosedAsync(request.Bucket, token) is null
                         && !await services.IsDeletedAsync(request.Bucket, token);
             default:
-                await (bucket is null ? CloseAsync(request.Bucket, DateTimeOffset.UnixEpoch, token)
-                    : ForgetClosedAsync(request.Bucket, token));
+                if (bucket is null)
+                {
+                    await CloseAsync(request.Bucket, DateTimeOffset.UnixEpoch, token);
+                }
+                else
+                {
+                    await ForgetClosedAsync(request.Bucket, token);
+                }
+
                 await ReleaseAsync(request.Bucket, request.Attempt, token);
                 return true;
         }
@@ -176,7 +183,11 @@ internal sealed class BucketSteps(SiteServices services)
             }
 
             bool isDone = (isOver && isHere) || await services.IsDeletedAsync(key, token);
-            await (isDone ? ForgetClosedAsync(key, token) : default);
+            if (isDone)
+            {
+                await ForgetClosedAsync(key, token);
+            }
+
             isLeft |= isOver && !isDone;
         }
 

@@ -53,7 +53,15 @@ internal sealed class ControlCopier(SiteServices services, Membership membership
                 continue;
             }
 
-            await (isCopied ? CopyAsync(page, token) : AdoptAsync(page, roles.IsAdopting, token));
+            if (isCopied)
+            {
+                await CopyAsync(page, token);
+            }
+            else
+            {
+                await AdoptAsync(page, roles.IsAdopting, token);
+            }
+
             _last = (roles, page.Position, page.IsWhole ? services.Time.GetTimestamp() : last!.Value.WholeAt);
             Volatile.Write(ref _appliedEpoch, roles.Epoch);
         }

@@ -75,7 +75,10 @@ internal sealed class ControlSource(SiteServices services, Membership membership
                     [.. settings.Values]);
             }
 
-            round = journal.IsComplete ? round : RoundsMax;
+            if (!journal.IsComplete)
+            {
+                round = RoundsMax;
+            }
         }
 
         throw new IOException("its buckets and users change faster than they can be read");

@@ -30,7 +30,11 @@ internal sealed partial class ClockWatch(SiteServices services)
         // A peer may still have a tombstone that is purged here, and new stamps must stay above it.
         var purge = await services.FindAsync(PurgeState.SettingName, SiteJson.Default.PurgeState, token);
         var limit = services.Time.GetUtcNow();
-        limit = purge?.PurgedBefore + Interval is { } purged && purged > limit ? purged : limit;
+        if (purge?.PurgedBefore + Interval is { } purged && purged > limit)
+        {
+            limit = purged;
+        }
+
         _checked = (now, began);
         if (clock - limit > Stamps.LeadMax)
         {

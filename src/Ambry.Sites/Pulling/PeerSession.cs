@@ -244,7 +244,11 @@ internal sealed class PeerSession
     {
         var page = await CheckAsync(await Peer.CallAsync(SiteCalls.Pull, request, token), token);
         bool isVoid = page.Cursor is null || page.Standing.Restores != _peerRestores;
-        await (isVoid ? PeerProgress.ResetAsync(_services, Peer.Member, token) : default);
+        if (isVoid)
+        {
+            await PeerProgress.ResetAsync(_services, Peer.Member, token);
+        }
+
         return isVoid ? null : page;
     }
 
@@ -342,7 +346,15 @@ internal sealed class PeerSession
             var request = new FindRequest(
                 [.. listed.Skip(done).TakeWhile(one => one.OfRemovals == ofRemovals).Select(one => one.Name)]);
             var page = await CheckAsync(await Peer.CallAsync(SiteCalls.Find, request, token), token);
-            await (ofRemovals ? _copier.MergeAsync(_markerJob, page.Entries, token) : MergeAdditionsAsync(page, token));
+            if (ofRemovals)
+            {
+                await _copier.MergeAsync(_markerJob, page.Entries, token);
+            }
+            else
+            {
+                await MergeAdditionsAsync(page, token);
+            }
+
             _failed.Remove(listed.Skip(done).Take(page.Answered));
             done += Math.Max(1, page.Answered);
         }

@@ -89,7 +89,11 @@ internal sealed class SiteWorker(
             await deletions.ReviewAsync(token);
         }
 
-        await (view.State.RestoredFrom is null ? Task.CompletedTask : ResumeAsync(view, token));
+        if (view.State.RestoredFrom is not null)
+        {
+            await ResumeAsync(view, token);
+        }
+
         if (_maintainedAt is not { } last || services.Time.GetElapsedTime(last) >= MaintenanceInterval)
         {
             await ForgetRemovedAsync(view, token);
@@ -104,7 +108,11 @@ internal sealed class SiteWorker(
     {
         if (view.IsPrimary && !view.IsDeciding)
         {
-            await (view.Peers.Count == 0 ? administration.PromoteAsync(token) : default);
+            if (view.Peers.Count == 0)
+            {
+                await administration.PromoteAsync(token);
+            }
+
             return;
         }
 

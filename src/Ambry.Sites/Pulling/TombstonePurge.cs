@@ -48,7 +48,10 @@ internal sealed class TombstonePurge(SiteServices services)
             }
 
             await PurgeAsync(state, [.. merged.Zip(state.Merged, Math.Min)], token);
-            await (view.IsDeciding ? ForgetBucketsAsync(state.NotedAt - DeletedBucketLife, token) : default);
+            if (view.IsDeciding)
+            {
+                await ForgetBucketsAsync(state.NotedAt - DeletedBucketLife, token);
+            }
         }
 
         _seen = (now, now, services.Time.GetTimestamp());

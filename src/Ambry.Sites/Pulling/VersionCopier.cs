@@ -126,9 +126,11 @@ internal sealed class VersionCopier(SiteServices services, CancellationToken sto
         var error = ObjectError.None;
         if (need == MergeNeed.State)
         {
-            error = await IsFreshAsync(job, one, token)
-                ? await services.Content.MergeAsync(one.Bucket, one.Key, one.Version, token)
-                : error;
+            if (await IsFreshAsync(job, one, token))
+            {
+                error = await services.Content.MergeAsync(one.Bucket, one.Key, one.Version, token);
+            }
+
             services.Metrics.Merged(job.Peer.Name, one.Version.IsDeleteMarker ? "version" : "attributes");
         }
 
@@ -195,7 +197,10 @@ internal sealed class VersionCopier(SiteServices services, CancellationToken sto
         try
         {
             token.ThrowIfCancellationRequested();
-            await (await NeedsContentAsync(job, one, token) ? StoreAsync(job, one, content, stopping) : default);
+            if (await NeedsContentAsync(job, one, token))
+            {
+                await StoreAsync(job, one, content, stopping);
+            }
         }
         catch (SiteRefusedException refusal)
         {

@@ -23,9 +23,14 @@ internal sealed class ContentSource(SiteServices services, ScanSource scans)
             {
                 foreach (var (fault, reader) in await Task.WhenAll(opening))
                 {
-                    await (reader is not null ? SendAsync(reader, output, token)
-                        : fault < 0 ? ContentFrames.WriteHeadAsync(output, fault, 0, token)
-                        : default);
+                    if (reader is not null)
+                    {
+                        await SendAsync(reader, output, token);
+                    }
+                    else if (fault < 0)
+                    {
+                        await ContentFrames.WriteHeadAsync(output, fault, 0, token);
+                    }
                 }
             }
             finally

@@ -22,7 +22,11 @@ internal sealed class FeedSource(SiteServices services, Membership membership)
         var start = FeedCursor.TryParse(request.Cursor);
         var source = new VersionSource(services);
         var cursor = start?.Positions.Length == Feed.ShardCount ? await ReadAsync(request, start, source, token) : null;
-        await (cursor is null ? default : onContinued());
+        if (cursor is not null)
+        {
+            await onContinued();
+        }
+
         if (cursor is not null && cursor == start)
         {
             await WaitAsync(cursor, token);
@@ -85,9 +89,15 @@ internal sealed class FeedSource(SiteServices services, Membership membership)
 
     private async Task WaitAsync(FeedCursor cursor, CancellationToken token)
     {
-        await (services.Options.WaitsForRecords
-            ? Lanes.RaceAsync(Enumerable.Range(0, Feed.ShardCount).Select(WaitFor), token)
-            : services.DelayAsync(PollPause, token));
+        if (services.Options.WaitsForRecords)
+        {
+            await Lanes.RaceAsync(Enumerable.Range(0, Feed.ShardCount).Select(WaitFor), token);
+        }
+        else
+        {
+            await services.DelayAsync(PollPause, token);
+        }
+
         await services.DelayAsync(Linger, token);
 
         Func<CancellationToken, Task> WaitFor(int shard) =>

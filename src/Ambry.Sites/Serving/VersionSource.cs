@@ -39,7 +39,10 @@ internal sealed class VersionSource(SiteServices services)
             var states = await Task.WhenAll(some.Select(name => FindAsync(name, ofRemovals, token)));
             for (int i = 0; i < some.Length; i++)
             {
-                await (states[i] is ({ } state, var ticket) ? AddAsync(some[i], state, ticket, token) : default);
+                if (states[i] is ({ } state, var ticket))
+                {
+                    await AddAsync(some[i], state, ticket, token);
+                }
             }
 
             done += count;

@@ -52,7 +52,11 @@ internal sealed class MaintenanceRunner(StoreServices services, StoreLifecycle l
         bool entered = false;
         try
         {
-            await (isExclusive ? EnterAsync() : Task.CompletedTask);
+            if (isExclusive)
+            {
+                await EnterAsync();
+            }
+
             entered = isExclusive;
             stop.Token.ThrowIfCancellationRequested();
             return await task(stop.Token);

@@ -70,8 +70,16 @@ internal readonly record struct IndexKey(ulong First, ulong Second, ulong Third,
     public int CompareTo(IndexKey other)
     {
         int order = First.CompareTo(other.First);
-        order = order != 0 ? order : Second.CompareTo(other.Second);
-        order = order != 0 ? order : Third.CompareTo(other.Third);
+        if (order == 0)
+        {
+            order = Second.CompareTo(other.Second);
+        }
+
+        if (order == 0)
+        {
+            order = Third.CompareTo(other.Third);
+        }
+
         return order != 0 ? order : Fourth.CompareTo(other.Fourth);
     }
 

@@ -45,7 +45,11 @@ internal sealed class IndexCursor(
 
         if (lsn < Header.FirstLsn)
         {
-            _gapFirst = _gapFirst == 0 ? lsn : _gapFirst;
+            if (_gapFirst == 0)
+            {
+                _gapFirst = lsn;
+            }
+
             _gapLast = lsn;
             return;
         }

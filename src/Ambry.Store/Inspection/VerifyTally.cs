@@ -42,7 +42,11 @@ internal sealed class VerifyTally(IProgress<VerifyProgress>? progress, long byte
         }
 
         long lsn = record.Log.Header.Lsn;
-        FirstLsn = FirstLsn == 0 ? lsn : FirstLsn;
+        if (FirstLsn == 0)
+        {
+            FirstLsn = lsn;
+        }
+
         LastLsn = Math.Max(LastLsn, lsn);
     }
 

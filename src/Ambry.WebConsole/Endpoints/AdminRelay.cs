@@ -82,7 +82,11 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
             AdminAccess.ToOperator(name, right),
             call.Origin.Address,
             call.Aborted);
-        await (HttpMethods.IsGet(operation.Method) ? WatchAsync(call, operation, running) : Task.CompletedTask);
+        if (HttpMethods.IsGet(operation.Method))
+        {
+            await WatchAsync(call, operation, running);
+        }
+
         if ((await running).Status == AdminStatus.Denied && !call.Http.Response.HasStarted)
         {
             throw new ConsoleException(StatusCodes.Status403Forbidden, $"{name} may not do {operation.Action.Name}.");

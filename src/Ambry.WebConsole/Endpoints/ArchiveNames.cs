@@ -33,7 +33,11 @@ internal sealed partial class ArchiveNames
                 + extension;
         }
 
-        name = Device().IsMatch(name) ? "_" + name : name;
+        if (Device().IsMatch(name))
+        {
+            name = "_" + name;
+        }
+
         return name is "" or [.., '.' or ' '] ? name + "_" : name;
     }
 

@@ -48,7 +48,11 @@ internal static class ShareEndpoint
         // The link is newer than the revocations that were just read, so it would outlive one of this sign-in.
         _ = await call.Session.RefreshAsync(call.Backend, call.Now, call.Aborted) ?? throw ConsoleException.SignedOut();
         DateTimeOffset end = call.Now.AddSeconds(link.Seconds);
-        end = call.Caller.ExpiresAt < end ? call.Caller.ExpiresAt.Value : end;
+        if (call.Caller.ExpiresAt < end)
+        {
+            end = call.Caller.ExpiresAt.Value;
+        }
+
         Log.LinkCreated(audit, call.Caller.Arn!, accessKey, end, request.Path);
         await call.AnswerAsync(new { Url = origin + target, ExpiresAt = end });
     }

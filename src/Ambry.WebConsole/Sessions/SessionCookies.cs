@@ -52,7 +52,10 @@ internal sealed class SessionCookies(ConsoleSettings settings, TimeProvider time
     {
         SessionState? state = await ReadStateAsync(call.Backend.SessionKeys);
         DateTimeOffset end = call.Now + settings.SessionLife;
-        end = credential.ExpiresAt < end ? credential.ExpiresAt.Value : end;
+        if (credential.ExpiresAt < end)
+        {
+            end = credential.ExpiresAt.Value;
+        }
 
         // Other tabs keep working if one signs in again with the same key, or as the same person.
         ConsoleSession? earlier = await FindIfAvailableAsync(call, one => HasId(call, one));
@@ -66,7 +69,10 @@ internal sealed class SessionCookies(ConsoleSettings settings, TimeProvider time
         string? cookie = await _sessions.AddAsync(call.Backend.Settings, StoredSession.Of(session), credential, end);
         call.Session = session with { Cookie = cookie! };
         call.Http.Response.Cookies.Append(NameOf(call), cookie!, OptionsOf(call));
-        await (earlier is null ? Task.CompletedTask : _sessions.TryRemoveAsync(call.Backend.Settings, earlier.Cookie));
+        if (earlier is not null)
+        {
+            await _sessions.TryRemoveAsync(call.Backend.Settings, earlier.Cookie);
+        }
     }
 
     /// <param name="isMeant">Requires the request's proof that it comes from the console's origin.</param>

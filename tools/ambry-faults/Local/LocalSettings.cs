@@ -36,7 +36,11 @@ internal sealed class LocalSettings(string folder, IReadOnlyList<LocalNode> node
     {
         var request = new PartitionRequest(Partitions, code.Width, (long)PartitionMebibytes << 20) { Coding = code };
         ClusterLayoutResult map = ClusterLayout.Parse(await File.ReadAllBytesAsync(MapFile, token));
-        map = map.Layout is null ? map : ClusterPlanner.AddPartitions(map.Layout, request);
+        if (map.Layout is not null)
+        {
+            map = ClusterPlanner.AddPartitions(map.Layout, request);
+        }
+
         await File.WriteAllBytesAsync(
             MapFile,
             map.Layout?.ToJson() ?? throw new FaultException($"No coded partitions: {string.Join("; ", map.Faults)}"),

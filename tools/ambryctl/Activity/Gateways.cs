@@ -51,7 +51,11 @@ internal sealed class Gateways(ParseResult parsed, ControlStreams io) : IDisposa
         {
             if (!answer.IsSuccess && !isHopeless)
             {
-                await (_failing.Add(target) ? target.FailAsync(answer.Problem) : Task.CompletedTask);
+                if (_failing.Add(target))
+                {
+                    await target.FailAsync(answer.Problem);
+                }
+
                 continue;
             }
 

@@ -80,7 +80,15 @@ internal static class RateLimitCommand
                 table.Add(one.Scope, name, $"{(object?)one.Requests ?? "-"}", Show(one.Upload), Show(one.Download));
             }
 
-            await (list.Limits.Count > 0 ? table.PrintAsync(io.Output) : io.Output.WriteLineAsync("No rate limits."));
+            if (list.Limits.Count > 0)
+            {
+                await table.PrintAsync(io.Output);
+            }
+            else
+            {
+                await io.Output.WriteLineAsync("No rate limits.");
+            }
+
             io.Result.Set("limits", list.Limits);
             return 0;
         });

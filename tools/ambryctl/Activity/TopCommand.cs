@@ -52,9 +52,15 @@ internal static class TopCommand
                     .OrderByDescending(total => Weigh(total, parsed.GetValue(Sort)))
                     .Take(parsed.GetValue(Rows) ?? 20),
             ];
-            await (parsed.GetValue(ActivityOptions.Json)
-                ? io.Output.WriteLineAsync(Gateways.ToJson(new { time = io.Time.GetUtcNow(), seconds, totals }))
-                : PrintAsync(io, request.By!, totals, seconds));
+            if (parsed.GetValue(ActivityOptions.Json))
+            {
+                await io.Output.WriteLineAsync(Gateways.ToJson(new { time = io.Time.GetUtcNow(), seconds, totals }));
+            }
+            else
+            {
+                await PrintAsync(io, request.By!, totals, seconds);
+            }
+
             await io.Output.FlushAsync(CancellationToken.None);
         }
 
@@ -87,7 +93,15 @@ internal static class TopCommand
         }
 
         await io.Output.WriteLineAsync(Formats.Time(io.Time.GetUtcNow()));
-        await (totals.Count == 0 ? io.Output.WriteLineAsync("no requests") : table.PrintAsync(io.Output));
+        if (totals.Count == 0)
+        {
+            await io.Output.WriteLineAsync("no requests");
+        }
+        else
+        {
+            await table.PrintAsync(io.Output);
+        }
+
         await io.Output.WriteLineAsync();
     }
 }

@@ -26,7 +26,15 @@ internal static class BucketCommand
                 table.Add(bucket.Name, bucket.Account, Formats.Time(bucket.CreatedAt), bucket.Versioning);
             }
 
-            await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            if (parsed.GetValue(KeyOptions.Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await table.PrintAsync(io.Output);
+            }
+
             return 0;
         });
         return new Command("bucket", "The buckets of all accounts.") { list };

@@ -62,9 +62,15 @@ internal static class UsageCommand
             return ControlLine.Failed;
         }
 
-        await (parsed.GetValue(KeyOptions.Json)
-            ? io.Output.WriteLineAsync(JsonSerializer.Serialize(report, AdminJson.Of(typeof(UsageList))))
-            : ToTable(report).PrintAsync(io.Output));
+        if (parsed.GetValue(KeyOptions.Json))
+        {
+            await io.Output.WriteLineAsync(JsonSerializer.Serialize(report, AdminJson.Of(typeof(UsageList))));
+        }
+        else
+        {
+            await ToTable(report).PrintAsync(io.Output);
+        }
+
         return 0;
 
         bool IsWanted(ListedUsage line) =>

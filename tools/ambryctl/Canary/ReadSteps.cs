@@ -12,16 +12,28 @@ internal sealed class ReadSteps(CanarySession session, BucketModel bucket, Canar
     public async Task VerifyAsync(string key, string operation = "GetObject")
     {
         CanaryCall call = bucket.Call(operation, key);
-        await (bucket.Current(key) is { } version
-            ? ReadWholeAsync(call, version)
-            : session.ExpectAsync(call, 404, "NoSuchKey"));
+        if (bucket.Current(key) is { } version)
+        {
+            await ReadWholeAsync(call, version);
+        }
+        else
+        {
+            await session.ExpectAsync(call, 404, "NoSuchKey");
+        }
     }
 
     public async Task ReadVersionAsync()
     {
         var (key, version, _) = dice.Pick([.. bucket.Versions]);
         CanaryCall call = bucket.Call(dice.Pick("GetObject", "HeadObject"), key).Query("versionId", version.Id);
-        await (version.IsMarker ? session.ExpectAsync(call, 405, "MethodNotAllowed") : ReadWholeAsync(call, version));
+        if (version.IsMarker)
+        {
+            await session.ExpectAsync(call, 405, "MethodNotAllowed");
+        }
+        else
+        {
+            await ReadWholeAsync(call, version);
+        }
     }
 
     public async Task ReadRangeAsync(string key)

@@ -245,7 +245,11 @@ internal readonly record struct AdminAnswer(HttpStatusCode? Status, byte[] Body,
             }
 
             string text = Text;
-            text = text.Length > MaxShownCharacters ? text[..MaxShownCharacters] + "..." : text;
+            if (text.Length > MaxShownCharacters)
+            {
+                text = text[..MaxShownCharacters] + "...";
+            }
+
             return Status == HttpStatusCode.Unauthorized
                 ? WantsToken
                 : $"{(int)Status!.Value} {Status} {text.ReplaceLineEndings(" ")}".TrimEnd();

@@ -145,7 +145,10 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         foreach (DataNodeId other in _known.Where(_ => !answer.IsSuccess))
         {
             AdminAnswer second = await client.SendAsync(other, ClusterApi.GetMap, new(), OthersLimit, token);
-            answer = second.IsSuccess ? second : answer;
+            if (second.IsSuccess)
+            {
+                answer = second;
+            }
         }
 
         if (!answer.IsSuccess)

@@ -94,9 +94,14 @@ internal static class GiveUpCommand
                 await nodes.Client.SendAsync(nodes.AdminsOf(layout)[node], ReplicaApi.GiveUp, request, token);
             io.Result.Append("replicas", new { Blob = blob, Node = node.ToString(), Ok = answer.IsSuccess });
             isDone &= answer.IsSuccess;
-            await (answer.IsSuccess
-                ? io.Output.WriteLineAsync($"{node} no longer waits for {blob}")
-                : io.Error.WriteLineAsync($"ambryctl: {node}: {answer.Problem}"));
+            if (answer.IsSuccess)
+            {
+                await io.Output.WriteLineAsync($"{node} no longer waits for {blob}");
+            }
+            else
+            {
+                await io.Error.WriteLineAsync($"ambryctl: {node}: {answer.Problem}");
+            }
         }
 
         return isDone;

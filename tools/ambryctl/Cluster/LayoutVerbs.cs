@@ -131,7 +131,11 @@ internal static class LayoutVerbs
         IReadOnlyList<PartitionEntry> all = await ReadPartitionsAsync(target, token);
         code ??= all.Select(p => p.Conversion?.Code ?? p.Coding).LastOrDefault(each => each is not null)?.ToString()
             ?? throw new UsageException("the cluster has no coded partition yet: give --coding K+M.");
-        ids = ids.Length > 0 ? ids : [.. all.Where(p => p.Coding is null).Select(p => p.Id)];
+        if (ids.Length == 0)
+        {
+            ids = [.. all.Where(p => p.Coding is null).Select(p => p.Id)];
+        }
+
         if (ids.Length == 0)
         {
             await io.Output.WriteLineAsync("Every partition has a code.");

@@ -118,7 +118,15 @@ internal static class CredentialCommand
                 table.Add([key.AccessKey, user, state, Formats.Time(key.CreatedAt), .. use, key.Note]);
             }
 
-            await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            if (parsed.GetValue(KeyOptions.Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await table.PrintAsync(io.Output);
+            }
+
             return 0;
         });
         return command;

@@ -77,7 +77,11 @@ internal static class LdapCommand
         var (check, _) = await run.Target.CallAsync(LdapApi.Check, new(), run.Token);
         await run.PrintAsync(
             [$"{check.Confirmed} confirmed, {check.Removed} removed, {check.Unconfirmed} unconfirmed"]);
-        await (check.Fault is null ? Task.CompletedTask : run.Target.FailAsync(check.Fault));
+        if (check.Fault is not null)
+        {
+            await run.Target.FailAsync(check.Fault);
+        }
+
         run.Io.Result.Set("check", check);
         return check.Fault is null ? 0 : 1;
     }

@@ -106,7 +106,15 @@ internal static class UserCommand
                     one.Id, one.Name, one.Email, one.AccountId, $"{one.AccessKeys.Count}", $"{one.Buckets.Count}");
             }
 
-            await (parsed.GetValue(KeyOptions.Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            if (parsed.GetValue(KeyOptions.Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await table.PrintAsync(io.Output);
+            }
+
             return 0;
         });
         return command;

@@ -51,7 +51,10 @@ internal sealed class FeedTail(AdminTarget target, TextWriter output, TimeProvid
                 await PauseAsync(answer, mayRetry: Follows || attempts < AttemptsMax, token);
                 string? before = _cursor;
                 answer = await ReadAsync(request with { Cursor = _cursor, Since = null }, token);
-                attempts = _cursor == before ? attempts : 0;
+                if (_cursor != before)
+                {
+                    attempts = 0;
+                }
             }
         }
         finally

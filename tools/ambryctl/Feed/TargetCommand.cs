@@ -94,7 +94,15 @@ internal static class TargetCommand
         return FeedVerbs.Calling(io, command, async (parsed, target, token) =>
         {
             (TargetList list, string json) = await target.CallAsync(TargetApi.List, new NoRequest(), token);
-            await (parsed.GetValue(FeedVerbs.Json) ? io.Output.WriteLineAsync(json) : print(list, io.Output));
+            if (parsed.GetValue(FeedVerbs.Json))
+            {
+                await io.Output.WriteLineAsync(json);
+            }
+            else
+            {
+                await print(list, io.Output);
+            }
+
             return 0;
         });
     }

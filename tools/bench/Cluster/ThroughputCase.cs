@@ -22,7 +22,11 @@ internal sealed class ThroughputCase : IClusterCase
             context.Length,
             Keys: 0,
             context.Report);
-        loads = context.IsQuick ? loads with { WarmUp = context.Length } : loads;
+        if (context.IsQuick)
+        {
+            loads = loads with { WarmUp = context.Length };
+        }
+
         await using var cluster =
             await LocalCluster.StartAsync(context.Repository, context.NewFolder("cluster"), Nodes, token);
         await using var single = await loads.StartAsync("single", token);
@@ -32,9 +36,11 @@ internal sealed class ThroughputCase : IClusterCase
                 context.Repository, context.NewFolder("baseline"), Nodes, token, binaries: context.Baseline);
         await Comparison.FillAsync(single.Target, token);
         Subject[] subjects = [loads.Measured(single) with { Name = "1 process" }, await FillAsync(cluster, token)];
-        subjects = baseline is null
-            ? subjects
-            : [.. subjects, await FillAsync(baseline, token) with { Name = "baseline" }];
+        if (baseline is not null)
+        {
+            subjects = [.. subjects, await FillAsync(baseline, token) with { Name = "baseline" }];
+        }
+
         var gets = Comparison.Gets.Where(load => load.Shape.Name is "GET 4 KiB" or "GET 1 MiB");
         foreach (var load in gets.Concat(Comparison.Puts))
         {

@@ -44,7 +44,14 @@ internal sealed class CrowdMember(Uri endpoint, CrowdShape shape, string target,
                     SendBufferSize = SocketBufferBytes,
                 };
                 await socket.ConnectAsync(IPEndPoint.Parse(endpoint.Authority), token);
-                await (shape.IsUpload ? WriteAsync(socket, token) : ReadAsync(socket, token));
+                if (shape.IsUpload)
+                {
+                    await WriteAsync(socket, token);
+                }
+                else
+                {
+                    await ReadAsync(socket, token);
+                }
             }
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested)

@@ -131,9 +131,12 @@ internal sealed class TiersCase(bool isCooling) : IS3Case
         {
             for (int left = 600; await AskAsync(HttpMethod.Get, "/status", token) is var now && !holds(now); left--)
             {
-                await (left > 0
-                    ? Task.Delay(TimeSpan.FromMilliseconds(500), token)
-                    : throw new InvalidOperationException($"{_name}: {now["findings"]}"));
+                if (left == 0)
+                {
+                    throw new InvalidOperationException($"{_name}: {now["findings"]}");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(500), token);
             }
         }
 

@@ -58,7 +58,11 @@ internal sealed class Garage(int copies = 1) : IPeer
             await server.RetryAsync(() => RunAsync(folder, "status"), token);
             string address = (await RunAsync(folder, "node", "id", "-q")).Trim();
             string id = address.Split('@')[0];
-            await (folder == first ? Task.CompletedTask : RunAsync(first, "node", "connect", address));
+            if (folder != first)
+            {
+                await RunAsync(first, "node", "connect", address);
+            }
+
             await server.RetryAsync(() => RunAsync(first, "layout", "assign", "-z", id[..8], "-c", "100G", id), token);
         }
 

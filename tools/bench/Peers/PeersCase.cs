@@ -18,8 +18,16 @@ internal sealed class PeersCase : IS3Case
 
     public async Task RunAsync(S3Context context, CancellationToken token)
     {
-        context = context.IsOneCore ? context with { Binary = await BindAsync(context, token) } : context;
-        await (context.IsOneCore ? Task.CompletedTask : FirstListings.MeasureAsync(context, Name, token));
+        if (context.IsOneCore)
+        {
+            context = context with { Binary = await BindAsync(context, token) };
+        }
+
+        if (!context.IsOneCore)
+        {
+            await FirstListings.MeasureAsync(context, Name, token);
+        }
+
         await using var node = await context.StartAsync("ambry", token);
         await using var nginx = await Nginx.TryStartAsync(context.NewFolder("nginx"), token);
         if (nginx is null)

@@ -20,7 +20,11 @@ internal static class S3Loads
             for (int i = 0; i < subjects.Length; i++)
             {
                 // A server that does not sync would leave its writes to the next one's round.
-                await (load.BodyBytes > 0 && subjects.Length > 1 ? Tools.SyncAsync(token) : Task.CompletedTask);
+                if (load.BodyBytes > 0 && subjects.Length > 1)
+                {
+                    await Tools.SyncAsync(token);
+                }
+
                 rows[i].Samples.Add(await RunAsync(context, subjects[i], load, asks, folder, token));
             }
         }

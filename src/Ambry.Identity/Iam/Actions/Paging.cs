@@ -33,7 +33,11 @@ internal static class Paging
             ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(marker))
             : throw IamErrors.Validation("Invalid Marker.");
         List<T> page = [.. listFrom(from).Take(count + 1)];
-        count = admits is null ? count : page.Take(count).TakeWhile(admits).Count();
+        if (admits is not null)
+        {
+            count = page.Take(count).TakeWhile(admits).Count();
+        }
+
         result.Add("IsTruncated", page.Count > count);
         if (page.Count > count)
         {
