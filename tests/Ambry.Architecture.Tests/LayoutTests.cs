@@ -29,6 +29,25 @@ public sealed class LayoutTests
     }
 
     [Fact]
+    public void The_drawing_shows_each_project_once_and_no_reference_points_upwards()
+    {
+        string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "architecture.md"));
+        var depths = (
+            from layer in page[page.IndexOf('┌')..page.IndexOf('└')].Split('├').Index()
+            from line in layer.Item.Split('\n')
+            where line.StartsWith('│')
+            from name in line.Split('│')[2].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            where !name.EndsWith(':')
+            select (name, layer.Index)).ToDictionary();
+
+        depths.Keys.ShouldBe(ProjectTable.Rows.Select(row => row.Name), ignoreOrder: true);
+        foreach (var row in ProjectTable.Rows)
+        {
+            row.References.ShouldAllBe(reference => depths[reference] >= depths[row.Name], row.Name);
+        }
+    }
+
+    [Fact]
     public void Project_files_reference_only_what_the_table_allows()
     {
         var faults = new List<string>();
