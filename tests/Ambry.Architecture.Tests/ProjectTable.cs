@@ -134,10 +134,7 @@ internal static class ProjectTable
         // Replaced under simulation. Identity and Gateway, for secrets and keys; Configuration, for addresses.
         new(
             "Sites.Transport",
-            [
-                "Protocol", "Access", "Network", "Metadata", "Objects", "Sites", "S3", "Gateway", "Identity",
-                "Configuration",
-            ],
+            ["Protocol", "Network", "Metadata", "Sites", "S3", "Gateway", "Identity", "Configuration"],
             [])
         {
             UsesAspNet = true,
@@ -176,7 +173,7 @@ internal static class ProjectTable
         new(
             "Admin.Minio",
             [
-                "Protocol", "Access", "ClusterMap", "Metadata", "Objects", "Sites", "S3", "S3.Client", "Gateway",
+                "Protocol", "Access", "Metadata", "Objects", "S3", "S3.Client", "Gateway",
                 "Identity", "Import", "Feed", "Configuration", "Node", "Admin.Api", "Admin",
             ],
             [])
