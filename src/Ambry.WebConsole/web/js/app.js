@@ -16,7 +16,7 @@ import { switchTheme } from "./theme.js";
 
 const ENDED = "Your session has ended. Sign in again.";
 const UNSHARED =
-    "The store could not record your sign-in, so only one gateway knew it. Sign in again, or open one machine's console without the load balancer.";
+    "Your session has ended, or this gateway does not know it: the store could not record your sign-in. Sign in again, or open one machine's console without the load balancer.";
 
 const app = document.getElementById("app");
 const main = h("main", { tabindex: -1 });
