@@ -144,6 +144,7 @@ public sealed class ClusterView
             {
                 Fragment = entry.Fragment is { } number ? new FragmentId(partition.Coding!.Value, number) : null,
                 MachineId = node.MachineId,
+                IsMoveTarget = entry.Replaces is not null,
                 IsSlow = layout.Tiers is not null && partition.IsFast && !node.IsFast,
                 CoolingBytesPerSecond = TakesOver(partition, entry) ? layout.Tiers?.BytesPerSecond ?? 0 : 0,
             };

@@ -90,6 +90,9 @@ public sealed record Replica(
     /// <summary>Whether it is the slow replica of a partition on fast disks, which may fall behind.</summary>
     public bool IsSlow { get; init; }
 
+    /// <summary>Whether it replaces another replica, which is still in the map.</summary>
+    public bool IsMoveTarget { get; init; }
+
     /// <summary>The rate at which a slow replica of a cooling partition is filled; 0 for any other.</summary>
     public long CoolingBytesPerSecond { get; init; }
 

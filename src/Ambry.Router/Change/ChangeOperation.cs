@@ -75,7 +75,8 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     private async Task<RouterError> UpdateOneAsync(UpdateTtlRequest request)
     {
-        Partition? partition = services.Map.Current.FindPartition(request.Id.Partition)?.Serving;
+        Partition? whole = services.Map.Current.FindPartition(request.Id.Partition);
+        Partition? partition = whole?.Serving;
         IReadOnlyList<Replica> replicas = partition is null
             ? []
             : ReplicaSelector.ForChange(partition, ReplicaOperation.UpdateTtl);
@@ -87,23 +88,24 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
         var tracker = new QuorumTracker(replicas.Count, target, ReplicaOperation.UpdateTtl);
         IAnswerTracker quorum = DomainTracker.Around(tracker, partition, replicas, ReplicaOperation.UpdateTtl);
-        FanOut fanOut = FanOut.Start(
+        var spread = new ChangeSpread(
             services,
-            replicas,
-            quorum,
+            whole!,
+            ReplicaOperation.UpdateTtl,
             (replica, token) => services.PendingChanges.TrackAsync(
                 request.Id, replica, services.Peers.UpdateTtlAsync(replica.Node, request, token)));
+        FanOut fanOut = spread.Start(replicas, quorum);
         await fanOut.Decided;
         if (quorum.Reached)
         {
-            return RouterError.None;
+            return await ConfirmAsync(spread, RouterError.None);
         }
 
         await fanOut.Settled;
         return tracker.GoneSeen ? RouterError.NotFound
             : tracker.Successes == 0 || !tracker.AllKnown ? tracker.Failure
             : partition.ServesFragments ? RouterError.Unavailable
-            : RouterError.None;
+            : await ConfirmAsync(spread, RouterError.None);
     }
 
     /// <summary>
@@ -114,7 +116,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request, CancellationToken token)
     {
-        if (services.Map.Current.FindPartition(request.Id.Partition)?.Serving is not { } partition)
+        if (services.Map.Current.FindPartition(request.Id.Partition) is not { Serving: var partition } whole)
         {
             return ErrorWithoutReplicas(request.Id);
         }
@@ -133,26 +135,27 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         }
 
         IAnswerTracker quorum = DomainTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
-        FanOut fanOut = FanOut.Start(
+        var spread = new ChangeSpread(
             services,
-            asked,
-            quorum,
+            whole,
+            ReplicaOperation.Undelete,
             (replica, stop) => services.PendingChanges.TrackAsync(
                 request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, stop)));
+        FanOut fanOut = spread.Start(asked, quorum);
         await fanOut.Decided;
         if (quorum.Reached)
         {
-            return RouterError.None;
+            return await ConfirmAsync(spread, RouterError.None);
         }
 
         await fanOut.Settled;
         if (tracker.Changes == 0)
         {
-            return tracker.MostAreLive ? RouterError.NotDeleted : tracker.Failure;
+            return tracker.MostAreLive ? await ConfirmAsync(spread, RouterError.NotDeleted) : tracker.Failure;
         }
 
         // Some replicas undeleted the blob and others lack it. The blob exists, so a retry may succeed.
-        return tracker.NoReplicaIsDeleted ? RouterError.None
+        return tracker.NoReplicaIsDeleted ? await ConfirmAsync(spread, RouterError.None)
             : tracker.Failure is RouterError.NotFound or RouterError.NotDeleted ? RouterError.Unavailable
             : tracker.Failure;
     }
@@ -181,6 +184,9 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             services.Budget.Release(bytes);
         }
     }
+
+    private static async ValueTask<RouterError> ConfirmAsync(ChangeSpread spread, RouterError result) =>
+        await spread.ConfirmAsync() ? result : RouterError.Unavailable;
 
     private static bool LacksFragments(Partition partition, IReadOnlyList<Replica> asked) =>
         partition.ServesFragments && !partition.FragmentQuorum!.IsMetBy(asked.Contains);

@@ -54,7 +54,8 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope)
     {
-        Partition? partition = services.Map.Current.FindPartition(id.Partition)?.Serving;
+        Partition? whole = services.Map.Current.FindPartition(id.Partition);
+        Partition? partition = whole?.Serving;
         IReadOnlyList<Replica> replicas = partition is null
             ? []
             : ReplicaSelector.ForChange(partition, ReplicaOperation.Delete);
@@ -71,29 +72,35 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         bool isRetained = scope != DeleteScope.Unused || id.IsList;
         var request = new DeleteBlobRequest(
             id, isRetained ? services.Time.GetUtcNow().TruncateToMilliseconds() : DeleteBlobRequest.LongAgo);
-        FanOut fanOut = FanOut.Start(
+        var spread = new ChangeSpread(
             services,
-            replicas,
-            tracker,
+            whole!,
+            ReplicaOperation.Delete,
             (replica, token) => services.PendingChanges.TrackAsync(
                 id, replica, services.Peers.DeleteAsync(replica.Node, request, token)));
+        FanOut fanOut = spread.Start(replicas, tracker);
         await fanOut.Decided;
-        if (tracker.Reached)
+        bool hasQuorum = tracker.Reached;
+        if (!hasQuorum)
         {
-            return new DeleteOneResult(RouterError.None, AllAnswered: true);
+            await fanOut.Settled;
+            if (!tracker.AllKnown)
+            {
+                return new DeleteOneResult(tracker.Failure, AllAnswered: false);
+            }
+
+            if (tracker.Successes == 0)
+            {
+                // A replica that is out of service was not asked, and may have the blob.
+                bool allAsked = replicas.Count == partition.Replicas.Count;
+                return new DeleteOneResult(allAsked ? RouterError.NotFound : RouterError.Unavailable, allAsked);
+            }
         }
 
-        await fanOut.Settled;
-
-        // A replica that is out of service was not asked, and may have the blob.
-        if (tracker.AllKnown && (tracker.Successes > 0 || replicas.Count == partition.Replicas.Count))
-        {
-            RouterError result = tracker.Successes > 0 ? RouterError.None : RouterError.NotFound;
-            return new DeleteOneResult(result, AllAnswered: true, BelowQuorum: tracker.Successes > 0);
-        }
-
-        return new DeleteOneResult(
-            tracker.AllKnown ? RouterError.Unavailable : tracker.Failure, AllAnswered: false);
+        // An unused blob that comes back is only garbage.
+        return scope == DeleteScope.Unused || await spread.ConfirmAsync()
+            ? new DeleteOneResult(RouterError.None, AllAnswered: true, BelowQuorum: !hasQuorum)
+            : new DeleteOneResult(RouterError.Unavailable, AllAnswered: false);
     }
 
     /// <summary>
