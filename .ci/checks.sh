@@ -155,6 +155,7 @@ run_disks() {
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
     COMPAT_PARTS=overwrites COMPAT_SUITE_SECONDS=2400 suites "disks under overwrites" --suite disks
+    COMPAT_PARTS=undo suites "disks with deleted objects" --suite disks
     COMPAT_PARTS=small suites "disks that are small" --suite disks
     COMPAT_PARTS=tiers COMPAT_SUITE_SECONDS=2400 suites "disks that are fast" --suite disks
     COMPAT_PARTS="fast-set fast-cluster" suites "disks that are fast, added to 0.3.0" --suite release3

@@ -1,7 +1,9 @@
 """Random requests. Each notes in the model what the server has acknowledged."""
 
+import re
 import time
 from collections import Counter
+from dataclasses import replace
 
 from client import md5_header
 from ledger import Version
@@ -54,7 +56,7 @@ class Clients:
         """One client behind a load balancer: it writes a key, and may go on with it at another server."""
         key = self._dice.choice(keys)
         self._put(self._dice.choice(servers), bucket, key)
-        if follow := self._dice.choice((None, None, self._delete, self._delete_version, self._put_if_absent)):
+        if follow := self._dice.choice((None, None, self._delete, self._delete_version, self._put_if_absent, self._undo)):
             follow(self._dice.choice(servers), bucket, key)
 
     def _put(self, server, bucket, key):
@@ -83,6 +85,21 @@ class Clients:
         if versions and self._shows(server, bucket, version := versions[int(place * len(versions))]):
             deleted = self._send(server, "DELETE", bucket, key, {"versionId": version.id})
             version.is_removed = deleted.expect(*((400, 403) if version.is_held else (204,))).ok
+
+    def _undo(self, server, bucket, key):
+        """Removes a version for good where it was written, and restores it as a new one."""
+        if not (version := bucket.current(key)) or version.is_held or version.written_at != server.name or server is self._world.old:
+            return
+        version.is_removed = self._send(server, "DELETE", bucket, key, {"versionId": version.id}).expect().ok
+        query = {"undo": "", "key": key}
+        row = re.search(rb"<Id>(\w+)<", server.s3.send("GET", bucket.name, query=query).expect().body)[1].decode()
+        answer = self._send(server, "POST", bucket, query=query | {"id": row}).expect().body
+        if b"quota" in answer and "limited" in bucket.features:
+            return
+        assert b"<Count>1<" in answer, f"{version} is not restored: {answer}"
+        self.counts["restored"] += 1
+        restored = server.s3.send("HEAD", bucket.name, key).expect()
+        bucket.add(replace(version, id=restored.version, is_removed=False))
 
     def _shows(self, server, bucket, version):
         head = server.s3.send("HEAD", bucket.name, version.key, {"versionId": version.id}).expect(200, 404, 405)

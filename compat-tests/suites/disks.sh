@@ -7,6 +7,7 @@
 need ip "apt-get install iproute2"
 need mkfs.ext4 "apt-get install e2fsprogs"
 need_boto3
+need aws "apt-get install awscli"
 need zstd "apt-get install zstd"
 if ! losetup --find >/dev/null 2>&1 || ! unshare --mount --net --pid --fork --mount-proc true; then
   echo "skip disks: this machine has no loop devices or namespaces"
@@ -18,7 +19,7 @@ export AMBRY AMBRYCTL=$COMPAT_AMBRYCTL
 export AMBRY_ADMIN_TOKEN=compat-admin-token-of-disks
 
 # Mounts, links and servers end with these namespaces. Two parts run side by side, since they often wait.
-for part in ${COMPAT_PARTS:-$(sized "growth losses pairs recovery parity space overwrites small alerts idle tiers" "losses pairs tiers")}; do
+for part in ${COMPAT_PARTS:-$(sized "growth losses pairs recovery parity space overwrites small alerts idle tiers undo" "losses pairs tiers undo")}; do
   [ "$(jobs -pr | wc -l)" -lt 2 ] || wait -n
   mkdir "$COMPAT_SCRATCH/$part" && cd "$COMPAT_SCRATCH/$part" || exit 1
   unshare --mount --net --pid --fork --kill-child --mount-proc "$PYTHON" "$COMPAT_HERE/disks/suite.py" "$part" ||

@@ -91,6 +91,11 @@ internal static class PolicyRules
             return (default, Denial.RestrictPublicBuckets);
         }
 
+        if (UndoActions.HasPrefix(action) && !IsWithin(who, facts.Owner))
+        {
+            return (default, Denial.NotInResourcePolicy);
+        }
+
         if (NeedsTrust(action, facts) && !results.Resource.IsAllowed)
         {
             return (default, Denial.NotInTrustPolicy);

@@ -54,6 +54,12 @@ internal static partial class Log
     [LoggerMessage(8480, LogLevel.Error, "{Line}")]
     public static partial void DrivesNeedAttention(ILogger logger, string line);
 
+    [LoggerMessage(8730, LogLevel.Warning, "A disk needs space, so undo keeps objects for {Kept} and not {Retention}")]
+    public static partial void UndoShortened(ILogger logger, TimeSpan kept, TimeSpan retention);
+
+    [LoggerMessage(8731, LogLevel.Warning, "A disk with metadata is full, so deletions cannot be undone for now")]
+    public static partial void UndoPaused(ILogger logger);
+
     /// <summary>The audit line for an operator's change or read of secrets, in its own category.</summary>
     /// <param name="who">The name of the token.</param>
     /// <param name="request">Method and target.</param>

@@ -3,7 +3,6 @@ namespace Ambry.Configuration;
 /// <summary>The configuration of automatic backups and garbage collection, and its keys. Immutable.</summary>
 internal sealed record MaintenanceSettings
 {
-    /// <summary>An expired backup holds its space for `deletedRetention`, so a shorter default costs much.</summary>
     public static readonly SettingsKey<TimeSpan> BackupIntervalKey = SettingsKeys.Duration(
         "metadata.backupInterval",
         "6h",

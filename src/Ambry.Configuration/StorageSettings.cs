@@ -11,7 +11,7 @@ internal readonly record struct StorageSettings(
     TimeSpan DeletedRetention, long CompactionBytesPerSecond, long ScrubBytesPerSecond, bool HardDelete)
 {
     public static readonly SettingsKey<TimeSpan> RetentionKey = SettingsKeys.Duration(
-        "deletedRetention", "7d", "0s", "36500d", "How long the space of deleted blobs is kept.");
+        "deletedRetention", "7d", "0s", "36500d", "How long deleted objects keep their space and can be restored.");
 
     public static readonly SettingsKey<TimeSpan> RetentionMinKey = SettingsKeys.Duration(
         "deletedRetentionMin",

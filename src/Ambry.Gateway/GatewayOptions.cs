@@ -3,6 +3,7 @@ using Ambry.Gateway.AccessLogs;
 using Ambry.Gateway.Encryption;
 using Ambry.Gateway.Events;
 using Ambry.Objects;
+using Ambry.Objects.Undo;
 using Ambry.S3.Auth;
 using Ambry.S3.Xml;
 
@@ -95,6 +96,9 @@ public sealed record GatewayOptions
 
     /// <summary>Null refuses the versions of MinIO's replication.</summary>
     public ReplicaWrites? Replicas { get; init; }
+
+    /// <summary>Null for a store that keeps no deleted objects.</summary>
+    public ObjectUndo? Undo { get; init; }
 
     /// <summary>Null for a store that cannot join a group of sites.</summary>
     public IPeerSites? Sites { get; init; }

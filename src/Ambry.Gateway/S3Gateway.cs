@@ -11,11 +11,13 @@ using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Replication;
 using Ambry.Gateway.Search;
+using Ambry.Gateway.Undo;
 using Ambry.Gateway.Websites;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
 using Ambry.S3.Errors;
@@ -92,10 +94,13 @@ public sealed class S3Gateway : IDisposable
         _cors = new Cors(store, rules.Cors, options.Cors);
         (_lifecycle, _replication, _cacheDefaults) = (rules.Lifecycle, rules.Replication, rules.CacheDefaults);
         _authorizer = new Authorizer(store, buckets, rules.Encryption.Document, _refusals, options);
-        _handlers = new(store, blocks, rules, new(IsStillAllowedAsync, buckets, time), options, time);
-        _website = new WebsiteEndpoint(store, rules, _authorizer, _handlers, _cors, options);
         var calls = new InProcessCalls(ids, _owners, _permissions, _authorizer, _audit, options, time);
-        _extensions = new(store, rules, call => new(call, calls, RefreshAsync, options), options, time);
+        Func<S3Call, ItemCalls> itemsOf = call => new(call, calls, RefreshAsync, options);
+        Restores = new RestoreRules(calls, rules, options);
+        var undo = UndoHandler.Kinds.Select(kind => new UndoHandler(kind, options.Undo, Restores, itemsOf, time));
+        _handlers = new(store, blocks, rules, new(IsStillAllowedAsync, buckets, time), options, time, undo);
+        _website = new WebsiteEndpoint(store, rules, _authorizer, _handlers, _cors, options);
+        _extensions = new(store, rules, itemsOf, options, time);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         Search = new ObjectSearch(store, calls, options, _metrics, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
@@ -125,6 +130,10 @@ public sealed class S3Gateway : IDisposable
     public BucketLogs BucketLogs { get; }
 
     public InventoryReports Inventories { get; }
+
+    public RestoreRules Restores { get; }
+
+    public ObjectUndo? Undo => _options.Undo;
 
     public RateLimits? RateLimits => _options.RateLimits;
 

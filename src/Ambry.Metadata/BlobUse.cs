@@ -8,7 +8,7 @@ public enum BlobUse
     /// <summary>No version, upload, reference set or garbage queue entry at the owning key.</summary>
     Free,
 
-    /// <summary>A current or older version of the key.</summary>
+    /// <summary>A current or older version of the key, or one that undo keeps.</summary>
     Version,
 
     /// <summary>A part of an upload in progress.</summary>

@@ -8,6 +8,10 @@ namespace Ambry.Metadata;
 /// </summary>
 /// <param name="DeleteBlob">An unreferenced blob.</param>
 /// <param name="ReleaseReference">A reference to remove from a reference set in another shard.</param>
-public sealed record GarbageItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference);
+public sealed record GarbageItem(int Shard, ulong Sequence, BlobId? DeleteBlob, ReferenceRelease? ReleaseReference)
+{
+    /// <summary>Undo has retained the blob, so the disks do not retain it again.</summary>
+    public bool SkipsRetention { get; init; }
+}
 
 public sealed record ReferenceRelease(BlobId Blob, OwningKey OwningKey, Guid ReferenceId);

@@ -255,7 +255,7 @@ public interface IMetadataStore
     ValueTask<ReferencePage> ListSharedAsync(int shard, ReadOnlyMemory<byte> from, CancellationToken token);
 
     /// <summary>
-    /// Lists the references of a shard's object versions, including buckets being deleted. A reference that exists
+    /// Lists the references of a shard's object versions, including those that undo keeps. A reference that exists
     /// throughout the scan appears at least once.
     /// </summary>
     /// <param name="from">Empty at first, then the previous page's cursor.</param>

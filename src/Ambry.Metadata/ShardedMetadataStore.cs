@@ -7,6 +7,7 @@ using Ambry.Metadata.Search;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata;
@@ -48,6 +49,7 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         _identity = new StoreIdentity(settings, ids, time);
         Feed = new ChangeFeed(_shards, ids, time, CatchUpAsync);
         Sites = new SiteOperations(_shards, Feed);
+        Trash = new Trash(_shards, time, isShared: gate is not null);
         Control = new ControlRouting(_shards, new LocalControl(_buckets, settings, Quotas, Feed), CatchUpAsync);
     }
 
@@ -63,6 +65,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public ImportOperations Imports { get; }
 
     public ChangeFeed Feed { get; }
+
+    public Trash Trash { get; }
 
     public int ShardCount => _shards.Count;
 

@@ -66,6 +66,15 @@ public sealed record StoreProvenance(DateTimeOffset MarkedAt, IReadOnlyList<Guid
     public static async ValueTask<DateTimeOffset?> FindBornAtAsync(ISystemSettings settings, CancellationToken token) =>
         (await FindIdsAsync(settings, token))?.BornAt;
 
+    /// <summary>The time of the store's creation, or of its last restore or rollback. Writes no mark.</summary>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
+    public static async ValueTask<DateTimeOffset> FindStartAsync(IMetadataStore store, CancellationToken token)
+    {
+        var markedAt = TryParse(await store.Settings.FindAsync(SettingName, token))?.MarkedAt;
+        var bornAt = await FindBornAtAsync(store.Settings, token) ?? (await store.GetIdentityAsync(token)).BornAt;
+        return markedAt > bornAt ? markedAt.Value : bornAt;
+    }
+
     /// <summary>
     /// Returns a text that changes with every restore, rebuild and accepted rollback; null for a store without an id.
     /// Writes nothing.

@@ -20,6 +20,9 @@ public static class VersionFields
     /// <summary>See <see cref="Sites.VersionStamps"/>. A new version never inherits it.</summary>
     public const int Stamps = 6;
 
+    /// <summary>See <see cref="Undo.InstallTime"/>. It does not travel to other sites.</summary>
+    public const int Installed = 7;
+
     /// <summary>The request that renamed the object.</summary>
     public const int Rename = 200;
 

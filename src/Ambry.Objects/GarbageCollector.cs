@@ -40,7 +40,7 @@ public sealed class GarbageCollector
     {
     }
 
-    /// <param name="itemsPerSecond">0 for no limit.</param>
+    /// <param name="itemsPerSecond">0 for no limit. It is lifted while undo yields to a filling disk.</param>
     /// <param name="metrics">Null for none.</param>
     /// <param name="leads">Whether this process leads a shard; null when there is no other.</param>
     public GarbageCollector(
@@ -120,13 +120,17 @@ public sealed class GarbageCollector
         return done;
     }
 
+    private static DeleteScope ScopeOf(GarbageItem item) =>
+        item.SkipsRetention ? DeleteScope.Unused : DeleteScope.Whole;
+
     private IEnumerable<List<GarbageItem>> InBatches(IReadOnlyList<GarbageItem> items)
     {
         (List<GarbageItem> batch, int requests) = ([], 0);
-        foreach (var item in items.OrderBy(item => item.DeleteBlob?.Partition.Value))
+        foreach (var item in items.OrderBy(item => (item.SkipsRetention, item.DeleteBlob?.Partition.Value)))
         {
             int more = item.DeleteBlob is { } blob && _router.CanDeleteTogether(blob) ? 1 : RequestsOfItem;
-            if (requests + more > BatchItems * RequestsOfItem)
+            if (requests + more > BatchItems * RequestsOfItem
+                || (batch.Count > 0 && batch[0].SkipsRetention != item.SkipsRetention))
             {
                 yield return batch;
                 (batch, requests) = ([], 0);
@@ -172,7 +176,11 @@ public sealed class GarbageCollector
         // A batch takes one sync for each partition that it touches.
         foreach (var batch in InBatches(items))
         {
-            await (_rate?.SpendAsync(batch.Count, token) ?? ValueTask.CompletedTask);
+            if (_rate is not null && _metadata is not ShardedMetadataStore { Trash.Policy.Affordable: not null })
+            {
+                await _rate.SpendAsync(batch.Count, token);
+            }
+
             bool[] done = await TryFinishAllAsync(shard, batch, token);
             Array.ForEach(done, _metrics.Collected);
             finished.AddRange(batch.Where((_, i) => done[i]).Select(item => item.Sequence));
@@ -196,7 +204,7 @@ public sealed class GarbageCollector
     {
         token.ThrowIfCancellationRequested();
         BlobId[] blobs = [.. batch.Where(item => item.DeleteBlob is not null).Select(item => item.DeleteBlob!.Value)];
-        bool[] deleted = await _router.DeleteTogetherAsync(blobs);
+        bool[] deleted = await _router.DeleteTogetherAsync(blobs, ScopeOf(batch[0]));
         int next = 0;
         return await Task.WhenAll(batch.ConvertAll(item =>
             item.DeleteBlob is not null && deleted[next++]
@@ -219,7 +227,7 @@ public sealed class GarbageCollector
                 return false;
             }
 
-            var error = await _router.DeleteAsync(blob, DeleteScope.Whole, token);
+            var error = await _router.DeleteAsync(blob, ScopeOf(item), token);
             if (error is RouterError.None or RouterError.NotFound)
             {
                 return true;

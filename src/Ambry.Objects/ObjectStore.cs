@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Search;
 using Ambry.Metadata.Sites;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -29,6 +30,7 @@ public sealed class ObjectStore : IObjectStore
     private readonly MultipartUploads _uploads;
     private readonly Func<ImportOperations, ObjectImports> _openImports;
     private readonly Func<SiteOperations, SiteContent> _openSites;
+    private readonly Func<ShardedMetadataStore, ObjectUndo> _openUndo;
 
     /// <param name="options">Null for the defaults.</param>
     /// <param name="quotas">Null if usage cannot be read.</param>
@@ -55,7 +57,11 @@ public sealed class ObjectStore : IObjectStore
         _uploads = new MultipartUploads(metadata, router, ids, clock, locks, _reads, pending, sharedParts);
         _openImports = imports => new ObjectImports(metadata, imports, router, ids, locks, pending);
         _openSites = sites => new SiteContent(sites, router, locks, pending);
+        _openUndo = store => new ObjectUndo(store, router, new KeyRestores(store, router, ids, clock, locks, shared));
     }
+
+    /// <param name="store">This store's metadata store.</param>
+    public ObjectUndo OpenUndo(ShardedMetadataStore store) => _openUndo(store);
 
     /// <param name="sites">Of this store's metadata store.</param>
     public SiteContent OpenSites(SiteOperations sites) => _openSites(sites);

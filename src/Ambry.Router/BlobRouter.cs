@@ -150,10 +150,10 @@ public sealed class BlobRouter : IBlobRouter
 
     public bool CanDeleteTogether(BlobId id) => _deletes.FindBatchReplica(id) is not null;
 
-    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
+    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DeleteScope scope = DeleteScope.Whole)
     {
         long startedAt = _services.Time.GetTimestamp();
-        bool[] deleted = await _deletes.DeleteTogetherAsync(ids);
+        bool[] deleted = await _deletes.DeleteTogetherAsync(ids, scope);
         for (int left = deleted.AsSpan().Count(true); left > 0; left--)
         {
             Finished("delete", RouterError.None, startedAt);

@@ -62,7 +62,7 @@ public interface IBlobRouter
     /// Deletes the blobs that can join a batch, at less cost than one by one. Returns, for each blob, whether this call
     /// has deleted it. It reports no errors: use <see cref="DeleteAsync"/> for the others.
     /// </summary>
-    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids);
+    ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DeleteScope scope = DeleteScope.Whole);
 
     /// <summary>
     /// Extends a blob's TTL. A composite's parts change first and its metadata blob last, so that it never outlives its
@@ -128,8 +128,8 @@ public enum DeleteScope
     MetadataBlobOnly,
 
     /// <summary>
-    /// Like <see cref="Whole"/>, for a blob that no reader has ever known. Its content is not retained and cannot be
-    /// undeleted.
+    /// Like <see cref="Whole"/>, for a blob that no reader has known, or whose retention has passed elsewhere. Its
+    /// content is not retained and cannot be undeleted.
     /// </summary>
     Unused,
 }

@@ -71,6 +71,25 @@ public sealed class CompactionWorker
                 Math.Max(affordable.Ticks, _options.DeletedRetentionMin.Ticks), _options.DeletedRetention.Ticks))
             : _options.DeletedRetention;
 
+    /// <summary>Counts the content that undo keeps on this disk, and returns how long the disk can afford it.</summary>
+    /// <param name="share">Its share of the stored bytes.</param>
+    /// <param name="isGrowing">Whether objects were removed since the last call.</param>
+    /// <returns>Null for any retention, and whether the disk needs that content's space now.</returns>
+    public (TimeSpan? Affordable, bool NeedsSpace) NoteKept(double share, bool isGrowing)
+    {
+        bool matters = _pressure.NoteKept(share, isGrowing) || _pressure.IsShort || HasNoRoom;
+        return AffordableRetention is null ? (null, false) : (ObjectRetention, matters);
+    }
+
+    /// <summary>Seals the tail segments that have enough garbage, so that a round can compact them.</summary>
+    internal async Task LeaveTailsAsync(CancellationToken token)
+    {
+        foreach (BlobStore store in _disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>())
+        {
+            await LeaveTailAsync(store, token);
+        }
+    }
+
     /// <summary>Compacts the stores that may have garbage; returns how many cycles that took.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token) =>
         (await TryRunAsync(all: false, only: null, token))?.Cycles ?? 0;

@@ -57,5 +57,33 @@ public sealed class HardDeleteWorker
         return 1;
     }
 
+    /// <inheritdoc cref="NodeMaintenance.OverwriteDeletedAsync"/>
+    internal static async Task EraseNowAsync(HostedDisk disk, CancellationToken token)
+    {
+        foreach (HostedReplica replica in disk.Replicas)
+        {
+            var step = new EraseStep(PeerError.None);
+            (long end, long erased) = (replica.Store?.LastLsn ?? 0, 0);
+            do
+            {
+                step = replica is { IsRunning: true, Store: { } store }
+                    ? await store.EraseDeletedNowAsync(step.NextLsn, 16 * StepBytes, token)
+                    : new EraseStep(PeerError.ReplicaUnavailable);
+                erased += step.Erased;
+                if (step.Error != PeerError.None)
+                {
+                    throw new IOException($"partition {replica.Partition} was not overwritten: {step.Error}");
+                }
+            }
+            while (!step.IsPassDone && step.NextLsn < end);
+
+            if (erased > 0 && replica.Store is { } changed)
+            {
+                // Without a scan, the rest of a sealed tail would count as live content.
+                await changed.CollectStatisticsAsync(throttle: null, token);
+            }
+        }
+    }
+
     internal ValueTask SaveAsync() => _stores.SaveAsync();
 }

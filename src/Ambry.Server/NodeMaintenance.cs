@@ -52,6 +52,31 @@ public sealed class NodeMaintenance
             ? await disk.Compaction.TryRunNowAsync(partition, token)
             : new CompactionRound([]);
 
+    /// <summary>Compacts all stores with their tail segments, after any round that is running.</summary>
+    public async Task<CompactionRound> CompactWithTailsAsync(CancellationToken token)
+    {
+        return new([.. (await Task.WhenAll(Compaction.Select(RunAsync))).SelectMany(round => round.Stores)]);
+
+        async Task<CompactionRound> RunAsync(CompactionWorker worker)
+        {
+            await worker.LeaveTailsAsync(token);
+            while (true)
+            {
+                if (await worker.TryRunNowAsync(token) is { } round)
+                {
+                    return round;
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), _time, token);
+            }
+        }
+    }
+
+    /// <summary>Overwrites all deleted content that is past its retention, without a rate limit.</summary>
+    /// <exception cref="IOException">A replica is out of service, or has no room for a new tail segment.</exception>
+    public Task OverwriteDeletedAsync(CancellationToken token) =>
+        Task.WhenAll(_disks.Select(disk => HardDeleteWorker.EraseNowAsync(disk.Disk, token)));
+
     /// <summary>The workers of a disk, which stay the same while the node has the disk.</summary>
     internal DiskMaintenance Of(HostedDisk disk) => _disks.First(d => d.Disk == disk);
 

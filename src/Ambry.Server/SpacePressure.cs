@@ -14,6 +14,9 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     /// <summary>Puts may take this share of the room at once, so that a burst is no shortage.</summary>
     private const double BurstShare = 0.125;
 
+    /// <summary>Releasing less than this share of the room would not help the disk.</summary>
+    private const double NegligibleShare = 0.1;
+
     /// <summary>With less room, a few tails that roll together fill the disk at any rate of puts.</summary>
     private const int RoomSegmentsMin = 6;
 
@@ -37,6 +40,9 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     private TimeSpan _deletesUntil;
     private long _roomBytes;
     private long _deletedBytes;
+
+    // The content on this disk that undo keeps. To its stores, those blobs are live.
+    private long _keptBytes;
 
     // The bytes put since the last update, and those that no delete has matched yet.
     private long _putBytes;
@@ -65,6 +71,22 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     /// <summary>The least time from an overwrite until its space is free.</summary>
     private TimeSpan Horizon => ReclaimTime
         + TimeSpan.FromTicks(Math.Min(options.DeletedRetention.Ticks, options.DeletedRetentionMin.Ticks));
+
+    /// <summary>Counts the content that undo keeps as deleted. Returns whether it matters beside the room.</summary>
+    /// <param name="share">Its share of the stored bytes.</param>
+    /// <param name="isGrowing">Whether objects were removed since the last call.</param>
+    public bool NoteKept(double share, bool isGrowing)
+    {
+        BlobStore[] stores = RunningStores();
+        long kept = (long)(share * stores.Sum(store => store.UsedBytes));
+        lock (_gate)
+        {
+            _keptBytes = kept;
+            _deletesUntil = isGrowing ? Now + Horizon + Linger : _deletesUntil;
+        }
+
+        return stores.Length > 0 && kept > RoomOf(stores) * NegligibleShare;
+    }
 
     /// <summary>Counts a put and returns how long it must wait.</summary>
     public TimeSpan Charge(int bytes)
@@ -112,7 +134,7 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
         try
         {
             await disk.MeasureAsync();
-            BlobStore[] stores = [.. disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>()];
+            BlobStore[] stores = RunningStores();
             long overwritten = stores.Length == 0 ? 0 : Update(stores);
             Overwritten?.Invoke(overwritten);
         }
@@ -125,21 +147,25 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
         }
     }
 
+    private BlobStore[] RunningStores() =>
+        [.. disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>()];
+
+    /// <summary>A set's planner takes a disk for full one segment before its stores do.</summary>
+    private long RoomOf(BlobStore[] stores) => Math.Min(
+        (long)stores.Sum(store => Math.Max(0, (store.CapacityBytes * UsableShare) - store.UsedBytes)),
+        disk.FreeBytes - stores.Max(store => store.FreeBytesMin + store.SegmentBytes) ?? long.MaxValue);
+
     /// <summary>Sets the rate of puts, and returns the bytes that were overwritten.</summary>
     private long Update(BlobStore[] stores)
     {
-        // A set's planner takes a disk for full one segment before its stores do.
-        long room = Math.Min(
-            (long)stores.Sum(store => Math.Max(0, (store.CapacityBytes * UsableShare) - store.UsedBytes)),
-            disk.FreeBytes - stores.Max(store => store.FreeBytesMin + store.SegmentBytes) ?? long.MaxValue);
-
         // Free space changes by whole segments, and the tails still have room when it is used up.
         long segment = stores.Max(store => store.SegmentBytes);
-        room = Math.Max(room, segment);
+        long room = Math.Max(RoomOf(stores), segment);
         long deleted = stores.Sum(store => store.Deleted.TotalBytes);
 
         // A disk that fills with live data gains nothing from a delay.
-        bool isLimited = stores.Sum(store => store.Deleted.HeldBytes) > room / 2 && Horizon <= HorizonMax;
+        long held = stores.Sum(store => store.Deleted.HeldBytes) + Interlocked.Read(ref _keptBytes);
+        bool isLimited = held > room / 2 && Horizon <= HorizonMax;
         lock (_gate)
         {
             long overwritten = Math.Clamp(deleted - _deletedBytes, 0, _unmatchedBytes + _putBytes);

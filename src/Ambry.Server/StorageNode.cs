@@ -97,6 +97,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     /// <summary>An estimate of the deleted content that compaction has yet to free.</summary>
     public long DeletedBytes => _state.Hosted.Replicas.Values.Sum(replica => replica.Store?.Deleted.HeldBytes ?? 0);
 
+    /// <inheritdoc cref="Store.Compaction.DeletedContent.SlackBytes"/>
+    public long SlackBytes => _state.Hosted.Replicas.Values.Sum(replica => replica.Store?.Deleted.SlackBytes ?? 0);
+
     /// <summary>State of every replica.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas => [.. _state.Hosted.Replicas.Values.Select(StatusOf)];
 

@@ -12,6 +12,11 @@ namespace Ambry.Store;
 internal sealed class BatchDeleter(
     StoreServices services, StoreLifecycle lifecycle, IndexedLog data, PendingTable blobLocks)
 {
+    private long _unretainedDeletes;
+
+    /// <summary>The deletes whose content became garbage at once.</summary>
+    public long UnretainedDeletes => Interlocked.Read(ref _unretainedDeletes);
+
     /// <summary>Returns, for each blob, whether this call has deleted it. Not cancellable.</summary>
     public async ValueTask<bool[]> DeleteAsync(IReadOnlyList<BlobId> ids, long deletedAtMillis)
     {
@@ -41,6 +46,8 @@ internal sealed class BatchDeleter(
             if (await data.MakeRoomInIndexAsync() == PeerError.None)
             {
                 await AppendAsync(heads, deleted);
+                bool isRetained = deletedAtMillis != UnixMillis.From(DeleteBlobRequest.LongAgo);
+                Interlocked.Add(ref _unretainedDeletes, isRetained ? 0 : heads.Count);
             }
         }
         catch (IOException fault)

@@ -144,7 +144,8 @@ public sealed class BlobStore : IAsyncDisposable
     /// Counts the deletes since opening that arrived past their retention or without one. Their content is garbage at
     /// once.
     /// </summary>
-    public long OverdueDeletes => _replicaWriter.OverdueDeletes + _clientWriter.UnretainedDeletes;
+    public long OverdueDeletes =>
+        _replicaWriter.OverdueDeletes + _clientWriter.UnretainedDeletes + _batchDeleter.UnretainedDeletes;
 
     /// <summary>The results of compaction and scrubbing since the store was opened.</summary>
     public MaintenanceStatus Maintenance => _maintenance.State.Status;
@@ -322,7 +323,11 @@ public sealed class BlobStore : IAsyncDisposable
     /// Erases about <paramref name="maxBytes"/> of blobs whose deletes follow an LSN and are past the retention.
     /// </summary>
     public ValueTask<EraseStep> EraseDeletedAsync(long afterLsn, long maxBytes, CancellationToken token) =>
-        _hardDeleter.EraseDeletedAsync(afterLsn, maxBytes, token);
+        _hardDeleter.EraseDeletedAsync(afterLsn, maxBytes, sealsTail: false, token);
+
+    /// <summary>Like <see cref="EraseDeletedAsync"/>, but seals the tail segment if it has such a blob.</summary>
+    public ValueTask<EraseStep> EraseDeletedNowAsync(long afterLsn, long maxBytes, CancellationToken token) =>
+        _hardDeleter.EraseDeletedAsync(afterLsn, maxBytes, sealsTail: true, token);
 
     /// <summary>
     /// Verifies about <paramref name="maxBytes"/> of the next records. A pass ends at the record that was newest when

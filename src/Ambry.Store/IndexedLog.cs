@@ -1,3 +1,4 @@
+using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Index;
@@ -135,6 +136,20 @@ internal sealed class IndexedLog(StoreServices services, StoreLifecycle lifecycl
         finally
         {
             lifecycle.Exit();
+        }
+    }
+
+    /// <summary>Returns false without room for a new tail. Other partitions on the disk may free some later.</summary>
+    public async ValueTask<bool> TrySealTailAsync(CancellationToken token)
+    {
+        try
+        {
+            await Log.SealTailAsync(token);
+            return true;
+        }
+        catch (IOException fault) when (fault is DiskFullException or LogFullException)
+        {
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Ambry.Admin.Metrics;
+using Ambry.Admin.Undo;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Feed;
@@ -117,6 +118,10 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         TierMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName),
             () => new(new([], 0, 0, 0), new([], 0, 0, 0), 3, 3, 5, 3, true, true, false, 0, 0, 0, 0));
+        SpaceReports.Watch(
+            collected._meters.Create(ReadinessMetrics.MeterName),
+            () => new("on", 0, 0, 0, 0, 0, null, null),
+            TimeProvider.System);
         AuditMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName), () => new([], false), TimeProvider.System);
         var workers = new WorkerRegistry(TimeProvider.System);

@@ -93,6 +93,22 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
         Should.Throw<SimulationFault>(() => ObjectSimulation.Run(options)).Message.ShouldContain(symptom);
     }
 
+    [Fact]
+    public void Undo_restores_every_moment_within_its_retention_and_then_leaves_nothing()
+    {
+        var (from, to) = Seeds();
+        var (restored, refused, stops) = (0, 0, 0);
+        for (int seed = from; seed <= to; seed++)
+        {
+            var run = UndoSimulation.Run(seed);
+            (restored, refused, stops) = (restored + run.Restored, refused + run.Refused, stops + run.Stops);
+        }
+
+        output.WriteLine($"seeds {from} to {to}: {restored} keys restored, {refused} moments refused, {stops} stops");
+        Math.Min(restored, stops).ShouldBeGreaterThan(to - from);
+        refused.ShouldBeGreaterThan((to - from) / 10);
+    }
+
     private static (int From, int To) Seeds()
     {
         if (Environment.GetEnvironmentVariable(SeedsVariable) is not { Length: > 0 } text)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Ambry.Admin.Api;
+using Ambry.Control.Buckets;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control;
@@ -119,7 +120,8 @@ internal static class StoreStatusCommand
         await table.PrintAsync(output);
         (long total, long used, _) = summary.Capacity;
         await output.WriteLineAsync($"\nThe disks have {Formats.Bytes(total - used)} of {Formats.Bytes(total)} free.");
-        foreach (string note in summary.Unchecked)
+        var space = summary.Space is null ? [] : UndoCommand.Describe(summary.Space);
+        foreach (string note in space.Concat(summary.Unchecked))
         {
             await output.WriteLineAsync(note);
         }

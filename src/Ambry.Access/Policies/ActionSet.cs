@@ -8,6 +8,7 @@ internal sealed class ActionSet
     private readonly Wildcard[] _patterns;
     private readonly bool _isNegated;
     private readonly BitArray _s3;
+    private readonly Wildcard[] _ofUndo = [];
 
     public ActionSet(string[] names, bool isNegated)
     {
@@ -21,6 +22,7 @@ internal sealed class ActionSet
             && names.Any(name => name.StartsWith(OperatorAction.Prefix, StringComparison.OrdinalIgnoreCase));
         NamesReplication = !isNegated && names.Any(IsOfReplication);
         _patterns = Array.ConvertAll(names, name => new Wildcard(name.ToLowerInvariant()));
+        _ofUndo = [.. _patterns.Where((_, at) => !isNegated && UndoActions.HasPrefix(names[at]))];
         _s3 = new BitArray(S3Actions.All.Select(action => Names(action.Name)).ToArray());
     }
 
@@ -39,8 +41,11 @@ internal sealed class ActionSet
 
     public bool Contains(S3Action action) => _s3[action.Index];
 
-    public bool Matches(in Evaluation evaluation) =>
-        evaluation.S3Action is { } known ? Contains(known) : Matches(evaluation.Action, evaluation.Budget);
+    public bool Matches(in Evaluation evaluation, bool isDeny) => evaluation.S3Action is { } known
+        ? Contains(known)
+        : !isDeny && UndoActions.HasPrefix(evaluation.Action)
+            ? AnyMatches(_ofUndo, evaluation.Action, evaluation.Budget)
+            : Matches(evaluation.Action, evaluation.Budget);
 
     public long Measure() => 128 + HeapSize.Of(_patterns, pattern => pattern.Measure());
 
@@ -57,16 +62,18 @@ internal sealed class ActionSet
         ? _patterns.Any(one => one.Matches(action) && (!one.Matches("s3:listbucket") || one.Matches("s3:putobject")))
         : Matches(action, budget: null);
 
-    private bool Matches(string action, MatchBudget? budget)
+    private bool Matches(string action, MatchBudget? budget) => AnyMatches(_patterns, action, budget) != _isNegated;
+
+    private static bool AnyMatches(Wildcard[] patterns, string action, MatchBudget? budget)
     {
-        foreach (var pattern in _patterns)
+        foreach (var pattern in patterns)
         {
             if (pattern.Matches(action, budget))
             {
-                return !_isNegated;
+                return true;
             }
         }
 
-        return _isNegated;
+        return false;
     }
 }

@@ -5,7 +5,7 @@ internal static class BucketStatements
 {
     public static void Check(Statement statement, string[] actions, string[] resources, string bucket)
     {
-        foreach (var name in actions)
+        foreach (var name in actions.Where(name => !UndoActions.AreNamedBy(name)))
         {
             var pattern = new Wildcard(name.ToLowerInvariant());
             if (!S3Actions.All.Any(action => action.Scope != S3Scope.Account && pattern.Matches(action.Name)))
@@ -19,7 +19,7 @@ internal static class BucketStatements
             .Where(action => statement.Actions.Contains(action))
             .Where(action => statement.IsNotResource || scopes.Contains(action.Scope))
             .ToList();
-        if (fitting.Count == 0)
+        if (fitting.Count == 0 && !(actions.Any(UndoActions.AreNamedBy) && scopes.Contains(S3Scope.Bucket)))
         {
             throw new MalformedPolicyException("Action does not apply to any resource(s) in statement", actions[0]);
         }

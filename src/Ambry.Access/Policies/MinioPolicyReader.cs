@@ -62,7 +62,7 @@ internal static class MinioPolicyReader
         return fields;
     }
 
-    /// <summary>Returns up to three statements: for the admin API, for objects, and for buckets.</summary>
+    /// <summary>Returns up to four statements: for the admin API, for objects, for buckets, and for undo.</summary>
     private static List<Statement> ReadStatement(JsonElement element, PolicySyntax syntax)
     {
         var fields = Fields(element, "Statement", StatementFields);
@@ -91,6 +91,11 @@ internal static class MinioPolicyReader
             {
                 var ofBuckets = new ActionSet(one => Covers(one) && one.Scope == S3Scope.Bucket);
                 statements.Add(Create(ofBuckets, buckets, resource.IsNegated));
+            }
+
+            if (!action.IsNegated && Array.FindAll(names, UndoActions.HasPrefix) is [_, ..] ofUndo)
+            {
+                statements.Add(Create(new ActionSet(ofUndo, isNegated: false), buckets, resource.IsNegated));
             }
 
             bool Covers(S3Action one) => (named.Contains(one) || named.Contains(Unversioned(one))) != action.IsNegated;
@@ -138,7 +143,7 @@ internal static class MinioPolicyReader
     private static string CheckAction(string name)
     {
         var pattern = new Wildcard(name.ToLowerInvariant());
-        var isKnown = IsOfOtherService(name)
+        var isKnown = IsOfOtherService(name) || UndoActions.AreNamedBy(name)
             || S3Actions.All.Select(action => action.Name).Concat(OwnActions).Any(known => pattern.Matches(known));
         return isKnown ? name : throw new MalformedPolicyException("Policy has invalid action", name);
     }

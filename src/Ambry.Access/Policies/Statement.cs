@@ -40,7 +40,7 @@ internal sealed class Statement
     /// <summary>Returns None if the statement does not apply to the request.</summary>
     public PrincipalMatch Match(in Evaluation evaluation, IReadOnlyDictionary<string, string>? ids) =>
         MustHideClaims(evaluation) ? Match(evaluation with { HidesClaims = true }, ids)
-        : evaluation.Budget.TrySpend(MatchSteps) && Actions.Matches(evaluation) && MatchesResource(evaluation)
+        : evaluation.Budget.TrySpend(MatchSteps) && Actions.Matches(evaluation, IsDeny) && MatchesResource(evaluation)
         && MatchPrincipal(evaluation, ids) is not PrincipalMatch.None and var match
         && FindFailed(evaluation) is null
             ? match
@@ -52,7 +52,7 @@ internal sealed class Statement
     /// </summary>
     public Statement? Narrow(in Evaluation evaluation, ResourceBatch batch, IReadOnlyDictionary<string, string>? ids)
     {
-        if (!evaluation.Budget.TrySpend(2 * MatchSteps) || !Actions.Matches(evaluation))
+        if (!evaluation.Budget.TrySpend(2 * MatchSteps) || !Actions.Matches(evaluation, IsDeny))
         {
             return null;
         }
@@ -106,7 +106,7 @@ internal sealed class Statement
         }
 
         var match = MatchPrincipal(evaluation, ids);
-        var mismatch = !Actions.Matches(evaluation) ? "action"
+        var mismatch = !Actions.Matches(evaluation, IsDeny) ? "action"
             : !MatchesResource(evaluation) ? "resource"
             : match == PrincipalMatch.None ? "principal"
             : null;

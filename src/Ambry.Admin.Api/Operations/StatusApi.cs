@@ -59,6 +59,9 @@ public sealed record StatusSummary(
 
     /// <summary>Null unless the store has or has had fast disks.</summary>
     public TierStatus? Tiers { get; init; }
+
+    /// <summary>Null from earlier releases, and while a shard of the metadata store does not answer.</summary>
+    public SpaceReport? Space { get; init; }
 }
 
 /// <param name="Severity">attention or failing.</param>

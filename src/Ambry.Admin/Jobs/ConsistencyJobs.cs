@@ -173,7 +173,8 @@ internal sealed class ConsistencyJobs(
         RebuildReport report = await rebuilder.RunAsync(options, token);
         if (report.Error == RebuildError.NotEmpty)
         {
-            throw new IOException("the metadata store has buckets: it is not lost, and nothing was changed");
+            throw new IOException(
+                "the metadata store has buckets, or keeps deleted ones: it is not lost, and nothing was changed");
         }
 
         foreach (string line in RebuildText.Of(report))

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
+using Ambry.Admin.Api;
+using Ambry.Admin.Undo;
 using Ambry.ClusterMap.Planning;
 using Ambry.Server.Audit;
 
@@ -53,6 +55,9 @@ internal sealed class MetricsText : IDisposable
 
     /// <inheritdoc cref="TierMetrics.Watch"/>
     public void WatchTiers(Func<TierStatus?> latest) => TierMetrics.Watch(_process, latest);
+
+    /// <inheritdoc cref="SpaceReports.Watch"/>
+    public void WatchUndo(Func<SpaceReport?> latest, TimeProvider time) => SpaceReports.Watch(_process, latest, time);
 
     /// <inheritdoc cref="AuditMetrics.Watch"/>
     public void WatchAudit(Func<AuditResult?> latest, TimeProvider time) => AuditMetrics.Watch(_process, latest, time);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Ambry.Admin.Api;
 using Ambry.Admin.Handlers;
+using Ambry.Admin.Undo;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
@@ -71,6 +72,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
         Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
         Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
+        Task<SpaceReport?> space = TryInTimeAsync<SpaceReport>(limit => SpaceReports.AskAsync(view, limit)!, token);
         Task<string[]?> plain = TryInTimeAsync(limit => IdentityRules.FindPlainSecretsAsync(view.Node, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
@@ -118,6 +120,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             Tolerance = tolerance,
             Progress = progress,
             Tiers = _tiers,
+            Space = await space,
         };
     }
 

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Undo;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
 using static Ambry.Admin.Status.Findings;
@@ -127,9 +128,13 @@ internal static class ProcessRules
         "Check the disks of both nodes and the network between them. `ambryctl cluster show` has the lag.",
         "troubleshooting.md#a-cluster-change-is-stuck");
 
-    /// <summary>Only a finished run replaces a result. Lost objects matter for longer than a failure.</summary>
+    /// <summary>
+    /// Only a finished run replaces a result. Lost objects matter for longer than a failure. The keys that undo has
+    /// left out are no fault of the store.
+    /// </summary>
     private static IEnumerable<StatusFinding> CheckJobs(ProcessFacts facts) => facts.Jobs
         .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
+        .Where(entry => entry.Job is not { Kind: RestoreJob.Kind or EraseJob.Kind, State: "found" })
         .GroupBy(entry => (entry.Job.Kind, entry.Claim), entry => entry.Job)
         .SelectMany(runs => runs.Take(1).Union(runs.Where(job => job.IsClean || job.State == "found").Take(1)))
         .Where(job => !job.IsClean && job.Line != ConsistencyJobs.NoBucket

@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Audit;
 using Ambry.Admin.Dispatch;
+using Ambry.Admin.Undo;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node;
@@ -41,6 +42,7 @@ internal sealed class StatusMonitor
         Survey = new ClusterSurvey(view, _reporter, node.Options.Node, network);
         Audit = new ClusterAudit(() => view.Node.StorageNodes, network is null ? null : network.AuditAsync, view.Time);
         Relay = new NodeRelay(view, network);
+        Disks = new DiskSurvey(view, node, folder, network);
     }
 
     public HistoryFile History { get; }
@@ -51,13 +53,15 @@ internal sealed class StatusMonitor
 
     public NodeRelay Relay { get; }
 
+    public DiskSurvey Disks { get; }
+
     /// <param name="network">Null for a process without peers.</param>
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         var monitor = new StatusMonitor(view, node, folder, network);
         network?.Reporter = monitor.AnswerPeer;
-        network?.Auditor = async (json, token) =>
-            await monitor.Relay.TryAnswerAsync(json, token) ?? await monitor.Audit.AnswerPeerAsync(json, token);
+        network?.Auditor = async (json, token) => monitor.Disks.TryAnswer(json)
+            ?? await monitor.Relay.TryAnswerAsync(json, token) ?? await monitor.Audit.AnswerPeerAsync(json, token);
         var interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(HistoryRings.StepSeconds));
 
         // The first run falls into the start of the process, and has nothing to record.
@@ -81,6 +85,13 @@ internal sealed class StatusMonitor
         {
             var cluster = new LayoutCluster(view.Node, monitor.Survey);
             new LayoutWorker(cluster, node.Logs.CreateLogger("Ambry.Host.ClusterMap")).Drive(node);
+        }
+
+        if (view.Node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member)
+        {
+            var undo = new UndoWorker(view, monitor.Disks, node.WorkerLog);
+            view.Metrics.WatchUndo(() => undo.Latest, view.Time);
+            node.Drive("undo", undo.RunOnceAsync, UndoWorker.Interval);
         }
 
         return monitor;

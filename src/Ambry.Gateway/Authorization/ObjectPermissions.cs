@@ -65,6 +65,15 @@ internal static class ObjectPermissions
         RequireKept(call, version);
     }
 
+    /// <summary>A restore reads the deleted version, and writes under its attributes but without its ACL.</summary>
+    public static void RequireRestore(OperationCall call, StoredObject source)
+    {
+        var deleted = call.TargetFor(call.Target.Key) with { Version = source.Version, VersionId = source.VersionId };
+        call.Permissions.Require(call, ConditionReads.ActionFor(source.VersionId), deleted);
+        var fields = source.Version.Fields.With(VersionFields.Access, null).With(VersionFields.Lock, null);
+        RequireKept(call, source.Version with { Fields = fields });
+    }
+
     /// <summary>For tags or an ACL that the source got during its rename, which can no longer fail.</summary>
     public static bool MayKeep(OperationCall call, ObjectVersion version)
     {

@@ -131,6 +131,15 @@ internal sealed class ObjectEncryption(IObjectStore store, GatewayOptions option
             : UnwrapAsync(
                 call, Envelope.Of(fields), EncryptionHeaders.Read(call, options).Customer, S3Errors.AccessDenied);
 
+    /// <summary>Checks that the master key still opens a version. A customer's key is not needed.</summary>
+    public async ValueTask RequireUsableAsync(OperationCall call, IReadOnlyList<VersionField> fields)
+    {
+        if (Envelope.Of(fields) is { Kind: not EncryptionKind.Customer } envelope)
+        {
+            await UnwrapAsync(call, envelope, customer: null, S3Errors.AccessDenied);
+        }
+    }
+
     public async ValueTask<DataKey> UnlockCopySourceAsync(OperationCall call, StoredObject source)
     {
         var envelope = Envelope.Of(source.Version.Fields);

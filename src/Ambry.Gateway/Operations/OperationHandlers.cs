@@ -22,13 +22,15 @@ internal sealed class OperationHandlers
         ObjectRules rules,
         Listeners listeners,
         GatewayOptions options,
-        TimeProvider time)
+        TimeProvider time,
+        params IEnumerable<IOperationHandler> others)
     {
         var encryption = rules.Encryption;
         var veeam = new VeeamObjects(store, time);
         var sites = new SiteRules(options.Sites);
         IOperationHandler[] handlers =
         [
+            .. others,
             .. OfAccess(store, accounts, options),
             .. OfWrites(store, options, time, rules),
             .. InventoryHandler.CreateAll(store, options),

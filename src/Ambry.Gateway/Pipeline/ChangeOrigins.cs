@@ -27,7 +27,12 @@ public static class ChangeOrigins
         bool isReplica = call.Replica != ReplicaKind.None;
         bool hasEvents = isOn && !isReplica && (call.FoundBucket?.HasSetting(BucketSettings.Notification) == true
             || call.Header("User-Agent")?.Contains(MirrorAgent, StringComparison.Ordinal) == true);
-        return !isOn && !isReplica ? null : new ChangeOrigin(
+        if (!isOn && !isReplica)
+        {
+            return options.Undo?.Policy is null ? null : new(ChangeCause.Other) { Caller = call.Caller.LogName };
+        }
+
+        return new ChangeOrigin(
             isReplica ? ChangeCause.Replication : CauseOf(call),
             call.Caller.UniqueId ?? call.Caller.Name,
             call.Authentication.Credential?.AccessKey ?? "",
@@ -35,6 +40,8 @@ public static class ChangeOrigins
             call.Ids.RequestId,
             call.Ids.HostId)
         {
+            Caller = call.Caller.LogName,
+
             // They would lengthen every record, and only events show them.
             KeepsMetadata = hasEvents,
             UserAgent = call.Replica == ReplicaKind.Unconfirmed ? UnconfirmedAgent + CauseOf(call)

@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Undo;
 using Ambry.Configuration;
 using Ambry.Metadata;
 
@@ -32,6 +33,7 @@ internal sealed class JobHost(ServerNode node, TimeProvider time) : IJobHost
             (LifecycleDryRun.Kind, { } s3) => new LifecycleDryRun(s3.Lifecycle).RunAsync,
             (ImportJobs.Kind, { } s3) => new ImportJobs(s3.Imports, node).RunAsync,
             (ImportJobs.FreeKind, { } s3) => new ImportJobs(s3.Imports, node).FreeAsync,
+            (RestoreJob.Kind, { } s3) => new RestoreJob(node.MetadataStore.Store!, s3.Gateway, time).RunAsync,
             _ => null,
         };
     }

@@ -275,9 +275,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
             OpenGateway(await NodeKms.OpenVaultAsync(_node, token));
         }
 
-        if (isSite && Disks is null && Gateway is { } gateway)
+        if ((isSite || (Seal.IsAlone && !Local.AwaitsMark)) && Disks is null && Gateway is { } gateway)
         {
-            // The gateway of a site applies the access file, which may wait for the primary site.
+            // A new store turns undo on first. A site applies the access file, which may wait for the primary site.
             await gateway.Opening.WaitAsync(KeysLimit, _node.Time, token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -318,6 +318,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
                 ChangeFeed.SettingName, async (_, _, stop) => await MetadataStore.Store!.Feed.RefreshAsync(stop));
         }
 
+        UndoComponent.Follow(_node, MetadataStore);
         MetadataStore.Drive(_node.Lifetime);
         Secrets.Drive(MetadataStore);
     }
@@ -388,6 +389,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         await FeedComponent.LearnStateAsync(store.Feed, token);
+        await UndoComponent.PrepareAsync(_node, store.Trash, token);
         return store;
     }
 

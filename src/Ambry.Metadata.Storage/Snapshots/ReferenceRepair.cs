@@ -4,6 +4,7 @@ using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
@@ -72,13 +73,14 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     /// <exception cref="IOException">The disk has no room.</exception>
     public async ValueTask AddCopiesAsync(CancellationToken token)
     {
-        foreach (var shard in shards)
+        byte[] tables = [StateKeys.ObjectTable, StateKeys.TrashTable];
+        foreach (var (shard, table) in shards.SelectMany(_ => tables, (shard, table) => (shard, table)))
         {
-            ReadOnlyMemory<byte> from = StateKeys.Table(StateKeys.ObjectTable);
+            ReadOnlyMemory<byte> from = StateKeys.Table(table);
             while (!from.IsEmpty)
             {
                 var items = await shard.ScanAsync(
-                    from, StateKeys.Table(StateKeys.ObjectTable + 1), PageItems, token).ConfigureAwait(false);
+                    from, StateKeys.Table((byte)(table + 1)), PageItems, token).ConfigureAwait(false);
                 await AddCopiesAsync(items, token).ConfigureAwait(false);
                 from = items.Count < PageItems ? default : (byte[])[.. items[^1].Key.Span, 0];
             }
@@ -179,7 +181,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     private static async ValueTask<Guid?> FindFirstReferenceAsync(
         WriteSet writes, BlobId blob, BucketId bucket, ObjectKey key, CancellationToken token)
     {
-        var versions = WalkAsync(writes, StateKeys.Object(bucket, key), StateKeys.OlderEnd(bucket, key), token);
+        var versions = WalkAsync(writes, StateKeys.Object(bucket, key), StateKeys.OlderEnd(bucket, key), token)
+            .Concat(WalkAsync(writes, TrashKeys.Begin(bucket, key.Span), TrashKeys.End(bucket, key.Span), token));
         await foreach (var version in versions.ConfigureAwait(false))
         {
             var (referenceId, used) = Read(version);
@@ -257,7 +260,8 @@ internal sealed class ReferenceRepair(IReadOnlyList<IShardState> shards, long in
     private int ShardOf(OwningKey owningKey) => SlotMap.ShardOf(owningKey.Bucket, owningKey.Key, shards.Count);
 
     private static (Guid ReferenceId, BlobReference? Blob) Read(ShardItem version) =>
-        VersionCodec.TryReadBlobReference(version.Value.Span, out var referenceId, out var blob)
+        VersionCodec.TryReadBlobReference(
+            TrashCodec.VersionIn(version.Key.Span, version.Value).Span, out var referenceId, out var blob)
             ? (referenceId, blob)
             : throw new CorruptRecordException("A version of an object does not decode.");
 }

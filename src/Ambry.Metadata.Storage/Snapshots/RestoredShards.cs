@@ -56,7 +56,7 @@ internal sealed class RestoredShards : IAsyncDisposable
         uint last = assigned;
         foreach (var state in _states)
         {
-            foreach (byte table in (byte[])[StateKeys.ObjectTable, StateKeys.UploadTable])
+            foreach (byte table in (byte[])[StateKeys.ObjectTable, StateKeys.UploadTable, StateKeys.TrashTable])
             {
                 byte[] end = StateKeys.Table((byte)(table + 1));
                 while (await state.ScanAsync(StateKeys.BucketPrefix(table, new(last + 1)), end, 1, token)

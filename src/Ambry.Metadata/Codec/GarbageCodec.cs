@@ -8,12 +8,13 @@ internal static class GarbageCodec
     private const byte Version = 1;
     private const byte DeleteBlob = 1;
     private const byte ReleaseReference = 2;
+    private const byte DeleteUnretained = 3;
 
-    public static byte[] Encode(BlobId deleteBlob)
+    public static byte[] Encode(BlobId deleteBlob, bool skipsRetention = false)
     {
         var writer = new RecordWriter();
         writer.Byte(Version);
-        writer.Byte(DeleteBlob);
+        writer.Byte(skipsRetention ? DeleteUnretained : DeleteBlob);
         writer.Blob(deleteBlob);
         return writer.Finish();
     }
@@ -37,6 +38,9 @@ internal static class GarbageCodec
         {
             case DeleteBlob:
                 item = new GarbageItem(shard, sequence, reader.Blob(), null);
+                break;
+            case DeleteUnretained:
+                item = new GarbageItem(shard, sequence, reader.Blob(), null) { SkipsRetention = true };
                 break;
             case ReleaseReference:
                 var blob = reader.Blob();

@@ -11,9 +11,15 @@ internal static class VersionCodec
     public static byte[] Encode(ObjectVersion version)
     {
         var writer = new RecordWriter();
+        WriteStored(writer, version);
+        return writer.Finish();
+    }
+
+    /// <summary>Appends the bytes of <see cref="Encode"/>.</summary>
+    public static void WriteStored(RecordWriter writer, ObjectVersion version)
+    {
         writer.Byte(Version);
         Write(writer, version);
-        return writer.Finish();
     }
 
     public static bool TryDecode(ReadOnlySpan<byte> source, out ObjectVersion version)

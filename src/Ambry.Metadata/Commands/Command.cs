@@ -66,6 +66,11 @@ internal enum CommandKind : byte
     ReviseImported = 111,
     MarkKey = 112,
     EndFallback = 113,
+    Retain = 120,
+    SweepTrash = 121,
+    EraseTrash = 122,
+    ShareTrash = 123,
+    ForgetTrash = 124,
 }
 
 /// <summary>

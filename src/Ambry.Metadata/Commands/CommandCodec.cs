@@ -31,5 +31,6 @@ internal static class CommandCodec
     /// </summary>
     public static bool EndsUpload(ReadOnlySpan<byte> command) =>
         command is [_, (byte)CommandKind.AbortUpload or (byte)CommandKind.CompleteVersion, ..]
-            or [_, (byte)CommandKind.InContext, (byte)CommandKind.CompleteVersion, ..];
+            or [_, (byte)CommandKind.InContext, (byte)CommandKind.CompleteVersion, ..]
+        || (command is [_, (byte)CommandKind.Retain, not (byte)CommandKind.Retain, ..] && EndsUpload(command[1..]));
 }

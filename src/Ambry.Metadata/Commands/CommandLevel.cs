@@ -27,7 +27,10 @@ internal static class CommandLevel
     /// <summary>A site's clock that no longer follows stamps from the future.</summary>
     public const int Clocks = 7;
 
-    public const int Newest = Clocks;
+    /// <summary>Removed versions and buckets that are kept for undo.</summary>
+    public const int Undo = 8;
+
+    public const int Newest = Undo;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";
@@ -60,6 +63,7 @@ internal static class CommandLevel
         VersionFields.SourceId => Imports,
         VersionFields.Replication => Feed,
         VersionFields.Stamps => Sites,
+        VersionFields.Installed => Undo,
         _ => Newest,
     };
 

@@ -4,6 +4,7 @@ using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using static Ambry.Metadata.Commands.CommandLevel;
 
 namespace Ambry.Metadata.Commands;
@@ -151,6 +152,21 @@ internal static class CommandTable
         new Row<EndFallbackCommand>(
             [CommandKind.EndFallback], _ => CommandLevel.Imports,
             ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
+        new Row<RetainCommand>(
+            [CommandKind.Retain], retain => Math.Max(CommandLevel.Undo, LevelOf(retain.Inner)),
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<SweepTrashCommand>(
+            [CommandKind.SweepTrash], _ => CommandLevel.Undo,
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<EraseTrashCommand>(
+            [CommandKind.EraseTrash], _ => CommandLevel.Undo,
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<ShareTrashCommand>(
+            [CommandKind.ShareTrash], _ => CommandLevel.Undo,
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<ForgetTrashCommand>(
+            [CommandKind.ForgetTrash], _ => CommandLevel.Undo,
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
     ]);
 
     private delegate Command? Reader(ref RecordReader reader, CommandKind kind);

@@ -15,6 +15,9 @@ public sealed record ChangeOrigin(
 
     public string UserAgent { get; init; } = "";
 
+    /// <summary>The name under which undo lists a removal. The feed does not store it.</summary>
+    public string Caller { get; init; } = "";
+
     /// <summary>Asks for <see cref="Metadata"/>, because an event may outlive its version. Not stored.</summary>
     public bool KeepsMetadata { get; init; }
 

@@ -244,7 +244,9 @@ internal sealed class BucketOperations(
     }
 
     private ValueTask<MetadataError> EndAsync(BucketRecord bucket, CommandKind kind, ulong attempt) =>
-        StepAsync(SystemShard, shards.Feed.WrapIfOn(new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt)));
+        StepAsync(
+            SystemShard,
+            shards.Undo.Wrap(shards.Feed.WrapIfOn(new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt))));
 
     private async ValueTask<MetadataError> CheckEmptyAsync(BucketRecord bucket, CancellationToken token)
     {

@@ -2,6 +2,7 @@ using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Operations;
 
@@ -31,7 +32,7 @@ internal sealed class ReferenceOperations(ShardSet shards)
     public ValueTask<MetadataError> ReleaseReferenceAsync(ReferenceRelease release, CancellationToken token) =>
         shards.ChangeAsync(
             shards.ShardOf(release.OwningKey.Bucket, release.OwningKey.Key),
-            new ReleaseReferenceCommand(release.Blob, release.ReferenceId),
+            shards.Undo.Wrap(new ReleaseReferenceCommand(release.Blob, release.ReferenceId)),
             token);
 
     public async ValueTask<IReadOnlyList<GarbageItem>> ReadGarbageQueueAsync(
@@ -79,22 +80,24 @@ internal sealed class ReferenceOperations(ShardSet shards)
 
     /// <remarks>
     /// An older version may become current and so move before the cursor. A page that ends within a key is therefore
-    /// followed by all versions of that key.
+    /// followed by all versions of that key. The rows of undo come last, because a reference moves there.
     /// </remarks>
     public async ValueTask<ReferencePage> ListVersionReferencesAsync(
         int shard, ReadOnlyMemory<byte> from, CancellationToken token)
     {
-        var page = await ScanTableAsync(shard, StateKeys.ObjectTable, from, token);
+        bool isTrash = from.Span is [StateKeys.TrashTable, ..];
+        var page = await ScanTableAsync(shard, isTrash ? StateKeys.TrashTable : StateKeys.ObjectTable, from, token);
         if (page.Error != MetadataError.None)
         {
             return new ReferencePage(page.Error, [], default);
         }
 
-        ReadOnlyMemory<byte> next = default;
+        ReadOnlyMemory<byte> next = isTrash ? default : StateKeys.Table(StateKeys.TrashTable);
         if (page.IsTruncated)
         {
             var last = page.Rows[^1].Key;
-            next = StateKeys.CurrentOf(last.Span) is { } name && name.AsSpan().SequenceCompareTo(from.Span) > 0
+            next = !isTrash && StateKeys.CurrentOf(last.Span) is { } name
+                && name.AsSpan().SequenceCompareTo(from.Span) > 0
                 ? name
                 : (byte[])[.. last.Span, 0];
         }
@@ -102,7 +105,7 @@ internal sealed class ReferenceOperations(ShardSet shards)
         return new ReferencePage(
             MetadataError.None,
             [
-                .. page.Rows.Select(row => StoredValues.Version(row.Value!.Value))
+                .. page.Rows.Select(row => StoredValues.Version(TrashCodec.VersionIn(row.Key.Span, row.Value!.Value)))
                     .Where(version => version.Kind == VersionKind.Object)
                     .Select(version => new ReferenceKey(version.Blob.Id, version.ReferenceId)),
             ],

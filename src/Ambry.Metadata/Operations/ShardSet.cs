@@ -4,6 +4,7 @@ using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Operations;
 
@@ -19,6 +20,8 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     public SystemSettings Settings => settings;
 
     public FeedSwitch Feed => settings.Feed;
+
+    public UndoSwitch Undo { get; } = new(settings.Feed.Time);
 
     public MetadataCipher Cipher { get; } = new(settings);
 
@@ -77,6 +80,7 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
             ? await Cipher.EncryptAsync(json, token)
             : "";
         command = Feed.Wrap(command, bucket.Name, Feed.IsOn && ModeOf(bucket) != VersioningMode.Off, metadata);
+        command = Undo.Wrap(command);
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);

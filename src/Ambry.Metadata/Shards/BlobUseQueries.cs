@@ -1,12 +1,13 @@
 using Ambry.Log;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Shards;
 
 /// <summary>
-/// Finds the blobs referenced at a key: upload parts first, then versions, then reference sets. A blob only moves in
+/// Finds the blobs referenced at a key: upload parts, versions, rows of undo, reference sets. A blob only moves in
 /// that order, so the scan cannot miss it. However, an older version may become current and move before the cursor, so
 /// the caller compares the current version before and after. Stateless.
 /// </summary>
@@ -70,6 +71,7 @@ internal static class BlobUseQueries
         [
             Of(StateKeys.PartTable, BlobUse.Part, item => StoredValues.Part(item.Value).Blob),
             Of(StateKeys.ObjectTable, BlobUse.Version, ReadVersion),
+            Of(StateKeys.TrashTable, BlobUse.Version, ReadVersion),
             sets,
         ];
 
@@ -81,7 +83,7 @@ internal static class BlobUseQueries
     }
 
     private static BlobId? ReadVersion(ShardItem item) =>
-        VersionCodec.TryReadBlob(item.Value.Span, out var blob)
+        VersionCodec.TryReadBlob(TrashCodec.VersionIn(item.Key.Span, item.Value).Span, out var blob)
             ? blob
             : throw new CorruptRecordException("A stored version of an object does not decode.");
 

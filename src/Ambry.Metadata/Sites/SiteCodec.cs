@@ -17,7 +17,8 @@ public static class SiteCodec
         var exemption = ReplicationState.FirstField(ReplicationState.Of(version).Exemption);
         var writer = new RecordWriter();
         writer.Byte(Version);
-        Write(writer, version with { Fields = version.Fields.With(VersionFields.Replication, exemption) });
+        var fields = version.Fields.With(VersionFields.Replication, exemption).With(VersionFields.Installed, null);
+        Write(writer, version with { Fields = fields });
         return writer.Finish();
     }
 

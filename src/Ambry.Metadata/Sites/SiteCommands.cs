@@ -176,7 +176,7 @@ internal static class SiteCommands
             VersionChain.Update(context, bucket, key, local, isCurrent, VersionPart.None);
 
             // An append in progress would list the released blob. A reference set makes it check the blob first.
-            ReferenceCommands.BeginSet(context, bucket, key, local);
+            ReferenceCommands.BeginSet(context, bucket, key, copy, local.ReferenceId);
         }
 
         var before = VersionStamps.Of(local);

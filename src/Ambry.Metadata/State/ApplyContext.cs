@@ -3,6 +3,7 @@ using Ambry.Metadata.Codec;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
@@ -32,6 +33,9 @@ internal sealed class ApplyContext(WriteSet writes)
 
     /// <summary>Null unless the shard belongs to a site. Its feed is then on.</summary>
     public SiteClock? Site { get; set; }
+
+    /// <summary>Null unless the command being applied keeps what it removes.</summary>
+    public Attribution? Attribution { get; set; }
 
     public MergeRules Rules { get; init; } = MergeRules.Standard;
 
@@ -65,30 +69,30 @@ internal sealed class ApplyContext(WriteSet writes)
     /// Releases a removed version's reference, here or through the owning shard. A blob without references is queued
     /// for deletion.
     /// </summary>
-    public async ValueTask ReleaseAsync(ObjectVersion version, CancellationToken token)
-    {
-        if (version.Kind == VersionKind.DeleteMarker)
-        {
-            return;
-        }
+    public ValueTask ReleaseAsync(ObjectVersion version, CancellationToken token) =>
+        version.IsDeleteMarker ? default : ReleaseAsync(version.Blob, version.ReferenceId, false, token);
 
-        if (version.Blob.OwningKey is { } owningKey)
+    /// <param name="skipsRetention">See <see cref="GarbageItem.SkipsRetention"/>.</param>
+    public async ValueTask ReleaseAsync(
+        BlobReference blob, Guid referenceId, bool skipsRetention, CancellationToken token)
+    {
+        if (blob.OwningKey is { } owningKey)
         {
-            var release = new ReferenceRelease(version.Blob.Id, owningKey, version.ReferenceId);
-            await EnqueueAsync(GarbageCodec.Encode(release), token);
+            await EnqueueAsync(GarbageCodec.Encode(new ReferenceRelease(blob.Id, owningKey, referenceId)), token);
         }
-        else if (await IsAnyAsync(StateKeys.ReferencePrefix(version.Blob.Id), token))
+        else if (await IsAnyAsync(StateKeys.ReferencePrefix(blob.Id), token))
         {
-            await RemoveReferenceAsync(version.Blob.Id, version.ReferenceId, token);
+            await RemoveReferenceAsync(blob.Id, referenceId, skipsRetention, token);
         }
         else
         {
-            await QueueDeletionAsync(version.Blob.Id, token);
+            await EnqueueAsync(GarbageCodec.Encode(blob.Id, skipsRetention), token);
         }
     }
 
     /// <summary>Removes a reference from its set; ignores an unknown one.</summary>
-    public async ValueTask RemoveReferenceAsync(BlobId blob, Guid referenceId, CancellationToken token)
+    public async ValueTask RemoveReferenceAsync(
+        BlobId blob, Guid referenceId, bool skipsRetention, CancellationToken token)
     {
         byte[] key = StateKeys.ReferenceId(blob, referenceId);
         if (await writes.GetAsync(key, token) is null)
@@ -100,7 +104,7 @@ internal sealed class ApplyContext(WriteSet writes)
         if (!await IsAnyAsync(StateKeys.ReferencePrefix(blob), token))
         {
             await ForgetOwningKeyAsync(blob, token);
-            await QueueDeletionAsync(blob, token);
+            await EnqueueAsync(GarbageCodec.Encode(blob, skipsRetention), token);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.State;
 
@@ -44,6 +45,7 @@ internal static class DeletionCommands
 
         if (command.Kind == CommandKind.RemoveDeleted)
         {
+            TrashCommands.KeepBucket(context, present.Record);
             context.RemoveBucket(command.Name);
             context.RecordBucket(command.Bucket, command.Name);
         }

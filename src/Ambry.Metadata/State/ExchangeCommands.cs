@@ -29,8 +29,9 @@ internal static class ExchangeCommands
         var version = command is { Kind: CommandKind.ExtendVersion, Version: { } extended }
             ? Inherit(extended, current)
             : command.Version;
+        bool isRenamed = version is null && await IsSharedAsync(context, current, token);
         var installed = await VersionChain.ExchangeAsync(
-            context, command.Bucket, command.Key, version, current, releases: !command.Absorbs, token);
+            context, command.Bucket, command.Key, version, current, releases: !command.Absorbs, isRenamed, token);
         return new CommandOutcome(MetadataError.None, installed ?? current);
     }
 
@@ -64,6 +65,10 @@ internal static class ExchangeCommands
         Fields = version.Fields.With(VersionFields.Access, current.Fields.Find(VersionFields.Access)),
     };
 
+    private static async ValueTask<bool> IsSharedAsync(
+        ApplyContext context, ObjectVersion version, CancellationToken token) => version.Blob.OwningKey is not null
+        || await context.IsAnyAsync(StateKeys.ReferencePrefix(version.Blob.Id), token);
+
     private static async ValueTask<MetadataError> CheckAsync(
         ApplyContext context, ExchangeCommand command, ObjectVersion? current, CancellationToken token)
     {
@@ -86,9 +91,7 @@ internal static class ExchangeCommands
             return MetadataError.Busy;
         }
 
-        bool isShared = command.Absorbs
-            && (current.Blob.OwningKey is not null
-                || await context.IsAnyAsync(StateKeys.ReferencePrefix(current.Blob.Id), token));
+        bool isShared = command.Absorbs && await IsSharedAsync(context, current, token);
         return isShared ? MetadataError.Shared
             : command.Version is { } version && !TagLimits.AreInBounds(version.Tags) ? MetadataError.TooLarge
             : MetadataError.None;

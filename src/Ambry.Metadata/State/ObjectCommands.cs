@@ -92,7 +92,8 @@ internal static class ObjectCommands
             return new CommandOutcome(error);
         }
 
-        await VersionChain.ExchangeAsync(context, command.Bucket, command.Key, null, current!, releases: true, token);
+        await VersionChain.ExchangeAsync(
+            context, command.Bucket, command.Key, null, current!, releases: true, isRenamed: false, token);
         return new CommandOutcome(MetadataError.None, current);
     }
 

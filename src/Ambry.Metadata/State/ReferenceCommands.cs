@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
 
@@ -13,7 +14,9 @@ internal static class ReferenceCommands
     public static async ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, ReleaseReferenceCommand command, CancellationToken token)
     {
-        await context.RemoveReferenceAsync(command.Blob, command.ReferenceId, token);
+        // With undo, a row has already retained each version that had the blob.
+        bool skipsRetention = context.Attribution is not null;
+        await context.RemoveReferenceAsync(command.Blob, command.ReferenceId, skipsRetention, token);
         return CommandOutcome.Done;
     }
 
@@ -56,11 +59,11 @@ internal static class ReferenceCommands
         return CommandOutcome.Done;
     }
 
-    /// <summary>Gives a version's new blob a reference set that has only that version.</summary>
-    public static void BeginSet(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
+    /// <summary>Gives a blob a reference set that has only its first reference.</summary>
+    public static void BeginSet(ApplyContext context, BucketId bucket, ObjectKey key, BlobId blob, Guid referenceId)
     {
-        context.Writes.Set(StateKeys.ReferenceId(version.Blob.Id, version.ReferenceId), Present);
-        context.KeepOwningKey(version.Blob.Id, bucket, key);
+        context.Writes.Set(StateKeys.ReferenceId(blob, referenceId), Present);
+        context.KeepOwningKey(blob, bucket, key);
     }
 
     /// <summary>

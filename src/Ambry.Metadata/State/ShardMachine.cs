@@ -2,6 +2,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.State;
@@ -44,10 +45,12 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         for (int i = 0; i < outcomes.Length; i++)
         {
             context.Number = ((ulong)index << VersionBits) | (uint)i;
-            context.Change = context.Feed is { } feed && RecordedCommands.CauseOf(commands[i]) is { } cause
+            context.Attribution = null;
+            var inner = Unwrap(commands[i]);
+            context.Change = context.Feed is { } feed && RecordedCommands.CauseOf(inner) is { } cause
                 ? new ChangeContext(new ChangeOrigin(cause), feed.State.Time, BucketName: "", IsVersioned: false)
                 : null;
-            outcomes[i] = context.Site?.Check(commands[i]) is { } refusal and not MetadataError.None ? new(refusal)
+            outcomes[i] = context.Site?.Check(inner) is { } refusal and not MetadataError.None ? new(refusal)
                 : context.Counters is { } counters ? await ApplyCountedAsync(context, counters, commands[i], token)
                 : await CommandTable.ApplyAsync(context, commands[i], token);
         }
@@ -66,6 +69,8 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         return outcomes;
     }
 
+    private static Command Unwrap(Command command) => command is RetainCommand retain ? retain.Inner : command;
+
     /// <summary>Checks quotas against a command's actual effect, so no kind of write can miss them.</summary>
     private static async ValueTask<CommandOutcome> ApplyCountedAsync(
         ApplyContext context, UsageCounters counters, Command command, CancellationToken token)
@@ -75,7 +80,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         var outcome = await CommandTable.ApplyAsync(context, command, token);
 
         // Another site has acknowledged the write, so no quota may refuse it here.
-        bool isMerge = command is MergeVersionCommand or InContextCommand { Inner: MergeVersionCommand };
+        bool isMerge = Unwrap(command) is MergeVersionCommand or InContextCommand { Inner: MergeVersionCommand };
         if (await counters.ChargeReportedAsync(isForced: isMerge, token) is not { } need)
         {
             return outcome;

@@ -26,6 +26,11 @@ internal static class StateKeys
     public const byte EndedFallbackTable = 0x14;
     public const byte TombstoneTable = 0x15;
     public const byte TombstoneOrderTable = 0x16;
+    public const byte TrashTable = 0x17;
+    public const byte TrashOrderTable = 0x18;
+    public const byte TrashTallyTable = 0x19;
+    public const byte TrashedBucketTable = 0x1A;
+    public const byte TrashedSettingsTable = 0x1B;
     public const byte UploadTable = 0x20;
     public const byte PartTable = 0x21;
     public const byte ReferenceTable = 0x30;

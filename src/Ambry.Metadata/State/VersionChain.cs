@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Ambry.Metadata.Codec;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.State;
 
@@ -68,7 +69,7 @@ internal static class VersionChain
         context.RecordVersion(RecordKind.Added, bucket, key, installed, replaced: displaced is not null);
         if (displaced is not null)
         {
-            await context.ReleaseAsync(displaced, token);
+            await TrashCommands.KeepAsync(context, bucket, key, displaced, installed, token);
         }
 
         return installed;
@@ -99,7 +100,10 @@ internal static class VersionChain
         if (replaced is var (old, isCurrent))
         {
             await DetachAsync(context, bucket, key, old, isCurrent, token);
+            await TrashCommands.KeepAsync(context, bucket, key, old, version, token);
         }
+
+        version = context.Attribution is { } arrival ? InstallTime.Set(version, arrival.At) : version;
 
         var current = await context.FindCurrentAsync(bucket, key, token);
         if (current is not null && VersionOrder.IsNewer(current.Number, version.Number))
@@ -156,6 +160,7 @@ internal static class VersionChain
         CancellationToken token)
     {
         await DetachAsync(context, bucket, key, version, isCurrent, token);
+        await TrashCommands.KeepAsync(context, bucket, key, version, successor: null, token);
         context.RecordVersion(RecordKind.Removed, bucket, key, version);
         if (tombstone is not null)
         {
@@ -166,6 +171,7 @@ internal static class VersionChain
     /// <summary>Replaces or removes the only version of a key, which is an unlocked null version.</summary>
     /// <param name="version">Null removes the key.</param>
     /// <param name="releases">False if the new version has taken over the old one's content.</param>
+    /// <param name="isRenamed">Whether the removed key's content has got another key.</param>
     /// <returns>The installed version, if any.</returns>
     public static async ValueTask<ObjectVersion?> ExchangeAsync(
         ApplyContext context,
@@ -174,6 +180,7 @@ internal static class VersionChain
         ObjectVersion? version,
         ObjectVersion current,
         bool releases,
+        bool isRenamed,
         CancellationToken token)
     {
         var installed = version is null
@@ -190,13 +197,19 @@ internal static class VersionChain
         }
         else
         {
+            if (!releases && context.Attribution is not null)
+            {
+                // No row keeps the shorter object, so the longer one stands for it at earlier moments.
+                installed = InstallTime.Set(installed, InstallTime.Of(current));
+            }
+
             Set(context, StateKeys.Object(bucket, key), installed, current);
             context.RecordVersion(RecordKind.Added, bucket, key, installed, replaced: true);
         }
 
         if (releases)
         {
-            await context.ReleaseAsync(current, token);
+            await TrashCommands.KeepAsync(context, bucket, key, current, isRenamed ? current : installed, token);
         }
 
         return installed;
@@ -228,7 +241,7 @@ internal static class VersionChain
         return found.Count == 0 ? null : StoredValues.Version(found[0].Value);
     }
 
-    /// <summary>Takes a version out of the chain and releases its blob, without a record.</summary>
+    /// <summary>Takes a version out of the chain, without a record. The caller passes its reference on.</summary>
     private static async ValueTask DetachAsync(
         ApplyContext context,
         BucketId bucket,
@@ -255,8 +268,6 @@ internal static class VersionChain
         {
             context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), null);
         }
-
-        await context.ReleaseAsync(version, token);
     }
 
     /// <param name="replaced">The version that the state key holds so far.</param>
@@ -290,13 +301,17 @@ internal static class VersionChain
 
     /// <summary>Renames and appends copy the fields of a version that may be imported, replicated or stamped.</summary>
     private static ObjectVersion AsWrittenHere(
-        ApplyContext context, ObjectVersion version, ulong number, bool isNull) => version with
+        ApplyContext context, ObjectVersion version, ulong number, bool isNull)
+    {
+        var written = version with
         {
             Number = number,
             IsNull = isNull,
             Fields = version.Fields.With(VersionFields.SourceId, null).With(VersionFields.Stamps, null)
                 .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
         };
+        return context.Attribution is { } write ? InstallTime.Note(written, write.At) : written;
+    }
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)
     {

@@ -74,6 +74,8 @@ internal sealed class LocalNode : IMetadataService
     /// <summary>Null unless the node is a Raft member.</summary>
     public MetadataNode? Member => _member.Open;
 
+    public bool HasMember => Member is not null;
+
     /// <summary>Null until the metadata store is available.</summary>
     public ShardedMetadataStore? Store => _local.Metadata.Store;
 

@@ -50,6 +50,8 @@ internal sealed class LocalNodes
 
     public ISecretFolder Secrets => Set ?? (ISecretFolder)Folder!;
 
+    public bool AwaitsMark => Fences.Exists(fence => fence.Metadata.IsRolledBack);
+
     /// <summary>Whether the nodes listen nowhere, run no worker and leave their fences as they are.</summary>
     public bool OnlyReads { get; private init; }
 
@@ -173,7 +175,7 @@ internal sealed class LocalNodes
     /// <summary>Waits until the metadata store records an accepted loss, before which no scan may run.</summary>
     public async Task WaitForMarkAsync(CancellationToken token)
     {
-        while (Fences.Exists(fence => fence.Metadata.IsRolledBack))
+        while (AwaitsMark)
         {
             await Task.Delay(MarkPause, Process.Time, token);
         }

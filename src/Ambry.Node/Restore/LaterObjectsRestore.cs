@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Undo;
 using Ambry.Objects.Consistency;
 
 namespace Ambry.Node.Restore;
@@ -23,6 +24,12 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         foreach ((_, string line) in Describe(report).Where(one => one.Count > 0))
         {
             await print(line);
+        }
+
+        if (await store.Settings.FindAsync(UndoPolicy.SettingName, token) is not null)
+        {
+            await print("warning: objects that were deleted since are back if undo still kept them. Repeat each "
+                + "'ambryctl undo restore' since the backup.");
         }
     }
 

@@ -32,7 +32,7 @@ public sealed class BackupBlobs(IBlobRouter router)
     public async ValueTask<bool> TryDeleteAsync(BlobId blob, CancellationToken token)
     {
         Invariant.Check(Contains(blob), "Only a backup is deleted as one.");
-        return await router.DeleteAsync(blob, DeleteScope.Whole, token) is RouterError.None or RouterError.NotFound;
+        return await router.DeleteAsync(blob, DeleteScope.Unused, token) is RouterError.None or RouterError.NotFound;
     }
 
     /// <summary>Reads a backup to its end, which verifies the checksums of its content.</summary>

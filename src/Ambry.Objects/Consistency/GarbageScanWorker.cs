@@ -22,6 +22,9 @@ public sealed class GarbageScanWorker(
     /// <summary>Leaves five of 30 days for restarts, listings and the scan of references.</summary>
     private static readonly TimeSpan PassLength = TimeSpan.FromDays(25);
 
+    /// <summary>A very long retention must not end the collection of garbage.</summary>
+    private static readonly TimeSpan UndoWaitMax = TimeSpan.FromDays(90);
+
     private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5);
 
     private readonly WorkLease _lease =
@@ -126,6 +129,14 @@ public sealed class GarbageScanWorker(
             PageRecords = PageRecords,
             ListMax = 0,
         };
+        if (metadata is ShardedMetadataStore { Trash.Policy: { Since: not null } undo })
+        {
+            // Each blob of a key that is often overwritten would cost a scan of all the key's rows.
+            var buckets = await metadata.ListBucketsAsync(token);
+            var longest = buckets.Select(undo.RetentionOf).Append(undo.Retention).Max();
+            options.MinAge += longest < UndoWaitMax ? longest : UndoWaitMax;
+        }
+
         ScanPosition[] resumed = pass.Position is { } first ? [first, .. pass.Others ?? []] : [];
         var progress = new GarbageScanProgress(resumed.Select(position => position.ToListPosition()))
         {

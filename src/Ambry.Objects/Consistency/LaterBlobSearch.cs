@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -177,9 +178,13 @@ internal sealed class LaterBlobSearch(
         return chosen;
     }
 
-    /// <summary>A write that was perhaps refused replaces an object only if the object's blob is deleted.</summary>
+    /// <summary>
+    /// A write that was perhaps refused replaces an object only if the object's blob is deleted. With undo that blob
+    /// stays live, so the write counts: a refused one has almost always lost its own blob.
+    /// </summary>
     private async ValueTask<bool> FollowsAsync(LaterBlob blob, ObjectVersion current, CancellationToken token) =>
         WrittenAt(blob) >= current.LastModified
         && (!blob.MayBeEarlier || blob.Root.Mode == VersionMode.On || current.IsDeleteMarker
+            || await metadata.Settings.FindAsync(UndoPolicy.SettingName, token) is not null
             || (await router.GetPropertiesAsync(current.Blob.Id, token)).Error == RouterError.NotFound);
 }

@@ -121,7 +121,7 @@ public sealed class LaterObjects(
         {
             var seed = new BucketSeed(first.BucketName, first.Owner, first.BucketRegion, 0, first.BucketCreatedAt);
             bool isFree = await metadata.FindBucketAsync(seed.Name, token) is not { } earlier
-                || await metadata.DeleteBucketAsync(earlier, token) == MetadataError.None;
+                || await TryDeleteAsync(earlier, seed.CreatedAt, token);
             if (!isFree || await metadata.CreateBucketAsync(seed, token) is not (MetadataError.None, { } created))
             {
                 _report.RefusedBuckets.Add(seed.Name);
@@ -139,6 +139,34 @@ public sealed class LaterObjects(
         }
 
         return bucket;
+    }
+
+    /// <summary>
+    /// Undo keeps the blobs of a deleted bucket live, so only its successor shows the deletion. Its versions become
+    /// rows. No other removal here may make a row, because a later append may have taken over the content.
+    /// </summary>
+    private async ValueTask<bool> TryDeleteAsync(BucketRecord bucket, DateTimeOffset successor, CancellationToken token)
+    {
+        var check = new LockCheck(successor, BypassesGovernance: true);
+        if (await metadata.Trash.RefreshAsync(token) is { Since: not null } && bucket.CreatedAt < successor
+            && !await ListAsync().AnyAsync(item => ObjectLock.Of(item.Version!).Protects(check), token))
+        {
+            await foreach (var some in ListAsync().Chunk(InFlight))
+            {
+                var results = await Task.WhenAll(some.Select(item => metadata
+                    .DeleteVersionAsync(bucket, new(item.Key), VersionRef.Of(item.Version!), default, check, token)
+                    .AsTask()));
+                Array.ForEach(results, result => Require(result.Error));
+                _report.Removed += some.Length;
+            }
+
+            await new BucketOperations(metadata, time).DeleteBucketAsync(bucket.Ref, token);
+        }
+
+        metadata.Trash.StopKeeping();
+        return await metadata.DeleteBucketAsync(bucket, token) is MetadataError.None or MetadataError.NoSuchBucket;
+
+        IAsyncEnumerable<VersionListItem> ListAsync() => metadata.WalkVersionsAsync(bucket, VersionWalk.All, token);
     }
 
     private async ValueTask<BucketRecord> AllowImportsAsync(BucketRecord bucket, CancellationToken token)

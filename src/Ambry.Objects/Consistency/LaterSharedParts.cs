@@ -8,7 +8,7 @@ namespace Ambry.Objects.Consistency;
 /// Adds the references of the shared parts in later objects, so that deleting a source keeps their bytes. Used once,
 /// when all keys are in place.
 /// </summary>
-internal sealed class LaterSharedParts(IBlobRouter router, IMetadataStore metadata)
+internal sealed class LaterSharedParts(IBlobRouter router, ShardedMetadataStore metadata)
 {
     /// <exception cref="IOException">A part cannot be read, or the metadata store failed.</exception>
     public async ValueTask AddReferencesAsync(IEnumerable<BlobId> objects, CancellationToken token)
@@ -23,7 +23,7 @@ internal sealed class LaterSharedParts(IBlobRouter router, IMetadataStore metada
                 var read = await router.GetPropertiesAsync(part.Id, token);
                 Require(read.Error);
                 if (ObjectBlobMetadata.TryDecode(read.UserMetadata, out var found) && found!.SharedPart is { } shared
-                    && !await TryAddToVersionAsync(shared, token))
+                    && !await TryAddToVersionAsync(shared, token) && !await TryAddToTrashAsync(shared, token))
                 {
                     keyless.Add(shared);
                 }
@@ -42,6 +42,21 @@ internal sealed class LaterSharedParts(IBlobRouter router, IMetadataStore metada
             // These sources have no reference at all. The mark keeps an operator from giving them up as garbage.
             LaterObjects.Require(await metadata.MarkRebuiltAsync(token));
         }
+    }
+
+    /// <summary>An object that undo keeps here may have been restored and shared since.</summary>
+    private async ValueTask<bool> TryAddToTrashAsync(ReferenceRelease shared, CancellationToken token)
+    {
+        var (bucket, key, _) = shared.OwningKey;
+        var row = await metadata.Trash.WalkAsync(new(bucket, key.Bytes, IsKey: true), token)
+            .FirstOrDefaultAsync(row => row.Version.Blob.Id == shared.Blob, token);
+        if (row is null || !await metadata.Trash.TryShareAsync(bucket, row, token))
+        {
+            return false;
+        }
+
+        LaterObjects.Require(await metadata.AddReferenceAsync(bucket, key, row.Version, shared.ReferenceId, token));
+        return true;
     }
 
     private static void Require(RouterError error)

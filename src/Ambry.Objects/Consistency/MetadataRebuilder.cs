@@ -40,7 +40,7 @@ public sealed class MetadataRebuilder
     public async ValueTask<RebuildReport> RunAsync(RebuildOptions options, CancellationToken token)
     {
         options.Validate();
-        if ((await _metadata.ListBucketsAsync(token)).Count > 0)
+        if ((await _metadata.ListBucketsAsync(token)).Count > 0 || await HasTrashAsync(token))
         {
             return RebuildReport.Refused(RebuildError.NotEmpty, options.IsDryRun);
         }
@@ -72,6 +72,12 @@ public sealed class MetadataRebuilder
 
         void CountInStatistics(ObjectBlobMetadata root, BlobListItem blob) => run.Statistics.Add(root, blob.CreatedAt);
     }
+
+    /// <summary>The end of a row's retention would delete the blob of the key that was rebuilt from it.</summary>
+    private async ValueTask<bool> HasTrashAsync(CancellationToken token) => _metadata is ShardedMetadataStore store
+        && await AsyncEnumerable.Range(0, store.ShardCount).AnyAsync(
+            async (shard, stop) => (await store.Trash.ListTalliesAsync(shard, stop)).Exists(one => one.Tally.Rows > 0),
+            token);
 
     private static void Compete(
         RebuildRun run, RebuildWinners winners, ObjectBlobMetadata root, BlobListItem blob)

@@ -109,6 +109,8 @@ public sealed record RebuildReport(
         "Keys given by renaming: such an object is back under the key it was first written with.",
         "Versions: of each key the newest blob became the object; older ones are there, but have no key.",
         "Deletions: a key deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
+        "Undo: the deleted objects and buckets that it still kept are back, by default those of seven days.",
+        "Restores by undo: an undone overwrite may be back, and a restored bucket's objects are an earlier bucket's.",
         "Puts that were refused or never answered: one may be back as an object.",
         "Tags, settings of buckets, owners of buckets: the owner of the oldest object was taken for the latter.",
         "ACLs: every object is private. Encryption is as it was when the object was first written.",

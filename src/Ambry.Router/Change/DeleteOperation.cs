@@ -25,7 +25,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             : null;
 
     /// <inheritdoc cref="IBlobRouter.DeleteTogetherAsync"/>
-    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids)
+    public async ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DeleteScope scope)
     {
         bool[] deleted = new bool[ids.Count];
         var groups = Enumerable.Range(0, ids.Count)
@@ -36,9 +36,11 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
 
         async Task DeleteAtAsync(Replica only, int[] places)
         {
-            DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
+            DateTimeOffset deletedAt = scope == DeleteScope.Unused
+                ? DeleteBlobRequest.LongAgo
+                : services.Time.GetUtcNow().TruncateToMilliseconds();
             bool[] results = await ((IBatchDeleteClient)services.Peers).DeleteTogetherAsync(
-                only.Node, Array.ConvertAll(places, at => ids[at]), now);
+                only.Node, Array.ConvertAll(places, at => ids[at]), deletedAt);
             for (int i = 0; i < places.Length; i++)
             {
                 deleted[places[i]] = results[i];

@@ -96,7 +96,8 @@ internal static class OldSignature
         text.Append(closesBucket ? "/" : "");
         char separator = '?';
         bool hasSelector = query.Exists(p => S3OperationTable.IsSelector(p.Name));
-        var signed = query.Where(p => IsSigned(p.Name, hasSelector)).OrderBy(p => p.Name, StringComparer.Ordinal);
+        var signed = query.Where(p => IsSigned(p.Name, hasSelector) || p is (SubResources.Undo, null or ""))
+            .OrderBy(p => p.Name, StringComparer.Ordinal);
         foreach (var (name, value) in signed)
         {
             CheckUnambiguous(name, value ?? "", hasSelector);

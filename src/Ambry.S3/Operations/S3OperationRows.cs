@@ -369,6 +369,21 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "ListenTests",
         },
+        new(S3OperationKind.ListDeletedObjects, "GET", S3Level.Bucket, SubResources.Undo)
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "UndoRequestTests",
+        },
+        new(S3OperationKind.RestoreDeletedObjects, "POST", S3Level.Bucket, SubResources.Undo)
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "UndoRequestTests",
+        },
+        new(S3OperationKind.EraseDeletedObjects, "DELETE", S3Level.Bucket, SubResources.Undo)
+        {
+            State = S3OperationState.Implemented,
+            ProvenBy = "UndoRequestTests",
+        },
         new(S3OperationKind.PutBucketLifecycle, "PUT", S3Level.Bucket, "lifecycle"),
         new(S3OperationKind.PutBucketNotification, "PUT", S3Level.Bucket, "notification"),
         new(

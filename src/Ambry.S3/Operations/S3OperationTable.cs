@@ -25,7 +25,10 @@ public static class S3OperationTable
     ];
 
     private static readonly HashSet<string> Selectors =
-        [.. SubResources.Foreign, .. Rows.Select(row => row.Selector).OfType<string>().Except([SubResources.Events])];
+    [
+        .. SubResources.Foreign,
+        .. Rows.Select(row => row.Selector).OfType<string>().Except([SubResources.Events, SubResources.Undo]),
+    ];
 
     // Parameters such as "id" that pick one of a selector's sub-resources. Excludes response format options.
     private static readonly HashSet<string> Identifiers =
@@ -152,6 +155,7 @@ public static class S3OperationTable
             }
 
             if (Selectors.Contains(name)
+                || (level == S3Level.Bucket && parameter is { Name: SubResources.Undo, Value: "" })
                 || (method == "GET" && level != S3Level.Object && SubResources.IsListening(parameter)))
             {
                 if (found is not null && found != name)

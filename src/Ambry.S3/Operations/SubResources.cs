@@ -9,6 +9,9 @@ internal static class SubResources
     /// <summary>Selects a stream of changes only as <see cref="IsListening"/> says. Elsewhere it is ignored.</summary>
     public const string Events = "events";
 
+    /// <summary>Selects the deleted objects only on a bucket and without a value.</summary>
+    public const string Undo = "undo";
+
     /// <summary>
     /// Sub-resources that no row of the table has: of other stores, and of AWS outside its service model.
     /// </summary>

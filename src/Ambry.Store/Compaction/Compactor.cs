@@ -30,21 +30,7 @@ internal sealed class Compactor(
         SegmentUse tail = statistics.Segments[^1];
         return tail.UsedBytes - tail.ValidBytes < services.Options.SegmentBytes / 8
             ? ValueTask.FromResult(false)
-            : maintenance.RunAsync(SealTailAsync, static _ => false, token);
-    }
-
-    private async ValueTask<bool> SealTailAsync(CancellationToken token)
-    {
-        try
-        {
-            await data.Log.SealTailAsync(token);
-            return true;
-        }
-        catch (IOException fault) when (fault is DiskFullException or LogFullException)
-        {
-            // The next round tries again: other partitions on the disk may free space.
-            return false;
-        }
+            : maintenance.RunAsync(data.TrySealTailAsync, static _ => false, token);
     }
 
     private async ValueTask<CompactionResult> CompactOneCycleAsync(

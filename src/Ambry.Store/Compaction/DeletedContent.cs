@@ -8,11 +8,19 @@ public sealed class DeletedContent
 {
     private long _totalBytes;
     private long _goneBytes;
+    private long _slackBytes;
 
     /// <summary>The bytes that clients have deleted since the store was opened.</summary>
     public long TotalBytes => Interlocked.Read(ref _totalBytes);
 
     public long HeldBytes => Math.Max(0, TotalBytes - Interlocked.Read(ref _goneBytes));
+
+    /// <summary>The unused ends of the segments that were sealed early, as of the last scan.</summary>
+    public long SlackBytes
+    {
+        get => Interlocked.Read(ref _slackBytes);
+        internal set => Interlocked.Exchange(ref _slackBytes, value);
+    }
 
     internal void OnDeleted(long bytes) => Interlocked.Add(ref _totalBytes, bytes);
 

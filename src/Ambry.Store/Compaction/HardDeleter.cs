@@ -18,19 +18,20 @@ internal sealed class HardDeleter(
     // The records of one erase journal, which is synced before the first byte is overwritten.
     private const int ErasedRecordsMax = 256;
 
-    public ValueTask<EraseStep> EraseDeletedAsync(long afterLsn, long maxBytes, CancellationToken token)
+    public ValueTask<EraseStep> EraseDeletedAsync(long afterLsn, long maxBytes, bool sealsTail, CancellationToken token)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterLsn);
         ArgumentOutOfRangeException.ThrowIfLessThan(maxBytes, 1);
         return maintenance.RunAsync(
-            stop => EraseStepAsync(afterLsn, maxBytes, stop), static error => new EraseStep(error), token);
+            stop => EraseStepAsync(afterLsn, maxBytes, sealsTail, stop), static error => new EraseStep(error), token);
     }
 
-    private async ValueTask<EraseStep> EraseStepAsync(long afterLsn, long maxBytes, CancellationToken token)
+    private async ValueTask<EraseStep> EraseStepAsync(
+        long afterLsn, long maxBytes, bool sealsTail, CancellationToken token)
     {
         CompactionRules rules = maintenance.FreezeRules(MaintenanceRunner.NoCycle);
         rules = rules with { RetentionMillis = rules.RetentionMillis + EraseGraceMillis };
-        var erasure = new Erasure(rules, SealedSegments());
+        var erasure = new Erasure(rules, SealedSegments()) { SealsTail = sealsTail };
         var batch = new List<IndexEntry>();
         long covered = await data.Index.CollectSinceAsync(afterLsn, MaintenanceRunner.EntriesPerBatch, batch, token);
         foreach (IndexEntry entry in batch)
@@ -46,6 +47,11 @@ internal sealed class HardDeleter(
             {
                 await CollectDueAsync(entry.Id, erasure, token);
             }
+        }
+
+        if (erasure.Due.Any(put => !erasure.Sealed.Contains(put.Segment)) && !await data.TrySealTailAsync(token))
+        {
+            return new EraseStep(PeerError.Full);
         }
 
         if (erasure.Due.Count > 0)
@@ -88,8 +94,8 @@ internal sealed class HardDeleter(
 
         foreach (IndexEntry put in erasure.Records.Where(r => r.Kind == StoreRecordKind.Put))
         {
-            if (erasure.Sealed.Contains(put.Position.Segment) && await HoldsContentAsync(put, token)
-                && erasure.Due.Add(put.Position))
+            if ((erasure.SealsTail || erasure.Sealed.Contains(put.Position.Segment))
+                && await HoldsContentAsync(put, token) && erasure.Due.Add(put.Position))
             {
                 erasure.Bytes += put.SizeBytes + MaintenanceRunner.RecordOverheadBytes;
             }
@@ -115,6 +121,8 @@ internal sealed class HardDeleter(
         public CompactionRules Rules => rules;
 
         public IReadOnlySet<uint> Sealed => sealedSegments;
+
+        public bool SealsTail { get; init; }
 
         public HashSet<LogPosition> Due { get; } = [];
 

@@ -62,6 +62,8 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         statistics = statistics with { TargetsAreWhole = services.Options.ReserveSpace };
         ValidBytes = statistics.Segments.Sum(s => s.ValidBytes);
         services.Deleted.OnScanned(deleted, collector.DeletedBytes);
+        services.Deleted.SlackBytes = statistics.Segments.Where(s => s.CanBeCompacted)
+            .Select(s => s.SizeBytes - s.UsedBytes).Where(slack => slack >= statistics.SegmentBytes / 8).Sum();
         Volatile.Write(ref _emptyAtLsn, statistics.Containers.All(container => container.Blobs == 0) ? lastLsn : 0);
         return statistics;
     }

@@ -121,7 +121,7 @@ internal static class RightsEndpoints
             return true;
         }
 
-        return (!call.Caller.IsServiceAccount || question.Action.StartsWith("s3:", StringComparison.Ordinal))
+        return (!call.Caller.IsServiceAccount || question.Action.Split(':')[0] is "s3" or "undo")
             && await call.Backend.S3.Explainer.IsAllowedAsync(
                 call.Caller, question.Action, question.Resource, keys, call.Aborted);
     }

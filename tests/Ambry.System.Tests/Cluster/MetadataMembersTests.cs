@@ -146,6 +146,7 @@ public sealed class MetadataMembersTests : IAsyncLifetime
             await WithRetryAsync(() => s3.DeleteObjectAsync("kept", key));
         }
 
+        await ControlAsync("undo", "erase", "kept", "--yes", "--admin", First.Admin);
         await EventuallyAsync(
             async () =>
             {

@@ -137,7 +137,8 @@ public sealed class InMemoryBlobRouter(IIdSource ids, TimeProvider time) : IBlob
 
     public bool CanDeleteTogether(BlobId id) => false;
 
-    public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) => new(new bool[ids.Count]);
+    public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DeleteScope scope) =>
+        new(new bool[ids.Count]);
 
     public ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token)
     {

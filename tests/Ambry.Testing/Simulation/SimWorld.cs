@@ -65,7 +65,8 @@ internal sealed class SimWorld
     public static bool IsMetadataLog(string path) => path.StartsWith(MetadataStore + "/log/", StringComparison.Ordinal);
 
     /// <summary>Opens what is on the disk, or begins it.</summary>
-    public static async Task<SimWorld> OpenAsync(SimDisk disk, SimDurables durables, Random random)
+    public static async Task<SimWorld> OpenAsync(
+        SimDisk disk, SimDurables durables, Random random, bool listsBlobs = false)
     {
         var uneven = new UnevenDisk(disk, random);
         var options = new MetadataOptions { ShardCount = durables.Images.Count, LogSegmentBytes = SegmentBytes };
@@ -88,7 +89,10 @@ internal sealed class SimWorld
                 HardDeleteInterval = TimeSpan.Zero,
             },
         };
-        var setup = new StorageNodeSetup(View, Here, storage, durables.Ids, durables.Time, NullLogger.Instance);
+        var setup = new StorageNodeSetup(View, Here, storage, durables.Ids, durables.Time, NullLogger.Instance)
+        {
+            Replication = listsBlobs ? new InProcessPeerClient([]) : null,
+        };
         var node = await StorageNode.OpenAsync(setup, _ => uneven, CancellationToken.None);
         var silent = node.Replicas.FirstOrDefault(replica => !replica.IsServing);
         if (silent is not null)

@@ -102,6 +102,11 @@ internal static class ErrorTable
             Allowed = "204",
         },
 
+        // These gateways keep no deleted objects; that of UndoRequestTests does.
+        new(S3OperationKind.ListDeletedObjects) { Allowed = "501 NotImplemented" },
+        new(S3OperationKind.RestoreDeletedObjects) { Allowed = "501 NotImplemented" },
+        new(S3OperationKind.EraseDeletedObjects) { Allowed = "501 NotImplemented" },
+
         // Events and replication. These gateways have no change feed; the integration tests have one.
         new(S3OperationKind.GetBucketNotificationConfiguration),
         new(S3OperationKind.PutBucketNotificationConfiguration)

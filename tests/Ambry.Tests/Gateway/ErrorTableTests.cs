@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Ambry.Gateway.Undo;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Operations;
@@ -65,7 +66,10 @@ public sealed class ErrorTableTests : GatewayTest
     {
         // These say no more than whose the bucket was, or follow it by its id.
         S3OperationKind[] unmoved =
-            [S3OperationKind.GetBucketAcl, S3OperationKind.PutBucketAcl, S3OperationKind.ListenBucketNotification];
+            [
+                S3OperationKind.GetBucketAcl, S3OperationKind.PutBucketAcl, S3OperationKind.ListenBucketNotification,
+                .. UndoHandler.Kinds,
+            ];
         S3OperationKind[] exempt = [S3OperationKind.CreateBucket, S3OperationKind.CorsPreflight];
         var wrong = new List<string>();
         foreach (var row in ErrorTable.Rows.Where(row => !exempt.Contains(row.Kind)))

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Ambry.Testing.Router;
@@ -21,8 +22,10 @@ internal sealed class GatewayStore
         _router = new InMemoryBlobRouter(ids, time);
         Metadata = new ModelMetadataStore(shardCount: 4, bucketShards: 0);
         var quotas = (shards as ShardedMetadataStore)?.Quotas;
-        Objects = FaultyObjectStore.Wrap(
-            new ObjectStore(shards ?? Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance, quotas: quotas));
+        var objects = new ObjectStore(
+            shards ?? Metadata, _router, ids, time, NullLogger<ObjectStore>.Instance, quotas: quotas);
+        Objects = FaultyObjectStore.Wrap(objects);
+        Undo = shards is ShardedMetadataStore sharded ? objects.OpenUndo(sharded) : null;
         _faults = (FaultyObjectStore)Objects;
     }
 
@@ -31,6 +34,8 @@ internal sealed class GatewayStore
     public InMemoryBlobRouter Router => _router;
 
     public IObjectStore Objects { get; }
+
+    public ObjectUndo? Undo { get; }
 
     /// <summary>Answered by every operation on an object while it is set.</summary>
     public ObjectError Fault

@@ -46,7 +46,7 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         Store = new GatewayStore(Time, shards);
         KeyStore = new KmsKeyStore(Store.Metadata.Settings, Seal, Time);
         Kms = new KeyAdministration(KeyStore, Store.Metadata, null, Time);
-        options = options with { Keys = new KeyService(KeyStore, null, Time) };
+        options = options with { Keys = new KeyService(KeyStore, null, Time), Undo = Store.Undo };
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Debug);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>

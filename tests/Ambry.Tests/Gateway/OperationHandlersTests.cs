@@ -1,6 +1,7 @@
 using Ambry.Gateway;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Operations;
+using Ambry.Gateway.Undo;
 using Ambry.S3.Operations;
 using Ambry.Tests.S3.Auth;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -26,6 +27,6 @@ public sealed class OperationHandlersTests
             .Where(row => row.State == S3OperationState.Implemented)
             .Select(row => row.Kind)
             .Distinct();
-        handlers.Kinds.Order().ShouldBe(implemented.Order());
+        handlers.Kinds.Concat(UndoHandler.Kinds).Order().ShouldBe(implemented.Order());
     }
 }

@@ -6,6 +6,7 @@ using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 using Shouldly;
 using Xunit;
 
@@ -230,6 +231,12 @@ public sealed class CommandCodecTests
         [
             new InContextCommand(
                 context, new DeleteObjectCommand(bucket, key, default, VersioningMode.Enabled, marker)),
+            new RetainCommand(
+                new(marker.Now, "alice"), new InContextCommand(context, new DeleteObjectCommand(bucket, key, default))),
+            new SweepTrashCommand(bucket, marker.Now, marker.Now, 512, IsEarly: true),
+            new EraseTrashCommand(bucket, key, 1UL << 40, marker.Now),
+            new ShareTrashCommand(bucket, key, 1UL << 40),
+            new ForgetTrashCommand(bucket),
             new EnableFeedCommand(ulong.MaxValue, marker.Now),
             new TrimFeedCommand(marker.Now, 1L << 30),
             new SetReaderCommand(reader, ReaderChange.Take),
@@ -319,7 +326,9 @@ public sealed class CommandCodecTests
             return null;
         }
 
-        return item.DeleteBlob is { } blob ? GarbageCodec.Encode(blob) : GarbageCodec.Encode(item.ReleaseReference!);
+        return item.DeleteBlob is { } blob
+            ? GarbageCodec.Encode(blob, item.SkipsRetention)
+            : GarbageCodec.Encode(item.ReleaseReference!);
     }
 
     private sealed record CodecSample(string Name, byte[] Bytes, Func<byte[], byte[]?> Reencode);

@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using Ambry.Testing.Metadata;
 using Shouldly;
 using Xunit;
@@ -22,6 +23,7 @@ public sealed class CommandTableTests
         [5] = [90, 91, 92, 93, 94, 95],
         [6] = [100, 101, 102, 103],
         [7] = [104],
+        [8] = [120, 121, 122, 123, 124],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
@@ -41,7 +43,8 @@ public sealed class CommandTableTests
         var context = new ApplyContext(new WriteSet(new MemoryShardState(isDurable: true))) { Number = 1 };
         var outcome = await CommandTable.ApplyAsync(context, decoded, CancellationToken.None);
         context.Feed?.Flush();
-        bool isIdempotentRemoval = command is ReleaseReferenceCommand or DeleteSettingCommand or PurgeTombstonesCommand;
+        bool isIdempotentRemoval = command is ReleaseReferenceCommand or DeleteSettingCommand or PurgeTombstonesCommand
+            or SweepTrashCommand;
         (context.Writes.Changes.Count > 0).ShouldBe(outcome.Error == MetadataError.None && !isIdempotentRemoval);
     }
 
@@ -62,7 +65,8 @@ public sealed class CommandTableTests
     [InlineData(VersionFields.SourceId, CommandLevel.Imports)]
     [InlineData(VersionFields.Replication, CommandLevel.Feed)]
     [InlineData(VersionFields.Stamps, CommandLevel.Sites)]
-    [InlineData(VersionFields.Stamps + 1, CommandLevel.Newest)]
+    [InlineData(VersionFields.Installed, CommandLevel.Undo)]
+    [InlineData(VersionFields.Installed + 1, CommandLevel.Newest)]
     [InlineData(VersionFields.Rename + 1, CommandLevel.Newest)]
     public void A_command_that_carries_a_field_needs_the_level_of_that_field(int number, int level)
     {

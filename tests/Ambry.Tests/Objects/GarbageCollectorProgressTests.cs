@@ -292,7 +292,7 @@ public sealed class GarbageCollectorProgressTests : IAsyncLifetime
 
         public bool CanDeleteTogether(BlobId id) => HasLocalOnlyCopies && id.Kind == BlobKind.Simple;
 
-        public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids) =>
+        public ValueTask<bool[]> DeleteTogetherAsync(IReadOnlyList<BlobId> ids, DeleteScope scope) =>
             new(Together?.Invoke(ids) ?? new bool[ids.Count]);
 
         public async ValueTask<RouterError> DeleteAsync(BlobId id, DeleteScope scope, CancellationToken token)

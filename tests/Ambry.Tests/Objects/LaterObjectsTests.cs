@@ -267,6 +267,40 @@ public sealed class LaterObjectsTests : IAsyncLifetime
         (await VersionsAsync()).Select(version => version.LastModified).ShouldBe([current.LastModified, .. times]);
     }
 
+    [Fact]
+    public async Task A_later_object_keeps_the_content_that_it_shares_with_a_row_of_undo()
+    {
+        await _store.Trash.ConfigureAsync(isOn: true, TimeSpan.FromDays(1), null, default);
+        await _world.DeleteAsync("old");
+        await BackUpAsync();
+        await UndoTests.RestoreAsync(_world, _store);
+        await _world.AppendAsync("old", [2]);
+        _world.Routing.Time.AdjustTime(_world.Routing.Time.GetUtcNow().AddDays(2));
+
+        await RestoreAsync();
+        await _store.Trash.RefreshAsync(default);
+        (await UndoTests.SweepAsync(_world, _store, TimeSpan.FromHours(1))).ShouldBe(0, "the retention begins anew");
+        (await UndoTests.SweepAsync(_world, _store, TimeSpan.FromDays(2))).ShouldBe(1);
+
+        (await _world.ReadAsync("old")).ShouldBe([1, 2]);
+    }
+
+    [Fact]
+    public async Task With_undo_a_bucket_that_was_created_again_replaces_the_earlier_one_which_is_kept()
+    {
+        await _store.Trash.ConfigureAsync(isOn: true, TimeSpan.FromDays(1), null, default);
+        await BackUpAsync();
+        await _world.DeleteAsync("old");
+        await _world.Store.DeleteBucketAsync(ObjectsWorld.Bucket, default);
+        await FillBucketAsync(ObjectsWorld.Bucket);
+
+        (await RestoreAsync()).RefusedBuckets.ShouldBeEmpty();
+
+        (await _world.ReadAsync("key")).ShouldBe([1]);
+        var earlier = (await _store.Trash.ListBucketsAsync(default)).Single().Record;
+        $"{(await _store.Trash.WalkAsync(new(earlier, default), default).SingleAsync()).Key}".ShouldBe("old");
+    }
+
     private async Task<BucketRecord> BucketAsync() => (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
 
     private async Task<List<ObjectVersion>> VersionsAsync() => await LaterObjects

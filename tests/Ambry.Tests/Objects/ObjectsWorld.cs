@@ -41,6 +41,8 @@ internal sealed class ObjectsWorld : IAsyncDisposable
 
     public ScriptedMetadataStore Metadata { get; private set; } = null!;
 
+    public ShardedMetadataStore Shards => _metadata;
+
     public IQuotas Quotas => _metadata.Quotas;
 
     public ObjectStore Store { get; private set; } = null!;

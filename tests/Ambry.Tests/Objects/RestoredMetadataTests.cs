@@ -90,9 +90,26 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         await DeleteAllAsync(world, random, whole);
     }
 
+    [Fact]
+    public async Task With_undo_what_is_whole_after_a_restore_outlives_the_rows()
+    {
+        for (int seed = 1; seed <= TestForm.Count(12, 200); seed++)
+        {
+            var random = new Random(seed);
+            await using var world = await RestoreAsync(random, [], hasUndo: true);
+            await world.Shards.Trash.RefreshAsync(default);
+            await UndoTests.RestoreAsync(world, world.Shards);
+            var whole = await WholeAsync(world);
+
+            await UndoTests.SweepAsync(world, world.Shards, TimeSpan.FromDays(2));
+
+            await ShouldBeWholeAsync(world, whole, $"seed {seed}: the rows were swept");
+        }
+    }
+
     /// <summary>Objects over a mapping that comes out of a backup, which was made while they were written.</summary>
     private static async Task<ObjectsWorld> RestoreAsync(
-        Random random, List<Upload> uploads, bool isVersioned = false)
+        Random random, List<Upload> uploads, bool isVersioned = false, bool hasUndo = false)
     {
         var world = await ObjectsWorld.CreateAsync();
         var metadataStore = world.LoseMetadata();
@@ -101,6 +118,11 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         if (isVersioned)
         {
             await world.SetVersioningAsync(VersioningMode.Enabled);
+        }
+
+        if (hasUndo)
+        {
+            await metadataStore.Trash.ConfigureAsync(isOn: true, TimeSpan.FromDays(1), null, default);
         }
 
         await StepAsync(world, random, uploads, 20);
@@ -128,6 +150,11 @@ public sealed class RestoredMetadataTests(ITestOutputHelper output)
         async ValueTask<IShardSnapshot> OpenAsync(int shard, CancellationToken token)
         {
             await StepAsync(world, random, uploads, random.Next(12));
+            if (metadataStore.Trash.Policy is not null)
+            {
+                await UndoTests.RestoreAsync(world, metadataStore);
+            }
+
             var state = metadataStore.States[shard];
             return new Moment(state.AppliedIndex, state.Items());
         }

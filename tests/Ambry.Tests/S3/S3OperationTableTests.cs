@@ -57,7 +57,7 @@ public sealed class S3OperationTableTests
             row.Asks.Any(ask => ask.IsOfSource).ShouldBe(row.Header == "x-amz-copy-source", row.Name);
             foreach (var action in row.Asks.SelectMany(ask => (string?[])[ask.Action, ask.OfVersion]).OfType<string>())
             {
-                action.ShouldMatch("^(s3|s3express|s3-object-lambda):[A-Z][A-Za-z]+$");
+                action.ShouldMatch("^(s3|s3express|s3-object-lambda|undo):[A-Z][A-Za-z]+$");
                 imaginary.ShouldNotContain(action);
             }
         }

@@ -14,6 +14,9 @@ internal sealed class CanaryRun(CanarySession session, CanaryBuckets buckets)
         ["GetAccountPublicAccessBlock"] = "The model cannot know a setting of the whole account.",
         ["ListenNotification"] = "It reads the events of the account's other buckets.",
         ["PutBucketReplication"] = "It needs a target that an operator has defined.",
+        ["ListDeletedObjects"] = "The model cannot know whether undo is on, or how long the disks let it keep objects.",
+        ["RestoreDeletedObjects"] = "The model cannot know what undo still keeps.",
+        ["EraseDeletedObjects"] = "The model cannot know what undo still keeps.",
     };
 
     /// <summary>The first difference of each scenario, in the round that found any.</summary>

@@ -28,5 +28,19 @@ internal sealed class NodeAdmin(Uri endpoint) : IDisposable
         return round.RootElement.GetProperty("bytesFreed").GetInt64();
     }
 
+    /// <summary>Starts a job, waits for its end and returns one of its counters.</summary>
+    public async Task<long> RunJobAsync(string route, string counter, CancellationToken token)
+    {
+        using var started = await _http.PostAsync(new Uri(route, UriKind.Relative), null, token);
+        var job = JsonElement.Parse(await started.EnsureSuccessStatusCode().Content.ReadAsStringAsync(token));
+        var state = new Uri($"/jobs?id={job.GetProperty("id")}&wait=10s", UriKind.Relative);
+        while (job.GetProperty("state").ValueEquals("running"))
+        {
+            job = JsonElement.Parse(await _http.GetStringAsync(state, token));
+        }
+
+        return job.GetProperty("counters").GetProperty(counter).GetInt64();
+    }
+
     public void Dispose() => _http.Dispose();
 }

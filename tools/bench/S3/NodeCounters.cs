@@ -17,6 +17,8 @@ internal sealed class NodeCounters
 
     public double AllocatedBytes => Of("dotnet_gc_heap_total_allocated_bytes_total");
 
+    public double CollectedItems => Of("ambry_objects_reclaim_items_total");
+
     public double Flushes => Of("ambry_metadata_fold_duration_seconds_count");
 
     /// <param name="text">In Prometheus text format.</param>

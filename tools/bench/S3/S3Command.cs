@@ -14,6 +14,7 @@ internal static class S3Command
     [
         new StartCase(), new GetCase(), new PutCase(), new NamesCase(), new TlsCase(), new ManyCase(), new SteadyCase(),
         new SpaceCase(), new EncryptionCase(), new PolicyCase(), new AccessLogCase(), new BaselineCase(),
+        new UndoCase(),
         new ConsoleCase(),
     ];
 

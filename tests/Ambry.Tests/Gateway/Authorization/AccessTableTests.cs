@@ -123,6 +123,7 @@ public sealed partial class AccessTableTests : AccessTest
         string[] actions =
         [
             .. operation.Asks.Where(ask => ask.When is null).Select(ask => ask.Action),
+            .. operation.Selector == "undo" ? ["s3:ListBucket"] : Array.Empty<string>(),
             .. operation.Kind == RenameObject ? ["s3:GetObject", "s3:DeleteObject"] : Array.Empty<string>(),
             .. operation.Kind == PutBucketReplication ? ["s3:GetObject", "s3:GetObjectVersion"] : Array.Empty<string>(),
         ];

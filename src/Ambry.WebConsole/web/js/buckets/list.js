@@ -1,10 +1,11 @@
+import { DELETED_BUCKETS } from "../health/space.js";
 import { allowed, ApiError, call, mayAdmin, session } from "../kit/api.js";
 import { button, check, field } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { fill, h, userText } from "../kit/dom.js";
 import { bytes, count, number, time } from "../kit/format.js";
 import { actions, badge, card, empty, heading, muted, table } from "../kit/layout.js";
-import { go } from "../kit/routes.js";
+import { go, href } from "../kit/routes.js";
 import { putSetting, s3 } from "../kit/s3.js";
 import { folderHref } from "../objects/paths.js";
 import { countButton, QUOTA, setQuota } from "./quota.js";
@@ -139,6 +140,7 @@ export async function listPage() {
             about: used.size > 0 && `${count(total("objects"), "object")}, ${bytes(total("bytes"))}`,
             controls: [
                 !usage && buckets.length > 0 && countButton(),
+                mayAdmin(DELETED_BUCKETS) && button("Deleted buckets", href(["buckets"], { deleted: 1 })),
                 button("Open a path", openPath),
                 may.create && button("Create bucket", () => create(buckets), { kind: "primary", icon: "plus" }),
             ],

@@ -1,9 +1,11 @@
+import { deletedBucketsPage } from "../health/space.js";
 import { allowed, call, orNull } from "../kit/api.js";
 import { userText } from "../kit/dom.js";
 import { heading, tabs } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
 import { folderPage } from "../objects/folder.js";
 import { objectPage } from "../objects/object.js";
+import { deletedPage } from "../objects/undo.js";
 import { accessPage } from "./access.js";
 import { lifecyclePage } from "./lifecycle.js";
 import { badgesOf, listPage } from "./list.js";
@@ -13,6 +15,7 @@ import { uploadsPage } from "./uploads.js";
 /** By path: the label, the page, and the actions of which the tab needs one. */
 const TABS = new Map([
     ["", ["Objects", folderPage]],
+    ["deleted", ["Recently deleted", deletedPage, "undo:List"]],
     ["access", ["Access", accessPage, "GetBucketPolicy", "GetBucketCORS", "GetBucketPublicAccessBlock"]],
     ["lifecycle", ["Lifecycle", lifecyclePage, "GetLifecycleConfiguration"]],
     ["uploads", ["Unfinished uploads", uploadsPage, "ListBucketMultipartUploads"]],
@@ -44,10 +47,9 @@ async function describe(name) {
         call("GET", "buckets", { query: { name } }).catch(orNull(503)),
         allowed(
             Object.fromEntries(
-                [...ACTIONS, "DeleteBucketPolicy", "DeleteBucketWebsite"].map((action) => [
-                    action,
-                    [`s3:${action}`, name],
-                ]),
+                [...ACTIONS, "DeleteBucketPolicy", "DeleteBucketWebsite", "undo:Restore", "undo:Erase"].map(
+                    (action) => [action, [action.includes(":") ? action : `s3:${action}`, name]],
+                ),
             ),
         ),
     ]);
@@ -55,7 +57,7 @@ async function describe(name) {
 }
 
 async function page({ path: [name, tab = ""], query, signal }) {
-    if (!name) return listPage();
+    if (!name) return query.deleted ? deletedBucketsPage() : listPage();
     const described = describe(name);
     if (tab === "object") return objectPage(await described, query);
     const show = TABS.get(tab)?.[1];

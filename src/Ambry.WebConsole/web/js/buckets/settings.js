@@ -172,7 +172,7 @@ async function deletionCard({ name, may }) {
         void dialog(
             `Empty ${name}`,
             [
-                h("p", "All objects, versions and unfinished uploads are deleted for good."),
+                h("p", "All objects, versions and unfinished uploads are deleted."),
                 typedConfirmation("permanently delete"),
             ],
             { label: "Empty", danger: true, submit: () => void emptyBucket(name) },

@@ -4,6 +4,7 @@ import { bytes, count, number, time } from "../kit/format.js";
 import { region } from "../kit/layout.js";
 import { historyPart } from "./history.js";
 import { findingsCard, REFRESH } from "./parts.js";
+import { spaceCard } from "./space.js";
 import { tiersCard } from "./tiers.js";
 
 const VERDICTS = {
@@ -89,6 +90,7 @@ export function overviewPage(signal, { last }) {
                 protection(status),
                 findingsCard(status.findings),
                 tiles(status),
+                spaceCard(status),
                 tiersCard(status),
             ];
         },

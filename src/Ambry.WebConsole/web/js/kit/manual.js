@@ -5,6 +5,7 @@ import { h } from "./dom.js";
 const PAGES = new Map([
     ["buckets", "console.md#objects"],
     ["buckets/access", "access.md"],
+    ["buckets/deleted", "undo.md"],
     ["buckets/lifecycle", "lifecycle.md"],
     ["buckets/settings", "console.md#buckets"],
     ["buckets/uploads", "console.md#buckets"],

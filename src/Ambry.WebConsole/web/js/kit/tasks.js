@@ -17,7 +17,8 @@ export function cancelTasks() {
 
 /**
  * Runs work({ signal, progress(text, fraction), fail(name, fault) }), which returns a sentence about its result. The
- * promise never rejects: it resolves with whether everything succeeded.
+ * promise never rejects: it resolves with whether everything succeeded. The work may call offer(label, action) for a
+ * button beside its result.
  */
 export async function runTask(title, work) {
     const stop = new AbortController();
@@ -44,7 +45,14 @@ export async function runTask(title, work) {
             faults,
         ),
     );
-    let failures = 0;
+    let [failures, offered] = [0, null];
+    const offer = (label, action) => {
+        const run = () => {
+            element.remove();
+            return action();
+        };
+        offered = button(label, run, { small: true, class: "mt-2" });
+    };
     const progress = (text, fraction) => {
         status.textContent = text;
         fill(bar, fraction >= 0 && meter("Progress", fraction));
@@ -56,7 +64,7 @@ export async function runTask(title, work) {
 
     document.getElementById("tasks").append(element);
     running.add(stop);
-    const result = await work({ signal: stop.signal, progress, fail }).catch((fault) => fail("", fault));
+    const result = await work({ signal: stop.signal, progress, fail, offer }).catch((fault) => fail("", fault));
     running.delete(stop);
     outcome.textContent = [
         stop.signal.aborted && "Cancelled.",
@@ -66,12 +74,13 @@ export async function runTask(title, work) {
         .filter(Boolean)
         .join(" ");
     bar.remove();
+    if (offered) faults.after(offered);
     if (result) status.remove();
     fill(
         control,
         closeButton(() => element.remove(), "Dismiss"),
     );
-    if (failures === 0) setTimeout(() => element.remove(), 6_000);
+    if (failures === 0) setTimeout(() => element.remove(), offered ? 15_000 : 6_000);
     return failures === 0 && !stop.signal.aborted;
 }
 

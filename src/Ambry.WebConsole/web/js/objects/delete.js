@@ -1,11 +1,12 @@
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { count } from "../kit/format.js";
+import { count, duration } from "../kit/format.js";
 import { s3 } from "../kit/s3.js";
 import { runTask } from "../kit/tasks.js";
 import { list } from "../kit/xml.js";
 import { expand, listUploads, listVersions, pagesOf } from "./listing.js";
-import { reloadIfIn } from "./paths.js";
+import { folderOf, reloadIfIn } from "./paths.js";
+import { findUndo, undoDeletion } from "./undo.js";
 
 const NAMES_SHOWN = 5;
 
@@ -30,8 +31,11 @@ async function deleteItems(bucket, items, fail) {
     return items.length - failures.length;
 }
 
-const deleteAll = (bucket, pages) =>
-    runTask(["Delete from ", userText(bucket)], async ({ signal, progress, fail }) => {
+/** With the `selection`, the result offers to undo the deletion. */
+const deleteAll = (bucket, pages, selection) =>
+    runTask(["Delete from ", userText(bucket)], async ({ signal, progress, fail, offer }) => {
+        const undo = selection && (await findUndo(bucket, folderOf(selection[0].key)));
+        if (undo) offer("Undo", () => undoDeletion(bucket, selection, undo.Now));
         let done = 0;
         for await (const items of pages(signal)) {
             done += await deleteItems(bucket, items, fail);
@@ -55,7 +59,8 @@ export const namesOf = (selection) =>
         selection.length > NAMES_SHOWN && h("li", `and ${selection.length - NAMES_SHOWN} more`),
     );
 
-export function askToDelete(place, selection, onDone = () => reloadIfIn(place.bucket)) {
+export async function askToDelete(place, selection, onDone = () => reloadIfIn(place.bucket)) {
+    const undo = !place.isVersioned && (await findUndo(place.bucket, folderOf(selection[0].key)));
     dialog(
         `Delete ${count(selection.length, "item")}`,
         [
@@ -64,14 +69,19 @@ export function askToDelete(place, selection, onDone = () => reloadIfIn(place.bu
                 "p",
                 place.isVersioned
                     ? "The versions stay, so you can restore them."
-                    : "Without versioning, this cannot be undone.",
+                    : undo
+                      ? `You can undo this for ${duration(Number(undo.RetentionSeconds))}, or less if the disks fill up.`
+                      : "You cannot undo this.",
             ),
             !place.isVersioned && selection.some((item) => item.isFolder) && typedConfirmation("delete"),
         ],
         {
             label: "Delete",
             danger: true,
-            submit: () => void deleteAll(place.bucket, (signal) => expand(place, selection, signal)).then(onDone),
+            submit: () =>
+                void deleteAll(place.bucket, (signal) => expand(place, selection, signal), undo && selection).then(
+                    onDone,
+                ),
         },
     );
 }

@@ -1,0 +1,77 @@
+using Ambry.Access;
+using Ambry.Gateway.InProcess;
+using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Scanning;
+using Ambry.Metadata;
+using Ambry.Objects;
+using Ambry.Objects.Encryption;
+using Ambry.Objects.Undo;
+using Ambry.S3.Errors;
+using Ambry.S3.Operations;
+
+namespace Ambry.Gateway.Undo;
+
+/// <summary>Applies the rules of a write to the restore of a deleted object. Thread safe.</summary>
+public sealed class RestoreRules
+{
+    private readonly InProcessCalls _calls;
+    private readonly ObjectRules _rules;
+    private readonly Requester _operator;
+
+    internal RestoreRules(InProcessCalls calls, ObjectRules rules, GatewayOptions options)
+    {
+        (_calls, _rules) = (calls, rules);
+        var root = new Principal(PrincipalKind.Account, options.OwnerId, options.OwnerDisplayName);
+        _operator = Requester.Worker(root) with { Exemption = PolicyExemption.Whole };
+    }
+
+    /// <summary>Returns why an operator cannot change the bucket's objects here; null if that is possible.</summary>
+    public Task<string?> CheckBucketAsync(BucketRecord bucket, CancellationToken token) =>
+        FindRefusalAsync(BeginAsync(bucket, token));
+
+    /// <summary>The check of an operator's restore, which no policy binds.</summary>
+    /// <param name="isOwnBucket">Whether the target is the objects' bucket, or was restored from it.</param>
+    public RestoreCheck ForOperator(BucketRecord target, bool isOwnBucket, CancellationToken token)
+    {
+        return (source, _) => FindRefusalAsync(RunAsync(source));
+
+        async Task RunAsync(StoredObject source)
+        {
+            var call = await BeginAsync(target, token);
+            if (!isOwnBucket && !source.Version.IsEncrypted()
+                && await _rules.Encryption.Document.FindEffectiveAsync(target, token) is { Algorithm: not null })
+            {
+                throw new S3Exception(S3Errors.InvalidRequest, "It is unencrypted, and the bucket encrypts objects.");
+            }
+
+            await RequireContentAsync(call, source);
+        }
+    }
+
+    internal static async Task<string?> FindRefusalAsync(Task check)
+    {
+        try
+        {
+            await check;
+            return null;
+        }
+        catch (S3Exception refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    /// <summary>The master key must be usable, and the bucket's upload check must pass the content.</summary>
+    internal async Task RequireContentAsync(OperationCall call, StoredObject source)
+    {
+        await _rules.Encryption.RequireUsableAsync(call, source.Version.Fields);
+        if (UploadChecks.AppliesTo(call))
+        {
+            await _rules.Checks.CheckObjectAsync(call, source, dataKey: null);
+        }
+    }
+
+    /// <summary>No rule for an operator depends on the key.</summary>
+    private Task<InProcessCall> BeginAsync(BucketRecord bucket, CancellationToken token) =>
+        _calls.AuthorizeAsync(_operator, new(S3OperationKind.PutObject, bucket.Name, "restored"), token);
+}

@@ -1,0 +1,167 @@
+using Ambry.Metadata;
+using Ambry.Metadata.Undo;
+using Ambry.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Ambry.Objects.Undo;
+
+/// <summary>
+/// Releases the rows whose retention has passed, keeps the rows within their limit, and forgets deleted buckets. It
+/// reads only tallies, and writes nothing unless something is due. A shard that fails holds up no other, and two
+/// processes may sweep at once. One call at a time.
+/// </summary>
+public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time, ILogger logger)
+{
+    /// <summary>A deleted bucket's record has up to 2 MiB of settings.</summary>
+    public const int BucketsOfOwnerMax = 1000;
+
+    /// <summary>Rows go in this many batches per retention, so they take a hundredth more space at most.</summary>
+    private const int Batches = 100;
+
+    /// <summary>For one bucket, shard and run, so that the caller looks at the disks in between.</summary>
+    private const int RowsOfRunMax = 8192;
+
+    /// <summary>A row that is dated further ahead comes from a wrong clock.</summary>
+    public static readonly TimeSpan SkewMax = TimeSpan.FromHours(1);
+
+    private static readonly TimeSpan ForgetInterval = TimeSpan.FromMinutes(1);
+
+    private readonly LockClock _clock = new(time, logger, SkewMax);
+    private readonly Dictionary<BucketId, BucketRecord?> _deleted = [];
+    private long _forgotAt = time.GetTimestamp();
+
+    /// <summary>Returns the tallies, and whether every shard has answered.</summary>
+    public static async Task<(List<ShardTally> Tallies, bool IsComplete)> ReadAsync(
+        ShardedMetadataStore metadata, CancellationToken token)
+    {
+        var shards = await Task.WhenAll(Enumerable.Range(0, metadata.ShardCount)
+            .Select(shard => OrDefaultAsync(metadata.Trash.ListTalliesAsync(shard, token).AsTask())));
+        return ([.. shards.SelectMany(tallies => tallies ?? [])], !shards.Contains(null));
+    }
+
+    /// <summary>Returns the number of released rows.</summary>
+    /// <param name="pressed">The retention of a disk that needs the space; null for none.</param>
+    /// <param name="storedBytesMax">The limit on the size of all rows.</param>
+    public async Task<long> RunAsync(
+        List<ShardTally> tallies, UndoPolicy policy, TimeSpan? pressed, long storedBytesMax, CancellationToken token)
+    {
+        // A clock that jumps ahead ends no retention, unless the space is needed.
+        var now = pressed is null ? _clock.Check(bypassesGovernance: false).Now : time.GetUtcNow();
+        var buckets = (await metadata.ListBucketsAsync(token)).ToDictionary(bucket => bucket.Id);
+        List<(ShardTally Of, DateTimeOffset Before)> due = [];
+        foreach (var one in tallies.Where(one => one.Tally.Rows > 0))
+        {
+            var retention = policy.RetentionOf(
+                buckets.GetValueOrDefault(one.Bucket) ?? await FindDeletedAsync(one.Bucket, token));
+            retention = pressed < retention ? pressed.Value : retention;
+            var before = pressed is not null && one.Tally.Oldest > now + SkewMax
+                ? DateTimeOffset.MaxValue
+                : Floor(now - retention, retention / Batches);
+            if (one.Tally.Oldest < before)
+            {
+                due.Add((one, before));
+            }
+        }
+
+        // A restore of the metadata turns restored objects into rows again, so their retention begins anew.
+        if (due.Count > 0 && await StoreProvenance.FindStartAsync(metadata, token) is var start && start <= now)
+        {
+            due.RemoveAll(one => one.Before <= start);
+        }
+
+        long released = (await Task.WhenAll(
+            due.GroupBy(one => one.Of.Shard).Select(shard => OrDefaultAsync(SweepAsync(shard, token))))).Sum();
+        long perRow = tallies.Sum(one => one.Tally.StoredBytes) / Math.Max(1, tallies.Sum(one => one.Tally.Rows));
+        long excess = tallies.Sum(one => one.Tally.StoredBytes) - (released * perRow) - storedBytesMax;
+        return released + (excess > 0 ? await TrimAsync(tallies, excess, token) : 0);
+    }
+
+    /// <summary>Forgets the deleted buckets that have no rows left, once their retention has passed.</summary>
+    /// <param name="tallies">Of all shards.</param>
+    public async Task ForgetAsync(List<ShardTally> tallies, UndoPolicy policy, CancellationToken token)
+    {
+        if (time.GetElapsedTime(_forgotAt) < ForgetInterval)
+        {
+            return;
+        }
+
+        _forgotAt = time.GetTimestamp();
+        _deleted.Clear();
+        var now = _clock.Check(bypassesGovernance: false).Now;
+        var used = tallies.Where(one => one.Tally.Rows > 0).Select(one => one.Bucket).ToHashSet();
+        var known = (await metadata.ListBucketsAsync(token)).Select(bucket => bucket.Id).ToHashSet();
+        var ranked = (await metadata.Trash.ListBucketsAsync(token)).GroupBy(one => one.Record.Owner).SelectMany(owner =>
+            owner.OrderByDescending(one => (used.Contains(one.Record.Id), one.Removal.At)).Index());
+        foreach (var (rank, (bucket, removal)) in ranked)
+        {
+            if (rank < BucketsOfOwnerMax && (used.Contains(bucket.Id) || now - removal.At < policy.RetentionOf(bucket)))
+            {
+                known.Add(bucket.Id);
+                continue;
+            }
+
+            foreach (var one in tallies.Where(one => one.Bucket == bucket.Id && one.Tally.Rows > 0))
+            {
+                await metadata.Trash.SweepAsync(one, DateTimeOffset.MaxValue, long.MaxValue, isEarly: false, token);
+            }
+
+            await metadata.Trash.ForgetAsync(0, bucket.Id, token);
+        }
+
+        foreach (var one in tallies.Where(one => !known.Contains(one.Bucket) && one.Tally.Rows == 0))
+        {
+            if (await metadata.Trash.FindBucketAsync(one.Bucket, token) is null)
+            {
+                await metadata.Trash.ForgetAsync(one.Shard, one.Bucket, token);
+            }
+        }
+    }
+
+    private static DateTimeOffset Floor(DateTimeOffset moment, TimeSpan step) =>
+        moment.AddTicks(
+            -(moment.UtcTicks % (Math.Max(1, (long)step.TotalMilliseconds) * TimeSpan.TicksPerMillisecond)));
+
+    private static async Task<T?> OrDefaultAsync<T>(Task<T> ofShard)
+    {
+        try
+        {
+            return await ofShard;
+        }
+        catch (IOException fault)
+        {
+            // The metadata store logs its own outages.
+            WorkerStatus.Fail(fault.Message);
+            return default;
+        }
+    }
+
+    private async ValueTask<BucketRecord?> FindDeletedAsync(BucketId id, CancellationToken token) =>
+        _deleted.TryGetValue(id, out var known)
+            ? known
+            : _deleted[id] = await metadata.Trash.FindBucketAsync(id, token);
+
+    private async Task<long> SweepAsync(IEnumerable<(ShardTally, DateTimeOffset)> due, CancellationToken token)
+    {
+        long released = 0;
+        foreach (var (tally, before) in due)
+        {
+            released += await metadata.Trash.SweepAsync(tally, before, RowsOfRunMax, isEarly: false, token);
+        }
+
+        return released;
+    }
+
+    /// <summary>The bucket with the most loses its oldest rows, the same share in each shard.</summary>
+    private async Task<long> TrimAsync(List<ShardTally> tallies, long excessBytes, CancellationToken token)
+    {
+        var largest = tallies.GroupBy(one => one.Bucket).MaxBy(bucket => bucket.Sum(one => one.Tally.StoredBytes))!;
+        double share = Math.Min(0.5, (double)excessBytes / largest.Sum(one => one.Tally.StoredBytes));
+        return (await Task.WhenAll(largest.Select(one => OrDefaultAsync(TrimOneAsync(one))))).Sum();
+
+        async Task<long> TrimOneAsync(ShardTally one)
+        {
+            long rows = Math.Min(RowsOfRunMax, (long)Math.Ceiling(one.Tally.Rows * share));
+            return await metadata.Trash.SweepAsync(one, DateTimeOffset.MaxValue, rows, isEarly: true, token);
+        }
+    }
+}

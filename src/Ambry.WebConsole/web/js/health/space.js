@@ -1,0 +1,125 @@
+// Why the disks are not empty, and the operators' part of undo.
+import { admin, ApiError, mayAdmin, orNull } from "../kit/api.js";
+import { button, rowButton } from "../kit/controls.js";
+import { change, dialog, typedConfirmation } from "../kit/dialogs.js";
+import { h, userText } from "../kit/dom.js";
+import { bytes, count, duration, number, time } from "../kit/format.js";
+import { card, empty, facts, heading, muted, table } from "../kit/layout.js";
+import { href, reload } from "../kit/routes.js";
+import { runTask } from "../kit/tasks.js";
+
+const [ENABLE, ERASE, RESTORE] = ["POST /undo/enable", "POST /undo/erase", "POST /undo/buckets/{bucket}/restore"];
+export const DELETED_BUCKETS = "GET /undo/buckets";
+
+/** Shows a job until it ends. Behind a load balancer, another gateway may answer and not know the job. */
+const follow = (title, job, describe) =>
+    void runTask(title, async ({ signal, progress }) => {
+        signal.addEventListener("abort", () => admin("DELETE /jobs/{id}", { id: job.id }).catch(() => null));
+        while (job.state === "running") {
+            progress(describe(job.counters));
+            const next = await admin("GET /jobs", { id: job.id, wait: "1s" }, { signal }).catch(orNull(403, 404));
+            if (!next) return "The job goes on; see Health, Jobs.";
+            job = next;
+        }
+        if (job.state !== "done") throw new ApiError(409, job.findings[0] ?? job.line);
+        return `${describe(job.counters)} ${job.line && `${job.line}.`}`;
+    }).then(reload);
+
+const free = (space) =>
+    void dialog(
+        "Give the space back",
+        [
+            h(
+                "p",
+                `${count(space.keptObjects, "deleted or overwritten object")} of all accounts, and all deleted buckets, can never be restored. Then the disks are compacted.`,
+            ),
+            typedConfirmation("erase"),
+        ],
+        {
+            label: "Erase",
+            danger: true,
+            submit: async () =>
+                follow(
+                    "Give the space back",
+                    await admin(ERASE, { all: true }),
+                    (done) => `Erased ${count(done.erased ?? 0, "object")}, freed ${bytes(done["bytes freed"] ?? 0)}.`,
+                ),
+        },
+    );
+
+const enable = () =>
+    change(
+        "Turn undo on",
+        h("p", "Every gateway must run this release first. Earlier releases then refuse the store."),
+        { label: "Turn on", submit: () => admin(ENABLE) },
+    );
+
+function reach({ undo, reachesBackTo, retentionSeconds, affordableSeconds }) {
+    if (undo !== "on")
+        return undo === "off" ? "Undo is off." : "Undo is paused until every metadata replica answers and has room.";
+    return `${time(reachesBackTo)}, and at most ${duration(retentionSeconds)}.${affordableSeconds == null ? "" : ` A disk is filling up, so a large deletion stays for only ${duration(affordableSeconds)}.`}`;
+}
+
+export const spaceCard = ({ space }) =>
+    space &&
+    card(
+        "Space",
+        [
+            facts([
+                ["Live", bytes(space.liveBytes)],
+                ["Kept for undo", `${bytes(space.keptBytes)} in ${count(space.keptObjects, "object")}`],
+                ["Waiting for compaction", bytes(space.compactableBytes)],
+                ["Undo reaches back to", reach(space)],
+            ]),
+            muted("Estimates, without copies and parity."),
+        ],
+        {
+            controls:
+                space.undo === "off"
+                    ? space.retentionSeconds > 0 && mayAdmin(ENABLE) && button("Turn undo on", enable, { small: true })
+                    : space.keptObjects + space.compactableBytes > 0 &&
+                      mayAdmin(ERASE) &&
+                      button("Give the space back", () => free(space), { small: true }),
+        },
+    );
+
+const restore = ({ name, id }) =>
+    void dialog(
+        "Restore the bucket",
+        h(
+            "p",
+            userText(name),
+            " comes back with the objects that were deleted last, its policy and its settings. Rules for lifecycle, replication and events do not.",
+        ),
+        {
+            label: "Restore",
+            submit: async () =>
+                follow(
+                    ["Restore ", userText(name)],
+                    await admin(RESTORE, { bucket: `${name}@${id}` }),
+                    (done) => `Restored ${count(done.restored ?? 0, "object")}.`,
+                ),
+        },
+    );
+
+export async function deletedBucketsPage() {
+    const definitions = [
+        ["Name", (row) => userText(row.name), "text-break"],
+        ["Account", (row) => userText(row.account), "wide-only"],
+        ["Deleted", (row) => time(row.deletedAt)],
+        ["By", (row) => userText(row.deletedBy || "–"), "wide-only"],
+        ["Objects", (row) => number(row.objects), "number"],
+        [
+            "",
+            (row) => mayAdmin(RESTORE) && rowButton(`Restore ${row.name}`, "trash-arrow-up", () => restore(row)),
+            "number",
+        ],
+    ];
+    const { buckets } = await admin(DELETED_BUCKETS);
+    return [
+        heading("Deleted buckets", { above: [["Buckets", href(["buckets"])]] }),
+        card(null, table("Deleted buckets", definitions, buckets, empty("trash", "Undo keeps no deleted bucket.")), {
+            flush: true,
+        }),
+    ];
+}

@@ -1,0 +1,81 @@
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Admin;
+
+/// <summary>`ambryctl undo` against a running store.</summary>
+public sealed class UndoCommandTests(AmbryFixture fixture) : SharedStoreTest(fixture)
+{
+    [Fact]
+    public async Task A_deleted_bucket_returns_with_its_objects_and_its_policy()
+    {
+        string policy = $$"""
+            {"Statement":[{"Effect":"Deny","Principal":"*","Action":"s3:Get*","Resource":"arn:aws:s3:::{{Bucket}}/b"}]}
+            """;
+        await Fixture.S3.PutBucketPolicyAsync(Bucket, policy);
+        await PutAndDeleteAsync("a");
+        await PutAndDeleteAsync("b");
+        await Fixture.S3.DeleteBucketAsync(Bucket);
+
+        (await ControlAsync("undo buckets", 0)).ShouldMatch($@"{Bucket}@\d+ +root .* root +2 ");
+        (await ControlAsync($"undo restore {Bucket}", 1)).ShouldContain("restore-bucket");
+        (await ControlAsync($"undo restore-bucket {Bucket} --dry-run", 0)).ShouldContain("would be restored: b");
+        (await ControlAsync($"undo restore-bucket {Bucket}", 0)).ShouldContain("restored 2");
+
+        ((await GetAsync("a")).Text, (await GetAsync("b")).Status).ShouldBe(("text", 403));
+        (await ControlAsync($"undo restore-bucket {Bucket}", 1)).ShouldContain("the name is taken");
+    }
+
+    [Fact]
+    public async Task An_object_under_a_disabled_master_key_waits_for_the_key()
+    {
+        const string Header = "x-amz-server-side-encryption";
+        await ControlAsync($"kms create {Bucket}", 0);
+        await PutAndDeleteAsync("key", (Header, "aws:kms"), ($"{Header}-aws-kms-key-id", Bucket));
+        await ControlAsync($"kms disable {Bucket}", 0);
+
+        (await ControlAsync($"undo restore {Bucket}", 1)).ShouldContain("failed 'key'");
+        await ControlAsync($"kms enable {Bucket}", 0);
+        await ControlAsync($"undo restore s3://{Bucket}/k --since 1h --to {Bucket}/monk", 0);
+
+        (await GetAsync("monkey")).Text.ShouldBe("text");
+    }
+
+    [Fact]
+    public async Task An_erasure_names_the_content_that_a_copy_holds()
+    {
+        await PutAndDeleteAsync("key");
+        await ControlAsync($"undo restore {Bucket}", 0);
+        (await ControlAsync($"undo list {Bucket}", 0)).ShouldMatch("deleted, restored +root .* key");
+
+        (await ControlAsync($"undo erase {Bucket} --overwrite --yes", 1)).ShouldContain($"content of {Bucket}/key");
+
+        (await GetAsync("key")).Text.ShouldBe("text");
+        (await ControlAsync($"undo list {Bucket}", 0)).ShouldStartWith("0 objects");
+    }
+
+    [Theory]
+    [InlineData("retain B 90m", 0, "for 90m")]
+    [InlineData("retain B 0s", 0, "for 1m")]
+    [InlineData("retain B default", 0, "for 7d")]
+    [InlineData("retain B soon", 1, "a duration")]
+    [InlineData("restore B", 1, "no deleted object matches")]
+    [InlineData("restore B --at 8d", 1, "reaches back only to")]
+    [InlineData("restore B --at 1s --since 1s", 1, "only one of")]
+    [InlineData("restore B --delete-newer", 1, "only for a moment")]
+    [InlineData("erase B", 2, "--yes")]
+    [InlineData("erase --yes", 1, "either a bucket or all")]
+    [InlineData("enable", 0, "on already")]
+    [InlineData("status", 0, "Undo reaches back to")]
+    public async Task A_verb_answers(string words, int exit, string expected) =>
+        (await ControlAsync($"undo {words.Replace("B", Bucket)}", exit)).ShouldContain(expected);
+
+    private async Task PutAndDeleteAsync(string key, params (string Name, string Value)[] headers)
+    {
+        (await PutAsync(key, "text"u8.ToArray(), headers)).Status.ShouldBe(200);
+        await DeleteAsync(key);
+    }
+
+    private Task<string> ControlAsync(string line, int exit) => Programs
+        .ControlAsync([.. line.Split(' '), "--admin", new Uri(Fixture.Ambry.AdminEndpoint).Authority])
+        .ShouldExitAsync(exit);
+}
