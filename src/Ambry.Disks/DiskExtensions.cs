@@ -75,4 +75,24 @@ public static class DiskExtensions
         int slash = path.LastIndexOf('/');
         await disk.SyncDirectoryAsync(slash < 0 ? "" : path[..slash], token);
     }
+
+    /// <summary>Durably deletes a folder that exists, with all that it holds.</summary>
+    public static async ValueTask DeleteTreeAsync(this IDisk disk, string path, CancellationToken token)
+    {
+        foreach (string name in disk.ListDirectories(path))
+        {
+            await disk.DeleteTreeAsync($"{path}/{name}", token);
+        }
+
+        foreach (string name in disk.ListFiles(path))
+        {
+            token.ThrowIfCancellationRequested();
+            disk.Delete($"{path}/{name}");
+        }
+
+        // The folder may be recreated at once, and a power cut must not restore old files in it.
+        await disk.SyncDirectoryAsync(path, token);
+        disk.DeleteDirectory(path);
+        await disk.SyncDirectoryAsync(path[..Math.Max(0, path.LastIndexOf('/'))], token);
+    }
 }

@@ -63,7 +63,7 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
         await SetAsync(Dropped, token);
         foreach (string name in disk.ListDirectories(folder))
         {
-            await DeleteTreeAsync($"{folder}/{name}", token);
+            await disk.DeleteTreeAsync($"{folder}/{name}", token);
         }
 
         foreach (string name in disk.ListFiles(folder).Where(name => name != Dropped))
@@ -85,25 +85,6 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
         {
             disk.Delete(PathOf(Provisional));
         }
-    }
-
-    private async ValueTask DeleteTreeAsync(string path, CancellationToken token)
-    {
-        foreach (string name in disk.ListDirectories(path))
-        {
-            await DeleteTreeAsync($"{path}/{name}", token);
-        }
-
-        foreach (string name in disk.ListFiles(path))
-        {
-            token.ThrowIfCancellationRequested();
-            disk.Delete($"{path}/{name}");
-        }
-
-        // The folder may be recreated at once, and a power cut must not restore old files in it.
-        await disk.SyncDirectoryAsync(path, token);
-        disk.DeleteDirectory(path);
-        await disk.SyncDirectoryAsync(ParentOf(path), token);
     }
 
     private static string ParentOf(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
