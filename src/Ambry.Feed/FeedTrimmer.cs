@@ -1,3 +1,5 @@
+using Ambry.Protocol;
+
 namespace Ambry.Feed;
 
 /// <summary>
@@ -23,10 +25,18 @@ internal sealed class FeedTrimmer(FeedServices services)
         {
             DateTimeOffset before = services.Time.GetUtcNow() - options.Retention;
             int trims = 0;
-            while (trims < TrimsMax && await feed.TrimAsync(
-                shard, before, options.BytesMax / feed.ShardCount, token) > 0)
+            try
             {
-                trims++;
+                while (trims < TrimsMax && await feed.TrimAsync(
+                    shard, before, options.BytesMax / feed.ShardCount, token) > 0)
+                {
+                    trims++;
+                }
+            }
+            catch (IOException fault)
+            {
+                // The other shards go on recording while this one has no leader.
+                WorkerStatus.Fail(fault.Message);
             }
 
             unfinished += trims / TrimsMax;
