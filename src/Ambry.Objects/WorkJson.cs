@@ -12,6 +12,7 @@ namespace Ambry.Objects;
 [JsonSerializable(typeof(LeaseRecord))]
 [JsonSerializable(typeof(ClockRecord))]
 [JsonSerializable(typeof(BackupLabel))]
+[JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(BackupCatalog))]
 [JsonSerializable(typeof(GarbageScanPass))]
 internal sealed partial class WorkJson : JsonSerializerContext

@@ -48,6 +48,10 @@ internal static class MetadataBackup
                 open, shard, moment => WriteShardAsync(writer, header, shard, moment, token), logger, token)
                 .ConfigureAwait(false);
             items += written;
+            if (target is IBackupParts parts)
+            {
+                await parts.EndPartAsync().ConfigureAwait(false);
+            }
         }
 
         // The system shard was read last, so its sets already include the references from the other shards.

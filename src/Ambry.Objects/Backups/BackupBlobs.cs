@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.IO.Pipelines;
 using Ambry.Metadata;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -13,20 +12,17 @@ namespace Ambry.Objects.Backups;
 /// </summary>
 public sealed class BackupBlobs(IBlobRouter router)
 {
-    private const ushort Container = 2;
+    internal const ushort Container = 2;
 
     /// <summary>Whether a blob is a backup or a chunk of one.</summary>
     public static bool Contains(BlobId id) => id.Account == ObjectStore.Account && id.Container == Container;
 
     /// <summary>Opens a backup in the format of a backup file. The caller disposes the stream.</summary>
     /// <exception cref="BlobReadException">The blob cannot be read. The stream's reads throw it too.</exception>
-    public async ValueTask<Stream> OpenAsync(BlobId blob, CancellationToken token)
-    {
-        var opened = await router.OpenReadAsync(blob, 0, long.MaxValue, ReadScope.Live, token);
-        return opened.Reader is { } reader
-            ? new GZipStream(new BlobReaderStream(reader), CompressionMode.Decompress)
-            : throw new BlobReadException(opened.Error, $"Its blob cannot be read: {opened.Error}.");
-    }
+    public async ValueTask<Stream> OpenAsync(BlobId blob, CancellationToken token) =>
+        await ReadListAsync(blob, token) is [_, ..] parts
+            ? new BackupPartsStream(this, new(parts))
+            : new GZipStream(await OpenStoredAsync(blob, token), CompressionMode.Decompress);
 
     /// <summary>Deletes a backup or a chunk; returns false if that must be repeated.</summary>
     public async ValueTask<bool> TryDeleteAsync(BlobId blob, CancellationToken token)
@@ -57,56 +53,61 @@ public sealed class BackupBlobs(IBlobRouter router)
     /// <summary>Takes a backup. It is durable on a quorum on return.</summary>
     /// <exception cref="IOException">A shard cannot be read, or the data nodes refuse the blob.</exception>
     internal async ValueTask<(StoredBackup Backup, BackupSummary Summary)> WriteAsync(
-        IMetadataBackup source, BackupLabel label, CancellationToken token)
+        IMetadataBackup source, BackupLabel label, bool isByShard, CancellationToken token)
     {
-        var pipe = new Pipe();
-        BackupSummary summary = default;
-        var options = new PutBlobOptions(ObjectStore.Account, Container, default)
-        {
-            // A backup must outlive the fast disks, which hold most of the metadata replicas.
-            Placement = BlobPlacement.Slow,
-            DescribeChunks = label.Encode,
-            Describe = () => (label with { Items = summary.Items }).Encode(),
-        };
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task writing = FillAsync();
+        await using var upload = new BackupUpload(router, label, isByShard, token);
+        BackupSummary summary = await source.BackupAsync(upload, name: null, token);
+        return (await upload.CompleteAsync(summary.Items), summary);
+    }
+
+    /// <summary>Deletes the parts that a blob lists. Corrupt and NotFound mean that they are not known.</summary>
+    internal async ValueTask<RouterError> DeletePartsAsync(BlobId blob, CancellationToken token)
+    {
         try
         {
-            var put = await router.PutAsync(options, pipe.Reader.AsStream(), token);
-            return put.Error == RouterError.None
-                ? (new StoredBackup(label with { Items = summary.Items }, put.Id.ToString(), put.SizeBytes), summary)
-                : throw new IOException(Explain(put.Error));
-        }
-        finally
-        {
-            stop.Cancel();
-            await pipe.Reader.CompleteAsync();
-            await writing;
-        }
-
-        async Task FillAsync()
-        {
-            try
+            foreach (BlobId part in await ReadListAsync(blob, token))
             {
-                await using (var zip = new GZipStream(pipe.Writer.AsStream(leaveOpen: true), CompressionLevel.Fastest))
+                if (!await TryDeleteAsync(part, token))
                 {
-                    summary = await source.BackupAsync(zip, name: null, stop.Token);
+                    return RouterError.Unavailable;
                 }
+            }
 
-                await pipe.Writer.CompleteAsync();
-            }
-            catch (Exception fault)
-            {
-                // The put rethrows it, and writes no root blob.
-                await pipe.Writer.CompleteAsync(fault);
-            }
+            return RouterError.None;
+        }
+        catch (BlobReadException fault)
+        {
+            return fault.Error;
         }
     }
 
-    private static string Explain(RouterError error) => error switch
+    private static BlobReadException Unreadable(RouterError error) => new(error, $"Its blob cannot be read: {error}.");
+
+    private async ValueTask<Stream> OpenStoredAsync(BlobId blob, CancellationToken token)
     {
-        RouterError.InsufficientCapacity => "The data disks have no room for it: free space or add partitions.",
-        RouterError.Unavailable => "Too few data nodes accept it: see 'ambryctl cluster show'.",
-        _ => $"The data nodes did not store it: {error}.",
-    };
+        var opened = await router.OpenReadAsync(blob, 0, long.MaxValue, ReadScope.Live, token);
+        return new BlobReaderStream(opened.Reader ?? throw Unreadable(opened.Error));
+    }
+
+    /// <summary>Returns nothing for a blob that is no list.</summary>
+    private async ValueTask<BlobId[]> ReadListAsync(BlobId blob, CancellationToken token)
+    {
+        var read = await router.GetPropertiesAsync(blob, token);
+        if (read.Error != RouterError.None)
+        {
+            throw Unreadable(read.Error);
+        }
+
+        if (BackupLabel.TryDecode(read.UserMetadata) is not { PartBytes: > 0 })
+        {
+            return [];
+        }
+
+        await using Stream stored = await OpenStoredAsync(blob, token);
+        byte[] list = new byte[read.Properties!.SizeBytes];
+        await stored.ReadExactlyAsync(list, token);
+        return Array.ConvertAll(
+            WorkJson.TryRead(list, WorkJson.Default.StringArray) ?? throw Unreadable(RouterError.Corrupt),
+            text => BlobId.TryParse(text, out var id) && Contains(id) ? id : throw Unreadable(RouterError.Corrupt));
+    }
 }

@@ -14,17 +14,28 @@ internal sealed class BackupCleanup(BackupServices services, BackupCatalogStore 
     public async ValueTask<BackupCatalog> DeleteExpiredAsync(BackupCatalog catalog, CancellationToken token)
     {
         List<StoredBackup> deleted = [];
+        List<Guid> unlisted = [];
         foreach (var backup in catalog.Expired)
         {
-            if (await _blobs.TryDeleteAsync(backup.BlobId, token))
+            // Without their list, the parts are found by a search, like those of an interrupted backup.
+            var parts = await _blobs.DeletePartsAsync(backup.BlobId, token);
+            if (parts is RouterError.None or RouterError.Corrupt or RouterError.NotFound
+                && await _blobs.TryDeleteAsync(backup.BlobId, token))
             {
                 deleted.Add(backup);
+                unlisted.AddRange(parts == RouterError.None || backup.Label.PartBytes == 0 ? [] : [backup.Label.Id]);
             }
         }
 
         return deleted.Count == 0
             ? catalog
-            : await catalogs.ChangeAsync(now => now with { Expired = [.. now.Expired.Except(deleted)] }, token);
+            : await catalogs.ChangeAsync(
+                now => now with
+                {
+                    Expired = [.. now.Expired.Except(deleted)],
+                    Unfinished = [.. now.Unfinished.Union(unlisted)],
+                },
+                token);
     }
 
     /// <summary>

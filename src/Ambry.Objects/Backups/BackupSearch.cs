@@ -25,12 +25,18 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
 
         List<StoredBackup> backups = [];
         List<BlobListItem> unreadable = [];
+        List<BlobListItem> parts = [];
         foreach (var root in blobs.Values.Where(blob => blob.Id.Kind != BlobKind.Chunk))
         {
             var read = await router.GetPropertiesAsync(root.Id, token);
-            if (read.Properties is { } properties && BackupLabel.TryDecode(read.UserMetadata) is { } label)
+            var label = read.Properties is null ? null : BackupLabel.TryDecode(read.UserMetadata);
+            if (label is { IsPart: true })
             {
-                backups.Add(new StoredBackup(label, root.Id.ToString(), properties.SizeBytes));
+                parts.Add(root);
+            }
+            else if (label is not null)
+            {
+                backups.Add(new StoredBackup(label, root.Id.ToString(), read.Properties!.SizeBytes + label.PartBytes));
             }
             else if (read.Error != RouterError.NotFound)
             {
@@ -41,7 +47,7 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
         return new FoundBackups(
             [.. backups.OrderByDescending(backup => backup.Label.Order)],
             unreadable,
-            [.. blobs.Values.Where(blob => blob.Id.Kind == BlobKind.Chunk)],
+            [.. parts, .. blobs.Values.Where(blob => blob.Id.Kind == BlobKind.Chunk)],
             unlisted,
             partlyListed);
     }
@@ -64,7 +70,7 @@ public sealed class BackupSearch(IBlobListing listing, IBlobRouter router)
 
 /// <param name="Backups">The complete backups, newest first.</param>
 /// <param name="Unreadable">The root blobs whose labels cannot be read.</param>
-/// <param name="Chunks">The chunks of all backups, including some deleted ones.</param>
+/// <param name="Chunks">The parts and chunks of all backups, including some deleted ones.</param>
 /// <param name="Unlisted">The partitions of which too few replicas answered to read a blob.</param>
 /// <param name="PartlyListed">The partitions of which only some replicas answered.</param>
 public sealed record FoundBackups(

@@ -25,6 +25,9 @@ public sealed record BackupServices(
     /// <summary>Whether other processes use the metadata store too.</summary>
     public bool IsShared { get; init; }
 
+    /// <summary>Whether to store each shard as a blob, given the size of the last backup.</summary>
+    public Func<long, CancellationToken, ValueTask<bool>> IsByShardAsync { get; init; } = (_, _) => new(false);
+
     /// <summary>Null for none.</summary>
     public BackupMetrics? Metrics { get; init; }
 }

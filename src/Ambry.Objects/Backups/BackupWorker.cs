@@ -98,8 +98,9 @@ public sealed class BackupWorker
     public async ValueTask<bool> TryDeleteAsync(BlobId blob, CancellationToken token)
     {
         if (!BackupBlobs.Contains(blob) || blob.Kind == BlobKind.Chunk
-            || (await _services.Router.GetPropertiesAsync(blob, ReadScope.IncludeDeleted, token)).Error
-                == RouterError.NotFound)
+            || await _services.Router.GetPropertiesAsync(blob, ReadScope.IncludeDeleted, token)
+                is not { Error: not RouterError.NotFound } read
+            || BackupLabel.TryDecode(read.UserMetadata) is { IsPart: true })
         {
             return false;
         }
@@ -115,7 +116,9 @@ public sealed class BackupWorker
                 token);
         }
 
-        return await _blobs.TryDeleteAsync(blob, token)
+        var parts = await _blobs.DeletePartsAsync(blob, token);
+        return parts is RouterError.None or RouterError.Corrupt or RouterError.NotFound
+            && await _blobs.TryDeleteAsync(blob, token)
             ? true
             : throw new IOException("Too few data nodes answered. Delete the backup again.");
     }
@@ -211,10 +214,12 @@ public sealed class BackupWorker
         // The catalog names the backup before its first chunk exists, so no crash leaves a chunk unaccounted for.
         BackupLabel label = null!;
         var id = _services.Ids.NextId();
-        await _catalogs.ChangeAsync(now => now.WithAttempt(label = now.NextLabel(id, Now)), token);
+        var catalog = await _catalogs.ChangeAsync(now => now.WithAttempt(label = now.NextLabel(id, Now)), token);
         try
         {
-            var (backup, summary) = await _blobs.WriteAsync(_services.Source, label, token);
+            long lastBytes = catalog.Backups is [.., var last] ? last.SizeBytes : 0;
+            bool isByShard = await _services.IsByShardAsync(lastBytes, token);
+            var (backup, summary) = await _blobs.WriteAsync(_services.Source, label, isByShard, token);
             if (await _blobs.CheckAsync(backup.BlobId, token) is not RouterError.None and var error)
             {
                 throw new IOException($"It cannot be read back: {error}.");

@@ -21,6 +21,14 @@ public sealed record StoredBackup(BackupLabel Label, string Blob, long SizeBytes
 public sealed record BackupLabel(
     Guid Id, DateTimeOffset TakenAt, DateTimeOffset Order, DateTimeOffset Series, long Items)
 {
+    /// <summary>Marks a blob with one shard, or with the end, of a backup in parts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPart { get; init; }
+
+    /// <summary>The size of the parts that the blob lists; 0 if it holds the backup itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long PartBytes { get; init; }
+
     internal static BackupLabel? TryDecode(ReadOnlyMemory<byte> bytes) =>
         WorkJson.TryRead(bytes, WorkJson.Default.BackupLabel);
 

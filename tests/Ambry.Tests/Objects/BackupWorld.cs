@@ -26,6 +26,8 @@ internal sealed class BackupWorld : IAsyncDisposable
 
     public LocalMetadataStore Store { get; private set; } = null!;
 
+    public bool IsByShard { get; set; }
+
     public RecordingLogger Log { get; } = new();
 
     public BackupWorker Worker { get; private set; } = null!;
@@ -68,6 +70,7 @@ internal sealed class BackupWorld : IAsyncDisposable
             Interval = Interval,
             KeptMax = KeptMax,
             IsShared = true,
+            IsByShardAsync = (_, _) => new(IsByShard),
             Metrics = metrics,
         });
 
