@@ -1,3 +1,4 @@
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata;
@@ -34,10 +35,13 @@ public sealed record MetadataShardStatus(
 {
     /// <summary>Whether the member leads, or follows a known leader.</summary>
     public bool IsReady => Role == MetadataRole.Leader || (Role == MetadataRole.Follower && Leader is not null);
+
+    /// <summary>Whether the node has no copy of the shard. Its leader and members are only hints then.</summary>
+    public bool IsVacant => Role == MetadataRole.None && Term == 0 && AppliedIndex == 0;
 }
 
 /// <summary>A metadata replica.</summary>
-/// <param name="Shards">How many shards it replicates: all, except while it is being added or removed.</param>
+/// <param name="Shards">How many shards it replicates, of those that are known here.</param>
 /// <param name="Leading">How many shards it leads, as far as is known here.</param>
 public sealed record MetadataMember(DataNodeId Node, int Shards, int Leading);
 
@@ -58,10 +62,14 @@ public sealed record MetadataOverview(
     public IReadOnlySet<DataNodeId> Members =>
         Enumerable.Range(0, ShardCount).SelectMany(MembersOf).ToHashSet();
 
-    private IEnumerable<DataNodeId> MembersOf(int shard)
-    {
-        var views = Nodes.Select(node => node.Shards[shard]).ToList();
-        return views.Where(view => view.Role == MetadataRole.Leader).MaxBy(view => view.Term)?.Members
-            ?? views.SelectMany(view => view.Members);
-    }
+    /// <summary>Null while every member has every shard.</summary>
+    public ShardPlacement? Placement { get; init; }
+
+    /// <summary>The view of a shard's leader; null without one.</summary>
+    public MetadataShardStatus? FindLeading(int shard) =>
+        Nodes.Select(node => node.Shards[shard]).Where(view => view.Role == MetadataRole.Leader).MaxBy(one => one.Term);
+
+    public IReadOnlyList<DataNodeId> MembersOf(int shard) => FindLeading(shard)?.Members
+        ?? Placement?.Members[shard]
+        ?? [.. Nodes.SelectMany(node => node.Shards[shard].Members).Distinct()];
 }
