@@ -26,6 +26,9 @@ public sealed record ClusterMetadataSetup
     /// <summary>This process's node id, if it is a metadata replica.</summary>
     public DataNodeId? Self { get; init; }
 
+    /// <summary>Set for a process that may read settings. Others find the shards by hints alone.</summary>
+    public bool FollowsPlacement { get; init; }
+
     /// <summary>The replica in this process, if any, which is called without a socket.</summary>
     public IMetadataService? Local { get; init; }
 

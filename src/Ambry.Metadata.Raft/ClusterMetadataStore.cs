@@ -1,3 +1,5 @@
+using Ambry.Metadata.Placement;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Storage.Snapshots;
@@ -17,6 +19,7 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
     private readonly ClusterMetadataSetup _setup;
     private readonly ILogger _logger;
     private readonly MetadataAdmin _admin;
+    private readonly ShardPlacements _placements;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
     private readonly List<IDisposable> _gauges;
@@ -38,12 +41,14 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         _setup = setup;
         _logger = logger;
         _admin = new MetadataAdmin(parts.Caller, parts.Poll, parts.Release);
+        _placements = new ShardPlacements(this, parts, logger);
         _timer = new PeriodicTimer(setup.Options.MaintenancePeriod, setup.Time);
         var metrics = setup.Options.Metrics;
         _gauges =
         [
             metrics.Watch(MetadataGauge.Shards, () => shards.Count),
             metrics.Watch(MetadataGauge.Leaderless, () => LeaderlessShards.Count),
+            metrics.Watch(MetadataGauge.Moving, () => _placements.Current?.Moves.Count ?? 0),
         ];
         if (setup.Self is { } self)
         {
@@ -54,7 +59,11 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
     /// <summary>Every shard has had a leader within <see cref="ClusterMetadataSetup.LeaderlessLimit"/>.</summary>
     public override bool IsReady => LeaderlessShards.Count == 0;
 
-    /// <summary>Shards that keep the process from being ready.</summary>
+    public IShardPlacements Placements => _placements;
+
+    internal IPlacementView PlacementView => _placements;
+
+    /// <summary>The shards without a leader. Only shard 0 among them keeps the process from serving.</summary>
     public IReadOnlyList<int> LeaderlessShards => _parts.Caller.Directory.Leaderless(_setup.LeaderlessLimit);
 
     /// <summary>An upper bound on the age of the cached buckets and settings.</summary>
@@ -75,18 +84,35 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         var store = new ClusterMetadataStore(parts, [.. shards], setup, logger);
         Log.ClusterOpened(logger, count, parts.Caller.Directory.Members.Count);
         store.Start(setup.Options.Workers);
-        return store;
+        try
+        {
+            if (setup.FollowsPlacement)
+            {
+                await store._placements.ReadAsync(token).ConfigureAwait(false);
+            }
+
+            return store;
+        }
+        catch
+        {
+            await store.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     public ValueTask<MetadataOverview> StatusAsync(CancellationToken token) => _admin.StatusAsync(token);
 
     public ValueTask<MetadataChange> AddMemberAsync(
         DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
-        _admin.AddMemberAsync(member, progress, token);
+        _placements.Current is null
+            ? _admin.AddMemberAsync(member, progress, token)
+            : SettleAsync(_placements.PlaceAsync(replicas: null, [member], token), progress, token);
 
     public ValueTask<MetadataChange> RemoveMemberAsync(
         DataNodeId member, IProgress<MetadataProgress>? progress, CancellationToken token) =>
-        _admin.RemoveMemberAsync(member, progress, token);
+        _placements.Current is null
+            ? _admin.RemoveMemberAsync(member, progress, token)
+            : SettleAsync(_placements.WithdrawAsync(member, token), progress, token);
 
     public ValueTask<MetadataChange> BalanceLeadersAsync(
         IProgress<MetadataProgress>? progress, CancellationToken token) =>
@@ -121,17 +147,24 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
         Log.ClusterClosed(_logger);
     }
 
+    private async ValueTask<MetadataChange> SettleAsync(
+        ValueTask<string?> change, IProgress<MetadataProgress>? progress, CancellationToken token) =>
+        await change.ConfigureAwait(false) is { } refusal
+            ? new MetadataChange([], refusal)
+            : await _placements.SettleAsync(progress, token).ConfigureAwait(false);
+
     /// <summary>Opens a snapshot on the leader, trying the last known leader first.</summary>
     private ValueTask<IShardSnapshot> OpenSnapshotAsync(int shard, CancellationToken token)
     {
         var directory = _parts.Caller.Directory;
         var leader = directory.LeaderOf(shard);
-        DataNodeId[] members = [.. directory.Members.OrderBy(member => member == leader ? 0 : 1)];
+        DataNodeId[] members = [.. directory.CandidatesFor(shard).OrderBy(member => member == leader ? 0 : 1)];
         return RemoteSnapshot.OpenAsync(_parts.Snapshots, shard, members, token);
     }
 
     private void Start(WorkerRegistry workers) => _loops = Task.WhenAll(
         _parts.Poll.RunAsync(workers.Add("metadata members"), _stop.Token),
         _parts.View.RunAsync(workers.Add("metadata buckets"), _stop.Token),
+        _setup.FollowsPlacement ? _placements.FollowAsync(_stop.Token) : Task.CompletedTask,
         MaintainAsync(workers.Add("metadata maintenance")));
 }

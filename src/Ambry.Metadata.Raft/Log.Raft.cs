@@ -1,3 +1,5 @@
+using Ambry.Metadata.Placement;
+using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
@@ -81,4 +83,16 @@ internal static partial class Log
         LogLevel.Information,
         "Metadata shard {Shard}: the leader of term {Term} steps down as planned: {Cause}.")]
     public static partial void Resigned(ILogger logger, int shard, long term, string cause);
+
+    [LoggerMessage(5160, LogLevel.Information, "Metadata shard {Shard}: {Node} is no member, and deleted its copy.")]
+    public static partial void CopyDeleted(ILogger logger, int shard, DataNodeId node);
+
+    [LoggerMessage(5161, LogLevel.Information, "The metadata store {Move}.")]
+    public static partial void MoveBegun(ILogger logger, ShardMove move);
+
+    [LoggerMessage(5162, LogLevel.Warning, "Metadata shard {Shard} does not move: {Cause}")]
+    public static partial void MoveRefused(ILogger logger, int shard, string cause);
+
+    [LoggerMessage(5163, LogLevel.Warning, "The metadata replica {Node} takes no changes, because a restore reads it.")]
+    public static partial void Frozen(ILogger logger, DataNodeId node);
 }

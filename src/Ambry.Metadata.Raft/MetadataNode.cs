@@ -1,8 +1,9 @@
 using Ambry.Log;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Raft.Recovery;
 using Ambry.Metadata.Raft.Remote;
-using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
 using Ambry.Protocol;
@@ -10,12 +11,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft;
 
-/// <summary>A metadata replica: one node log, and a state and a Raft member for every shard. Thread safe.</summary>
+/// <summary>A metadata node: one node log, and a state and a Raft member for each of its shards.</summary>
+/// <remarks>Thread safe.</remarks>
 public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 {
-    private const int ProposalCommandsMax = 1000;
-    private const int ProposalBytesMax = 512 * 1024;
-
     /// <summary>Assumed by a member that waits to be added, and so knows of no others.</summary>
     private const int UsualMembers = 3;
 
@@ -30,12 +29,12 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
     private readonly PeriodicTimer _timer;
-    private readonly List<RaftShard> _shards = [];
+    private readonly HostedShards _shards;
+    private readonly PlacementService _placements;
+    private readonly ShardRepair _repair;
     private readonly List<IDisposable> _gauges = [];
     private readonly BalanceTiming _balancing = new();
     private IMetadataCalls? _calls;
-    private MemberSnapshots? _snapshots;
-    private ShardRepair? _repair;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isStarted;
     private volatile bool _isDraining;
@@ -48,13 +47,24 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _logger = logger;
         _downgrades = new DowngradeGuard(setup.Disk, setup.Folder, logger);
         _timer = new PeriodicTimer(setup.Timing.SupervisionPeriod, setup.Time);
+        _shards = new HostedShards(this, setup, parts, logger);
+        _placements = new PlacementService(_shards, setup, logger);
+        _repair = new ShardRepair(_shards.Snapshots.Groups, parts.Logs, setup.Time, logger);
     }
 
-    /// <summary>Whether every shard has a known leader and a healthy local copy.</summary>
-    public bool IsReady => _isStarted && _shards.TrueForAll(shard => shard.IsOpen && shard.Leader is not null);
+    /// <summary>Whether each of its shards has a known leader and a healthy local copy.</summary>
+    public bool IsReady => _isStarted && Joined.All(shard => shard is { IsOpen: true, Leader: not null });
+
+    /// <summary>Whether it has joined the store with healthy copies, although some may have no leader.</summary>
+    public bool HasJoined => IsReady
+        || (_isStarted && Joined.All(shard => shard is { IsOpen: true })
+            && (Placement is not null || _shards.Find(0)?.Leader is not null));
+
+    /// <summary>Whether a restore has stopped all changes, until this member opens again.</summary>
+    public bool IsFrozen => _placements.IsFrozen;
 
     /// <summary>Whether a group has stopped until this member opens again.</summary>
-    public bool HasFailedGroup => _shards.Exists(shard => shard.Group.HasFailed);
+    public bool HasFailedGroup => _shards.Any(shard => shard.Group.HasFailed);
 
     public DataNodeId Self => _setup.Self;
 
@@ -65,12 +75,22 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// Each shard has a stream from every other member, and a second while a broken one closes. One more member may be
     /// joining or leaving.
     /// </summary>
-    public int StreamsNeeded => 2 * _shards.Sum(shard => Math.Max(shard.Members.Count, UsualMembers));
+    public int StreamsNeeded => 2 * _parts.Members.Sum(shard => Math.Max(shard.Members.Nodes.Count, UsualMembers));
 
-    internal IReadOnlyList<RaftShard> Shards => _shards;
+    internal HostedShards Shards => _shards;
+
+    internal PlacementService Placements => _placements;
 
     /// <summary>The buckets of the system shard as applied here.</summary>
     internal BucketCache BucketCache => _parts.BucketCache;
+
+    private ShardPlacement? Placement => _setup.Placement()?.Current;
+
+    /// <summary>The shards that this node should serve; null stands for a missing copy.</summary>
+    private IEnumerable<RaftShard?> Joined => Enumerable.Range(0, _shards.Total)
+        .Where(shard => Placement is not { } placed || (placed.Members[shard].Contains(Self)
+            && !placed.Moves.Any(move => move.Shard == shard && move.From == Self)))
+        .Select(_shards.Find);
 
     /// <summary>
     /// Opens or creates the member's folder, migrating a single-process store if it finds one. Returns before the
@@ -89,7 +109,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
             await parts.OpenAsync(token).ConfigureAwait(false);
             node = new MetadataNode(setup, parts, logger);
             await node.CreateShardsAsync(token).ConfigureAwait(false);
-            Log.MemberOpened(logger, setup.Self.ToString(), setup.Folder, node._shards.Count);
+            Log.MemberOpened(logger, setup.Self.ToString(), setup.Folder, node._shards.Total);
             node._loop = node.RunAsync();
             return node;
         }
@@ -119,20 +139,21 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         ];
     }
 
-    public MetadataStatus Status() => new(Self, [.. _shards.Select(shard => shard.Status())]);
+    public MetadataStatus Status() => new(Self, [.. Enumerable.Range(0, _shards.Total).Select(_shards.StatusOf)]);
 
     /// <summary>Whether this member leads a shard now.</summary>
-    public bool Leads(int shard) => shard < _shards.Count && _shards[shard].IsLeader;
+    public bool Leads(int shard) => _shards.Find(shard) is { IsLeader: true };
 
     /// <summary>Steps down permanently in all shards, so that a shutdown interrupts no requests.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
         _isDraining = true;
+        _shards.MayOpen = false;
         await Task.WhenAll(_shards.Select(shard => shard.DrainAsync(token).AsTask())).ConfigureAwait(false);
         var timing = _setup.Timing;
         for (int i = 0; i < 2 * timing.ElectionMaxMilliseconds / DrainPoll.TotalMilliseconds; i++)
         {
-            if (_shards.TrueForAll(shard => shard.Leader is { } leader && (leader != Self || shard.Members.Count == 1)))
+            if (_shards.All(shard => shard.Leader is { } leader && (leader != Self || shard.Members.Count == 1)))
             {
                 return;
             }
@@ -151,8 +172,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task ServeStreamAsync(int channel, Stream stream, CancellationToken token) =>
-        channel >= 0 && channel < _shards.Count
-            ? _shards[channel].Group.ServeAsync(stream, token)
+        channel >= 0 && channel < _shards.Total
+            ? _shards.ServeAsync(channel, stream, token)
             : _calls?.ServeStreamAsync(channel, stream, token) ?? Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
@@ -165,13 +186,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         _gauges.ForEach(gauge => gauge.Dispose());
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        await _downgrades.UpdateAsync(_parts.States).ConfigureAwait(false);
-        if (_snapshots is { } snapshots)
-        {
-            await snapshots.DisposeAsync().ConfigureAwait(false);
-        }
-
-        await Task.WhenAll(_shards.Select(shard => shard.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await RecordLevelAsync().ConfigureAwait(false);
+        await _shards.DisposeAsync().ConfigureAwait(false);
         _timer.Dispose();
         await _parts.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
@@ -184,10 +200,10 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// <summary>Runs one supervision round: truncates the log, restarts stopped groups and balances leaders.</summary>
     internal async ValueTask SuperviseOnceAsync(CancellationToken token)
     {
-        _parts.Logs.RetainFor(_parts.States.Sum(state => state.StoredBytes));
+        _parts.Logs.RetainFor(_parts.States.Sum(state => state?.StoredBytes ?? 0));
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
         {
-            await _repair!.LookAsync(shard, token).ConfigureAwait(false);
+            await _repair.LookAsync(shard, token).ConfigureAwait(false);
             if (shard.Group.HasFailed)
             {
                 continue;
@@ -197,6 +213,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
             await shard.Group.SuperviseAsync(token).ConfigureAwait(false);
         }
 
+        await _shards.DeleteRemovedAsync(token).ConfigureAwait(false);
         int led = _shards.Count(shard => shard.IsLeader);
         if (!_isDraining && _balancing.IsDue(led) && await BalanceOnceAsync(token).ConfigureAwait(false))
         {
@@ -217,7 +234,8 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
             needed = Math.Max(needed, shard.Group.State.LastCommittedEntryIndex);
         }
 
-        return _parts.Logs.UsedBytes < _setup.LogOptions.HoldBytesMax && _snapshots is { } snapshots
+        var snapshots = _shards.Snapshots;
+        return _parts.Logs.UsedBytes < _setup.LogOptions.HoldBytesMax
             ? Math.Min(needed, Math.Min(
                 snapshots.Source.NeededFrom(shard.Number), snapshots.Groups.NeededFrom(shard.Number)))
             : needed;
@@ -229,14 +247,14 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// </summary>
     internal async ValueTask<bool> BalanceOnceAsync(CancellationToken token)
     {
-        if (IsChangingMembers() || !_setup.SpreadsLeaders())
+        if (Placement is not null || IsChangingMembers() || !_setup.SpreadsLeaders())
         {
             return false;
         }
 
         var led = _shards.Where(shard => shard.IsLeader).ToArray();
         int live = led.SelectMany(shard => shard.Group.LiveMembers).Distinct().Count();
-        int share = (_shards.Count + Math.Max(live, 1) - 1) / Math.Max(live, 1);
+        int share = (_shards.Total + Math.Max(live, 1) - 1) / Math.Max(live, 1);
         share = live > UsualMembers ? Math.Max(ShareMin, share) : share;
         if (led.Length <= share || led.Any(shard => shard.Members.Except(shard.Group.LiveMembers).Any()))
         {
@@ -244,7 +262,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         }
 
         var given = led[_setup.Ids.NextInt(led.Length)];
-        Log.Balancing(_logger, led.Length, _shards.Count, given.Number);
+        Log.Balancing(_logger, led.Length, _shards.Total, given.Number);
         return await given.HandOverAsync("it leads more than its share", token).ConfigureAwait(false);
     }
 
@@ -252,35 +270,22 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     /// Whether a member is being added or removed, shard by shard. A newcomer cannot take its share until the end, and
     /// a leader change would restart that shard's step.
     /// </summary>
-    private bool IsChangingMembers() => _shards.Exists(shard => shard.Group.Membership.IsChangingMembers
-        || !_shards[0].Members.ToHashSet().SetEquals(shard.Members));
+    private bool IsChangingMembers() => Joined.Any(shard => shard is null || shard.Group.Membership.IsChangingMembers
+            || !_parts.Members[0].Members.Nodes.SequenceEqual(shard.Members));
+
+    private ValueTask RecordLevelAsync() => _shards.WhileFixedAsync(
+        () => _downgrades.UpdateAsync(
+            _parts.States.OfType<IShardState>(), _parts.States[0], _setup.Placement()?.Level ?? 0),
+        CancellationToken.None);
 
     private async ValueTask CreateShardsAsync(CancellationToken token)
     {
-        _snapshots = new MemberSnapshots(this, _parts.States, _setup);
-        _repair = new ShardRepair(_snapshots.Groups, _parts.Logs, _setup.Time, _logger);
-        var snapshots = _setup.Snapshots?.Invoke(this) ?? _snapshots.Groups;
-        var limits = ShardLimits.From(_setup.Options);
-        limits = limits with
-        {
-            BatchCommands = Math.Min(limits.BatchCommands, ProposalCommandsMax),
-            BatchBytes = Math.Min(limits.BatchBytes, ProposalBytesMax),
-        };
-        for (int i = 0; i < _parts.States.Count; i++)
-        {
-            await GroupOpening.ReconcileAsync(i, _parts.Logs.For(i), _parts.States[i], snapshots, token)
-                .ConfigureAwait(false);
-            var parts = new RaftGroupSetup(
-                i, Self, _parts.Logs.For(i), _parts.States[i], _parts.BucketCache, _parts.Members[i], _setup.Client,
-                _setup.Timing, _setup.Time, _setup.Logs)
-            { Snapshots = snapshots, Metrics = _setup.Options.Metrics };
-            _shards.Add(new RaftShard(parts, limits, _setup.Ids));
-        }
-
+        await _shards.CreateAllAsync(token).ConfigureAwait(false);
         var metrics = _setup.Options.Metrics;
-        _gauges.Add(metrics.Watch(MetadataGauge.Shards, () => _shards.Count));
-        _gauges.Add(metrics.Watch(MetadataGauge.Leaderless, () => _shards.Count(shard => shard.Leader is null)));
-        _calls = _setup.Calls?.Invoke(this) ?? MetadataService.Of(this, _setup, _snapshots);
+        _gauges.Add(metrics.Watch(MetadataGauge.Hosted, () => _shards.Count()));
+        _gauges.Add(metrics.Watch(MetadataGauge.Shards, () => _shards.Total));
+        _gauges.Add(metrics.Watch(MetadataGauge.Leaderless, () => Joined.Count(shard => shard?.Leader is null)));
+        _calls = _setup.Calls?.Invoke(this) ?? MetadataService.Of(this, _setup, _shards.Snapshots);
     }
 
     private async Task RunAsync()
@@ -297,7 +302,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
                 if (status.Activity.IsIdle)
                 {
                     // Heartbeats count from the last round, so those of all shards now share their wake-ups.
-                    _shards.ForEach(shard => shard.Group.Reads.Renew());
+                    _shards.ToList().ForEach(shard => shard.Group.Reads.Renew());
                 }
 
                 await SuperviseSafelyAsync().ConfigureAwait(false);
@@ -324,6 +329,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         await new FirstStart(_setup, _parts, _logger).RunAsync(_stop.Token).ConfigureAwait(false);
         await Task.WhenAll(_shards.Select(StartAsync)).ConfigureAwait(false);
         _isStarted = true;
+        _shards.MayOpen = !_isDraining;
     }
 
     private async Task StartAsync(RaftShard shard)
@@ -342,7 +348,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     {
         try
         {
-            await _downgrades.UpdateAsync(_parts.States).ConfigureAwait(false);
+            await RecordLevelAsync().ConfigureAwait(false);
             await SuperviseOnceAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)

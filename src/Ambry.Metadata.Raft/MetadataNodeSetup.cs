@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Storage;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -36,6 +37,15 @@ public sealed record MetadataNodeSetup
     /// <summary>False while others choose the leaders, by <see cref="IMetadataAdmin.MoveLeadersAsync"/>.</summary>
     public Func<bool> SpreadsLeaders { get; init; } = () => true;
 
+    /// <summary>The client in the same process, which knows the placement; null until it has opened.</summary>
+    public Func<ClusterMetadataStore?> Store
+    {
+        init => Placement = () => value()?.PlacementView;
+    }
+
+    /// <summary>Among how many shards the member divides its memory, unless it has more.</summary>
+    public Func<int> ShardsExpected { get; init; } = () => int.MaxValue;
+
     public required IMetadataClient Client { get; init; }
 
     public required IIdSource Ids { get; init; }
@@ -55,6 +65,8 @@ public sealed record MetadataNodeSetup
 
     /// <summary>The timeouts of the Raft groups.</summary>
     internal RaftTiming Timing { get; init; } = RaftTiming.For(TimeSpan.FromSeconds(1));
+
+    internal Func<IPlacementView?> Placement { get; init; } = () => null;
 
     internal RaftLogOptions LogOptions { get; init; } = new();
 

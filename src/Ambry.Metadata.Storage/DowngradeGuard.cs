@@ -16,7 +16,11 @@ internal sealed class DowngradeGuard(IDisk disk, string folder, ILogger logger)
     private bool _hasDeltas;
 
     /// <summary>A failure is only logged: the caller must go on to free log space or to close the store.</summary>
-    public async ValueTask UpdateAsync(IEnumerable<IShardState> states)
+    public ValueTask UpdateAsync(IEnumerable<IShardState> states) => UpdateAsync(states, states.First(), _recorded);
+
+    /// <param name="system">Null if the system shard has no copy here.</param>
+    /// <param name="known">A level that the store has reached.</param>
+    public async ValueTask UpdateAsync(IEnumerable<IShardState> states, IShardState? system, int known)
     {
         try
         {
@@ -31,14 +35,13 @@ internal sealed class DowngradeGuard(IDisk disk, string folder, ILogger logger)
                 state.AllowDeltas();
             }
 
-            var system = states.First();
-            if (_recorded == CommandLevel.Newest || system.HasFailed || system.IsDamaged)
+            if (_recorded < CommandLevel.Newest && system is { HasFailed: false, IsDamaged: false })
             {
-                return;
+                var stored = await system.GetAsync(StateKeys.Setting(CommandLevel.SettingName), CancellationToken.None);
+                known = Math.Max(known, CommandLevel.OfStored(stored));
             }
 
-            var stored = await system.GetAsync(StateKeys.Setting(CommandLevel.SettingName), CancellationToken.None);
-            int level = Math.Min(CommandLevel.OfStored(stored), CommandLevel.Newest);
+            int level = Math.Min(known, CommandLevel.Newest);
             if (level > _recorded)
             {
                 await MetadataManifest.RaiseLevelAsync(disk, folder, level, CancellationToken.None);

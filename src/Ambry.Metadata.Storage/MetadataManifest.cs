@@ -36,6 +36,9 @@ internal static class MetadataManifest
         {
             // Shards without a manifest have lost it. Their keys were placed by their number, not by the option.
             int found = disk.ListDirectories(folder).Count(name => name.StartsWith("shard-", StringComparison.Ordinal));
+
+            // A Raft member has the members of every shard, also of one that it has no copy of.
+            found = Math.Max(found, disk.ListFiles($"{folder}/raft").Count(name => !Path.HasExtension(name)));
             int count = found > 0 ? found : shardCount;
             await CreateAsync(disk, folder, count, token);
             return count;

@@ -1,3 +1,4 @@
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata;
@@ -8,6 +9,8 @@ namespace Ambry.Metadata;
 /// </summary>
 public interface IMetadataAdmin
 {
+    IShardPlacements Placements { get; }
+
     ValueTask<MetadataOverview> StatusAsync(CancellationToken token);
 
     /// <summary>Adds a member to each shard's group in turn. Each step ends when the member is in sync.</summary>

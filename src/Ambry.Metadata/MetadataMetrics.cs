@@ -23,6 +23,7 @@ public sealed class MetadataMetrics
     private readonly Counter<long> _flushesDeferred;
     private readonly Counter<long> _leafReads;
     private readonly Counter<long> _leaderChanges;
+    private readonly Counter<double> _applying;
 
     public MetadataMetrics(IMeterFactory factory, TimeProvider time)
         : this(factory.Create(MeterName), time)
@@ -49,6 +50,23 @@ public sealed class MetadataMetrics
             "ambry.metadata.leaf.reads", "{leaf}", "Leaves that were not in memory and were read from a shard's file");
         _leaderChanges = meter.CreateCounter<long>(
             "ambry.metadata.leader.changes", "{change}", "Times that this member saw a shard get a leader");
+        _applying = meter.CreateCounter<double>(
+            "ambry.metadata.apply.time", "s", "Time of applying Raft entries, each until it first waits for a disk");
+        AddGauges(meter);
+    }
+
+    private void AddGauges(Meter meter)
+    {
+        meter.CreateObservableGauge(
+            "ambry.metadata.shards.hosted",
+            () => Of(MetadataGauge.Hosted).Sum(),
+            "{shard}",
+            "Replicas of shards in this process; 0 unless the store is replicated");
+        meter.CreateObservableGauge(
+            "ambry.metadata.shards.moving",
+            () => Largest(MetadataGauge.Moving),
+            "{shard}",
+            "Shards that are getting or giving up a replica");
         meter.CreateObservableUpDownCounter(
             "ambry.metadata.memory", Memory, "By", "Changes that are not flushed yet, and leaves kept in memory");
         meter.CreateObservableUpDownCounter(
@@ -81,6 +99,8 @@ public sealed class MetadataMetrics
     internal void Stalled(long begun) => _stallDuration.Record(SecondsSince(begun));
 
     internal void FlushDeferred() => _flushesDeferred.Add(1);
+
+    internal void Applied(long begun) => _applying.Add(SecondsSince(begun));
 
     internal void LeafRead() => _leafReads.Add(1);
 
@@ -135,4 +155,6 @@ internal enum MetadataGauge
     Lag,
     Shards,
     Leaderless,
+    Hosted,
+    Moving,
 }

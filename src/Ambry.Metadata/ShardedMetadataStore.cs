@@ -76,6 +76,10 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public ValueTask<MetadataError> RequireUpgradeAsync(CancellationToken token) =>
         _shards.Settings.RaiseLevelAsync(CommandLevel.Fields, token);
 
+    /// <summary>Shuts out the releases that need every shard on every node, and a backup in one blob.</summary>
+    public ValueTask<MetadataError> RequirePlacementAsync(CancellationToken token) =>
+        _shards.Settings.RaiseLevelAsync(CommandLevel.Placement, token);
+
     public virtual ValueTask<BucketRecord?> FindBucketAsync(string name, CancellationToken token) =>
         ValueTask.FromResult(_shards.Buckets.Find(name));
 

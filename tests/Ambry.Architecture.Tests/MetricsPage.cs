@@ -214,6 +214,8 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         metrics.FlushDeferred();
         metrics.LeafRead();
         metrics.LeaderChanged();
+        metrics.Applied(metrics.Now);
+        metrics.Watch(MetadataGauge.Moving, () => 0);
         metrics.Watch(MetadataGauge.Shards, () => 1);
         metrics.Watch(MetadataGauge.Leaderless, () => 0);
     }

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
@@ -16,35 +17,49 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupSetup setup)
     private readonly SemaphoreSlim _gate = new(1, 1);
 
     /// <summary>Given the recorded level, the nodes that must know a level; null to refuse the change.</summary>
-    private delegate (int Level, IEnumerable<DataNodeId> Nodes)? Requirement(int recorded);
+    private delegate (int Level, IEnumerable<DataNodeId> Nodes)? Requirement(int recorded, DataNodeId[] holders);
 
-    /// <summary>Looks at the kind first, which follows the version byte: most commands need no decoding.</summary>
-    public static bool RaisesLevel(ReadOnlySpan<byte> command) =>
-        command is [_, (byte)CommandKind.PutSettingOfMany, ..]
-        && CommandCodec.TryDecode(command, out var decoded)
-        && decoded is PutSettingCommand { Name: CommandLevel.SettingName };
-
-    public ValueTask<CommandOutcome> RaiseAsync(ReadOnlyMemory<byte> command, CancellationToken token) => RunAsync(
-        recorded => LevelIn(command.Span) is var level && level >= recorded
-            ? (level, shard.Members.Where(member => level > recorded && member != setup.Self))
-            : null,
-        () => shard.EnqueueAsync(command, token),
-        token);
+    /// <summary>A node is listed in the placement before it joins another shard, and is checked then.</summary>
+    public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
+    {
+        Requirement? toCheck = FindSetting(command.Span) switch
+        {
+            { Name: CommandLevel.SettingName, Kind: CommandKind.PutSettingOfMany } put => (recorded, holders) =>
+                CommandLevel.Parse(put.Value.Span) is var level && level >= recorded
+                    ? (level, shard.Members.Union(holders).Where(member => level > recorded && member != setup.Self))
+                    : null,
+            { Name: ShardPlacement.SettingName } => (recorded, _) => (recorded, []),
+            _ => null,
+        };
+        return toCheck is null
+            ? shard.EnqueueAsync(command, token)
+            : RunAsync(toCheck, () => shard.EnqueueAsync(command, token), token);
+    }
 
     public async ValueTask<MetadataError> AddMemberAsync(DataNodeId node, CancellationToken token)
     {
         var outcome = await RunAsync(
-            level => (level, level > CommandLevel.First && !shard.Members.Contains(node) ? [node] : []),
+            (level, _) => (level, level > CommandLevel.First && !shard.Members.Contains(node) ? [node] : []),
             async () => new CommandOutcome(
                 await shard.Group.Membership.AddMemberAsync(node, token).ConfigureAwait(false)),
             token).ConfigureAwait(false);
         return outcome.Error;
     }
 
-    private static int LevelIn(ReadOnlySpan<byte> command) =>
-        CommandCodec.TryDecode(command, out var decoded) && decoded is PutSettingCommand put
-            ? CommandLevel.Parse(put.Value.Span)
-            : 0;
+    /// <summary>Looks at the kind first, which follows the version byte: most commands need no decoding.</summary>
+    private static PutSettingCommand? FindSetting(ReadOnlySpan<byte> command) =>
+        command is [_, (byte)CommandKind.PutSetting or (byte)CommandKind.PutSettingOfMany, ..]
+        && CommandCodec.TryDecode(command, out var decoded)
+            ? decoded as PutSettingCommand
+            : null;
+
+    /// <summary>Call it after a read that confirmed the leadership.</summary>
+    private async ValueTask<DataNodeId[]> ReadHoldersAsync(CancellationToken token)
+    {
+        const string Name = ShardPlacement.SettingName;
+        var stored = await shard.State.GetAsync(StateKeys.Setting(Name), token).ConfigureAwait(false);
+        return [.. ShardPlacement.Parse(stored is { } value ? StoredValues.Setting(Name, value) : null)?.Holders ?? []];
+    }
 
     private async ValueTask<CommandOutcome> RunAsync(
         Requirement toCheck, Func<ValueTask<CommandOutcome>> change, CancellationToken token)
@@ -84,7 +99,9 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupSetup setup)
             return level.Error;
         }
 
-        if (toCheck(CommandLevel.OfStored(level.FirstValue)) is not var (needed, nodes) || needed > CommandLevel.Newest)
+        var holders = await ReadHoldersAsync(token).ConfigureAwait(false);
+        if (toCheck(CommandLevel.OfStored(level.FirstValue), holders) is not var (needed, nodes)
+            || needed > CommandLevel.Newest)
         {
             return MetadataError.PreconditionFailed;
         }

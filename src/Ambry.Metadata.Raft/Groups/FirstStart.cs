@@ -25,7 +25,7 @@ internal sealed class FirstStart(MetadataNodeSetup setup, MemberComponents parts
                 .Distinct()
                 .Where(node => node != setup.Self),
         ];
-        if (others.Length == 0 || HasEntries())
+        if (others.Length == 0 || HasEntries() || parts.MembershipIndex > 0)
         {
             return;
         }

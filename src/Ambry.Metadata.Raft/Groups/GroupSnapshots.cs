@@ -79,6 +79,22 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the fetch of a shard whose group has stopped.</summary>
+    public async ValueTask AbandonAsync(int shard)
+    {
+        Staging? staging;
+        lock (_gate)
+        {
+            _stagings.Remove(shard, out staging);
+        }
+
+        if (staging is not null)
+        {
+            await staging.Abandoned.CancelAsync().ConfigureAwait(false);
+            await staging.Running.ConfigureAwait(false);
+        }
+    }
+
     public ValueTask<InstalledSnapshot?> FindInstalledAsync(int shard, CancellationToken token) =>
         ValueTask.FromResult(_find(shard)?.Installed);
 
@@ -178,13 +194,14 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
 
     private async Task StageAsync(SnapshotReference reference, SwappableShardState state, Staging staging)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, staging.Abandoned.Token);
         InstalledSnapshot? staged = null;
         try
         {
-            await _places.WaitAsync(_stop.Token).ConfigureAwait(false);
+            await _places.WaitAsync(stop.Token).ConfigureAwait(false);
             try
             {
-                staged = await PullAsync(reference, state, staging.Progress).ConfigureAwait(false);
+                staged = await PullAsync(reference, state, staging.Progress, stop.Token).ConfigureAwait(false);
             }
             finally
             {
@@ -212,7 +229,7 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
     }
 
     private async ValueTask<InstalledSnapshot?> PullAsync(
-        SnapshotReference reference, SwappableShardState state, PullProgress progress)
+        SnapshotReference reference, SwappableShardState state, PullProgress progress, CancellationToken stop)
     {
         DataNodeId[] others = [.. reference.Members.Where(one => one != reference.Source && one != _self)];
         var outcome = await _pull.RunAsync(
@@ -220,7 +237,7 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
             [reference.Source, .. others],
             async token => await state.BeginImportAsync(token).ConfigureAwait(false),
             progress,
-            _stop.Token).ConfigureAwait(false);
+            stop).ConfigureAwait(false);
         if (outcome.Error == SnapshotError.None)
         {
             return outcome.At;
@@ -234,6 +251,8 @@ internal sealed class GroupSnapshots : IGroupSnapshots, IAsyncDisposable
     private sealed class Staging
     {
         public PullProgress Progress { get; } = new();
+
+        public CancellationTokenSource Abandoned { get; } = new();
 
         public Task Running { get; set; } = Task.CompletedTask;
 

@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Metadata.Commands;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
 using Ambry.Metadata.Storage.Engine;
@@ -22,7 +23,8 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
     private RaftLogs? _logs;
     private IDisposable? _logGauge;
 
-    public List<IShardState> States { get; } = [];
+    /// <summary>By shard; null for one without an open copy.</summary>
+    public IShardState?[] States { get; private set; } = [];
 
     public List<MemberStorage> Members { get; } = [];
 
@@ -50,9 +52,10 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         }
 
         await OpenMembersAsync(token).ConfigureAwait(false);
-        for (int i = 0; i < Logs.ShardCount; i++)
+        States = new IShardState?[Logs.ShardCount];
+        foreach (int shard in Enumerable.Range(0, States.Length).Where(HasCopy))
         {
-            States.Add(await OpenStateAsync(i, token).ConfigureAwait(false));
+            States[shard] = await OpenStateAsync(shard, token).ConfigureAwait(false);
         }
 
         if (isMigrating)
@@ -63,16 +66,79 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         await LoadBucketCacheAsync(token).ConfigureAwait(false);
     }
 
+    /// <summary>False if the copy was given up, or the node has never been a member of the shard.</summary>
+    public bool HasCopy(int shard) => Logs.NeedsMigration || (!Members[shard].IsVacant
+        && (Members[shard].Members.Nodes.Count > 0 || Logs.For(shard).LastIndex > 0 || HasFolder(shard)));
+
+    /// <summary>Opens a closed copy, or makes an empty one for a learner.</summary>
+    public async ValueTask OccupyAsync(int shard, CancellationToken token)
+    {
+        await ClearAsync(shard, token).ConfigureAwait(false);
+        await Members[shard].OccupyAsync().ConfigureAwait(false);
+        States[shard] ??= await OpenStateAsync(shard, token).ConfigureAwait(false);
+        if (shard == 0)
+        {
+            await LoadBucketCacheAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc cref="MemberStorage.VacateAsync"/>
+    public async ValueTask VacateAsync(int shard, MemberSet others, long asOf, CancellationToken token)
+    {
+        try
+        {
+            await MarkAsync().ConfigureAwait(false);
+        }
+        catch (IOException full) when (full is DiskFullException or LogFullException && HasFolder(shard))
+        {
+            // After a crash the copy then counts as lost. That is safe, since its log and its vote are intact.
+            await _disk.DeleteTreeAsync($"{_folder}/{NameOf(shard)}", token).ConfigureAwait(false);
+            await MarkAsync().ConfigureAwait(false);
+        }
+
+        await ClearAsync(shard, token).ConfigureAwait(false);
+
+        async ValueTask MarkAsync()
+        {
+            await MetadataManifest.RaiseLevelAsync(_disk, _folder, CommandLevel.Placement, token).ConfigureAwait(false);
+            await Members[shard].VacateAsync(others, asOf).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Removes the files and entries of a copy that was given up. The term and the vote stay.</summary>
+    public async ValueTask ClearAsync(int shard, CancellationToken token)
+    {
+        if (Members[shard].IsVacant && HasFolder(shard))
+        {
+            await _disk.DeleteTreeAsync($"{_folder}/{NameOf(shard)}", token).ConfigureAwait(false);
+        }
+
+        if (Members[shard].IsVacant && Logs.For(shard).LastIndex > 0)
+        {
+            await Logs.For(shard).ResetAsync(0, 0, token).ConfigureAwait(false);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         // Shards close the states that they were given; closing twice is harmless.
-        foreach (var state in States)
+        foreach (var state in States.OfType<IShardState>())
         {
             await state.DisposeAsync().ConfigureAwait(false);
         }
 
         await CloseLogAsync().ConfigureAwait(false);
     }
+
+    private static string NameOf(int shard) => $"shard-{shard:D4}";
+
+    private bool HasFolder(int shard) => _disk.ListDirectories(_folder).Contains(NameOf(shard));
+
+    /// <summary>An engine's budget is fixed when it opens, so it allows for the shards that are to come.</summary>
+    private int CountSharers() => Math.Clamp(
+        Math.Max(setup.ShardsExpected(), Members.Count(one => !one.IsVacant && one.Members.Nodes.Count > 0)),
+        1,
+        Logs.ShardCount);
 
     private async ValueTask OpenLogAsync(CancellationToken token)
     {
@@ -137,7 +203,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
     /// </summary>
     private async ValueTask MigrateAsync(CancellationToken token)
     {
-        long[] ends = [.. States.Select(state => state.FlushedIndex)];
+        long[] ends = [.. States.Select(state => state!.FlushedIndex)];
         for (int i = 0; i < ends.Length; i++)
         {
             if (ends[i] < Logs.LastBatches[i])
@@ -158,7 +224,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         {
             HasOtherCopies = !Logs.NeedsMigration && HasOthers(shard),
         };
-        return OpenStateAsync($"{_folder}/shard-{shard:D4}", log, token);
+        return OpenStateAsync($"{_folder}/{NameOf(shard)}", log, token);
     }
 
     private bool HasOthers(int shard) => Members[shard].Members.Nodes.Any(node => node != setup.Self);
@@ -168,12 +234,12 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
     {
         try
         {
-            if (!States[0].HasFailed)
+            if (States[0] is { HasFailed: false } system)
             {
-                await BucketCacheLoader.LoadAsync(States[0], BucketCache, token).ConfigureAwait(false);
+                await BucketCacheLoader.LoadAsync(system, BucketCache, token).ConfigureAwait(false);
             }
         }
-        catch (CorruptRecordException) when (States[0].IsDamaged && HasOthers(0))
+        catch (CorruptRecordException) when (States[0]!.IsDamaged && HasOthers(0))
         {
             return;
         }
@@ -183,7 +249,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         setup.OpenState is { } open
             ? await open(folder, log).ConfigureAwait(false)
             : await SwappableShardState.OpenAsync(
-                _disk, folder, ShardEngineOptions.For(Logs.ShardCount, setup.Options), log, setup.Time, logger,
+                _disk, folder, ShardEngineOptions.For(CountSharers(), setup.Options), log, setup.Time, logger,
                 token)
                 .ConfigureAwait(false);
 
@@ -199,7 +265,7 @@ internal sealed class MemberComponents(MetadataNodeSetup setup, ILogger logger) 
         {
             // The file is durable before the first entry. With the first members instead, the group could split.
             string path = MemberStorage.PathOf(folder, i);
-            if (!Logs.NeedsMigration && Logs.For(i).LastIndex > 0 && !_disk.FileExists(path))
+            if (!Logs.NeedsMigration && Logs.For(i) is { LastIndex: > 0 } or { Term: > 0 } && !_disk.FileExists(path))
             {
                 throw new MetadataLostException($"{path} is missing, and with it the members of shard {i}.");
             }

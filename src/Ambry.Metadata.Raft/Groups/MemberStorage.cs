@@ -24,6 +24,7 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     private const int FlagsAt = 4;
     private const byte LearnerFlag = 1;
     private const byte PromotionFlag = 2;
+    private const byte VacantFlag = 4;
     private const int FileBytesMax = 1 << 20;
 
     private readonly IDisk _disk;
@@ -50,6 +51,9 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
 
     /// <summary>Whether the log may lack entries that this member acknowledged before its disk was wiped.</summary>
     public bool IsLearner => _kept.IsLearner;
+
+    /// <summary>Whether this node has given up its copy. The members only tell clients whom to ask then.</summary>
+    public bool IsVacant => _kept.IsVacant;
 
     /// <summary>
     /// Whether this member votes or leads among others, and so must honour promises made before a restart.
@@ -209,6 +213,14 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         }
     }
 
+    /// <summary>Gives up the copy. The group must not run here.</summary>
+    /// <param name="asOf">No membership up to this index counts again.</param>
+    public ValueTask VacateAsync(MemberSet others, long asOf) =>
+        ReplaceAsync(new Kept(Math.Max(asOf, Version), others, IsLearner: true, null) { IsVacant = true });
+
+    /// <summary>Takes a copy again, as a learner. The log and the files of the former one must be gone.</summary>
+    public ValueTask OccupyAsync() => IsVacant ? ReplaceAsync(_kept with { IsVacant = false }) : default;
+
     void IDisposable.Dispose()
     {
         // The group owns this object and may restart the library over it.
@@ -229,8 +241,24 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         return new Kept(
             BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]),
             members,
-            (bytes[FlagsAt] & LearnerFlag) != 0,
-            voters);
+            (bytes[FlagsAt] & LearnerFlag) != 0, voters)
+        {
+            IsVacant = (bytes[FlagsAt] & VacantFlag) != 0,
+        };
+    }
+
+    private async ValueTask ReplaceAsync(Kept next)
+    {
+        await _gate.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            await WriteAsync(next, CancellationToken.None).ConfigureAwait(false);
+            (_kept, _seen) = (next, null);
+        }
+        finally
+        {
+            _gate.Release();
+        }
     }
 
     private ValueTask PublishAsync() =>
@@ -244,7 +272,8 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
         byte[] bytes = new byte[HeaderBytes + members.Length + HashBytes];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Magic);
         bytes[FlagsAt] = (byte)(
-            (kept.IsLearner ? LearnerFlag : 0) | (kept.Voters is null ? 0 : PromotionFlag));
+            (kept.IsLearner ? LearnerFlag : 0) | (kept.Voters is null ? 0 : PromotionFlag)
+            | (kept.IsVacant ? VacantFlag : 0));
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), kept.Version);
         members.CopyTo(bytes, HeaderBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(^HashBytes..), StableHash.Of(bytes.AsSpan(..^HashBytes)));
@@ -267,7 +296,10 @@ internal sealed class MemberStorage : IClusterConfigurationStorage<EndPoint>
     }
 
     /// <param name="Voters">The members that a joining member may vote for until it is added.</param>
-    private sealed record Kept(long Version, MemberSet Members, bool IsLearner, MemberSet? Voters);
+    private sealed record Kept(long Version, MemberSet Members, bool IsLearner, MemberSet? Voters)
+    {
+        public bool IsVacant { get; init; }
+    }
 
     private sealed record Seen(long Version, MemberSet Members);
 }

@@ -25,6 +25,8 @@ internal sealed class RaftApplier(
 
     public ShardMachine Machine => _machine;
 
+    public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
+
     /// <summary>Call once, and again after each <see cref="StopAsync"/>.</summary>
     public void Start()
     {
@@ -161,7 +163,10 @@ internal sealed class RaftApplier(
         // Apply even without room: the entry is committed, and waiting for disk space would block reads.
         await state.WaitForRoomAsync(token).ConfigureAwait(false);
         var id = BatchEnvelope.Decode(entry.Payload, out var batch);
-        var outcomes = await _machine.ApplyAsync(entry.Index, batch, token).ConfigureAwait(false);
+        long begun = Metrics.Now;
+        var applying = _machine.ApplyAsync(entry.Index, batch, token);
+        Metrics.Applied(begun);
+        var outcomes = await applying.ConfigureAwait(false);
         if (_expected.TryRemove(id, out var waiting))
         {
             waiting.Result.TrySetResult(BatchResult.Applied(outcomes));

@@ -24,6 +24,9 @@ internal sealed record RaftGroupSetup(
 
     /// <summary>Null if snapshots cannot be fetched.</summary>
     public IGroupSnapshots? Snapshots { get; init; }
+
+    /// <summary>Whether a restore has stopped all changes.</summary>
+    public Func<bool> IsFrozen { get; init; } = () => false;
 }
 
 /// <summary>
@@ -55,7 +58,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         Membership = new MembershipChanges(this, setup, addition, _logger);
         var host = new RaftLogHost(this, setup, addition, _logger);
         State = RaftLogState.Create(setup.Log, host, setup.State.AppliedIndex);
-        Applier = new RaftApplier(State, setup.State, setup.Buckets, OnApplyFailed);
+        Applier = new RaftApplier(State, setup.State, setup.Buckets, OnApplyFailed) { Metrics = setup.Metrics };
     }
 
     public RaftLogState State { get; }

@@ -18,6 +18,8 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
 
     public TimeSpan ReadLease => setup.Timing.ReadLease;
 
+    public bool IsFrozen => setup.IsFrozen();
+
     public LeaseInstant Now => group.Reads.Now;
 
     public void OnConfirmed(Heartbeat heartbeat) => group.Reads.OnConfirmed(heartbeat);

@@ -189,6 +189,12 @@ internal sealed partial class RaftLogState
                         : $"Entry {from} is committed.");
             }
 
+            if (_host.IsFrozen && incoming.Skip(skip).Any(entry => entry.Kind == RaftLogKinds.Batch))
+            {
+                // The leader may have restarted, or missed the restore's request.
+                throw new InvalidOperationException("A restore has stopped all changes.");
+            }
+
             while (skip < incoming.Count)
             {
                 var part = incoming.GetRange(skip, CountOfPart(incoming, skip));

@@ -281,6 +281,9 @@ internal interface IRaftLogHost
     /// <summary>How long a leader may serve local reads after a member received its heartbeat.</summary>
     TimeSpan ReadLease { get; }
 
+    /// <inheritdoc cref="RaftGroupSetup.IsFrozen"/>
+    bool IsFrozen => false;
+
     /// <summary>The current instant on the lease's clocks.</summary>
     LeaseInstant Now { get; }
 

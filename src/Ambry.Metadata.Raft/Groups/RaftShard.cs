@@ -68,7 +68,7 @@ internal sealed class RaftShard : IShard
     /// <summary>Whether this member is a learner, which neither votes nor leads.</summary>
     public bool IsLearner => _setup.Members.IsLearner;
 
-    private bool TakesCommands => IsLeader && !_group.Leadership.IsInDoubt;
+    private bool TakesCommands => IsLeader && !_group.Leadership.IsInDoubt && !_setup.IsFrozen();
 
     /// <summary>Joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
@@ -140,6 +140,10 @@ internal sealed class RaftShard : IShard
         return !IsLeader;
     }
 
+    /// <summary>Waits for the proposals in flight. Returns false if they do not end in time.</summary>
+    public ValueTask<bool> TryFinishProposalsAsync(CancellationToken token) =>
+        _commands.WhilePausedAsync(_ => new(true), 2 * _setup.Timing.ProposalTimeout, token);
+
     /// <summary>Steps down permanently, before shutdown.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
     {
@@ -148,9 +152,7 @@ internal sealed class RaftShard : IShard
     }
 
     public ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token) =>
-        _levels is not null && CommandLevelGuard.RaisesLevel(command.Span)
-            ? _levels.RaiseAsync(command, token)
-            : EnqueueAsync(command, token);
+        _levels is null ? EnqueueAsync(command, token) : _levels.SubmitAsync(command, token);
 
     /// <summary>Submits a command without the check of <see cref="CommandLevelGuard"/>.</summary>
     public async ValueTask<CommandOutcome> EnqueueAsync(ReadOnlyMemory<byte> command, CancellationToken token)

@@ -34,7 +34,7 @@ internal sealed record ReplicaLog(
             ? await log.ReadAsync(from, Math.Min(last, from + PageEntries - 1), PageBytes, token).ConfigureAwait(false)
             : [];
         return new ReplicaLog(
-            member.States.Count,
+            member.States.Length,
             last > 0 && !members.IsLearner && member.States[shard] is { HasFailed: false, IsDamaged: false },
             isLeader,
             log.TermAt(last) ?? 0,

@@ -20,6 +20,8 @@ public sealed class SurvivingReplicas(
 {
     private readonly List<Survivor> _all = [];
     private readonly List<MemberComponents> _opened = [];
+    private readonly List<RunningSurvivor> _frozen = [];
+    private readonly Guid _id = ids.NextId();
     private IndexedBackup? _backup;
     private DateTimeOffset _bornAt = DateTimeOffset.UnixEpoch;
 
@@ -34,9 +36,54 @@ public sealed class SurvivingReplicas(
 
     private int ShardCount => _all.Find(one => one.Shards.Exists(shard => shard.IsIntact))?.Shards.Count ?? 0;
 
-    /// <summary>Whether each shard is intact on a majority of its own members and of the expected ones.</summary>
+    /// <summary>Whether each shard has a leader, or is intact on a majority of its members.</summary>
+    /// <param name="expected">The members of the system shard, as the disks have recorded them.</param>
     public bool HasMajority(IReadOnlyList<DataNodeId> expected) => HasCopies && Enumerable.Range(0, ShardCount)
-        .All(shard => IsMajority(shard, MembersOf(shard)) && IsMajority(shard, expected));
+        .All(shard => CanServe(shard) && (shard != 0 || IsLed(shard) || IsMajority(shard, expected)));
+
+    /// <summary>Stops the shards that can still serve, or their later changes would be lost.</summary>
+    /// <exception cref="MetadataRestoreException">A running member goes on.</exception>
+    public async Task FreezeAsync(CancellationToken token)
+    {
+        foreach (var member in _all.OfType<RunningSurvivor>())
+        {
+            _frozen.Add(member);
+            if (await member.TryFreezeAsync(new(_id, IsOn: true), token).ConfigureAwait(false) is not null)
+            {
+                continue;
+            }
+
+            if (Enumerable.Range(0, ShardCount).Any(CanServe))
+            {
+                throw new MetadataRestoreException($"{member.Name} does not stop its changes: it is busy, or runs an "
+                    + "earlier release. Nothing was restored.");
+            }
+
+            _frozen.Remove(member);
+        }
+
+        await Task.WhenAll(_frozen.Select(member => member.SurveyAsync(token).AsTask())).ConfigureAwait(false);
+        if (_frozen.Count > 0)
+        {
+            await report("the running machines refuse changes until the restored store starts.").ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Keeps the running members frozen after Dispose, because the restore has succeeded.</summary>
+    /// <exception cref="MetadataRestoreException">A member may have taken changes meanwhile.</exception>
+    public async Task KeepFrozenAsync(CancellationToken token)
+    {
+        foreach (var member in _frozen)
+        {
+            if (await member.TryFreezeAsync(new(_id, IsOn: true), token).ConfigureAwait(false) != true)
+            {
+                throw new MetadataRestoreException(
+                    $"{member.Name} stopped or restarted during the restore. Nothing was restored; run it again.");
+            }
+        }
+
+        _frozen.Clear();
+    }
 
     public bool HasAnswered(DataNodeId node) => _all.Exists(one => one.Node == node);
 
@@ -99,9 +146,9 @@ public sealed class SurvivingReplicas(
     public async Task<RestoreSummary> RestoreAsync(
         IDisk disk, string folder, IndexedBackup? backup, MetadataRestoreOptions restore, CancellationToken token)
     {
-        foreach (var one in _all.Where(one => one.Shards.Exists(shard => !shard.IsIntact)))
+        foreach (var one in _all.Where(one => CountUnusable(one) > 0))
         {
-            await report($"{one.Name}: {one.Shards.Count(shard => !shard.IsIntact)} of {one.Shards.Count} shards are "
+            await report($"{one.Name}: {CountUnusable(one)} of {one.Shards.Count} shards are "
                 + "empty, still joining or damaged, and are passed over.").ConfigureAwait(false);
         }
 
@@ -115,6 +162,8 @@ public sealed class SurvivingReplicas(
 
     public async ValueTask DisposeAsync()
     {
+        await Task.WhenAll(_frozen.Select(member => member.TryFreezeAsync(new(_id, IsOn: false), default)))
+            .ConfigureAwait(false);
         foreach (var member in _opened)
         {
             await member.DisposeAsync().ConfigureAwait(false);
@@ -128,6 +177,15 @@ public sealed class SurvivingReplicas(
 
     private IReadOnlyList<DataNodeId> MembersOf(int shard) =>
         CopiesOf(shard).FirstOrDefault()?.Shards[shard].Members ?? [];
+
+    /// <summary>Leaves out the shards that the node is no member of.</summary>
+    private int CountUnusable(Survivor one) => one.Shards.Index().Take(ShardCount).Count(shard =>
+        !shard.Item.IsIntact
+        && (shard.Item.LastIndex > 0 || (one.Node is { } node && MembersOf(shard.Index).Contains(node))));
+
+    private bool IsLed(int shard) => CopiesOf(shard).Any(one => one.Shards[shard].IsLeader);
+
+    private bool CanServe(int shard) => IsLed(shard) || IsMajority(shard, MembersOf(shard));
 
     private bool IsMajority(int shard, IReadOnlyList<DataNodeId> members) =>
         2 * members.Count(node => CopiesOf(shard).Any(one => one.Node == node)) > members.Count;

@@ -1,5 +1,6 @@
 using Ambry.Log;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
@@ -21,6 +22,7 @@ internal abstract class Survivor(string name, DataNodeId? node)
 
     public async ValueTask SurveyAsync(CancellationToken token)
     {
+        Shards.Clear();
         do
         {
             Shards.Add(await ReadLogAsync(new LogRequest(Shards.Count, From: 0), token).ConfigureAwait(false));
@@ -74,7 +76,7 @@ internal sealed class StoppedSurvivor(string name, DataNodeId? node, MemberCompo
         ReplicaLog.ReadAsync(member, request, isLeader: false, token);
 
     protected override ValueTask<IShardSnapshot> TakeAsync(int shard, CancellationToken token) =>
-        ((IShardSnapshots)member.States[shard]).TakeAsync(token);
+        ((IShardSnapshots)member.States[shard]!).TakeAsync(token);
 }
 
 /// <summary>A member of a running process.</summary>
@@ -83,7 +85,13 @@ internal sealed class RunningSurvivor(DataNodeId node, IMetadataClient client, S
 {
     private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(30);
 
-    protected override async ValueTask<ReplicaLog> ReadLogAsync(LogRequest request, CancellationToken token)
+    /// <summary>Returns whether the member was frozen for this restore before; null if the request failed.</summary>
+    public async Task<bool?> TryFreezeAsync(FreezeRequest request, CancellationToken token) =>
+        await CallAsync(request, token).ConfigureAwait(false) is { Status: ReplyStatus.Done } reply
+            ? reply.Payload.Span is [1]
+            : null;
+
+    private async ValueTask<MetadataReply?> CallAsync(MetadataRequest request, CancellationToken token)
     {
         using var late = new CancellationTokenSource(CallMax, reading.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
@@ -98,7 +106,12 @@ internal sealed class RunningSurvivor(DataNodeId node, IMetadataClient client, S
             answer = new MetadataAnswer(PeerError.Unreachable, default);
         }
 
-        return (answer.Error == PeerError.None ? MetadataReply.TryDecode(answer.Body) : null) switch
+        return answer.Error == PeerError.None ? MetadataReply.TryDecode(answer.Body) : null;
+    }
+
+    protected override async ValueTask<ReplicaLog> ReadLogAsync(LogRequest request, CancellationToken token)
+    {
+        return await CallAsync(request, token).ConfigureAwait(false) switch
         {
             { Status: ReplyStatus.Done } reply when ReplicaLog.TryDecode(reply.Payload) is { } log => log,
             { Status: ReplyStatus.BadRequest } => throw new MetadataRestoreException(

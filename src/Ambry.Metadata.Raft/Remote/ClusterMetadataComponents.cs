@@ -28,7 +28,7 @@ internal sealed class ClusterMetadataComponents
             MetadataSnapshots.Over(client, setup.Time), new SnapshotPullOptions(), setup.Ids, setup.Time, logger);
         Caller = new MemberCaller(
             new MetadataDirectory([.. seeds], setup.Time, logger), client, limits, setup.Ids, setup.Time, logger);
-        Poll = new MemberPoll(Caller, setup.StatusPeriod, logger);
+        Poll = new MemberPoll(Caller, setup.StatusPeriod, logger) { Self = setup.Self };
         Release = new MemberRelease(Caller, Poll, ShardOf(0));
         View = new SystemView(Caller, ShardOf(0), setup.WatchPeriod, setup.StaleAfter, logger);
     }

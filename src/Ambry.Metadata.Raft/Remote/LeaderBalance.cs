@@ -1,3 +1,4 @@
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
@@ -10,18 +11,16 @@ internal readonly record struct LeaderMove(int Shard, DataNodeId From, DataNodeI
 /// </summary>
 internal static class LeaderBalance
 {
-    /// <summary>The statuses are not of one moment, so under load every follower seems a little behind.</summary>
-    private const int EntriesBehindMax = 1000;
-
     /// <summary>Takes the leaders from the other members, and then evens them out among the preferred ones.</summary>
     public static IReadOnlyList<LeaderMove> Plan(MetadataOverview overview, IReadOnlyCollection<DataNodeId> preferred)
     {
         var leaders = overview.Nodes
             .SelectMany(node => node.Shards.Where(s => s.Role == MetadataRole.Leader), (node, led) => (node.Self, led))
             .ToList();
-        var ready = overview.Nodes.Where(node => preferred.Contains(node.Self) && leaders.TrueForAll(leader =>
-            node.Shards[leader.led.Shard] is { IsReady: true } own && leader.led.Members.Contains(node.Self)
-            && leader.led.CommittedIndex - own.AppliedIndex <= EntriesBehindMax)).ToList();
+        var groups = ShardGroup.Of(overview);
+        var ready = overview.Nodes.Where(node => preferred.Contains(node.Self) && groups.All(group =>
+            group.InSync.Contains(node.Self) || (overview.Placement is not null && !group.Members.Contains(node.Self))))
+            .ToList();
         if (ready.Count == 0 || leaders.Count != overview.ShardCount)
         {
             return [];
@@ -30,9 +29,9 @@ internal static class LeaderBalance
         var moves = new List<LeaderMove>();
         foreach (var (from, led) in leaders.Where(leader => !preferred.Contains(leader.Self)))
         {
-            var to = ready.Select(node => node.Self)
-                .MinBy(node => leaders.Count(leader => leader.Self == node) + moves.Count(move => move.To == node));
-            moves.Add(new LeaderMove(led.Shard, from, to));
+            moves.AddRange(ready.Select(node => node.Self).Intersect(led.Members)
+                .OrderBy(node => leaders.Count(leader => leader.Self == node) + moves.Count(move => move.To == node))
+                .Take(1).Select(to => new LeaderMove(led.Shard, from, to)).ToList());
         }
 
         return moves.Count > 0 || overview.Silent.Count > 0 ? moves : Plan(overview with { Nodes = ready });
@@ -64,7 +63,9 @@ internal static class LeaderBalance
         {
             foreach (int shard in shards)
             {
+                var members = overview.MembersOf(shard);
                 var to = overview.Nodes
+                    .Where(node => overview.Placement is null || members.Contains(node.Self))
                     .Where(node => node.Self != from && node.Shards[shard] is { Role: MetadataRole.Follower })
                     .OrderBy(node => led[node.Self].Count)
                     .FirstOrDefault();

@@ -49,6 +49,10 @@ internal sealed class MemberCaller(
 
     public TimeProvider Time => time;
 
+    /// <summary>Whether a shard has had no leader for much longer than an election, while shard 0 had one.</summary>
+    public bool IsDown(int shard) =>
+        directory.SilenceOf(shard) > limits.WithRetry && directory.SystemUptime > limits.WithRetry;
+
     /// <param name="token">Cancels the search for a leader, but not a change that was already sent.</param>
     public async ValueTask<CallResult> CallLeaderAsync(LeaderCall call, CancellationToken token)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Metadata.Raft.Remote;
 
 /// <summary>
-/// Polls every member's status, so that leaders, members and outages are known before a request needs them. An
+/// Polls the members' status, so that leaders, members and outages are known before a request needs them. An
 /// unreachable leader is probed through other members, so that even an idle process knows it can serve requests. Run by
 /// one loop.
 /// </summary>
@@ -17,7 +17,17 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
     /// </summary>
     private static readonly TimeSpan Urgent = TimeSpan.FromMilliseconds(150);
 
+    /// <summary>The most replicas that a parity asks for. With more nodes a round asks only a few.</summary>
+    private const int PolledMax = 9;
+
+    /// <summary>An idle process with 64 shards then finds a dead leader within half a minute.</summary>
+    private const int LeadersPerRound = 2;
+
     private Task _asking = Task.CompletedTask;
+    private long _turn;
+
+    /// <summary>The member in this process, which every round asks.</summary>
+    public DataNodeId? Self { get; init; }
 
     /// <summary>Polls all members concurrently, with a timeout.</summary>
     public async ValueTask RunOnceAsync(CancellationToken token)
@@ -32,13 +42,13 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
             using var run = status.BeginRun();
             try
             {
-                await RunOnceAsync(token).ConfigureAwait(false);
+                await Task.WhenAll(ChooseRound().Select(member => AskAsync(member, token))).ConfigureAwait(false);
                 if (_asking.IsCompleted)
                 {
                     _asking = AskLeadersAsync(token);
                 }
 
-                TimeSpan pause = AllLed() ? status.Activity.Align(period) : Min(period, Urgent);
+                TimeSpan pause = IsElecting() ? Min(period, Urgent) : status.Activity.Align(period);
                 await Task.Delay(pause, caller.Time, token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (token.IsCancellationRequested)
@@ -77,8 +87,26 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
-    private bool AllLed() =>
-        Enumerable.Range(0, caller.Directory.ShardCount).All(caller.Directory.IsLed);
+    /// <summary>A shard may stay down while all gateways serve the others.</summary>
+    private bool IsElecting() => Enumerable.Range(0, caller.Directory.ShardCount)
+        .Any(shard => !caller.Directory.IsLed(shard) && !caller.IsDown(shard));
+
+    /// <summary>Leaders in turn, the members of shards in doubt, and one node of any kind.</summary>
+    private IEnumerable<DataNodeId> ChooseRound()
+    {
+        var directory = caller.Directory;
+        var all = directory.Members;
+        if (all.Count <= PolledMax)
+        {
+            return all;
+        }
+
+        long turn = _turn++;
+        var leaders = Enumerable.Range(0, LeadersPerRound)
+            .Select(i => directory.LeaderOf((int)(((turn * LeadersPerRound) + i) % directory.ShardCount)));
+        return leaders.Append(Self).Append(all[(int)(turn % all.Count)]).OfType<DataNodeId>()
+            .Union(directory.TrustLeaders().SelectMany(directory.CandidatesFor));
+    }
 
     private async Task AskAsync(DataNodeId member, CancellationToken token)
     {

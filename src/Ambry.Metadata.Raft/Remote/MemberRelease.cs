@@ -55,7 +55,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
         .SelectMany(status => status.Shards.Where(shard => shard.Role == MetadataRole.Leader));
 
     /// <summary>Returns 0 for an unresponsive member. The first releases reject the request as unknown.</summary>
-    private async Task<int> LevelOfAsync(DataNodeId member, CancellationToken token)
+    public async Task<int> LevelOfAsync(DataNodeId member, CancellationToken token)
     {
         var reply = await caller.CallMemberAsync(member, new LevelRequest(), caller.Limits.Attempt, token)
             .ConfigureAwait(false);

@@ -11,12 +11,11 @@ namespace Ambry.Metadata.Raft.Remote;
 internal sealed class MemberSnapshots : IAsyncDisposable
 {
     /// <param name="states">By shard; those that cannot be replaced as a whole have no snapshots.</param>
-    public MemberSnapshots(MetadataNode node, IReadOnlyList<IShardState> states, MetadataNodeSetup setup)
+    public MemberSnapshots(MetadataNode node, IReadOnlyList<IShardState?> states, MetadataNodeSetup setup)
     {
         Source = new SnapshotSource(
-            shard => Find(states, shard) is { } state
-                ? new SnapshotSubject(
-                    state, node.Shards[shard].TermAt, node.Shards[shard].Group.Reads.CanReadAsync)
+            shard => Find(states, shard) is { } state && node.Shards.Find(shard) is { } hosted
+                ? new SnapshotSubject(state, hosted.TermAt, hosted.Group.Reads.CanReadAsync)
                 : null,
             setup.Ids,
             setup.Time,
@@ -41,6 +40,6 @@ internal sealed class MemberSnapshots : IAsyncDisposable
         await Source.DisposeAsync().ConfigureAwait(false);
     }
 
-    private static SwappableShardState? Find(IReadOnlyList<IShardState> states, int shard) =>
+    private static SwappableShardState? Find(IReadOnlyList<IShardState?> states, int shard) =>
         shard >= 0 && shard < states.Count ? states[shard] as SwappableShardState : null;
 }

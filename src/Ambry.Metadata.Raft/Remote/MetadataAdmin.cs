@@ -6,8 +6,7 @@ namespace Ambry.Metadata.Raft.Remote;
 /// Changes the membership shard by shard, at each shard's leader. Every step is idempotent, so an interrupted change
 /// can be repeated. Thread safe; one change at a time.
 /// </summary>
-internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, MemberRelease release)
-    : IMetadataAdmin, IDisposable
+internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, MemberRelease release) : IDisposable
 {
     /// <summary>A new member first fetches the shard's state, which takes time proportional to its size.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(10);
@@ -33,12 +32,14 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
         var leaderless = Enumerable.Range(0, directory.ShardCount)
             .Where(shard => nodes.All(node => node.Shards[shard].Role != MetadataRole.Leader))
             .ToList();
-        var overview = new MetadataOverview(directory.ShardCount, nodes, silent, leaderless);
+        var overview = new MetadataOverview(directory.ShardCount, nodes, silent, leaderless)
+        {
+            Placement = directory.Placement,
+        };
 
         // A removed member may still be configured; do not report it as missing.
-        return nodes.Count == 0
-            ? overview
-            : overview with { Silent = [.. silent.Where(overview.Members.Contains)] };
+        var expected = overview.Members.Concat(overview.Placement is { } all ? all.Nodes.Concat(all.Holders) : []);
+        return nodes.Count == 0 ? overview : overview with { Silent = [.. silent.Intersect(expected)] };
     }
 
     public ValueTask<MetadataChange> AddMemberAsync(
@@ -108,7 +109,8 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
         {
             // The other followers come first, and leave the election to the chosen one.
             var request = new GiveLeadershipRequest(move.Shard, move.To);
-            var others = overview.Nodes.Select(node => node.Self).Except([move.From, move.To]);
+            var others = overview.Nodes.Select(node => node.Self).Intersect(overview.MembersOf(move.Shard))
+                .Except([move.From, move.To]);
             foreach (var member in others.Append(move.From))
             {
                 await caller.CallMemberAsync(member, request, caller.Limits.Call, token).ConfigureAwait(false);

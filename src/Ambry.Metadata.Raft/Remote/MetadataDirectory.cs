@@ -1,3 +1,4 @@
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -10,10 +11,13 @@ namespace Ambry.Metadata.Raft.Remote;
 /// </summary>
 internal sealed class MetadataDirectory
 {
-    private const int MaxMembers = 128;
+    private const int MaxMembers = 4096;
 
     /// <summary>An unresponsive leader is tried last for this long; any other member until it responds.</summary>
     private static readonly TimeSpan SuspectFor = TimeSpan.FromSeconds(1);
+
+    /// <summary>The watch of the system shard confirms its leader every second.</summary>
+    private static readonly TimeSpan OutageAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly IReadOnlyList<DataNodeId> _seeds;
@@ -26,6 +30,10 @@ internal sealed class MetadataDirectory
     private readonly HashSet<DataNodeId> _relayed = [];
     private DataNodeId[] _members;
     private Lead[] _leads = [];
+    private volatile ShardPlacement? _placement;
+    private ulong _placementVersion;
+    private bool _hasNewMembers;
+    private long? _systemLedAt;
     private TaskCompletionSource _changed = NewSignal();
 
     public MetadataDirectory(IReadOnlyList<DataNodeId> seeds, TimeProvider time, ILogger logger)
@@ -43,7 +51,22 @@ internal sealed class MetadataDirectory
         {
             lock (_gate)
             {
-                return _members;
+                return MembersLocked();
+            }
+        }
+    }
+
+    /// <inheritdoc cref="IShardPlacements.Current"/>
+    public ShardPlacement? Placement => _placement;
+
+    /// <summary>How long the system shard has answered without an outage.</summary>
+    public TimeSpan SystemUptime
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _systemLedAt is { } at && SilenceOf(0) < OutageAfter ? _time.GetElapsedTime(at) : TimeSpan.Zero;
             }
         }
     }
@@ -57,6 +80,53 @@ internal sealed class MetadataDirectory
             {
                 return _leads.Length;
             }
+        }
+    }
+
+    /// <summary>Ignores a placement that is not newer.</summary>
+    public void Use(ShardPlacement? placement, ulong version)
+    {
+        lock (_gate)
+        {
+            if (version > _placementVersion)
+            {
+                (_placement, _placementVersion, _hasNewMembers) = (placement, version, true);
+            }
+        }
+    }
+
+    /// <summary>The nodes that may have a shard.</summary>
+    public IReadOnlyList<DataNodeId> CandidatesFor(int shard)
+    {
+        lock (_gate)
+        {
+            return CandidatesLocked(shard);
+        }
+    }
+
+    /// <summary>For a process that does not poll every leader: one counts as present until a call fails.</summary>
+    /// <returns>The shards that are in doubt.</returns>
+    public IReadOnlyList<int> TrustLeaders()
+    {
+        lock (_gate)
+        {
+            var isTrusted = _leads.Index().ToLookup(
+                lead => lead.Item is { Node: { } node, IsConfirmed: true } && !_suspects.ContainsKey(node));
+            foreach (var (_, lead) in isTrusted[true].Where(lead => lead.Index != 0))
+            {
+                lead.ConfirmedAt = _time.GetTimestamp();
+            }
+
+            return [.. isTrusted[false].Select(lead => lead.Index)];
+        }
+    }
+
+    /// <summary>The time since a shard's leader last responded.</summary>
+    public TimeSpan SilenceOf(int shard)
+    {
+        lock (_gate)
+        {
+            return shard < _leads.Length ? _time.GetElapsedTime(_leads[shard].ConfirmedAt) : TimeSpan.Zero;
         }
     }
 
@@ -94,9 +164,10 @@ internal sealed class MetadataDirectory
             }
 
             DataNodeId? suspect = null;
-            for (int i = 0; i < _members.Length; i++)
+            var candidates = CandidatesLocked(shard);
+            for (int i = 0; i < candidates.Length; i++)
             {
-                var member = _members[(i + random) % _members.Length];
+                var member = candidates[(i + random) % candidates.Length];
                 if (asked.Contains(member))
                 {
                     continue;
@@ -224,7 +295,7 @@ internal sealed class MetadataDirectory
                 LearnLocked(from, shard);
             }
 
-            LearnMembersLocked();
+            _hasNewMembers = true;
             return true;
         }
     }
@@ -255,7 +326,7 @@ internal sealed class MetadataDirectory
         lock (_gate)
         {
             return _statuses.TryGetValue(node, out var own)
-                ? own.Shards.Max(shard => CommittedLocked(shard.Shard) - shard.AppliedIndex)
+                ? own.Shards.Max(shard => shard.IsVacant ? 0 : CommittedLocked(shard.Shard) - shard.AppliedIndex)
                 : 0;
         }
     }
@@ -302,6 +373,24 @@ internal sealed class MetadataDirectory
     private void LearnLocked(DataNodeId from, MetadataShardStatus shard)
     {
         var lead = _leads[shard.Shard];
+        if (shard.IsVacant)
+        {
+            // The node may have led before it gave up its copy.
+            if (lead.Node is null || lead.Node == from)
+            {
+                (lead.Node, lead.IsConfirmed) = (shard.Leader == from ? null : shard.Leader, false);
+            }
+
+            lead.Hinted = shard.Members.Count > 0 ? shard.Members : lead.Hinted;
+            return;
+        }
+
+        if (shard.Role == MetadataRole.Leader ? shard.Term >= lead.Term : shard.Term > lead.Term)
+        {
+            lead.Members = shard.Members;
+        }
+
+
         if (shard.Role == MetadataRole.Leader)
         {
             if (shard.Term >= lead.Term)
@@ -331,6 +420,11 @@ internal sealed class MetadataDirectory
         lead.Node = node;
         lead.Term = term;
         lead.IsConfirmed = isConfirmed || (lead.IsConfirmed && isSame);
+        if (isConfirmed && shard == 0 && SystemUptime == TimeSpan.Zero)
+        {
+            _systemLedAt = _time.GetTimestamp();
+        }
+
         if (isConfirmed)
         {
             lead.ConfirmedAt = _time.GetTimestamp();
@@ -345,16 +439,39 @@ internal sealed class MetadataDirectory
         }
     }
 
-    private void LearnMembersLocked()
+    private DataNodeId[] CandidatesLocked(int shard)
     {
-        var taking = _statuses.Values
-            .SelectMany(status => status.Shards.Where(shard => shard.Role != MetadataRole.None))
-            .SelectMany(shard => shard.Members);
-        _members = [.. taking.Concat(_seeds).Distinct().Take(MaxMembers)];
+        if (_placement is not { } placement)
+        {
+            return MembersLocked();
+        }
+
+        // The system shard may have moved while the placement could not be read.
+        var lead = _leads[shard];
+        return [.. placement.HoldersOf(shard).Union(lead.Members).Union(shard == 0 ? lead.Hinted : [])];
+    }
+
+    private DataNodeId[] MembersLocked()
+    {
+        if (!_hasNewMembers)
+        {
+            return _members;
+        }
+
+        var taking = _placement is { } placement
+            ? Enumerable.Range(0, _leads.Length).SelectMany(CandidatesLocked).Concat(placement.Nodes)
+            : _statuses.Values
+                .SelectMany(status => status.Shards)
+                .Where(one => one.Role != MetadataRole.None || one is { Shard: 0, IsVacant: true, LastIndex: > 0 })
+                .SelectMany(shard => shard.Members)
+                .Concat(_leads.Select(lead => lead.Node).OfType<DataNodeId>());
+        (_members, _hasNewMembers) = ([.. taking.Concat(_seeds).Distinct().Take(MaxMembers)], false);
         foreach (var gone in _statuses.Keys.Except(_members).ToList())
         {
             _statuses.Remove(gone);
         }
+
+        return _members;
     }
 
     private sealed class Lead
@@ -366,5 +483,11 @@ internal sealed class MetadataDirectory
         public bool IsConfirmed { get; set; }
 
         public long ConfirmedAt { get; set; }
+
+        /// <summary>As the newest leader, or a member with a newer term, has reported them.</summary>
+        public IReadOnlyList<DataNodeId> Members { get; set; } = [];
+
+        /// <summary>As a node without a copy remembers them.</summary>
+        public IReadOnlyList<DataNodeId> Hinted { get; set; } = [];
     }
 }

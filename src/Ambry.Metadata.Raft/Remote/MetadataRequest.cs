@@ -21,6 +21,11 @@ internal enum MetadataRequestKind : byte
     WatchThrough = 11,
     Level = 12,
     Log = 13,
+    RemoveIf = 14,
+    ConfirmMembers = 15,
+    Size = 16,
+    Introduce = 17,
+    Freeze = 18,
 }
 
 /// <summary>A request to a metadata replica. Immutable.</summary>

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
@@ -61,7 +61,8 @@ internal static class MetadataRequestCodec
                 NodeCodec.WriteMany(writer, promote.Members);
                 break;
             default:
-                throw new UnreachableException();
+                PlacementCodec.Write(writer, (PlacementRequest)request);
+                break;
         }
 
         return writer.Finish();
@@ -96,7 +97,7 @@ internal static class MetadataRequestCodec
                 reader.NumberUpTo(long.MaxValue),
                 reader.NumberUpTo(long.MaxValue),
                 NodeCodec.ReadMany(ref reader)),
-            _ => null,
+            _ => PlacementCodec.Read(ref reader, kind),
         };
         return reader.AtEnd ? request : null;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
@@ -30,6 +31,11 @@ internal static class MetadataRights
             [MetadataRequestKind.Snapshot] = Metadata,
             [MetadataRequestKind.Promote] = Metadata,
             [MetadataRequestKind.Log] = Metadata,
+            [MetadataRequestKind.RemoveIf] = Metadata,
+            [MetadataRequestKind.ConfirmMembers] = Metadata,
+            [MetadataRequestKind.Size] = Metadata,
+            [MetadataRequestKind.Introduce] = Metadata,
+            [MetadataRequestKind.Freeze] = Metadata,
         }.ToFrozenDictionary();
 
     /// <summary>Whether the roles permit the request. The handler rejects requests that do not decode.</summary>
@@ -56,7 +62,9 @@ internal static class MetadataRights
         CommandCodec.TryDecode(request.Command.Span, out Command? command);
         bool isMap = command is PutSettingCommand { Name: ISystemSettings.ClusterMap }
             or DeleteSettingCommand { Name: ISystemSettings.ClusterMap };
-        return (caller & (isMap ? PeerRoles.Data : PeerRoles.Gateway)) != 0;
+        bool isPlacement = command is PutSettingCommand { Name: ShardPlacement.SettingName }
+            or DeleteSettingCommand { Name: ShardPlacement.SettingName };
+        return !isPlacement && (caller & (isMap ? PeerRoles.Data : PeerRoles.Gateway)) != 0;
     }
 
     /// <summary>

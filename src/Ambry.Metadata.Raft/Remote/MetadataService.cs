@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Raft.Recovery;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
@@ -25,6 +26,9 @@ internal sealed record MetadataServiceSetup(
 
     /// <summary>Reads the log of one of the shards; null if this member has no Raft logs.</summary>
     public Func<LogRequest, CancellationToken, ValueTask<ReplicaLog>>? ReadLog { get; init; }
+
+    /// <summary>Null if this member has no Raft groups.</summary>
+    public PlacementService? Placements { get; init; }
 }
 
 /// <summary>
@@ -52,13 +56,14 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
     public static MetadataService Of(
         MetadataNode node, MetadataNodeSetup setup, MemberSnapshots? snapshots = null) => new(new MetadataServiceSetup(
         node.Self,
-        [.. node.Shards.Select(shard => new NodeShard(shard))],
+        [.. Enumerable.Range(0, node.Shards.Total).Select(shard => new NodeShard(node.Shards, shard))],
         node.BucketCache.Changes,
         setup.Client,
         setup.Time,
         setup.Logs.CreateLogger<MetadataService>())
         {
             ReadLog = node.ReadLogAsync,
+            Placements = node.Placements,
             ServeSnapshot = snapshots is null
             ? null
             : async (request, token) => await snapshots.Source.AnswerAsync(request, token).ConfigureAwait(false),
@@ -119,6 +124,9 @@ internal sealed class MetadataService(MetadataServiceSetup setup) : IMetadataSer
             GiveLeadershipRequest give => await GiveAsync(give, token).ConfigureAwait(false),
             PromotionRequest promote => await PromoteAsync(promote, token).ConfigureAwait(false),
             SnapshotRequest snapshot => await SnapshotAsync(snapshot, token).ConfigureAwait(false),
+            PlacementRequest placement => placement.Shard < setup.Shards.Count && setup.Placements is { } service
+                ? await service.AnswerAsync(placement, token).ConfigureAwait(false)
+                : MetadataReply.Of(ReplyStatus.BadRequest),
             LogRequest log => log.Shard < setup.Shards.Count && setup.ReadLog is { } readLog
                 ? MetadataReply.Done((await readLog(log, token).ConfigureAwait(false)).Write())
                 : MetadataReply.Of(ReplyStatus.BadRequest),

@@ -1,4 +1,4 @@
-using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Shards;
 using Ambry.Protocol;
 
@@ -8,35 +8,35 @@ namespace Ambry.Metadata.Raft.Remote;
 internal sealed class NodeMember(MetadataNode node) : ILocalMember
 {
     public IShard? FindLed(int shard) =>
-        shard < node.Shards.Count && node.Shards[shard] is { IsLeader: true } led ? led : null;
+        node.Shards.Find(shard) is { IsLeader: true } led ? led : null;
 }
 
-/// <summary>Adapts a Raft shard to the request service. Thread safe.</summary>
-internal sealed class NodeShard(RaftShard shard) : IMemberShard
+/// <summary>Adapts a shard to the request service, whether or not it has a copy here. Thread safe.</summary>
+internal sealed class NodeShard(HostedShards shards, int number) : IMemberShard
 {
-    public IShard Shard => shard;
+    public IShard Shard => shards[number];
 
-    public bool IsLeader => shard.IsLeader;
+    public bool IsLeader => shards.Find(number) is { IsLeader: true };
 
-    public DataNodeId? Leader => shard.Leader;
+    public DataNodeId? Leader => shards.LeaderOf(number);
 
-    public MetadataShardStatus Status() => shard.Status();
+    public MetadataShardStatus Status() => shards.StatusOf(number);
 
     public ValueTask<MetadataError> AddMemberAsync(DataNodeId member, CancellationToken token) =>
-        shard.AddMemberAsync(member, token);
+        shards[number].AddMemberAsync(member, token);
 
     public ValueTask<MetadataError> PromoteAsync(PromotionRequest request, CancellationToken token) =>
-        shard.Group.PromoteAsync(request, token);
+        shards.Find(number)?.Group.PromoteAsync(request, token) ?? new(MetadataError.Unavailable);
 
     public ValueTask<MetadataError> RemoveMemberAsync(DataNodeId member, CancellationToken token) =>
-        shard.RemoveMemberAsync(member, token);
+        shards[number].RemoveMemberAsync(member, token);
 
     /// <summary>The election determines which other member takes over.</summary>
     public async ValueTask<MetadataError> GiveLeadershipAsync(DataNodeId? to, CancellationToken token) =>
-        await shard.HandOverAsync("an operator moves the leadership", token).ConfigureAwait(false)
+        await shards[number].HandOverAsync("an operator moves the leadership", token).ConfigureAwait(false)
             ? MetadataError.None
             : MetadataError.NoLeader;
 
     public ValueTask LeaveElectionToAsync(DataNodeId winner, CancellationToken token) =>
-        shard.Group.LeaveElectionToAsync(winner, token);
+        shards.Find(number)?.Group.LeaveElectionToAsync(winner, token) ?? default;
 }

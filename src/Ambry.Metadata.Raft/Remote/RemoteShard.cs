@@ -15,7 +15,10 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
 {
     public int Number => number;
 
-    public bool IsOpen => !caller.Directory.Leaderless(leaderlessLimit).Contains(number);
+    public bool IsOpen => caller.Directory.SilenceOf(number) < leaderlessLimit;
+
+    /// <summary>Requests that waited for a dead shard would take the gateway's places from all others.</summary>
+    private TimeSpan CallLimit => caller.IsDown(number) ? TimeSpan.Zero : caller.Limits.Call;
 
     public async ValueTask<CommandOutcome> SubmitAsync(ReadOnlyMemory<byte> command, CancellationToken token)
     {
@@ -29,7 +32,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
             }
         }
 
-        return await SubmitAsync(command, caller.Limits.Call, token).ConfigureAwait(false);
+        return await SubmitAsync(command, CallLimit, token).ConfigureAwait(false);
     }
 
     public async ValueTask<CommandOutcome> SubmitWithRetryAsync(ReadOnlyMemory<byte> command)
@@ -72,7 +75,7 @@ internal sealed class RemoteShard(int number, MemberCaller caller, ILocalMember?
             };
         }
 
-        var call = new LeaderCall(number, new ReadRequest(number, false, query), MayRepeat: true, caller.Limits.Call);
+        var call = new LeaderCall(number, new ReadRequest(number, false, query), MayRepeat: true, CallLimit);
         var result = await caller.CallLeaderAsync(call, token).ConfigureAwait(false);
         return result.End switch
         {

@@ -1,6 +1,7 @@
 using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Protocol;
@@ -194,13 +195,22 @@ internal sealed class RestoreRun(
         try
         {
             // The store lacks keys written since the backup, so it must not garbage-collect their blobs.
-            var kept = _shard == 0 ? items.ConvertAll(MetadataIdentityRecord.Forget) : items;
+            var kept = _shard == 0 ? items.ConvertAll(MetadataIdentityRecord.Forget).ConvertAll(Unplace) : items;
             await _import!.AppendAsync(kept, token).ConfigureAwait(false);
         }
         catch (ArgumentException fault)
         {
             throw new CorruptRecordException($"The backup has items that no shard can have: {fault.Message}");
         }
+    }
+
+    /// <summary>The former nodes may still run the former store, so the restored one must not call them.</summary>
+    private static ShardItem Unplace(ShardItem item)
+    {
+        const string Name = ShardPlacement.SettingName;
+        return item.Key.Span is [StateKeys.SettingTable, ..] && StateKeys.SettingName(item.Key.Span) == Name
+            ? item with { Value = SettingCodec.Encode(StoredValues.Setting(Name, item.Value) with { Value = default }) }
+            : item;
     }
 
     private async ValueTask EndShardAsync(byte[] payload, CancellationToken token)

@@ -30,7 +30,10 @@ internal static class CommandLevel
     /// <summary>Removed versions and buckets that are kept for undo.</summary>
     public const int Undo = 8;
 
-    public const int Newest = Undo;
+    /// <summary>Nodes that have only some shards, and backups in parts.</summary>
+    public const int Placement = 9;
+
+    public const int Newest = Placement;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";

@@ -58,7 +58,7 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     /// <summary>Returns None if the bucket exists.</summary>
     public MetadataError CheckBucket(BucketRecord bucket) => buckets.Contains(bucket)
         ? MetadataError.None
-        : IsReady ? MetadataError.NoSuchBucket : MetadataError.Unavailable;
+        : shards[0].IsOpen ? MetadataError.NoSuchBucket : MetadataError.Unavailable;
 
     /// <summary>
     /// The bucket's current versioning mode. The caller's record may date from the start of a long upload; using it

@@ -4,6 +4,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Raft.Groups;
+using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
 using Ambry.Metadata.Storage;
@@ -62,6 +63,9 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
     /// <summary>Bounds of the engines, where those of earnest are too large to be met in a test.</summary>
     public ShardEngineOptions? Engine { get; init; }
 
+    /// <summary>Stands for the client in each member's process.</summary>
+    public IPlacementView? Placement { get; set; }
+
     public IReadOnlyDictionary<DataNodeId, MetadataNode> Nodes => _nodes;
 
     public static DataNodeId Name(int number) => new($"member-{number}", 7000);
@@ -83,6 +87,7 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
                 Timing = Timing,
                 LogOptions = LogOptions,
                 Snapshots = Snapshots,
+                Placement = () => Placement,
                 OpenState = OpenState?.Invoke(node) ?? OpenerOf(node),
             },
             CancellationToken.None);
@@ -140,6 +145,9 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
         }
     }
 
+    public RaftShard[] CopiesOf(int shard) =>
+        [.. _nodes.Values.Select(node => node.Shards.Find(shard)).OfType<RaftShard>()];
+
     /// <summary>What every member says of every shard.</summary>
     public string Describe() => string.Join(
         Environment.NewLine,
@@ -163,7 +171,7 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
         MetadataNode? found = null;
         await UntilAsync(
             () => (found = _nodes.Values.FirstOrDefault(
-                node => !except.Contains(node.Self) && node.Shards[shard].IsLeader)) is not null,
+                node => !except.Contains(node.Self) && node.Leads(shard))) is not null,
             "a leader");
         return found!;
     }
@@ -202,9 +210,9 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
         long began = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(began) < Patience)
         {
-            foreach (var node in _nodes.Values.ToArray())
+            foreach (var copy in CopiesOf(shard))
             {
-                var outcome = await node.Shards[shard].SubmitAsync(encoded, CancellationToken.None);
+                var outcome = await copy.SubmitAsync(encoded, CancellationToken.None);
                 if (outcome.Error is not (MetadataError.NoLeader or MetadataError.Busy))
                 {
                     return outcome;
@@ -223,9 +231,9 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
         long began = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(began) < Patience)
         {
-            foreach (var node in _nodes.Values.ToArray())
+            foreach (var copy in CopiesOf(shard))
             {
-                var page = await node.Shards[shard].ReadAsync(query, CancellationToken.None);
+                var page = await copy.ReadAsync(query, CancellationToken.None);
                 if (page.Error != MetadataError.NoLeader)
                 {
                     return page;
@@ -245,7 +253,7 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
     public async ValueTask<string[][]> SettledContentsAsync(int shard)
     {
         await ReadAsync(shard, new GetQuery(null, StateKeys.NextBucket));
-        IShardState[] states = [.. _nodes.Values.Select(node => node.Shards[shard].State)];
+        IShardState[] states = [.. CopiesOf(shard).Select(copy => copy.State)];
         while (true)
         {
             long newest = states.Max(state => state.AppliedIndex);

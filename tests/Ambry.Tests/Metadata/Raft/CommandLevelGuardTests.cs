@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
@@ -67,6 +68,18 @@ public sealed class CommandLevelGuardTests(ITestOutputHelper output) : IAsyncLif
         _cluster.Network.Refuses = null;
         (await RaiseAsync('3')).ShouldBe(MetadataError.None);
         (await RaiseAsync('2')).ShouldBe(MetadataError.PreconditionFailed);
+    }
+
+    [Fact]
+    public async Task The_level_is_not_raised_while_an_older_process_may_have_another_shard()
+    {
+        var placement = new ShardPlacement(null, [], [[First], [First]], [new(1, null, Older)]);
+        await _cluster.SubmitAsync(0, new PutSettingCommand(ShardPlacement.SettingName, placement.Encode(), null));
+
+        (await RaiseAsync()).ShouldBe(MetadataError.PreconditionFailed);
+
+        _cluster.Network.Refuses = null;
+        (await RaiseAsync()).ShouldBe(MetadataError.None);
     }
 
     private async Task<MetadataError> RaiseAsync(char level = '2')

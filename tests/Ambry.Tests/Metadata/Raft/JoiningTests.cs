@@ -99,7 +99,9 @@ public sealed class JoiningTests(ITestOutputHelper output)
         await cluster.OpenAsync(One, One);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("early"))).Error.ShouldBe(MetadataError.None);
         var two = await cluster.OpenAsync(Two);
-        await cluster.UntilAsync(() => two.Shards[0].Group.IsStarted, "the newcomer");
+        await cluster.UntilAsync(() => two.Shards.MayOpen, "the newcomer");
+        await two.ServeStreamAsync(0, Stream.Null, default);
+        two.Shards[0].Group.IsStarted.ShouldBeTrue();
         var status = cluster.Nodes[One].Status().Shards[0];
         var request = new PromotionRequest(0, status.Term, status.CommittedIndex, status.CommittedIndex, [One]);
 

@@ -52,13 +52,14 @@ public sealed class MetadataRestoreTests(ITestOutputHelper output)
 
         int head = BackupFormat.Magic.Length;
         int length = BinaryPrimitives.ReadInt32LittleEndian(backup.AsSpan(head));
-        backup[head + BackupFormat.HeadBytes] = 9;
+        backup[head + BackupFormat.HeadBytes] = BackupFormat.NewestVersion + 1;
         BinaryPrimitives.WriteUInt32LittleEndian(
             backup.AsSpan(head + BackupFormat.HeadBytes + length),
             BackupFormat.ChecksumOf(
                 backup.AsSpan(head, BackupFormat.HeadBytes),
                 backup.AsSpan(head + BackupFormat.HeadBytes, length)));
-        (await ShouldRefuseAsync(backup, "format 9")).ShouldContain("format 9, which this program does not know");
+        (await ShouldRefuseAsync(backup, "the next format"))
+            .ShouldContain($"format {BackupFormat.NewestVersion + 1}, which this program does not know");
     }
 
     [Fact]
