@@ -288,7 +288,10 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         await Jobs.LoadAsync(token);
         if (Local.Network is not null)
         {
-            var poller = new ClusterMapPoller(Maps, Local.Pulls, Options.Node, _node.Ids);
+            var poller = new ClusterMapPoller(Maps, Local.Pulls, Options.Node, _node.Ids)
+            {
+                HasSameMapAsync = Local.Network.HasSameMapAsync,
+            };
             _node.Drive("cluster map", poller.RunOnceAsync, MapInterval);
         }
     }

@@ -5,7 +5,7 @@ namespace Ambry.Node.Cluster;
 
 /// <summary>
 /// Each run polls one random data node for a newer cluster map, so that gateways and restarted nodes learn of changes.
-/// Periodically also fetches the current version, to detect a node with a divergent map. One caller at a time.
+/// Periodically also compares the current version, to detect a node with a divergent map. One caller at a time.
 /// </summary>
 internal sealed class ClusterMapPoller(
     ClusterMapStore mapStore, IReplicationClient peers, DataNodeId? self, IIdSource ids)
@@ -14,6 +14,9 @@ internal sealed class ClusterMapPoller(
     private const int RunsBetweenComparisons = 30;
 
     private int _runs;
+
+    /// <summary>Compares hashes. Only a map that may differ is fetched.</summary>
+    public required Func<DataNodeId, CancellationToken, ValueTask<bool>> HasSameMapAsync { get; init; }
 
     /// <summary>Returns 1 when a newer map was installed.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -28,6 +31,11 @@ internal sealed class ClusterMapPoller(
 
         bool compares = ++_runs % RunsBetweenComparisons == 0;
         DataNodeId node = others[ids.NextInt(others.Length)];
+        if (compares && await HasSameMapAsync(node, token))
+        {
+            return 0;
+        }
+
         long known = view.Layout.Version - (compares ? 1 : 0);
         ClusterMapResponse response = await peers.GetClusterMapAsync(node, known, token);
         if (response.Error != PeerError.None || response.Json.IsEmpty)

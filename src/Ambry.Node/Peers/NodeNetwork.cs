@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Network;
+using Ambry.Node.Cluster;
 using Ambry.Protocol;
 using Ambry.Server;
 
@@ -12,6 +13,7 @@ internal sealed class NodeNetwork
 {
     private readonly NodeContext _node;
     private readonly PeerIdentity _identity;
+    private readonly LiveClusterMap _maps;
     private readonly NetworkServices _services;
     private readonly ConcurrentDictionary<PeerListener, bool> _listeners = new();
 
@@ -19,6 +21,7 @@ internal sealed class NodeNetwork
     {
         _node = node;
         _identity = identity;
+        _maps = maps;
         _services = new NetworkServices(
             node.Time, node.Logs.CreateLogger("Ambry.Network"), new NetworkMetrics(node.Meters!))
         {
@@ -80,6 +83,15 @@ internal sealed class NodeNetwork
     public ValueTask<PeerReport> AuditAsync(DataNodeId node, byte[] json, CancellationToken token) =>
         Client.AuditAsync(node, json, token);
 
+    /// <summary>The smallest request that a data node of any release answers.</summary>
+    public ValueTask<ClusterMapResponse> ProbeAsync(DataNodeId node, CancellationToken token) =>
+        Client.GetClusterMapAsync(node, knownVersion: long.MaxValue, token);
+
+    /// <summary>Also false for a node that is silent or runs an earlier release.</summary>
+    public async ValueTask<bool> HasSameMapAsync(DataNodeId node, CancellationToken token) =>
+        (await AuditAsync(node, MapHash.Request.ToArray(), token)).Json.Span
+        .SequenceEqual(MapHash.AnswerFor(_maps.Current.Layout));
+
     /// <summary>Directs peers to other nodes, and waits until their requests finish or are aborted.</summary>
     public Task DrainAsync() =>
         Task.WhenAll(_listeners.Keys.Select(listener => listener.DrainAsync(CancellationToken.None)));
@@ -101,7 +113,9 @@ internal sealed class NodeNetwork
             MaxBytesInFlight = memory.PeerContentBytes,
             NodeCount = nodeCount,
             Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
-            Auditor = (json, token) => Auditor?.Invoke(json, token) ?? Task.FromResult(new PeerReport(PeerError.Busy)),
+            Auditor = (json, token) => MapHash.Request.SequenceEqual(json)
+                ? Task.FromResult(new PeerReport(PeerError.None, MapHash.AnswerFor(_maps.Current.Layout)))
+                : Auditor?.Invoke(json, token) ?? Task.FromResult(new PeerReport(PeerError.Busy)),
         });
         PeerListener listener = owner.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
         _listeners[listener] = true;
