@@ -44,7 +44,10 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         if (blobs.Local.Set is { } set)
         {
             await search.AddSetAsync(set, token);
-            RemoveTree(Folder);
+            if (disk.ListDirectories("").Contains(Folder))
+            {
+                await disk.DeleteTreeAsync(Folder, token);
+            }
         }
 
         foreach (string replica in sources.Replicas)
@@ -78,6 +81,7 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
             await print(line);
         }
 
+        await search.Replicas.KeepFrozenAsync(token);
         return done;
 
         Task<RestoreSummary> FromBackupAsync(Stream source) => MetadataRestore.ToFolderAsync(
@@ -122,20 +126,5 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         }
 
         return new LaterObjectsRestore(blobs, Process.Time, print).RunAsync(store, point, token);
-    }
-
-    private void RemoveTree(string folder)
-    {
-        foreach (string name in disk.ListDirectories(folder))
-        {
-            RemoveTree($"{folder}/{name}");
-        }
-
-        foreach (string name in disk.ListFiles(folder))
-        {
-            disk.Delete($"{folder}/{name}");
-        }
-
-        disk.DeleteDirectory(folder);
     }
 }

@@ -57,13 +57,14 @@ internal sealed class SurvivorSearch(OfflineBlobs blobs, Func<string, Task> prin
             await Replicas.AddAsync(network.Client, blobs.Nodes.Where(node => set.Roster.Find(node) is null), token);
         }
 
-        if (Replicas.Leader is not null || Replicas.HasMajority(members))
+        if (Replicas.HasMajority(members))
         {
             throw Refuse(Replicas.Leader is { } leader
                 ? $"the metadata store has a leader on {leader}: start the server"
                 : "a majority of the metadata replicas is intact: start the server");
         }
 
+        await Replicas.FreezeAsync(token);
         foreach (DataNodeId node in members.Union(Replicas.Members).Where(node => !Replicas.HasAnswered(node)))
         {
             string name = set.Plan.Folders.FirstOrDefault(disk => disk.Node == node)?.Facts.Folder ?? node.ToString();
