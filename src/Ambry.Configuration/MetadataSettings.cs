@@ -26,7 +26,7 @@ internal sealed record MetadataSettings(
         1024,
         "Shards of the metadata store; fixed at its creation, and the same in all its first replicas. More shards "
         + "hold more objects. Each costs a thread and some 13 MB of memory beside `metadata.cache`, once it was "
-        + "written to.");
+        + "written to. A new disk set or cluster from URLs gets them [by its size](operations/scale.md#shards).");
 
     public static readonly SettingsKey<int> BucketShardsKey = SettingsKeys.Number(
         "metadata.bucketWidth",
@@ -99,6 +99,9 @@ internal sealed record MetadataSettings(
     /// <summary>The per-owner limits that this process enforces.</summary>
     public BucketLimits Limits { get; init; } = DefaultLimits;
 
+    /// <summary>Whether the operator has set the number of shards.</summary>
+    public bool AreShardsFixed { get; init; }
+
     /// <summary>Whether the operator has set the cache's size.</summary>
     public bool IsCacheFixed { get; init; }
 
@@ -124,6 +127,7 @@ internal sealed record MetadataSettings(
             settings.Get(ElectionTimeoutKey))
         {
             PeerTimeouts = PeerTimeouts.Read(settings),
+            AreShardsFixed = settings.IsGiven(ShardsKey.Name),
             IsCacheFixed = settings.IsGiven(CacheKey.Name),
             SegmentBytes = settings.Get(ModeSettings.MetadataSegment),
             Limits = DefaultLimits with

@@ -57,6 +57,10 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     /// <summary>1 from the release on in which copies and members follow the parity, 2 with tiers; 0 before.</summary>
     public int Release { get; init; }
 
+    /// <summary>Whether its release can serve a store whose nodes each have only some shards.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PlacesShards { get; init; }
+
     /// <summary>Deleted content, whose space returns as the disks fill.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long DeletedBytes { get; init; }

@@ -17,14 +17,19 @@ public sealed record LayoutProgress(
 
     /// <summary>Returns null if there is no work.</summary>
     /// <param name="groups">The Raft groups of the metadata store.</param>
+    /// <param name="shards">The work on placed shards; null while every member has every shard.</param>
     public static LayoutProgress? Of(
-        ClusterLayout layout, ClusterCondition condition, IReadOnlyList<VotingGroup> groups)
+        ClusterLayout layout, ClusterCondition condition, IReadOnlyList<VotingGroup> groups, LayoutStep? shards = null)
     {
         IReadOnlyList<PartitionEntry> partitions = layout.PartitionLayout.Partitions;
         LayoutStep step = LayoutPlanner.HasWork(layout)
             ? LayoutPlanner.Next(layout, condition, [.. groups.SelectMany(group => group.Members)])
             : LayoutStep.None;
-        if (step.Text.Length == 0 && MemberPlanner.Next(layout, condition, groups) is { } change)
+        if (shards is not null)
+        {
+            step = LayoutStep.FirstOf([shards, step]);
+        }
+        else if (step.Text.Length == 0 && MemberPlanner.Next(layout, condition, groups) is { } change)
         {
             step = LayoutStep.Wait(change.ToString());
         }

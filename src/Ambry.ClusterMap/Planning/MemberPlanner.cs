@@ -142,7 +142,8 @@ public static class MemberPlanner
                 || (condition.Find(id) is { } report && (members.Contains(id) || HasRoom(node, report))));
     }
 
-    private static bool HasRoom(DataNodeLayout node, NodeCondition report) =>
+    /// <summary>Whether a disk of a set can take a metadata replica.</summary>
+    public static bool HasRoom(DataNodeLayout node, NodeCondition report) =>
         node is { HardwareState: HardwareState.Available, Disks: [{ CapacityInBytes: var size }] }
         && SetSpace.UsableBytes(report, size) >= Math.Clamp(size / 20, RoomBytesMin, RoomBytesMax);
 

@@ -44,7 +44,8 @@ public sealed record TierStatus(
 
         var space = new SetSpace(layout, condition);
         var partitions = new FastPartitions(layout, condition);
-        DataNodeId[] members = [.. groups.SelectMany(group => group.Members).Distinct()];
+        DataNodeId[] members = [.. groups
+            .MinBy(group => group.Members.Intersect(SetTiers.FastNodes(layout)).Count())?.Members ?? []];
         return new TierStatus(
             Sum([.. space.Fast]),
             Sum([.. space.Slow]),

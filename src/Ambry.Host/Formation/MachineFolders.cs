@@ -5,6 +5,7 @@ using Ambry.Configuration;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
+using Ambry.Node.Layout;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -84,7 +85,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
             ],
             [.. ports.Zip(facts, (port, disk) => new OfferedDisk(port, disk.TotalBytes, IsFast(disk)))]);
         FormationStep step = await WaitAsync(
-            () => formation.StepAsync(ask, all => ClusterSeeds.Create(all, parity, shards, MakesRing), token), token);
+            () => formation.StepAsync(ask, all => ClusterSeeds.Create(all, parity, Shards, MakesRing), token), token);
         StoreSeed seed = ClusterSeeds.ToStore(step.Seed!);
         DataNodeId[] nodes = ClusterSeeds.NodesOf(_line, seed.Layout);
         await _folders.WriteSeedAsync(seed, nodes);
@@ -98,6 +99,8 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
         }
 
         return new MachinePlace(seed.Layout, [.. nodes.Zip(facts, DiskOf)]);
+
+        int Shards(ClusterLayout layout) => ShardHosts.ShardsFor(layout, options.MetadataStore);
     }
 
     /// <summary>Releases the folders' locks.</summary>

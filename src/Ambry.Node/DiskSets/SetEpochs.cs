@@ -49,6 +49,7 @@ internal static class SetEpochs
             Shards = seed.Shards,
             Others = [],
             Members = seed.Members,
+            Groups = null,
             Sums = [.. label.Roster.Sums.Where(sum => sum.Name != SharedFiles.ClusterSecret)],
         };
         roster = roster.WithSums([FileSum.OfMap(seed.Layout)]);

@@ -67,7 +67,7 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
     {
         MetadataShardStatus[] led =
             [.. overview.Nodes.SelectMany(node => node.Shards).Where(shard => shard.Role == MetadataRole.Leader)];
-        return led.Length == 0 || overview.LeaderlessShards.Count > 0
+        return led.Length == 0 || overview.Placement is not null || overview.LeaderlessShards.Count > 0
             ? null
             : [.. led[0].Members.Where(node => Array.TrueForAll(led, shard => shard.Members.Contains(node)))];
     }
@@ -126,6 +126,12 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
 
     private async ValueTask<int> RecordMembersAsync(CancellationToken token)
     {
+        if (local.Metadata.Placement is { } placement)
+        {
+            await set.ChangeRosterAsync(roster => roster.WithPlacement(placement.Members));
+            return 0;
+        }
+
         if (local.Metadata.Cluster is not { } store
             || MembersOf(await store.StatusAsync(token)) is not { Length: > 0 } members)
         {

@@ -19,6 +19,13 @@ internal sealed record SetRoster(
     /// <summary>Rises with each restore. A metadata replica of an earlier epoch never opens again.</summary>
     public long Epoch { get; init; }
 
+    /// <summary>
+    /// Null unless the shards are placed. <see cref="Members"/> are then those of shard 0, and these are the groups
+    /// that have at least half their members on this machine.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<IReadOnlyList<DataNodeId>>? Groups { get; init; }
+
     /// <summary>Whether the machine last ran with https URLs, so that its peers expect TLS.</summary>
     public bool IsSecure { get; init; }
 
@@ -54,6 +61,19 @@ internal sealed record SetRoster(
                     .GroupBy(disk => disk.Node, (_, known) => known.MaxBy(disk => disk.Generation)!),
             ],
         };
+    }
+
+    /// <summary>Returns the same roster if it knows these groups, as far as they concern it.</summary>
+    public SetRoster WithPlacement(IReadOnlyList<IReadOnlyList<DataNodeId>> shards)
+    {
+        var groups = shards.Where(members => 2 * members.Intersect(Nodes).Count() >= members.Count)
+            .DistinctBy(TextOf).ToList();
+        bool isKnown = Groups?.Select(TextOf).SequenceEqual(groups.Select(TextOf)) == true;
+        return isKnown && Shards == shards.Count && Members.SequenceEqual(shards[0])
+            ? this
+            : this with { Shards = shards.Count, Members = shards[0], Groups = groups };
+
+        static string TextOf(IEnumerable<DataNodeId> members) => string.Join(' ', members);
     }
 
     public bool IsRetired(DataNodeId node) => Retired.Any(disk => disk.Node == node);

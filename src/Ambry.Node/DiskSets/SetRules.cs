@@ -96,9 +96,11 @@ internal static class SetRules
 
     /// <summary>Why the metadata store cannot go on without these nodes; null when it can.</summary>
     public static string? FindMetadataLoss(SetRoster roster, IReadOnlyCollection<DataNodeId> lost) =>
-        roster.Members.Count(lost.Contains) is var count && 2 * count >= roster.Members.Count && count > 0
-            ? $"{count} of the {roster.Members.Count} disks with the metadata store are lost"
-            : null;
+        (from members in (roster.Groups ?? []).Prepend(roster.Members)
+         let count = members.Count(lost.Contains)
+         where 2 * count >= members.Count && count > 0
+         let part = roster.Groups is null ? "" : "a shard of "
+         select $"{count} of the {members.Count} disks with {part}the metadata store are lost").FirstOrDefault();
 
     /// <summary>Why the other nodes cannot refill the replaced ones; null when they can.</summary>
     /// <param name="lost">All nodes without their data, the replaced ones too.</param>

@@ -1,6 +1,7 @@
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
+using Ambry.Node.Layout;
 using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
@@ -52,7 +53,8 @@ internal static class SetStart
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the store cannot be created: {string.Join("; ", made.Faults)}.");
         DataNodeId[] members = [.. MemberPlanner.First(layout)];
-        var seed = new StoreSeed(id, layout, members, options.MetadataStore.Shards, KeyRing: null, ClusterSecret: null);
+        int shards = ShardHosts.ShardsFor(layout, options.MetadataStore);
+        var seed = new StoreSeed(id, layout, members, shards, KeyRing: null, ClusterSecret: null);
         await folders.WriteSeedAsync(seed, nodes);
     }
 

@@ -16,7 +16,7 @@ internal static class ClusterSeeds
     public static ClusterSeed Create(
         IReadOnlyList<(LineMachine Machine, IReadOnlyList<OfferedDisk> Disks)> machines,
         int? parity,
-        int shards,
+        Func<ClusterLayout, int> shardsFor,
         bool makesRing)
     {
         SetDisk[][] disks =
@@ -34,7 +34,7 @@ internal static class ClusterSeeds
         ClusterLayout layout = made.Layout
             ?? throw new StartupException($"the cluster cannot be created: {string.Join("; ", made.Faults)}.");
         string[] members = [.. MemberPlanner.First(layout).Select(member => member.ToString())];
-        return new ClusterSeed(id, layout.ToJson(), members, shards, NewSecretText())
+        return new ClusterSeed(id, layout.ToJson(), members, shardsFor(layout), NewSecretText())
         {
             KeyRing = makesRing
                 ? "# Opens the access keys and encrypted objects here and in backups. Keep a copy elsewhere.\n"

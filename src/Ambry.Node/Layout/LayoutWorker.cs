@@ -23,6 +23,7 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
     {
         node.Drive("layout", EditMapAsync, Interval);
         node.Drive("layout members", ChangeMembersAsync, LoopInterval.WhenIdle(TimeSpan.FromSeconds(3)).OrUntilWork());
+        new ShardWorker(cluster, node.Time).Drive(node);
         if (node.Options.Plan.HasSet)
         {
             new TierWorker(cluster, this, node.Time).Drive(node);
@@ -85,12 +86,20 @@ internal sealed class LayoutWorker(ILayoutCluster cluster, ILogger logger)
     public async ValueTask<int> ChangeMembersAsync(CancellationToken token)
     {
         ClusterLayout layout = cluster.Layout;
-        if (!cluster.Leads || !MemberPlanner.HasWork(layout))
+        if (!cluster.Leads || !MemberPlanner.HasWork(layout)
+            || (cluster.Members.Placements.Current ?? await cluster.Members.Placements.ReadAsync(token)) is not null)
         {
             return 0;
         }
 
         ClusterCondition condition = await cluster.ReadConditionAsync(token);
+        if (ShardHosts.IsDue(layout, condition)
+            && await cluster.Members.Placements.PlaceAsync(replicas: null, added: [], token) is null)
+        {
+            Log.MembersChanged(logger, "places each metadata shard on some of the machines");
+            return 1;
+        }
+
         if (MemberPlanner.Next(layout, condition, await cluster.ReadGroupsAsync(token)) is not { } change)
         {
             return 0;

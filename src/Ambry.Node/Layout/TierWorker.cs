@@ -10,31 +10,25 @@ namespace Ambry.Node.Layout;
 /// </summary>
 internal sealed class TierWorker(ILayoutCluster cluster, LayoutWorker edits, TimeProvider time)
 {
-    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(5);
-
-    private TimeSpan _pause;
-    private long _movedAt;
+    private readonly LeaderMoves _leaders = new(time);
 
     public void Drive(NodeContext node)
     {
-        node.Drive("tier leaders", MoveLeadersAsync, LoopInterval.AfterEveryRun(PauseMin).OrUntilWork());
+        node.Drive("tier leaders", MoveLeadersAsync, LoopInterval.AfterEveryRun(LeaderMoves.PauseMin).OrUntilWork());
         node.Drive("tier ages", AgeAsync, LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(15)));
     }
 
-    /// <summary>Each move stops a shard for an election, so moves that do not last become rarer.</summary>
     private async ValueTask<int> MoveLeadersAsync(CancellationToken token)
     {
         ClusterLayout layout = cluster.Layout;
-        if (layout.Tiers is null || !cluster.Leads || time.GetElapsedTime(_movedAt) < _pause)
+        if (layout.Tiers is null || !cluster.Leads || !_leaders.IsDue)
         {
             return 0;
         }
 
         ClusterCondition condition = await cluster.ReadConditionAsync(token);
         int moved = await cluster.Members.MoveLeadersAsync(SetTiers.Leaders(layout, condition), token);
-        _pause = TimeSpan.FromTicks(moved == 0 ? 0 : Math.Clamp(2 * _pause.Ticks, PauseMin.Ticks, PauseMax.Ticks));
-        _movedAt = time.GetTimestamp();
+        _leaders.Note(moved);
         return moved;
     }
 

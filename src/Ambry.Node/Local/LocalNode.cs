@@ -8,6 +8,7 @@ using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
+using Ambry.Node.Layout;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Peers;
 using Ambry.Node.Workers;
@@ -291,10 +292,18 @@ internal sealed class LocalNode : IMetadataService
                 ? DiskSetLayout.DisksMin
                 : MemberPlanner.First(Set.Layout).Intersect(roster.Nodes).Count();
             int sharers = Math.Max(Math.Max(1, planned), roster.Members.Intersect(roster.Nodes).Count());
+            if (roster.Groups is not null)
+            {
+                sharers = Math.Min(roster.Disks.Count, ShardHosts.ReplicasPerMachine(Set.Layout, roster.Shards));
+            }
+
             MetadataOptions options = setup.Options;
             setup = setup with
             {
                 Client = _guard!,
+                ShardsExpected = () => Set.Roster.Groups is null
+                    ? int.MaxValue
+                    : ShardHosts.ReplicasPerMachine(Set.Layout, Set.Roster.Shards) / sharers,
                 SpreadsLeaders = () => !SetTiers.FastNodes(Set.Layout).Any(),
                 FirstMembers = Options.MetadataStore.Members,
                 Options = options with

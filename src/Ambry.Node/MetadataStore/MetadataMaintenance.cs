@@ -25,6 +25,9 @@ internal sealed class MetadataMaintenance(
 {
     private const double PollSecondsMax = 15;
 
+    /// <summary>A smaller backup stays one blob, which earlier releases can read.</summary>
+    private const long WholeBackupBytesMax = 1L << 30;
+
     /// <summary>Secrets that cannot be sealed must not prevent backups for longer.</summary>
     private static readonly TimeSpan SealingLimit = TimeSpan.FromMinutes(5);
 
@@ -105,6 +108,8 @@ internal sealed class MetadataMaintenance(
             Interval = _settings.BackupInterval,
             KeptMax = _settings.BackupsKept,
             IsShared = IsShared,
+            IsByShardAsync = async (lastBytes, token) => metadata.Placement is not null
+                || (lastBytes > WholeBackupBytesMax && await store.RequirePlacementAsync(token) == MetadataError.None),
             Metrics = node.Meters is null || metadata.Place == MetadataPlace.Client
                 ? null
                 : new BackupMetrics(node.Meters, node.Time),

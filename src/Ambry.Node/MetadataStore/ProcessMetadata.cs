@@ -3,6 +3,7 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft;
 using Ambry.Metadata.Storage;
 using Ambry.Node.Fences;
@@ -68,12 +69,22 @@ internal sealed class ProcessMetadata
     /// <summary>Null until it is open, or without a replicated metadata store.</summary>
     public ClusterMetadataStore? Cluster => _cluster;
 
+    /// <summary>Null unless the store is open, and its nodes each have only some shards.</summary>
+    public ShardPlacement? Placement => _cluster?.Placements.Current;
+
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
     public string? Fault
     {
         get
         {
-            if (Member is { IsReady: false })
+            if (Members.Any(member => member.IsFrozen))
+            {
+                return "a restore has stopped all changes: start the restored machine, or restart this one to go on "
+                    + "without that restore";
+            }
+
+            // A gateway goes on serving the keys of the other shards.
+            if (Member is { } own && !(_setup.NeedsStore ? own.HasJoined : own.IsReady))
             {
                 return _setup.Local?.MemberFault
                     ?? "this member of the metadata store has shards without a leader, or waits to be added; see "
@@ -139,6 +150,10 @@ internal sealed class ProcessMetadata
         Options = ToOptions(check).FitTo(disk),
         Self = self,
         FirstMembers = _settings.Members,
+        Store = () => _cluster,
+        ShardsExpected = () => Placement is { Nodes.Count: > 0 } placed
+            ? placed.Members.Sum(members => members.Count) / placed.Nodes.Count
+            : _cluster is null && check?.HadRecords == true ? 0 : int.MaxValue,
         MembershipIndexMin = check?.MembershipIndexMin ?? 0,
         RefuseEmptyGroup = check is { IsRejoining: true } ? check.OnEmptyGroup : null,
         ElectionTimeout = _settings.ElectionTimeout,
@@ -151,7 +166,8 @@ internal sealed class ProcessMetadata
     private string? FaultOfCluster() => _cluster switch
     {
         null => _setup.Local?.MemberFault ?? "the metadata store has not answered yet",
-        { IsReady: false } => "the metadata store does not answer: shards have no leader, or no member can be reached",
+        { LeaderlessShards: [0, ..] } =>
+            "the metadata store does not answer: shards have no leader, or no member can be reached",
         _ => null,
     };
 
@@ -210,6 +226,7 @@ internal sealed class ProcessMetadata
         Self = Member?.Self,
         Local = Member,
         OpenTimeout = OpenLimit,
+        FollowsPlacement = _setup.NeedsStore || Place == MetadataPlace.Member,
         ElectionTimeout = _settings.ElectionTimeout,
     };
 

@@ -25,7 +25,7 @@ internal static class FormationSamples
 
     public static MutationTarget Create()
     {
-        ClusterSeed seed = ClusterSeeds.Create([.. Line.Machines.Select(one => (one, Disks))], null, 1, false);
+        ClusterSeed seed = ClusterSeeds.Create([.. Line.Machines.Select(one => (one, Disks))], null, _ => 1, false);
         KnownDisk[] known = [new(new("b", 19000), 1)];
         var empty = new FormationReply("b:9000", MachineState.Empty) { Empty = new("epoch", Line.Urls, Disks) };
         var formed = new FormationReply("b:9000", MachineState.Formed)
@@ -109,7 +109,7 @@ internal static class FormationSamples
         formation.BeginEmpty([], Disks);
         FormationStep step = await formation.StepAsync(
             (machine, _, _) => Task.FromResult(machine.Host == "b" ? reply : empty with { Machine = machine.Name }),
-            all => ClusterSeeds.Create(all, null, 1, false),
+            all => ClusterSeeds.Create(all, null, _ => 1, false),
             default);
         return step.Seed is { } seed && ClusterSeeds.ToStore(seed).Members.Count > 0
             && (reply.Formed?.Disks ?? []).Concat(reply.Formed?.Others ?? []).All(disk => disk.Node.Host.Length > 0);
