@@ -19,7 +19,7 @@ public static class MetadataApi
         "POST /mapping/members/{node}/add",
         "ambry:AddMappingMember",
         OperatorRight.Operate,
-        "Starts a job that adds a member to every shard.");
+        "Starts a job that adds a member to every shard, or gives it its share of placed shards.");
 
     public static readonly AdminOperation<MemberRequest, JobReport> RemoveMember = new(
         "POST /mapping/members/{node}/remove",
@@ -32,6 +32,15 @@ public static class MetadataApi
         "ambry:BalanceMapping",
         OperatorRight.Operate,
         "Starts a job that spreads the leaders over the members.");
+
+    public static readonly AdminOperation<PlaceRequest, JobReport> Place = new(
+        "POST /mapping/place",
+        "ambry:PlaceMapping",
+        OperatorRight.Operate,
+        "Starts a job that places each shard on some of the nodes.")
+    {
+        Page = "scale.md#placement",
+    };
 
     public static readonly AdminOperation<VerifyKeysRequest, JobReport> Verify = new(
         "POST /mapping/verify",
@@ -63,7 +72,20 @@ public sealed record MetadataReport(
     string Place, IReadOnlyList<MemberReport> Members, IReadOnlyList<ShardReport> Shards)
 {
     public const string Local = "local";
+
+    /// <summary>Null while every member has every shard.</summary>
+    public PlacementReport? Placement { get; init; }
 }
+
+/// <param name="Fault">Why a replica cannot move; null if nothing is in the way.</param>
+public sealed record PlacementReport(IReadOnlyList<ShardMoveReport> Moves, string? Fault);
+
+/// <summary>A shard gets a replica on one node, and then gives up that on the other. Either may be null.</summary>
+public sealed record ShardMoveReport(int Shard, string? From, string? To);
+
+/// <param name="Replicas">3, 5, 7 or 9 for each shard; null keeps the number.</param>
+/// <param name="Add">More metadata nodes, as HOST:PORT, separated by commas.</param>
+public sealed record PlaceRequest(int? Replicas = null, string? Add = null);
 
 /// <param name="Fault">Why the Raft member is unreachable or unhealthy; null when it is healthy.</param>
 public sealed record MemberReport(string Node, string? Fault);
@@ -73,7 +95,11 @@ public sealed record ShardReport(
     int Shard, string? Leader, long Term, long Committed, IReadOnlyList<ShardMemberReport> Members);
 
 /// <param name="Applied">The index of its last applied entry; null when not reported.</param>
-public sealed record ShardMemberReport(string Node, long? Applied);
+public sealed record ShardMemberReport(string Node, long? Applied)
+{
+    /// <summary>Whether it leads or follows in this shard; null unless the shards are placed.</summary>
+    public bool? Ready { get; init; }
+}
 
 /// <param name="Node">HOST:PORT.</param>
 public sealed record MemberRequest(string Node);
@@ -90,6 +116,7 @@ public sealed record RebuildRequest(bool DryRun = false);
 
 [JsonSerializable(typeof(MetadataReport))]
 [JsonSerializable(typeof(MemberRequest))]
+[JsonSerializable(typeof(PlaceRequest))]
 [JsonSerializable(typeof(VerifyKeysRequest))]
 [JsonSerializable(typeof(ScanGarbageRequest))]
 [JsonSerializable(typeof(RebuildRequest))]

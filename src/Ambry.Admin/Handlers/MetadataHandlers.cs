@@ -3,6 +3,8 @@ using Ambry.Admin.Jobs;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
+using Ambry.Metadata.Placement;
+using Ambry.Node.Layout;
 using Ambry.Protocol;
 
 namespace Ambry.Admin.Handlers;
@@ -10,6 +12,9 @@ namespace Ambry.Admin.Handlers;
 internal static class MetadataHandlers
 {
     private const StringSplitOptions Trimmed = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+
+    private const string OnDisksOfSet =
+        "the servers place the shards on the disks of the set; use 'ambryctl cluster add' or 'decommission'";
 
     public static readonly AdminHandler GetStatus = AdminHandler.Of(MetadataApi.GetStatus, async (call, _) =>
     {
@@ -20,10 +25,36 @@ internal static class MetadataHandlers
     });
 
     public static readonly AdminHandler AddMember = JobHandlers.Starting(
-        MetadataApi.AddMember, (call, request) => MembersOf(call).Add(NodeOf(request)));
+        MetadataApi.AddMember, (call, request) => MembersOf(call).Add(NodeOf(call, request.Node)));
 
     public static readonly AdminHandler RemoveMember = JobHandlers.Starting(
-        MetadataApi.RemoveMember, (call, request) => MembersOf(call).Remove(NodeOf(request)));
+        MetadataApi.RemoveMember, (call, request) => MembersOf(call).Remove(NodeOf(call, request.Node)));
+
+    public static readonly AdminHandler Place = AdminHandler.Of(MetadataApi.Place, async (call, request) =>
+    {
+        MemberJobs jobs = MembersOf(call);
+        DataNodeId[] added = Array.ConvertAll(request.Add?.Split(',', Trimmed) ?? [], name => NodeOf(call, name));
+        if (request.Replicas is not (null or 3 or 5 or 7 or 9))
+        {
+            return AdminError.Invalid("a shard has 3, 5, 7 or 9 replicas");
+        }
+
+        var layout = call.Process.Node.Maps.Live.Current.Layout;
+        MetadataOverview now = await ((IMetadataAdmin)StoreOf(call)).StatusAsync(call.Token);
+        int nodes = added.Union(now.Placement?.Nodes ?? [.. now.Members]).Count();
+        int needed = request.Replicas ?? ShardPlacement.ReplicasMin;
+        if (layout.HardwareLayout.DiskSet is null ? nodes < needed : added.Length > 0)
+        {
+            return AdminError.Conflict(layout.HardwareLayout.DiskSet is null
+                ? $"{needed} replicas need as many metadata nodes, and there are {nodes}; name more with --add"
+                : OnDisksOfSet);
+        }
+
+        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        return ShardHosts.FindFault(layout, condition, request.Replicas) is { } fault
+            ? AdminError.Conflict(fault)
+            : await JobHandlers.StartAsync(call, jobs.Place(request.Replicas, added));
+    });
 
     public static readonly AdminHandler Balance = JobHandlers.Starting(
         MetadataApi.Balance,
@@ -59,8 +90,15 @@ internal static class MetadataHandlers
         node => node.Consistency,
         "keys and blobs are compared by a process that serves S3: ask a gateway, when it is ready");
 
-    private static DataNodeId NodeOf(MemberRequest request) =>
-        PeerRoutes.TryNode(request.Node, out DataNodeId node) ? node : throw Refuse("a member is HOST:PORT");
+    private static DataNodeId NodeOf(AdminContext call, string name)
+    {
+        if (call.Process.Node is { MetadataStore.Placement: not null, Maps.Live.Current.IsDiskSet: true })
+        {
+            throw new AdminException(AdminError.Conflict(OnDisksOfSet));
+        }
+
+        return PeerRoutes.TryNode(name, out DataNodeId node) ? node : throw Refuse("a member is HOST:PORT");
+    }
 
     private static TimeSpan AgeOf(string text) =>
         Quantity.TryParseDuration(text, out TimeSpan age) && age >= TimeSpan.FromHours(1)

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Metadata;
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 
 namespace Ambry.Admin.Handlers;
@@ -9,8 +10,13 @@ internal static class MetadataReports
 {
     public static MetadataReport Of(MetadataOverview overview) => new(
         "replicated",
-        [.. MembersOf(overview).Select(node => new MemberReport(node.ToString(), FaultOf(overview, node)))],
-        [.. Enumerable.Range(0, overview.ShardCount).Select(shard => ShardOf(shard, overview))]);
+        [.. DescribeMembers(overview)],
+        [.. Enumerable.Range(0, overview.ShardCount).Select(shard => ShardOf(shard, overview))])
+    {
+        Placement = overview.Placement is { } placed
+            ? new([.. placed.Moves.Select(ToReport)], placed.Fault)
+            : null,
+    };
 
     /// <summary>Describes an unreplicated store.</summary>
     public static MetadataReport Of(ShardedMetadataStore store)
@@ -21,6 +27,9 @@ internal static class MetadataReports
             Members: [],
             [.. Enumerable.Range(0, store.ShardCount).Select(shard => new ShardReport(shard, leader, 0, 0, []))]);
     }
+
+    private static ShardMoveReport ToReport(ShardMove move) =>
+        new(move.Shard, move.From?.ToString(), move.To?.ToString());
 
     private static ShardReport ShardOf(int shard, MetadataOverview overview)
     {
@@ -38,26 +47,48 @@ internal static class MetadataReports
             leaders.Length > 0 ? leaders[0].Node.ToString() : null,
             newest?.Term ?? 0,
             views.Select(view => view.Status.CommittedIndex).DefaultIfEmpty().Max(),
-            [
-                .. (newest?.Members ?? []).Select(member => new ShardMemberReport(
-                    member.ToString(), views.FirstOrDefault(view => view.Node == member).Status?.AppliedIndex)),
-            ]);
+            [.. (overview.Placement is null ? newest?.Members ?? [] : overview.MembersOf(shard)).Select(Describe)]);
+
+        ShardMemberReport Describe(DataNodeId member)
+        {
+            MetadataShardStatus? own = views.FirstOrDefault(view => view.Node == member).Status;
+            return new(member.ToString(), own?.AppliedIndex)
+            {
+                Ready = overview.Placement is null ? null : own is { IsReady: true },
+            };
+        }
     }
 
     /// <summary>Omits removed members, even if they still run; includes nodes that wait to be added.</summary>
     private static IEnumerable<DataNodeId> MembersOf(MetadataOverview overview) => overview.Nodes
-        .Where(node => node.Shards.All(shard => shard.Members.Count == 0))
+        .Where(node => overview.Placement?.Nodes.Contains(node.Self)
+            ?? node.Shards.All(shard => shard.Members.Count == 0))
         .Select(node => node.Self)
         .Concat(overview.Members)
         .Concat(overview.Silent)
         .Distinct()
         .OrderBy(node => node.ToString(), StringComparer.Ordinal);
 
-    private static string? FaultOf(MetadataOverview overview, DataNodeId node)
+    private static IEnumerable<MemberReport> DescribeMembers(MetadataOverview overview)
+    {
+        var led = Enumerable.Range(0, overview.ShardCount).Select(one => overview.FindLeading(one)?.Members).ToArray();
+        return MembersOf(overview).Select(node => new MemberReport(node.ToString(), FaultOf(overview, led, node)));
+    }
+
+    /// <param name="led">The members of each shard; null without a leader.</param>
+    private static string? FaultOf(MetadataOverview overview, IReadOnlyList<DataNodeId>?[] led, DataNodeId node)
     {
         if (overview.Nodes.FirstOrDefault(status => status.Self == node) is not { } reported)
         {
-            return "does not answer";
+            bool isNew = overview.Placement?.Moves.Any(move => move.To == node) == true;
+            return isNew ? "does not answer, or has no room for a shard" : "does not answer";
+        }
+
+        if (overview.Placement is { Moves: var moves })
+        {
+            int unready = reported.Shards.Count(shard => !shard.IsReady && led[shard.Shard]?.Contains(node) == true
+                && !moves.Any(move => move.Shard == shard.Shard && (move.To == node || move.From == node)));
+            return unready > 0 ? $"is not ready in {unready} shards" : null;
         }
 
         int[] notReady = [.. reported.Shards.Where(shard => !shard.IsReady).Select(shard => shard.Shard)];

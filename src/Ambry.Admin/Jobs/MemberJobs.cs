@@ -15,6 +15,11 @@ internal sealed class MemberJobs(IMetadataAdmin admin)
     public JobPlan Remove(DataNodeId node) =>
         Plan("remove-member", (progress, token) => admin.RemoveMemberAsync(node, progress, token));
 
+    public JobPlan Place(int? replicas, IReadOnlyList<DataNodeId> added) => Plan("place", async (progress, token) =>
+        await admin.Placements.PlaceAsync(replicas, added, token) is { } refusal
+            ? new MetadataChange([], refusal)
+            : await admin.Placements.SettleAsync(progress, token));
+
     public JobPlan Balance() => Plan("balance", admin.BalanceLeadersAsync);
 
     private static JobPlan Plan(

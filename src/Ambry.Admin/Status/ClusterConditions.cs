@@ -18,6 +18,7 @@ internal static class ClusterConditions
         return new(status.Node, status.MapVersion, [.. status.Replicas.Select(r => Of(r, engine, lags[r.Partition]))])
         {
             Release = 2,
+            PlacesShards = true,
             FreeBytes = status.Disks.Count > 0 && status.Disks.All(disk => disk.State is "healthy" or "full")
                 ? status.Disks.Max(disk => disk.State == "full" ? 0 : disk.FreeBytes)
                 : null,
@@ -55,7 +56,7 @@ internal static class ClusterConditions
         return [.. (metadata?.Shards ?? []).Select(shard => new VotingGroup(
             IdsOf(shard.Members),
             IdsOf(shard.Members.Where(member => shard.Committed - member.Applied <= ClusterRules.EntriesBehindMax
-                && (shard.Leader is null || !faulty.Contains(member.Node))))))];
+                && (shard.Leader is null || (member.Ready ?? !faulty.Contains(member.Node)))))))];
     }
 
     /// <summary>

@@ -166,11 +166,16 @@ internal static class ClusterRules
         if (metadata.Place != MetadataReport.Local
             && metadata.Shards.Where(shard => shard.Leader is null).Select(s => s.Shard).ToList() is [_, ..] shards)
         {
+            var lacking = metadata.Shards.Where(shard => shard.Leader is null).SelectMany(shard => shard.Members)
+                .Where(member => member.Applied is null or 0).Select(member => member.Node).Distinct().ToList();
+            bool namesNodes = metadata.Placement is not null && lacking.Count > 0;
             yield return Failing(
                 "noLeader",
                 $"The metadata store has no leader for {Name("shard", shards)}",
-                "An election takes seconds. If this lasts, start a majority of the metadata replicas.",
-                "metadata.md#status");
+                namesNodes
+                    ? $"Bring back {Name("node", lacking)}. If too many disks are lost, restore the metadata."
+                    : "An election takes seconds. If this lasts, start a majority of the metadata replicas.",
+                namesNodes ? "scale.md#when-a-shard-is-down" : "metadata.md#status");
         }
 
         foreach (MemberReport member in metadata.Members)

@@ -83,7 +83,8 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         ClusterCondition condition = ClusterConditions.Of(answers, layout);
         IReadOnlyList<VotingGroup> groups = ClusterConditions.GroupsOf(metadata);
         FaultTolerance tolerance = (await ProveAsync(layout, OnlyProbed(condition), metadata, token)).Tolerance;
-        LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups);
+        LayoutStep? shards = ShardProgress.Of(layout, condition, groups, view.Node.MetadataStore.Placement);
+        LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups, shards);
         NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
         List<StatusFinding> findings =
             [.. ClusterRules.Check(nodes, Layout, metadata), .. ClusterRules.CheckLayout(layout, tolerance, progress)];
@@ -124,11 +125,32 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         };
     }
 
-    /// <summary>Keeps <see cref="Tolerance"/> and the capacities of the other nodes current.</summary>
-    public async ValueTask<int> RefreshToleranceAsync(CancellationToken token)
+    /// <summary>Surveys the cluster for the metrics and the history, also those of other processes.</summary>
+    public async Task<SurveyResult> RefreshAsync(CancellationToken token)
     {
-        await ProveAsync(probesDisks: false, token);
-        return 1;
+        Protection proven = await ProveAsync(probesDisks: false, token);
+        var capacities = _capacities.ToDictionary(node => $"{node.Key}", node => node.Value);
+        ProcessReport own = reporter.Describe(hasDetails: false);
+        foreach (DataNodeId node in OwnNodes)
+        {
+            capacities[$"{node}"] = CapacityOf(new NodeSummary($"{node}", NodeSummary.Up, own));
+        }
+
+        return new SurveyResult(proven.Tolerance, _tiers, _machines!, capacities);
+    }
+
+    /// <summary>Takes the result of another process's survey.</summary>
+    public void Use(SurveyResult result)
+    {
+        HashSet<string> own = [OwnName, .. OwnNodes.Select(id => $"{id}")];
+        var machines = result.Machines.All.Select(
+            machine => machine with { IsLocal = machine.Drives.Any(drive => own.Contains(drive.Node)) });
+        (_tolerance, _tiers) = (result.Tolerance, result.Tiers);
+        _machines = result.Machines with { All = [.. machines] };
+        foreach (DataNodeId node in OthersOf(DataNodes()).Where(node => result.Capacities.ContainsKey($"{node}")))
+        {
+            _capacities[node] = result.Capacities[$"{node}"];
+        }
     }
 
     /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
@@ -332,8 +354,49 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             }))
         .FirstOrDefault(summary);
 
-    private Task<NodeSummary[]> AskAllAsync(IEnumerable<DataNodeId> nodes, CancellationToken token) =>
-        Task.WhenAll(OthersOf(nodes).Select(node => AskAsync(node, hasDetails: false, token)));
+    private async Task<NodeSummary[]> AskAllAsync(IEnumerable<DataNodeId> nodes, CancellationToken token)
+    {
+        // The disks of a set's machine are in one process, whose report describes them all.
+        var machines = (Layout?.HardwareLayout is { DiskSet: not null } set ? set.Datacenters[0].DataNodes : [])
+            .ToDictionary(node => new DataNodeId(node.Hostname, node.Port), node => node.MachineId);
+        Dictionary<string, Task<NodeSummary>> first = [];
+        return await Task.WhenAll(OthersOf(nodes).Select(node =>
+            machines.GetValueOrDefault(node, $"{node}") is var machine && first.TryGetValue(machine, out var sibling)
+                ? AskBesideAsync(node, sibling, token)
+                : first[machine] = AskAsync(node, hasDetails: false, token)));
+    }
+
+    /// <summary>A disk's own port may be blocked, so it must still answer a small request.</summary>
+    private async Task<NodeSummary> AskBesideAsync(DataNodeId node, Task<NodeSummary> sibling, CancellationToken token)
+    {
+        ClusterMapResponse? probe = network is null
+            ? null
+            : await TryInTimeAsync(limit => network.ProbeAsync(node, limit), token);
+        NodeSummary shared = await sibling with { Name = $"{node}" };
+        if (probe is null or { Error: PeerError.Unreachable })
+        {
+            return new NodeSummary(shared.Name, NodeSummary.Unreachable, null);
+        }
+
+        if (probe.Error != PeerError.None
+            || shared.Report?.DataNodes?.Any(n => n.Condition.Node == shared.Name) != true)
+        {
+            return await AskAsync(node, hasDetails: false, token);
+        }
+
+        _capacities[node] = CapacityOf(shared);
+        return shared;
+    }
+
+    private static StoreCapacity CapacityOf(NodeSummary node)
+    {
+        ProcessReport report = ShareOf(node).Report!;
+        bool isCounted =
+            node.Report!.DataNodes?.Any(one => one.Condition.Node == node.Name && one.Condition.SharesSpace) ?? false;
+        return ProcessReporter.CapacityOf(
+            isCounted ? [] : report.Disks.Select(disk => (disk.CapacityBytes, disk.FreeBytes)),
+            report.Replicas.UsedBytes);
+    }
 
     private IEnumerable<DataNodeId> OthersOf(IEnumerable<DataNodeId> nodes) =>
         nodes.Except(OwnNodes).Where(node => node.ToString() != OwnName);
@@ -352,20 +415,32 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             return new NodeSummary(summary.Name, NodeSummary.Unreachable, null);
         }
 
-        if (ShareOf(summary).Report is { } report)
+        if (summary.Report is not null)
         {
-            bool isCounted =
-                summary.Report!.DataNodes?.Any(one => one.Condition.Node == summary.Name && one.Condition.SharesSpace)
-                ?? false;
-            _capacities[node] = ProcessReporter.CapacityOf(
-                isCounted ? [] : report.Disks.Select(disk => (disk.CapacityBytes, disk.FreeBytes)),
-                report.Replicas.UsedBytes);
+            _capacities[node] = CapacityOf(summary);
         }
 
         return summary;
     }
 
-    private async Task<MetadataReport?> TryAskMetadataAsync(CancellationToken token) =>
+    /// <summary>Waits out an election, such as a move causes, if the shard has a majority for it.</summary>
+    private async Task<MetadataReport?> TryAskMetadataAsync(CancellationToken token)
+    {
+        long began = view.Time.GetTimestamp();
+        MetadataReport? report;
+        while ((report = await TryAskMembersAsync(token))?.Shards.Any(IsElecting) == true
+            && view.Time.GetElapsedTime(began) < ProofLimit)
+        {
+            await Task.Delay(ProofPause, view.Time, token);
+        }
+
+        return report;
+
+        static bool IsElecting(ShardReport shard) =>
+            shard.Leader is null && 2 * shard.Members.Count(member => member.Applied > 0) > shard.Members.Count;
+    }
+
+    private async Task<MetadataReport?> TryAskMembersAsync(CancellationToken token) =>
         view.Node.MetadataStore.Store switch
         {
             IMetadataAdmin admin =>

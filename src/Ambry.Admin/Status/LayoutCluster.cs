@@ -21,7 +21,8 @@ internal sealed class LayoutCluster(INodeComponents node, ClusterSurvey survey) 
 
     public async Task<IReadOnlyList<VotingGroup>> ReadGroupsAsync(CancellationToken token) =>
         MetadataReports.Of(await Members.StatusAsync(token)) is var report
-        && report.Shards.Count > 0 && report.Shards.All(shard => shard.Leader is not null)
+        && report.Shards.Count > 0
+        && (report.Placement is not null || report.Shards.All(shard => shard.Leader is not null))
             ? ClusterConditions.GroupsOf(report)
             : [];
 

@@ -59,8 +59,10 @@ internal sealed class StatusMonitor
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         var monitor = new StatusMonitor(view, node, folder, network);
+        var shared = new SharedSurvey(view, monitor.Survey, network);
         network?.Reporter = monitor.AnswerPeer;
         network?.Auditor = async (json, token) => monitor.Disks.TryAnswer(json)
+            ?? await shared.TryAnswerAsync(json, token)
             ?? await monitor.Relay.TryAnswerAsync(json, token) ?? await monitor.Audit.AnswerPeerAsync(json, token);
         var interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(HistoryRings.StepSeconds));
 
@@ -72,7 +74,7 @@ internal sealed class StatusMonitor
                 () => monitor.Survey.Tolerance,
                 () => view.Node.Maps.Live.Current.Layout.HardwareLayout.DiskSet is not null);
             view.Metrics.WatchTiers(() => monitor.Survey.Tiers);
-            node.Drive("tolerance", monitor.Survey.RefreshToleranceAsync, ToleranceInterval);
+            node.Drive("tolerance", shared.RefreshAsync, ToleranceInterval);
         }
 
         if (node.Options.Has(NodeRole.Data))

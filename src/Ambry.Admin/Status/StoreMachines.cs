@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Ambry.Admin.Api;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
@@ -10,6 +11,7 @@ namespace Ambry.Admin.Status;
 /// <param name="Parity">Of new coded blobs, whatever has failed; 0 without a disk set.</param>
 internal sealed record StoreMachines(IReadOnlyList<StoreMachine> All, int Parity)
 {
+    [JsonIgnore]
     public IEnumerable<StoreDrive> Drives => All.SelectMany(machine => machine.Drives);
 
     public StoreMachines WithUnprobedOffline(ClusterCondition condition)

@@ -27,7 +27,8 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
         ];
         return string.Join(", ", kinds.Where(kind => kind.Count > 0)
             .Select(kind => Formats.Count(kind.Count, kind.Noun))
-            .Append($"{Formats.Bytes(progress.BytesLeft)} left"));
+            .Concat(progress.BytesLeft > 0 ? [$"{Formats.Bytes(progress.BytesLeft)} left"] : [])
+            .DefaultIfEmpty("a change of the layout"));
     }
 
     /// <summary>Returns the exit code. It fails if the change needs an operator, or the process stays away.</summary>

@@ -42,6 +42,19 @@ internal static class JobVerbs
         Description = "Needed, as it cannot be undone.",
     };
 
+    private static readonly Option<int?> Replicas = new("--replicas")
+    {
+        Description = "Replicas of each shard: 3, 5, 7 or 9. The first default is 5, or what the parity needs.",
+        HelpName = "N",
+    };
+
+    private static readonly Option<string[]> Added = new("--add")
+    {
+        Description = "More processes that wait to be added, in a cluster with its own map.",
+        HelpName = "NODE",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
     private static readonly Argument<string> Node = new("NODE")
     {
         Description = "HOST:PORT of the member, as its node.host and node.port.",
@@ -53,7 +66,7 @@ internal static class JobVerbs
             io,
             "add-member",
             "Make a process that waits to be added a member of every shard. It gets what the others have first; the "
-            + "verb ends when it is in sync and counts.",
+            + "verb ends when it is in sync and counts. Of placed shards it gets its share.",
             MetadataApi.AddMember,
             ToMember,
             Node);
@@ -95,6 +108,18 @@ internal static class JobVerbs
             ToRebuild,
             Yes);
     }
+
+    public static Command CreatePlace(ControlStreams io) => Verb(
+        io,
+        "place",
+        "Keep each shard on only some of the nodes, and wait until the shards have moved. Earlier releases cannot open "
+        + "the store afterwards.",
+        MetadataApi.Place,
+        (parsed, faults) => new PlaceRequest(
+            parsed.GetValue(Replicas),
+            string.Join(',', (parsed.GetValue(Added) ?? []).Select(one => ClusterArguments.Node(one, "NODE", faults)))),
+        Replicas,
+        Added);
 
     private static RebuildRequest ToRebuild(ParseResult parsed, Faults faults)
     {

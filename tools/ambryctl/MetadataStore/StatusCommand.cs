@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Ambry.Admin.Api;
 using Ambry.Control.Cluster;
+using Ambry.Protocol;
 
 namespace Ambry.Control.MetadataStore;
 
@@ -77,6 +78,33 @@ internal static class StatusCommand
         }
 
         await shards.PrintAsync(output);
+        if (report.Placement is { } placement)
+        {
+            await PrintPlacesAsync(output, report, placement);
+        }
+    }
+
+    private static async Task PrintPlacesAsync(TextWriter output, MetadataReport report, PlacementReport placement)
+    {
+        var places = new TextTable("NODE", "GETS", "GIVES UP", "HAS SHARDS");
+        var joining = placement.Moves.Select(move => move.To).OfType<string>();
+        foreach (string node in report.Members.Select(member => member.Node).Union(joining))
+        {
+            places.Add(
+                node,
+                List(placement.Moves.Where(move => move.To == node).Select(move => move.Shard)),
+                List(placement.Moves.Where(move => move.From == node).Select(move => move.Shard)),
+                List(report.Shards.Where(shard => shard.Members.Any(m => m.Node == node)).Select(one => one.Shard)));
+        }
+
+        await output.WriteLineAsync();
+        await places.PrintAsync(output);
+        if (placement.Fault is not null)
+        {
+            await output.WriteLineAsync($"a move waits: {(PlainText)placement.Fault}");
+        }
+
+        static string List(IEnumerable<int> shards) => string.Join(',', shards.Select(n => $"{n}").DefaultIfEmpty("-"));
     }
 
     private static string Behind(ShardReport shard)
