@@ -75,6 +75,22 @@ export default {
         await see(page.getByRole("alert"), "no such node");
     },
 
+    async "the shards show their nodes and their moves"(page) {
+        const members = ["a:1", "b:1", HOSTILE].map((node) => ({ node, applied: 7 }));
+        const shards = [{ shard: 0, leader: "a:1", term: 1, committed: 7, members }];
+        const placement = { moves: [{ shard: 0, from: "b:1", to: "c:1" }], fault: null };
+        const isStatus = (url) => url.pathname.endsWith("/status");
+        const json = { nodes: [], metadata: { place: "replicated", members: [], shards, placement } };
+        await page.route(isStatus, (route) => route.fulfill({ json }));
+        try {
+            await visit(page, "health/nodes");
+            await see(card(page, "Metadata shards"), /a:1, b:1 leaving, .*, c:1 joining/s);
+            await inspect(page, "health-shards");
+        } finally {
+            await page.unroute(isStatus);
+        }
+    },
+
     async "a verify, a backup and a compaction run to their ends"(page) {
         await visit(page, "health/jobs");
         await click(page, "Verify objects");

@@ -45,7 +45,18 @@ const disksCard = (disks) =>
         disks,
     );
 
-const shardsCard = (shards) =>
+const placesOf = ({ shard, members }, placement) => {
+    const move = placement?.moves.find((one) => one.shard === shard);
+    const nodes = new Set([...members.map((member) => member.node), move?.to].filter(Boolean));
+    return [...nodes].flatMap((node, index) => [
+        index > 0 && ", ",
+        nodeLink(node),
+        ...(node === move?.to ? [" ", badge("joining", "info")] : []),
+        ...(node === move?.from ? [" ", badge("leaving", "warning")] : []),
+    ]);
+};
+
+const shardsCard = ({ shards, placement }) =>
     listCard(
         "Metadata shards",
         [
@@ -56,6 +67,7 @@ const shardsCard = (shards) =>
                 ({ members }) => `${members.filter((member) => member.applied != null).length} of ${members.length}`,
                 "number",
             ],
+            ["On", (shard) => placesOf(shard, placement), "wide-only"],
             ["Term", (shard) => number(shard.term), "number wide-only"],
             ["Log entries", (shard) => number(shard.committed), "number wide-only"],
         ],
@@ -99,7 +111,7 @@ export const nodesPage = (signal) =>
                         (report?.disks ?? []).map((disk) => ({ ...disk, node: nodes.length > 1 && name })),
                     ),
                 ),
-                metadata?.place === "replicated" && shardsCard(metadata.shards),
+                metadata?.place === "replicated" && shardsCard(metadata),
             ];
         },
         { every: REFRESH, signal },
