@@ -16,6 +16,7 @@ public sealed class BenchTests
     [InlineData("engine", "dense", "opening with a new summary")]
     [InlineData("engine", "compaction", "p99 of reads, during / without")]
     [InlineData("mapping", "commands", "durable commands, 32 writers")]
+    [InlineData("mapping", "placement", "4 nodes, processor time of applying, most")]
     [InlineData("mapping", "lookups", "5,000 names, all of them, 8 readers")]
     [InlineData("mapping", "list", "5,000 names, LIST 1,000, p50")]
     [InlineData("mapping", "startup", "5,000 names, kill -9 under load: opening")]

@@ -16,6 +16,7 @@ internal static class MetadataCommand
         new StartupCase(),
         new ScatteredCase(),
         new HeapCase(),
+        new PlacementCase(),
         new ListCase("list-large", context => [10L * context.Keys]),
     ];
 

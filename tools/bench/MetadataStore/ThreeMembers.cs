@@ -26,13 +26,23 @@ internal sealed class ThreeMembers : IMetadataHost
 
     public IMetadataStore Store => _store!;
 
+    public ClusterMetadataStore Cluster => _store!;
+
+    public List<MetadataNode> Members { get; } = [];
+
     public static async ValueTask<IMetadataHost> OpenHostAsync(
-        string folder, int shards, TimeProvider time, CancellationToken token)
+        string folder, int shards, TimeProvider time, CancellationToken token) =>
+        await StartAsync(
+            folder, [.. Enumerable.Repeat(new MetadataOptions { ShardCount = shards }, Count)], time, token);
+
+    /// <param name="options">One for each node. Those after the third wait to be added.</param>
+    public static async ValueTask<ThreeMembers> StartAsync(
+        string folder, MetadataOptions[] options, TimeProvider time, CancellationToken token)
     {
         var host = new ThreeMembers();
         try
         {
-            await host.OpenAsync(folder, shards, time, token);
+            await host.OpenAsync(folder, options, time, token);
             return host;
         }
         catch
@@ -52,10 +62,10 @@ internal sealed class ThreeMembers : IMetadataHost
         _disks.ForEach(disk => disk.Dispose());
     }
 
-    private async Task OpenAsync(string folder, int shards, TimeProvider time, CancellationToken token)
+    private async Task OpenAsync(string folder, MetadataOptions[] options, TimeProvider time, CancellationToken token)
     {
         DataNodeId[] nodes =
-            [.. Enumerable.Range(0, Count).Select(_ => new DataNodeId("127.0.0.1", LocalCluster.FreePort()))];
+            [.. options.Select(_ => new DataNodeId("127.0.0.1", LocalCluster.FreePort()))];
         var services = new NetworkServices(time, NullLogger.Instance);
         foreach (var node in nodes)
         {
@@ -67,9 +77,10 @@ internal sealed class ThreeMembers : IMetadataHost
                 {
                     Disk = disk,
                     Folder = "mapping",
-                    Options = new MetadataOptions { ShardCount = shards },
+                    Options = options[Members.Count],
+                    Store = () => _store,
                     Self = node,
-                    FirstMembers = nodes,
+                    FirstMembers = Members.Count < Count ? nodes[..Count] : [],
                     Client = client,
                     Ids = _ids,
                     Time = time,
@@ -82,6 +93,7 @@ internal sealed class ThreeMembers : IMetadataHost
                 member,
                 services));
             listener.Start();
+            Members.Add(member);
         }
 
         _store = Own(await ClusterMetadataStore.OpenAsync(
