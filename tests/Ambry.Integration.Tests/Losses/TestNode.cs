@@ -28,6 +28,9 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
     /// <summary>Whether the workers run that add members and copies.</summary>
     public bool PlansLayout { get; init; }
 
+    /// <summary>A collector receives the measurements of all nodes in the process, so many nodes share one.</summary>
+    public MetricsText? SharedMetrics { get; init; }
+
     public ServerNode Node => _node!;
 
     public string Folder => options.DataFolder;
@@ -88,8 +91,8 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
             _node = await ServerNode.OpenAsync(options with { AcceptedLoss = accepted }, d => d, logs, Meters, default);
             if (PlansLayout)
             {
-                _metrics = new MetricsText();
-                var view = new ProcessView(new ReadinessState(), _metrics, TimeProvider.System) { Opened = _node };
+                MetricsText metrics = SharedMetrics ?? (_metrics = new MetricsText());
+                var view = new ProcessView(new ReadinessState(), metrics, TimeProvider.System) { Opened = _node };
                 view.Monitor = _node.StartMonitor(view);
             }
 

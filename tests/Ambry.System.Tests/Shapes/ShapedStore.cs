@@ -49,6 +49,19 @@ internal sealed class ShapedStore : IAsyncDisposable
 
     public string[] Flags { get; set; } = [];
 
+    /// <summary>More flags for one machine.</summary>
+    public Func<StoreMachine, string[]> FlagsOf { get; set; } = _ => [];
+
+    /// <summary>The machines whose URLs are on the command line.</summary>
+    public Range Line { get; set; } = Range.All;
+
+    public int Shards { get; init; } = 2;
+
+    /// <summary>Of a cluster with its own map.</summary>
+    public int Partitions { get; init; } = 2;
+
+    public TimeSpan Patience { get; init; } = Poll.Limit;
+
     public string[] Folders => [.. Machines.SelectMany(machine => machine.Folders)];
 
     private StoreMachine Asked => Machines.First(machine => machine.IsRunning);
@@ -64,7 +77,7 @@ internal sealed class ShapedStore : IAsyncDisposable
     {
         foreach (StoreMachine machine in chosen is [] ? Machines : chosen)
         {
-            machine.Start(["server", .. await WordsOfAsync(machine), .. Flags], Release);
+            machine.Start(["server", .. await WordsOfAsync(machine), .. Flags, .. FlagsOf(machine)], Release);
         }
     }
 
@@ -92,7 +105,7 @@ internal sealed class ShapedStore : IAsyncDisposable
         while (!await holds())
         {
             await Task.WhenAll(Machines.Select(machine => machine.ThrowIfEndedAsync()));
-            if (TimeProvider.System.GetElapsedTime(began) > Poll.Limit)
+            if (TimeProvider.System.GetElapsedTime(began) > Patience)
             {
                 throw new TimeoutException($"{failure}:\n{(await ControlAsync("status")).Output}");
             }
@@ -202,7 +215,7 @@ internal sealed class ShapedStore : IAsyncDisposable
         Directory.Delete(_root, recursive: true);
     }
 
-    private static string NodeOf(StoreMachine machine) => $"127.0.0.1:{machine.Port + NodePorts.Distance}";
+    public static string NodeOf(StoreMachine machine) => $"127.0.0.1:{machine.Port + NodePorts.Distance}";
 
     public static AmazonS3Client Connect(StoreMachine machine) => new(
         new BasicAWSCredentials(AmbryProcess.AccessKey, AmbryProcess.SecretKey),
@@ -222,13 +235,14 @@ internal sealed class ShapedStore : IAsyncDisposable
         }
     }
 
-    private async Task<string[]> WordsOfAsync(StoreMachine machine) => _shape == Shape.OwnMap
+    public async Task<string[]> WordsOfAsync(StoreMachine machine) => _shape == Shape.OwnMap
         ? ["--config", await WriteNodeFileAsync(machine)]
         :
         [
-            .. Machines.SelectMany(one => one.Folders, (one, folder) => (_shape == Shape.Urls ? one.Url : "") + folder),
+            .. Machines.Take(Line)
+                .SelectMany(one => one.Folders, (one, folder) => (_shape == Shape.Urls ? one.Url : "") + folder),
             $"--address={machine.Host}:{machine.Port}", $"--console-address={machine.Admin}", "--segment-size=8MiB",
-            "--metadata-shards=2", $"--certs-dir={_root}", "--log-level=error",
+            $"--metadata-shards={Shards}", $"--certs-dir={_root}", "--log-level=error",
         ];
 
     private async Task<string> WriteNodeFileAsync(StoreMachine machine)
@@ -238,7 +252,7 @@ internal sealed class ShapedStore : IAsyncDisposable
             await File.WriteAllTextAsync($"{_root}/ring", KeyRing.NewKey());
             await Programs.ControlAsync(
             [
-                "cluster", "init", "--out", $"{_root}/map.json", "--name", "own", "--partitions", "2",
+                "cluster", "init", "--out", $"{_root}/map.json", "--name", "own", "--partitions", $"{Partitions}",
                 "--partition-capacity", "1GiB",
                 .. Machines.Select(one => $"--node=dc1/rack{one.Port}/{NodeOf(one)},disk=disk0:8GiB"),
             ]).ShouldExitAsync(0);
@@ -251,7 +265,7 @@ internal sealed class ShapedStore : IAsyncDisposable
               "node": {"host": "127.0.0.1", "port": {{machine.Port + NodePorts.Distance}} },
               "admin": "{{machine.Admin}}", "s3": {"listen": "127.0.0.1:{{machine.Port}}"}, "logLevel": "error",
               "clusterMap": "map.json", "clusterSecret": {"file": "cluster-secret"}, "keyRing": "ring",
-              "segmentSize": "8MiB", "metadata": {"shards": 2, "members": [{{members}}]}
+              "segmentSize": "8MiB", "metadata": {"shards": {{Shards}}, "members": [{{members}}]}
             }
             """;
         await File.WriteAllTextAsync($"{machine.Root}.json", json);

@@ -79,21 +79,25 @@ internal sealed class StoreMachine(string root, int disks)
         throw new StartupException(log.ToString());
     }
 
-    private async Task ServeAsync(string[] words, CancellationToken stop)
+    public async Task<ServerOptions> ReadOptionsAsync(string[] words, CancellationToken stop)
     {
         var (parsed, error) = CommandLine.Parse(words);
         error.ShouldBeNull();
         ServerMode mode = ServerCommand.IsCluster(parsed.CommandResult) ? ServerMode.Cluster : ServerMode.Minio;
         ServerOptions read =
             ServerOptionsReader.Read(await ServerStart.ReadAsync(mode, parsed, Variables, stop)).Require();
-        ServerOptions options = read with
+        return read with
         {
             MetadataStore = read.MetadataStore with { ElectionTimeout = ElectionTimeout },
             DiskSet = read.DiskSet is { } set && !SeesDevices
                 ? set with { FindDevice = folder => new FolderDevice(folder, [folder]) }
                 : read.DiskSet,
         };
-        var server = new ServerProcess(options)
+    }
+
+    private async Task ServeAsync(string[] words, CancellationToken stop)
+    {
+        var server = new ServerProcess(await ReadOptionsAsync(words, stop))
         {
             Layer = disk => disk.Name.EndsWith(DevLayout.MountPath, StringComparison.Ordinal)
                 ? new FaultyDisk(disk, SwitchOf(Path.GetDirectoryName(disk.Name)!))
