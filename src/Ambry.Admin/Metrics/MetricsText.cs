@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
@@ -25,6 +26,7 @@ internal sealed class MetricsText : IDisposable
     private readonly MeterListener _listener = new();
     private readonly Meter _process = new(ReadinessMetrics.MeterName);
     private readonly SortedDictionary<string, InstrumentSeries> _instruments = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Lazy<GaugeReader>> _readers = [];
 
     public MetricsText()
     {
@@ -71,6 +73,10 @@ internal sealed class MetricsText : IDisposable
         }
     }
 
+    /// <inheritdoc cref="GaugeReader.Read"/>
+    public List<(string Tag, long Value)> Observe(string gauge) =>
+        _readers.GetOrAdd(gauge, name => new Lazy<GaugeReader>(() => new GaugeReader(name))).Value.Read();
+
     public string Render()
     {
         lock (_gate)
@@ -97,6 +103,10 @@ internal sealed class MetricsText : IDisposable
     {
         _listener.Dispose();
         _process.Dispose();
+        foreach (Lazy<GaugeReader> reader in _readers.Values)
+        {
+            reader.Value.Dispose();
+        }
     }
 
     internal static string Number(double value) => value.ToString("R", CultureInfo.InvariantCulture);

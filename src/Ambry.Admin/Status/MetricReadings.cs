@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Ambry.Admin.Metrics;
 
 namespace Ambry.Admin.Status;
@@ -39,28 +38,6 @@ internal static class MetricReadings
 
     public static long SumOf(this MetricsText metrics, params string[] names) =>
         (long)names.SelectMany(metrics.SeriesOf).Sum(series => series.Sum());
-
-    /// <summary>Observes one gauge without the cost of a scrape. Returns each value with its first tag.</summary>
-    public static List<(string Tag, long Value)> Observe(string name)
-    {
-        var values = new List<(string, long)>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
-        {
-            if (instrument.Name == name && MetricsText.IsExported(instrument.Meter.Name))
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => Add(value, tags));
-        listener.SetMeasurementEventCallback<double>((_, value, tags, _) => Add((long)value, tags));
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return values;
-
-        void Add(long value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
-            values.Add((tags is [{ Value: string tag }, ..] ? tag : "", value));
-    }
 
     /// <summary>S3 answers "this bucket has none" with 404.</summary>
     private static bool IsAbsentSetting(MetricSeries series) =>

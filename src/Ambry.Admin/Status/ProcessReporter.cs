@@ -139,9 +139,9 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
     private static string ReadVersion() => typeof(ProcessReporter).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "";
 
-    private static BackupAge? ReadBackupAge() =>
-        MetricReadings.Observe("ambry.backup.age") is [var age, ..]
-        && MetricReadings.Observe("ambry.backup.interval") is [{ Value: > 0 } interval, ..]
+    private BackupAge? ReadBackupAge() =>
+        view.Metrics.Observe("ambry.backup.age") is [var age, ..]
+        && view.Metrics.Observe("ambry.backup.interval") is [{ Value: > 0 } interval, ..]
             ? new BackupAge(age.Value, interval.Value)
             : null;
 
@@ -173,10 +173,10 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             Jobs = [.. node.Jobs.All.Select(j => (j.Record.Claim, JobHandlers.ToReport(j) with { Findings = [] }))],
             CertificateEnds =
             [
-                .. MetricReadings.Observe("ambry.listeners.certificate.end"),
+                .. view.Metrics.Observe("ambry.listeners.certificate.end"),
                 .. view.Metrics.SeriesOf("ambry_network_certificate_end_seconds").Select(s => ("peer", (long)s.Sum())),
             ],
-            UnreadableSecrets = MetricReadings.Observe("ambry.secrets.unreadable").Find(g => g.Tag == "false").Value,
+            UnreadableSecrets = view.Metrics.Observe("ambry.secrets.unreadable").Find(g => g.Tag == "false").Value,
             CorruptionAt = _corruption.At,
             RecordsDroppedAt = _droppedRecords.At,
             FlushFailedAt = _failedFlushes.At,
