@@ -220,7 +220,7 @@ internal static class UndoHandlers
         : text is [_, _, _, _, '-', ..]
             && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
             ? at
-            : throw Invalid("a time has to be a duration before now, such as 2h, or like 2027-01-31T12:00:00Z");
+            : throw Invalid("a time has to be a duration before now (30s, 90m, 2h, 7d), or like 2027-01-31T12:00:00Z");
 
     private static DeletedObject ToListed(TrashRow row, KeyContent state) => new(
         $"{row.Key}",
@@ -249,9 +249,12 @@ internal static class UndoHandlers
     {
         var rules = GatewayOf(call).Restores;
         var horizon = await call.Process.Store.Trash.FindHorizonAsync(plan.Source.Bucket, call.Token);
+        var erased = await call.Process.Store.Trash.FindErasedAsync(plan.Source.Bucket, call.Token);
         string? refusal = plan.FindFault() is { } fault ? throw Invalid(fault)
             : plan.At < horizon ? $"undo reaches back only to {horizon.AddSeconds(1):u}"
             : plan.At < plan.Source.Bucket.CreatedAt ? "the bucket did not exist then; see 'ambryctl undo buckets'"
+            : plan.DeletesNewer && plan.At < erased
+                ? $"objects from before {erased:u} were erased, so their keys would look new; omit --delete-newer"
             : plan.Target is { } target ? await rules.CheckBucketAsync(target, call.Token)
             : null;
         if (refusal is not null)

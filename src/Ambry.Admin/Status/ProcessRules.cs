@@ -79,7 +79,7 @@ internal static class ProcessRules
         _ when disk.State == "full" || disk.FreeBytes < disk.CapacityBytes * FreeShareMin => Attention(
             "diskSpace",
             $"The disk {disk.MountPath} {(disk.State == "full" ? "is full" : "has less than 10% free")}",
-            "Delete objects and run `ambryctl compact`, or add space.",
+            "Delete objects and run `ambryctl compact`, or add space. `ambryctl undo erase --all` frees kept ones.",
             "space.md#the-disk-is-full"),
         _ => null,
     };

@@ -27,7 +27,7 @@ internal sealed class EraseJob(
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(15);
 
-    private readonly Dictionary<BlobId, string> _shared = [];
+    private readonly HashSet<HeldContent> _shared = [];
 
     private ShardedMetadataStore Store => view.Store;
 
@@ -47,6 +47,11 @@ internal sealed class EraseJob(
         if (request.DryRun)
         {
             return new JobResult(IsClean: true, "dry run, nothing was changed");
+        }
+
+        if (request.Overwrite)
+        {
+            await RetryAsync(() => RecallSharedAsync(token), token);
         }
 
         bool cleans = request.Overwrite || request.All;
@@ -129,6 +134,8 @@ internal sealed class EraseJob(
             Note(row, row.Version.Blob.Id);
         }
 
+        await HeldContent.ChangeAsync(Store.Settings, kept => kept.Union(_shared), token);
+
         void Note(TrashRow row, BlobId blob)
         {
             // While undo is paused, the disks retain a blob whose last copy is released.
@@ -138,7 +145,7 @@ internal sealed class EraseJob(
                 return;
             }
 
-            _shared[blob] = $"{range.Bucket.Name}/{row.Key}";
+            _shared.Add(new HeldContent(blob, range.Bucket.Name, $"{row.Key}"));
         }
     }
 
@@ -161,16 +168,23 @@ internal sealed class EraseJob(
         view.Time,
         token);
 
+    private async Task RecallSharedAsync(CancellationToken token) =>
+        _shared.UnionWith((await HeldContent.ReadAsync(Store.Settings, token)).Where(held => ranges.Any(held.IsIn)));
+
     private async Task ReportSharedAsync(AdminJob job, CancellationToken token)
     {
-        foreach (var (name, isDeleted) in _shared.Values.Zip(await undo.AreDeletedAsync(_shared.Keys, token)))
+        var isDeleted = _shared.Zip(await undo.AreDeletedAsync(_shared.Select(held => held.Blob), token))
+            .ToLookup(one => one.Second, one => one.First);
+        foreach (HeldContent held in isDeleted[false])
         {
-            if (!isDeleted)
-            {
-                Add(job, "held by copies", 1);
-                job.Find($"a copy, live or deleted, still holds the content of {name}");
-            }
+            Add(job, "held by copies", 1);
+            job.Find($"a copy, live or deleted, still holds the content of {held.Bucket}/{held.Key}");
         }
+
+        await RetryAsync(
+            () => HeldContent.ChangeAsync(
+                Store.Settings, kept => kept.Except(isDeleted[true]).Union(isDeleted[false]), token),
+            token);
     }
 
     /// <summary>Waits for the items that are queued now, and for those that their releases queue.</summary>

@@ -113,6 +113,8 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
         AdminJob job, RestoreOrder order, RestorePlan plan, CancellationToken token)
     {
         var gap = await RetryAsync(() => gateway.Undo!.FindGapAsync(plan, token), time, token);
+        var erased = await RetryAsync(
+            () => store.Trash.FindErasedAsync(plan.Source.Bucket, token).AsTask(), time, token);
         bool isEmpty = job.Counters.All(counter => counter.Value == 0) && order.Note is null;
         string?[] parts =
         [
@@ -122,6 +124,7 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
             : order.Id is not null ? "the key has no object with that id"
             : "no deleted object matches; for overwritten ones, use --at or --id",
             gap is null ? null : $"objects deleted before {gap:u} may be missing",
+            order.At < erased ? "objects that were erased from this bucket are left out" : null,
         ];
         bool isClean = job.CountOf("failed") == 0 && (!isEmpty || order.At is not null)
             && (gap is null || order.Since is null);

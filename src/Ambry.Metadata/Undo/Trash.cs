@@ -106,11 +106,14 @@ public sealed class Trash
     /// <summary>Every version that was removed from the bucket after this time has a row, unless erased.</summary>
     public async ValueTask<DateTimeOffset> FindHorizonAsync(BucketRecord bucket, CancellationToken token)
     {
-        var tallies = await Task.WhenAll(
-            _shards.ShardsOf(bucket).Select(shard => GetAsync(shard, TrashKeys.Tally(bucket.Id), token).AsTask()));
+        var tallies = await ReadTalliesAsync(bucket, token);
         var since = (await RefreshAsync(token))?.Since ?? _time.GetUtcNow();
-        return tallies.Select(stored => TrashCodec.Tally(stored).Horizon).Append(since).Max();
+        return tallies.Select(tally => tally.Horizon).Append(since).Max();
     }
+
+    /// <summary>Before this time, a key without a row may have had an object that was erased; null for none.</summary>
+    public async ValueTask<DateTimeOffset?> FindErasedAsync(BucketRecord bucket, CancellationToken token) =>
+        (await ReadTalliesAsync(bucket, token)).Max(tally => tally.Erased);
 
     public ValueTask<List<ShardTally>> ListTalliesAsync(int shard, CancellationToken token) =>
         ScanTableAsync(shard, StateKeys.TrashTallyTable, token)
@@ -199,6 +202,10 @@ public sealed class Trash
             from = [.. page.Rows[^1].Key.Span, 0];
         }
     }
+
+    private Task<TrashTally[]> ReadTalliesAsync(BucketRecord bucket, CancellationToken token) =>
+        Task.WhenAll(_shards.ShardsOf(bucket)
+            .Select(async shard => TrashCodec.Tally(await GetAsync(shard, TrashKeys.Tally(bucket.Id), token))));
 
     private IAsyncEnumerable<ShardRow> ScanTableAsync(int shard, byte table, CancellationToken token) =>
         ScanAsync(_shards.All[shard], [table], [(byte)(table + 1)], PageRows, token);

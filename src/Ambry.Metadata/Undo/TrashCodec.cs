@@ -86,6 +86,11 @@ internal static class TrashCodec
         writer.Time(tally.Oldest);
         writer.Time(tally.Horizon);
         writer.Number(tally.Added);
+        if (tally.Erased is { } erased)
+        {
+            writer.Time(erased);
+        }
+
         return writer.Finish();
     }
 
@@ -99,6 +104,7 @@ internal static class TrashCodec
         var reader = Open(stored.Value);
         var (rows, content) = (Long(ref reader), unchecked((long)reader.Number()));
         var tally = new TrashTally(rows, content, Long(ref reader), reader.Time(), reader.Time(), Long(ref reader));
+        tally = tally with { Erased = reader.AtEnd ? null : reader.Time() };
         return reader.AtEnd ? tally : throw StoredValues.Corrupt("tally of deleted versions");
     }
 

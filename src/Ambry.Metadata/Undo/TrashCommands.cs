@@ -103,7 +103,9 @@ internal static class TrashCommands
         }
 
         var entry = await ReleaseAsync(context, bucket, item, skipsRetention: true, token);
-        Write(context, bucket, Advance(Count(await ReadTallyAsync(context, bucket, token), entry, -1), horizon));
+        var tally = Advance(Count(await ReadTallyAsync(context, bucket, token), entry, -1), horizon);
+        var removedAt = TrashKeys.TimeOfOrder(item.Key.Span);
+        Write(context, bucket, tally.Erased > removedAt ? tally : tally with { Erased = removedAt });
         bool isShared = entry.Blob.OwningKey is not null
             || await context.IsAnyAsync(StateKeys.ReferencePrefix(entry.Blob.Id), token);
         return new CommandOutcome(MetadataError.None, Number: isShared ? 1UL : 0);

@@ -20,7 +20,11 @@ public readonly record struct Attribution(DateTimeOffset At, string By);
 /// <param name="Horizon">The latest removal whose row was released.</param>
 /// <param name="Added">The number of rows ever written.</param>
 public readonly record struct TrashTally(
-    long Rows, long ContentBytes, long StoredBytes, DateTimeOffset Oldest, DateTimeOffset Horizon, long Added);
+    long Rows, long ContentBytes, long StoredBytes, DateTimeOffset Oldest, DateTimeOffset Horizon, long Added)
+{
+    /// <summary>The latest removal whose row was erased; null for none.</summary>
+    public DateTimeOffset? Erased { get; init; }
+}
 
 public readonly record struct ShardTally(int Shard, BucketId Bucket, TrashTally Tally);
 

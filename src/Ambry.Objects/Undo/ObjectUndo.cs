@@ -85,6 +85,12 @@ public sealed class ObjectUndo
             return new RestoreStep([], Next: null) { MissedHorizon = horizon };
         }
 
+        if (plan.DeletesNewer && await _metadata.Trash.FindErasedAsync(plan.Source.Bucket, token) is var erased
+            && plan.At < erased)
+        {
+            return new RestoreStep([], Next: null) { MissedHorizon = erased };
+        }
+
         return new RestoreStep(await RunAllAsync(work, run => run()), next);
     }
 

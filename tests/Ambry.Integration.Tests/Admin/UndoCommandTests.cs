@@ -51,6 +51,24 @@ public sealed class UndoCommandTests(AmbryFixture fixture) : SharedStoreTest(fix
 
         (await GetAsync("key")).Text.ShouldBe("text");
         (await ControlAsync($"undo list {Bucket}", 0)).ShouldStartWith("0 objects");
+        (await ControlAsync($"undo erase {Bucket} --overwrite --yes", 1)).ShouldContain($"content of {Bucket}/key");
+        await DeleteAsync("key");
+        await ControlAsync($"undo erase {Bucket} --overwrite --yes", 0);
+    }
+
+    [Fact]
+    public async Task A_key_whose_earlier_object_was_erased_is_not_deleted_as_new()
+    {
+        await PutAsync("key", "old"u8.ToArray());
+        string restore = $"undo restore {Bucket} --at {DateTime.UtcNow:O}";
+        await ControlAsync(restore, 0);
+        await PutAsync("key", "new"u8.ToArray());
+        await ControlAsync($"undo erase {Bucket}/key --yes", 0);
+
+        (await ControlAsync($"{restore} --delete-newer", 1)).ShouldContain("were erased");
+
+        (await ControlAsync(restore, 0)).ShouldContain("erased from this bucket");
+        (await GetAsync("key")).Text.ShouldBe("new");
     }
 
     [Theory]
