@@ -20,9 +20,11 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
 
-    [Fact]
-    public async Task From_ten_to_a_hundred_machines_the_idle_requests_of_one_at_most_double() =>
-        (await MeasureAsync(machines: 10) / await MeasureAsync(machines: 100)).ShouldBeGreaterThanOrEqualTo(0.5);
+    [Theory]
+    [InlineData(30)]
+    [InlineData(100)]
+    public async Task With_more_than_ten_machines_the_idle_requests_of_one_at_most_double(int machines) =>
+        (await MeasureAsync(machines: 10) / await MeasureAsync(machines)).ShouldBeGreaterThanOrEqualTo(0.5);
 
     private async Task<double> MeasureAsync(int machines)
     {
@@ -39,9 +41,9 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
                 string[] words = ["server", .. await files.WordsOfAsync(machine)];
                 var options = await machine.ReadOptionsAsync(words, default);
                 nodes.Add(new TestNode(options) { PlansLayout = true, SharedMetrics = metrics });
-                await nodes[^1].OpenAsync();
             }
 
+            await Task.WhenAll(nodes.Select(node => node.OpenAsync()));
             await PlaceAsync(nodes);
             var counts = await CountRequestsAsync();
             double scale = 1.0 / WindowSeconds / machines;
