@@ -7,6 +7,9 @@ namespace Ambry.Metadata.Raft.Groups;
 /// </summary>
 internal interface IRaftLog
 {
+    /// <summary>The most bytes of one append, with <see cref="GroupRecordCodec.SlotBytes"/> for each entry.</summary>
+    int AppendBytesMax => int.MaxValue;
+
     /// <summary>The newest term seen; 0 in a new log.</summary>
     long Term { get; }
 

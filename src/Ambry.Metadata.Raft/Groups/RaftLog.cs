@@ -26,6 +26,8 @@ internal sealed class RaftLog : IRaftLog
         _releasable = state.BaseIndex;
     }
 
+    public int AppendBytesMax => _node.AppendBytesMax;
+
     public long Term
     {
         get

@@ -214,16 +214,18 @@ internal sealed partial class RaftLogState
     }
 
     /// <summary>A leader may send more than this member's log takes at once.</summary>
-    private static int CountOfPart(List<RaftLogEntry> incoming, int from)
+    private int CountOfPart(List<RaftLogEntry> incoming, int from)
     {
-        int bytes = incoming[from].Payload.Length;
+        int room = Math.Min(AppendBytesMax, _log.AppendBytesMax) - SizeOf(from);
         int count = 1;
-        while (from + count < incoming.Count && bytes + incoming[from + count].Payload.Length <= AppendBytesMax)
+        while (from + count < incoming.Count && SizeOf(from + count) <= room)
         {
-            bytes += incoming[from + count++].Payload.Length;
+            room -= SizeOf(from + count++);
         }
 
         return count;
+
+        int SizeOf(int at) => GroupRecordCodec.SlotBytes + incoming[at].Payload.Length;
     }
 
     private bool IsKnown(RaftLogEntry entry) =>
