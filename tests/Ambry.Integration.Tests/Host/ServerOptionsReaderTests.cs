@@ -105,6 +105,7 @@ public sealed class ServerOptionsReaderTests
         options.MetadataStore.ShouldBe(
             new MetadataSettings(MetadataPlace.Local, [], 8, 2, 1L << 30, TimeSpan.FromSeconds(1))
             {
+                AreShardsFixed = true,
                 IsCacheFixed = true,
             });
         options.RouterMemoryBytes.ShouldBe(32L << 20);
