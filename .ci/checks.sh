@@ -53,14 +53,20 @@ tool() { "tools/$1/bin/Release/net10.0/$1" "${@:2}"; }
 
 run_tests() { AMBRY_TEST_FORM=$form count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAnalyzers=false --tl:off --no-build; }
 
+# system NAME FILTER
+system() { count_live "$1" .ci/tests.py tests/Ambry.System.Tests -c Release --tl:off --no-build --filter "$2"; }
+
 run_system() {
-  local filter=()
-  is_long || filter=(--filter 'Form!=Long')
-  if is_long && has_commit $RELEASE_LAST; then
+  system system 'Form!=Long'
+  is_long || return 0
+  if has_commit $RELEASE_LAST; then
     check "system: the last release is built" build_release $RELEASE_LAST
     local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
   fi
-  count_live system .ci/tests.py tests/Ambry.System.Tests -c Release --tl:off --no-build "${filter[@]}"
+  system "system of clusters" 'Form=Long&FullyQualifiedName~.Cluster.'
+  system "system of shapes" 'Form=Long&FullyQualifiedName~.Shapes.&FullyQualifiedName!~IdleRequestsTests'
+  system "system of many machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests'
+  system "system of other areas" 'Form=Long&FullyQualifiedName!~.Cluster.&FullyQualifiedName!~.Shapes.'
 }
 
 faults() { "$work/faults/ambry-faults" --seed 2026 "$@"; }
@@ -130,7 +136,7 @@ lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
     compat-tests/suites/{published,ldap}.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
-    ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py compat-tests/suites/format2*.py \
+    ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
       compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap}_suite.py compat-tests/lib
 }
