@@ -3,10 +3,17 @@
 # reported, so one that is killed cannot pass. Checks may run side by side.
 mkdir -p "${work:?}/tally" "$work/logs" "$work/times"
 
+# keep NAME PASSED FAILED SKIPPED: adds the result of a long form to the file $results, from which tools/proof writes its page.
+keep() {
+  [[ -n ${results:-} && -n ${group_name:-} && ${form:-} == long ]] || return 0
+  printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$group_name" "$1" "$2 $3 $4" \
+    "$(sed -nE 's/^== ([a-z0-9]+) \(.*/\1/p' "$work/logs/$1" 2>/dev/null | xargs)" "${commit:-}" "$(date +%F)" >>"$results"
+}
+
 # A failure that a full disk keeps out of the tally would pass, so that ends the whole run.
 record() {
-  echo "$2 $3 $4" >"$work/tally/$1" && return
-  printf 'not ok the result of "%s" cannot be written to %s\n0 passed, 1 failed\n' "$1" "$work"
+  echo "$2 $3 $4" >"$work/tally/$1" && keep "$@" && return
+  printf 'not ok the result of "%s" cannot be written to %s\n0 passed, 1 failed\n' "$1" "$work${results:+ or $results}"
   kill -TERM $$
   exit 1
 }
@@ -34,6 +41,7 @@ check() {
 
 # group NAME COMMAND…: the command runs checks. If its shell dies, the checks that it has not begun are one failure.
 group() {
+  local group_name=$1
   record "the rest of $1" 0 1 0
   "${@:2}"
   record "the rest of $1" 0 0 0
