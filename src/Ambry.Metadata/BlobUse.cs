@@ -24,7 +24,8 @@ public enum BlobUse
 /// <param name="Kind">Valid only without an error. After an error, treat the blob as referenced.</param>
 public readonly record struct BlobUseResult(MetadataError Error, BlobUse Kind);
 
-/// <param name="Blobs">The distinct blobs of the key's versions, upload parts and reference sets.</param>
+/// <param name="Blobs">The distinct blobs of the key's versions, upload parts and reference sets. After an error,
+/// some may be missing.</param>
 public sealed record ReferencesResult(MetadataError Error, IReadOnlyList<BlobId> Blobs);
 
 /// <summary>

@@ -40,12 +40,11 @@ internal sealed class BlobUseSearch(ShardSet shards)
         foreach (var shard in OwningShardsOf(bucket, key))
         {
             var used = await ReadUsesAsync(shard, bucket, key, blob: null, token);
+            blobs.UnionWith(used.Rows.Select(row => row.Blob));
             if (used.Error != MetadataError.None)
             {
-                return new ReferencesResult(used.Error, []);
+                return new ReferencesResult(used.Error, [.. blobs]);
             }
-
-            blobs.UnionWith(used.Rows.Select(row => row.Blob));
         }
 
         return new ReferencesResult(MetadataError.None, [.. blobs]);
@@ -59,10 +58,11 @@ internal sealed class BlobUseSearch(ShardSet shards)
     private static async ValueTask<BlobUses> ReadUsesAsync(
         IShard shard, BucketId bucket, ObjectKey key, BlobId? blob, CancellationToken token)
     {
+        BlobUses used = default;
         for (int i = 0; i < MaxReadTries; i++)
         {
             var before = await CurrentVersionAsync(shard, bucket, key, token);
-            var used = await ReadUsesOnceAsync(shard, bucket, key, blob, token);
+            used = await ReadUsesOnceAsync(shard, bucket, key, blob, token);
             if (before.Error != MetadataError.None || used.Error != MetadataError.None)
             {
                 return used with { Error = used.Error == MetadataError.None ? before.Error : used.Error };
@@ -80,7 +80,7 @@ internal sealed class BlobUseSearch(ShardSet shards)
             }
         }
 
-        return new BlobUses(MetadataError.Busy, []);
+        return used with { Error = MetadataError.Busy };
     }
 
     private static async ValueTask<BlobUses> ReadUsesOnceAsync(

@@ -21,6 +21,7 @@ internal sealed class GarbagePolicy(
 
     private readonly BlobFacts _facts = new(router);
     private readonly Dictionary<(uint Bucket, ObjectKey Key), KeyReferences> _owningKeys = [];
+    private BusyKeys? _busyKeys;
 
     /// <param name="isFinal">Rereads all mutable state; used before a deletion.</param>
     public async ValueTask<ScannedBlob> DecideAsync(BlobListItem blob, bool isFinal, CancellationToken token)
@@ -112,6 +113,12 @@ internal sealed class GarbagePolicy(
     private async ValueTask<GarbageScanResult> AskAsync(
         BlobId blob, ObjectBlobMetadata blobMetadata, bool isFinal, CancellationToken token)
     {
+        _busyKeys ??= new BusyKeys(metadataStore, _facts);
+        if (!isFinal && await _busyKeys.IsReferencedAsync(blob, blobMetadata, token))
+        {
+            return GarbageScanResult.Held;
+        }
+
         var bucket = new BucketId(blobMetadata.BucketId);
         var key = new ObjectKey(blobMetadata.Key);
 
