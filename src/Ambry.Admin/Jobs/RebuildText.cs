@@ -19,12 +19,18 @@ internal static class RebuildText
     {
         yield return Invariant(
             $"{bucket.Name}: {bucket.Objects} objects, {bucket.Bytes} bytes, each under its original key");
+        if (bucket.FormerName is { } former)
+        {
+            yield return $"{bucket.Name}: an earlier bucket named {former}; if undo had restored it, copy the objects "
+                + $"that {former} lacks, and else delete it unless copies of its objects are missing";
+        }
+
         (long Count, string What)[] losses =
         [
             (bucket.Unused.GetValueOrDefault(UnusedBlob.OlderVersion), "older versions were not recovered"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.Older), "blobs of replaced or deleted objects are left over"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.EarlierBucket),
-                "blobs of an earlier bucket of that name, kept for copies elsewhere, have no key"),
+                "blobs of an earlier bucket of that name have no key; copies or undo may have kept them live"),
             (bucket.LooseParts, "parts belong to no object: of uploads under way, or of replaced objects"),
             (bucket.ETagsComputed, "ETags were recomputed"),
             (bucket.ETagsUnknown, "ETags are placeholders, because the objects are too large to compute them"),

@@ -47,6 +47,7 @@ public sealed class MetadataRebuilder
 
         var run = new RebuildRun(options, new RateLimit(_time, options.BlobsPerSecond));
         await WalkAsync(run, CountInStatistics, token);
+        run.Statistics.NameEarlierBuckets();
         var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
             ? await CreateBucketsAsync(run, token)
             : RebuildError.MetadataUnavailable;
@@ -116,12 +117,7 @@ public sealed class MetadataRebuilder
     {
         foreach (var sharedPart in run.SharedParts)
         {
-            if (!run.Records.TryGetValue(sharedPart.OwningKey.Bucket.Name, out var bucket))
-            {
-                continue;
-            }
-
-            var error = run.SharedSources[sharedPart.Blob] is { } source
+            var error = run.SharedSources[sharedPart.Blob] is var (bucket, source)
                 ? await _metadata.AddReferenceAsync(
                     bucket, sharedPart.OwningKey.Key, source, sharedPart.ReferenceId, token)
                 : MetadataError.None;
@@ -194,6 +190,7 @@ public sealed class MetadataRebuilder
             return;
         }
 
+        blobMetadata = run.Statistics.Rename(blobMetadata);
         if (blobMetadata.SharedPart is { } sharedPart)
         {
             run.AddSharedPart(sharedPart);
@@ -216,20 +213,27 @@ public sealed class MetadataRebuilder
     {
         foreach (var facts in run.Statistics.Buckets)
         {
-            run.AddBucket(facts.Name, facts.Owner);
             if (run.Options.IsDryRun)
             {
+                run.AddBucket(facts);
                 continue;
             }
 
             var seed = new BucketSeed(facts.Name, facts.Owner, facts.Region, ShardCount: 0, facts.CreatedAt);
             var settings = seed.Settings.AddRange(facts.HasObjectLock ? BucketLock.InitialSettings() : []);
             var created = await _metadata.CreateBucketAsync(seed with { Settings = settings }, token);
+            if (created.Error == MetadataError.TooManyBuckets && facts.FormerName is not null)
+            {
+                run.Statistics.LeaveOut(facts);
+                continue;
+            }
+
             if (created.Error != MetadataError.None || created.Bucket is null)
             {
                 return RebuildError.MetadataUnavailable;
             }
 
+            run.AddBucket(facts);
             run.Records[facts.Name] = created.Bucket;
         }
 
@@ -247,6 +251,7 @@ public sealed class MetadataRebuilder
             if (read.Properties is { } properties
                 && ObjectBlobMetadata.TryDecode(read.UserMetadata, out var blobMetadata) && blobMetadata is not null)
             {
+                blobMetadata = run.Statistics.Rename(blobMetadata);
                 made = await maker.MakeAsync(blob, blobMetadata, properties, token);
                 var error = made.Version is null
                     ? MetadataError.None
@@ -303,9 +308,9 @@ public sealed class MetadataRebuilder
             version,
             isLocked ? default : new WriteCondition(IfNoneMatch: "*"),
             CancellationToken.None);
-        if (run.SharedSources.ContainsKey(version.Blob.Id))
+        if (run.SharedSources.ContainsKey(version.Blob.Id) && result.Version is not null)
         {
-            run.SharedSources[version.Blob.Id] = result.Version;
+            run.SharedSources[version.Blob.Id] = (run.Records[blobMetadata.BucketName], result.Version);
         }
 
         return result.Error;

@@ -56,7 +56,7 @@ public enum UnusedBlob
     /// <summary>A part: of an object that lists it, or of an upload that was in progress.</summary>
     Part,
 
-    /// <summary>Written into a bucket of the same name that was deleted before the present one was made.</summary>
+    /// <summary>Written into an earlier bucket of the same name, which could not be created beside it.</summary>
     EarlierBucket,
 
     /// <summary>Of another account or container.</summary>
@@ -78,6 +78,9 @@ public enum UnusedBlob
 public sealed record RebuiltBucket(
     string Name, string Owner, long Objects, long Bytes, long ETagsComputed, long ETagsUnknown, long Parts)
 {
+    /// <summary>The name under which it was deleted; null unless a later bucket has that name.</summary>
+    public string? FormerName { get; init; }
+
     /// <summary>Blobs written for it that did not become objects, and why.</summary>
     public IReadOnlyDictionary<UnusedBlob, long> Unused { get; init; } = new Dictionary<UnusedBlob, long>();
 
@@ -110,7 +113,7 @@ public sealed record RebuildReport(
         "Versions: of each key the newest blob became the object; older ones are there, but have no key.",
         "Deletions: a key deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
         "Undo: the deleted objects and buckets that it still kept are back, by default those of seven days.",
-        "Restores by undo: an undone overwrite may be back, and a restored bucket's objects are an earlier bucket's.",
+        "Restores by undo: an undone overwrite is back if undo still kept it, and the restored object has no key.",
         "Puts that were refused or never answered: one may be back as an object.",
         "Tags, settings of buckets, owners of buckets: the owner of the oldest object was taken for the latter.",
         "ACLs: every object is private. Encryption is as it was when the object was first written.",

@@ -42,7 +42,7 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     public bool HasSharedParts => SharedSources.Count > 0;
 
     /// <summary>The blobs that shared parts reference, with their versions once those are rebuilt.</summary>
-    public Dictionary<BlobId, ObjectVersion?> SharedSources { get; } = [];
+    public Dictionary<BlobId, (BucketRecord Bucket, ObjectVersion Version)?> SharedSources { get; } = [];
 
     /// <summary>The shared parts of the current partition in the last pass.</summary>
     public List<ReferenceRelease> SharedParts { get; } = [];
@@ -99,8 +99,8 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
         }
     }
 
-    public void AddBucket(string name, string owner) =>
-        _buckets[name] = new RebuiltBucket(name, owner, 0, 0, 0, 0, 0);
+    public void AddBucket(RebuildStatistics.BucketFacts facts) =>
+        _buckets[facts.Name] = new(facts.Name, facts.Owner, 0, 0, 0, 0, 0) { FormerName = facts.FormerName };
 
     public void CountObject(string bucket, ObjectVersion version, ETagSource etag)
     {

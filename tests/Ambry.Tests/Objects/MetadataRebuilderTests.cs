@@ -178,9 +178,8 @@ public sealed class MetadataRebuilderTests
         world.LoseMetadata();
         var report = await RebuildAsync(world);
 
-        report.Buckets.Single().Objects.ShouldBe(1);
-        report.Unused[UnusedBlob.EarlierBucket].ShouldBe(1);
-        report.Listed.Single().Reason.ShouldBe(UnusedBlob.EarlierBucket);
+        report.Buckets.Select(one => (one.Name, one.Objects)).ShouldBe([("bucket", 1), ("bucket-earlier-1", 1)]);
+        report.Listed.ShouldBeEmpty();
         (await world.ReadAsync("old")).ShouldBeNull();
         (await world.ReadAsync("new")).ShouldBe(Large);
     }

@@ -233,6 +233,68 @@ public sealed class UndoTests : IAsyncLifetime
         (await rebuilder.RunAsync(new() { BlobsPerSecond = 0 }, default)).Error.ShouldBe(RebuildError.NotEmpty);
     }
 
+    [Fact]
+    public async Task A_rebuild_gives_keys_to_the_objects_of_a_restored_bucket()
+    {
+        var first = (await Store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
+        await DeleteAsync("key");
+        await DeleteAsync("log");
+        await _world.Store.DeleteBucketAsync(ObjectsWorld.Bucket, default);
+        await _world.Store.CreateBucketAsync(ObjectsWorld.Bucket, "owner", "here", default);
+        await RestoreAsync(_world, Store, plan => plan with { Source = new(first, default) });
+        await _world.AppendAsync("log", [2]);
+        await _world.Store.CreateBucketAsync("bucket-earlier-1", "other", "here", default);
+        await _world.Store.PutObjectAsync(
+            ObjectsWorld.Path("key", "bucket-earlier-1"), ObjectsWorld.Request(_world.Content([9])), default);
+        _world.LoseMetadata();
+
+        await MetadataRebuilderTests.RebuildAsync(_world);
+
+        var found = await _world.Store.FindObjectAsync(ObjectsWorld.Path("key", "bucket-earlier-2"), default);
+        (await _world.ReadAsync(found.Value.ShouldNotBeNull())).ShouldBe([1]);
+        int blobs = _world.LiveBlobs.Count;
+        await _world.Store.DeleteObjectAsync(
+            ObjectsWorld.Path("log", "bucket-earlier-2"), ObjectsWorld.Deletion, default);
+        await _world.CollectGarbageAsync();
+        _world.LiveBlobs.Count.ShouldBe(blobs, "the appended object shares the content");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_scan_does_not_query_a_busy_key_for_each_blob(bool isMultipart)
+    {
+        const int Writes = 400;
+        for (int i = 0; i < Writes; i++)
+        {
+            if (isMultipart)
+            {
+                string upload = await _world.BeginUploadAsync("key");
+                await _world.CompleteAsync("key", upload, [await _world.PutPartAsync("key", upload, 1, [1])]);
+            }
+            else
+            {
+                await _world.PutWellAsync("key", [1]);
+            }
+        }
+
+        var blobs = _world.LiveBlobs.ToHashSet();
+        var read = await _world.Routing.Router.GetPropertiesAsync(_world.LiveBlobs[0], default);
+        await _world.Routing.PutAsync([9], new(1, 1, read.UserMetadata));
+        _world.Age();
+        int queries = 0;
+        _world.Metadata.UseFault = () =>
+        {
+            Interlocked.Increment(ref queries);
+            return MetadataError.None;
+        };
+
+        (await _world.ScanAsync()).Deleted.Blobs.ShouldBe(1);
+
+        blobs.SetEquals(_world.LiveBlobs).ShouldBeTrue();
+        queries.ShouldBeLessThan(Writes / 2);
+    }
+
     /// <summary>Restores the deleted keys of the bucket, and counts the outcomes.</summary>
     internal static async Task<string> RestoreAsync(
         ObjectsWorld world, ShardedMetadataStore store, Func<RestorePlan, RestorePlan>? change = null)
