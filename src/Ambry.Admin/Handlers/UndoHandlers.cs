@@ -139,11 +139,18 @@ internal static class UndoHandlers
             return AdminError.Conflict("the bucket is not deleted; 'ambryctl undo restore' restores its objects");
         }
 
-        string instead = $"'ambryctl undo restore {source.Name}@{source.Id.Value} --to BUCKET' restores the objects";
-        if (live is not null || !await HasOwnerAsync(call, source.Owner, removal.At))
+        string instead = $"ambryctl undo restore {source.Name}@{source.Id.Value} --to";
+        if (live?.Owner == source.Owner)
         {
             return AdminError.Conflict(
-                $"{(live is null ? "its account was removed" : "the name is taken")}; {instead}");
+                $"the name is taken: the bucket was restored or created again at {live.CreatedAt:u}. 'ambryctl jobs' "
+                + $"lists the restores, and '{instead} {source.Name}' adds the deleted objects that it lacks");
+        }
+
+        if (live is not null || !await HasOwnerAsync(call, source.Owner, removal.At))
+        {
+            string cause = live is null ? "its account was removed" : "the name is taken by another account";
+            return AdminError.Conflict($"{cause}; '{instead} BUCKET' restores the objects");
         }
 
         string off = string.Join(", ", Rules.Where(source.HasSetting));

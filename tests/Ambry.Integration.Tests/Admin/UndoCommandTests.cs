@@ -22,7 +22,8 @@ public sealed class UndoCommandTests(AmbryFixture fixture) : SharedStoreTest(fix
         (await ControlAsync($"undo restore-bucket {Bucket}", 0)).ShouldContain("restored 2");
 
         ((await GetAsync("a")).Text, (await GetAsync("b")).Status).ShouldBe(("text", 403));
-        (await ControlAsync($"undo restore-bucket {Bucket}", 1)).ShouldContain("the name is taken");
+        (await ControlAsync($"undo restore-bucket {Bucket}", 1))
+            .ShouldMatch($@"name is taken: .* restored .*'ambryctl jobs'.* {Bucket}@\d+ --to {Bucket}'");
     }
 
     [Fact]

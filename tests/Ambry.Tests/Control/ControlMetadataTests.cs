@@ -159,7 +159,7 @@ public sealed class ControlMetadataTests : IAsyncDisposable
     public async Task Verbs_ask_for_what_they_say(string request, params string[] words)
     {
         (await RunAsync(_ => ("202 Accepted", Running), [.. words, "--detach"])).Output
-            .ShouldBe("job a1 runs; see 'ambryctl mapping job'\n");
+            .ShouldBe("job a1 runs; see 'ambryctl jobs' and 'ambryctl mapping job a1'\n");
 
         _node.Requests.ShouldHaveSingleItem().ShouldStartWith(request);
     }

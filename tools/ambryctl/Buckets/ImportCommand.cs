@@ -191,7 +191,7 @@ internal static class ImportCommand
             using AdminTarget target = AdminTarget.Of(parsed, io);
             (ImportList list, string json) = await target.CallAsync(ImportApi.List, new NoRequest(), token);
             await io.Output.WriteLineAsync(parsed.GetValue(Json) ? json
-                : list.Imports.Count == 0 ? "no import is incomplete; 'ambryctl mapping job' shows the last report"
+                : list.Imports.Count == 0 ? "no import is incomplete; 'ambryctl jobs' lists the finished ones"
                 : string.Join('\n', list.Imports.Select(import => $"{(PlainText)Describe(import)}")));
             return 0;
         });

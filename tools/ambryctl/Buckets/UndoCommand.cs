@@ -59,7 +59,7 @@ internal static class UndoCommand
     {
         yield return $"Without redundancy, about {Formats.Bytes(space.LiveBytes)} are live, "
             + $"{Formats.Bytes(space.KeptBytes)} are kept for undo, and {Formats.Bytes(space.CompactableBytes)} wait "
-            + "for compaction.";
+            + "for compaction. A disk that was refilled or away skews these until its next compaction.";
         yield return space switch
         {
             { ReachesBackTo: { } time } => $"Undo reaches back to {Formats.Time(time)}, and keeps "
@@ -75,7 +75,9 @@ internal static class UndoCommand
 
         if (space.KeptBytes > 0)
         {
-            yield return "`ambryctl undo erase --all` gives the space back.";
+            yield return "The kept bytes are object sizes: a deleted copy counts as kept, not as live, although it "
+                + "shares its content.";
+            yield return "`ambryctl undo erase --all` gives the space back, except for such content.";
         }
 
         static string ToText(long seconds) => seconds switch

@@ -9,7 +9,7 @@ internal static class JobVerbs
 {
     private static readonly Option<bool> Detach = new("--detach")
     {
-        Description = "Do not wait for the end; 'ambryctl mapping job' looks at it.",
+        Description = "Do not wait for the end; 'ambryctl jobs' lists it, and 'ambryctl mapping job' shows it.",
     };
 
     private static readonly Option<bool> Json = new("--json")
