@@ -2,7 +2,7 @@ using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests;
 
-/// <summary>Readers and writers of the same names at once, on real blobs that are reclaimed meanwhile.</summary>
+/// <summary>Readers and writers of the same names at once, on real blobs.</summary>
 public sealed class ConsistencyTests(AmbryFixture fixture) : SharedStoreTest(fixture)
 {
     [Fact]
@@ -31,25 +31,6 @@ public sealed class ConsistencyTests(AmbryFixture fixture) : SharedStoreTest(fix
     }
 
     [Fact]
-    public async Task A_slow_reader_gets_the_object_that_was_displaced_and_reclaimed_meanwhile()
-    {
-        // More than the sockets' buffers hold, so that the end is still in the store when its name is gone.
-        var large = TestContent.Bytes(5, 12 * TestContent.Chunk);
-        await PutAsync("key", large);
-        await using var connection = await RawConnection.OpenAsync(Fixture.Ambry);
-        await connection.SendAsync(SignedClient.Head(Client.Sign("GET", $"/{Bucket}/key"), null));
-        (await connection.ReceiveHeadAsync()).ShouldStartWith("HTTP/1.1 200");
-        await DeleteAsync("key");
-        for (var round = 0; round < 100; round++)
-        {
-            await PutAsync("other", TestContent.Bytes(round, 1000));
-        }
-
-        (await connection.ReceiveBodyAsync(large.Length)).AsSpan().SequenceEqual(large).ShouldBeTrue();
-        (await GetAsync("key")).Status.ShouldBe(404);
-    }
-
-    [Fact]
     public async Task Copies_and_deletes_at_once_never_take_the_bytes_of_a_name_that_stayed()
     {
         var body = TestContent.Bytes(6, TestContent.Chunk + 100);
@@ -60,6 +41,7 @@ public sealed class ConsistencyTests(AmbryFixture fixture) : SharedStoreTest(fix
             var delete = DeleteAsync("source");
             var answers = await Task.WhenAll(copies);
             (await delete).Status.ShouldBe(204);
+            await EraseAsync();
             for (var number = 0; number < answers.Length; number++)
             {
                 if (answers[number].Status == 200)

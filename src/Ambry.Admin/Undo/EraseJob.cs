@@ -17,8 +17,12 @@ internal sealed class EraseJob(
 {
     public const string Kind = "undo erase";
 
-    /// <summary>Bounds the memory for the objects that had copies.</summary>
-    private const int SharedMax = 200_000;
+    private const string Held = "held by copies";
+    private const string Retained = "retained by disks";
+    private const string Unchecked = "unchecked";
+
+    private const string FreedNote = "'bytes freed' counts this job's compaction on all replicas, without the space "
+        + "that background compaction frees meanwhile or later";
 
     /// <summary>Each round frees one link of a chain of references.</summary>
     private const int RoundsMax = 8;
@@ -27,7 +31,7 @@ internal sealed class EraseJob(
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(15);
 
-    private readonly HashSet<HeldContent> _shared = [];
+    private bool _hasNoted;
 
     private ShardedMetadataStore Store => view.Store;
 
@@ -49,24 +53,32 @@ internal sealed class EraseJob(
             return new JobResult(IsClean: true, "dry run, nothing was changed");
         }
 
-        if (request.Overwrite)
-        {
-            await RetryAsync(() => RecallSharedAsync(token), token);
-        }
-
         bool cleans = request.Overwrite || request.All;
-        if (cleans || _shared.Count > 0)
+        if (cleans || _hasNoted)
         {
             await RetryAsync(() => WaitForGarbageAsync(token), token);
         }
 
-        await ReportSharedAsync(job, token);
+        if (request.Overwrite)
+        {
+            // A replica that lacks a delete would report the blob as live.
+            await WaitForReplicasAsync(token);
+        }
+
+        if (request.Overwrite || _hasNoted)
+        {
+            await RetryAsync(() => ReportRemainsAsync(job, token), token);
+        }
+
         if (cleans)
         {
             await CleanDisksAsync(job, token);
         }
 
-        foreach (TrashRange range in ranges.Where(range => range.Prefix.IsEmpty && job.CountOf("newer") == 0))
+        // A deleted bucket keeps its name while the command must be repeated.
+        bool isWhole = job.CountOf("newer") == 0
+            && (!request.Overwrite || job.CountOf(Held) + job.CountOf(Retained) + job.CountOf(Unchecked) == 0);
+        foreach (TrashRange range in ranges.Where(range => range.Prefix.IsEmpty && isWhole))
         {
             if (await Store.Trash.FindDeletedAsync(range.Bucket.Id, token) is not null)
             {
@@ -74,11 +86,11 @@ internal sealed class EraseJob(
             }
         }
 
-        bool isWhole = job.CountOf("held by copies") + job.CountOf("unchecked") + job.CountOf("newer") == 0;
-        return !request.Overwrite ? new(IsClean: true, cleans ? "" : "compaction returns the space")
+        return !request.Overwrite ? new(IsClean: true, cleans ? FreedNote : "compaction returns the space")
             : !isWhole ? new(IsClean: false, "some content remains; the rest is overwritten on every replica")
             : job.CountOf("erased") > 0 ? new(IsClean: true, "the erased objects are overwritten on every replica")
-            : new(IsClean: true, "undo kept no such object; earlier erasures are overwritten, except for copies");
+            : new(IsClean: true, "undo kept no such object; earlier erasures are overwritten, but the copies of "
+                + "objects that expired, or were erased without --overwrite, may remain");
     }
 
     private static void Add(AdminJob job, string counter, long more)
@@ -101,7 +113,7 @@ internal sealed class EraseJob(
             TrashRow[] rows = [.. chosen[true]];
             if (!request.DryRun)
             {
-                await RetryAsync(() => ReleaseAsync(job, range, rows, token), token);
+                await RetryAsync(() => ReleaseAsync(range, rows, token), token);
             }
 
             foreach (TrashRow row in rows.TakeWhile(_ => request.DryRun && job.FindingCount < 100))
@@ -121,41 +133,43 @@ internal sealed class EraseJob(
         }
     }
 
-    /// <summary>Also notes the blobs that other objects may hold, unless the operator only wants space.</summary>
-    private async Task ReleaseAsync(AdminJob job, TrashRange range, TrashRow[] rows, CancellationToken token)
+    /// <summary>
+    /// To overwrite, it first notes all blobs, so that an interruption forgets none. Otherwise it notes those that
+    /// other objects may hold, unless the operator only wants space.
+    /// </summary>
+    private async Task ReleaseAsync(TrashRange range, TrashRow[] rows, CancellationToken token)
     {
+        List<HeldContent> all = [];
         foreach (TrashRow row in rows.Where(_ => request.Overwrite))
         {
-            (await undo.ListSourcesAsync(row, token)).ForEach(blob => Note(row, blob));
+            List<BlobId> sources = await undo.ListSourcesAsync(row, token);
+            all.AddRange(sources.Append(row.Version.Blob.Id).Select(blob => ToLine(row, blob)));
         }
 
-        foreach (var row in (await undo.EraseAsync(range, rows, token)).Where(_ => request.Overwrite || !request.All))
+        await NoteAsync(all, token);
+        List<TrashRow> shared = await undo.EraseAsync(range, rows, token);
+        if (!request.Overwrite && !request.All)
         {
-            Note(row, row.Version.Blob.Id);
+            await NoteAsync(shared.ConvertAll(row => ToLine(row, row.Version.Blob.Id)), token);
         }
 
-        await HeldContent.ChangeAsync(Store.Settings, kept => kept.Union(_shared), token);
+        HeldContent ToLine(TrashRow row, BlobId blob) => new(blob, range.Bucket.Name, $"{row.Key}");
+    }
 
-        void Note(TrashRow row, BlobId blob)
+    private async Task NoteAsync(List<HeldContent> lines, CancellationToken token)
+    {
+        if (lines.Count > 0)
         {
-            // While undo is paused, the disks retain a blob whose last copy is released.
-            if (_shared.Count >= SharedMax || undo.Policy?.Since is null)
-            {
-                Add(job, "unchecked", 1);
-                return;
-            }
-
-            _shared.Add(new HeldContent(blob, range.Bucket.Name, $"{row.Key}"));
+            _hasNoted = true;
+            await HeldContent.AddAsync(Store.Settings, lines, token);
         }
     }
 
-    /// <summary>The disks retain the content that undo has not kept, or has given up early.</summary>
     private async Task ReportGapAsync(AdminJob job, BucketRecord bucket, CancellationToken token)
     {
-        var (horizon, retention) = (await Store.Trash.FindHorizonAsync(bucket, token), undo.Policy!.Retention);
-        if (horizon > bucket.CreatedAt && horizon + retention > view.Time.GetUtcNow() && retention > TimeSpan.Zero)
+        if (await Store.Trash.FindRetainedAsync(bucket, token) is var (before, until))
         {
-            job.Find($"{bucket.Name}: content deleted before {horizon:u} may stay until {horizon + retention:u}");
+            job.Find($"{bucket.Name}: content deleted before {before:u} may stay until {until:u}");
         }
     }
 
@@ -168,23 +182,29 @@ internal sealed class EraseJob(
         view.Time,
         token);
 
-    private async Task RecallSharedAsync(CancellationToken token) =>
-        _shared.UnionWith((await HeldContent.ReadAsync(Store.Settings, token)).Where(held => ranges.Any(held.IsIn)));
-
-    private async Task ReportSharedAsync(AdminJob job, CancellationToken token)
+    /// <summary>Checks the noted blobs of this and earlier erasures, and forgets those that are gone.</summary>
+    private async Task ReportRemainsAsync(AdminJob job, CancellationToken token)
     {
-        var isDeleted = _shared.Zip(await undo.AreDeletedAsync(_shared.Select(held => held.Blob), token))
-            .ToLookup(one => one.Second, one => one.First);
-        foreach (HeldContent held in isDeleted[false])
+        Dictionary<string, long> counts = [];
+        await foreach (var (page, lines) in HeldContent.ReadAsync(Store.Settings, token))
         {
-            Add(job, "held by copies", 1);
-            job.Find($"a copy, live or deleted, still holds the content of {held.Bucket}/{held.Key}");
+            HeldContent[] due = [.. lines.Where(line => request.All || ranges.Any(line.IsIn))];
+            var byState = due.Zip(await undo.FindRemainsAsync(due.Select(line => line.Blob), token))
+                .ToLookup(one => one.Second, one => one.First);
+            await HeldContent.RemoveAsync(Store.Settings, page, byState[ErasedContent.Gone], token);
+            Report(byState[ErasedContent.Live], Held, "a copy, live or deleted, still holds");
+            Report(byState[ErasedContent.Retained], Retained, "for up to deletedRetention, the disks retain");
+            Report(byState[ErasedContent.Unknown], Unchecked, "too few replicas answered to check");
         }
 
-        await RetryAsync(
-            () => HeldContent.ChangeAsync(
-                Store.Settings, kept => kept.Except(isDeleted[true]).Union(isDeleted[false]), token),
-            token);
+        void Report(IEnumerable<HeldContent> remains, string counter, string cause)
+        {
+            foreach (HeldContent line in remains)
+            {
+                job.Count(counter, counts[counter] = counts.GetValueOrDefault(counter) + 1);
+                job.Find($"{cause} the content of {line.Bucket}/{line.Key}");
+            }
+        }
     }
 
     /// <summary>Waits for the items that are queued now, and for those that their releases queue.</summary>

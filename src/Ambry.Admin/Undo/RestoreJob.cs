@@ -4,6 +4,7 @@ using Ambry.Gateway;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Undo;
+using Ambry.Objects.Backups;
 using Ambry.Objects.Undo;
 
 namespace Ambry.Admin.Undo;
@@ -82,6 +83,12 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
             }
         }
         while (order.Cursor is not null);
+
+        if (!order.IsDryRun && (order.IsOfBucket || job.CountOf("restored") + job.CountOf("unchanged") > 0))
+        {
+            // No blob shows this restore, so only a backup carries it through a loss of the metadata.
+            await RetryAsync(() => BackupWorker.RequestAsync(store, time, job.Id, token), time, token);
+        }
 
         return await SummarizeAsync(job, order, plan, token);
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Ambry.Metadata.Codec;
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Operations;
 using Ambry.Metadata.Shards;
@@ -13,6 +14,9 @@ namespace Ambry.Metadata.Undo;
 public sealed class Trash
 {
     private const int PageRows = 1024;
+
+    /// <summary>The hour by which the last early release of rows had happened.</summary>
+    private const string TrimmedSetting = "undo-trimmed";
 
     /// <summary>The time that the other gateways get to learn that undo is on.</summary>
     private static readonly TimeSpan SpreadTime = TimeSpan.FromSeconds(10);
@@ -40,6 +44,12 @@ public sealed class Trash
 
     /// <summary>Undoes <see cref="RefreshAsync"/>, for a tool whose further removals must make no rows.</summary>
     public void StopKeeping() => _shards.Undo.Forget();
+
+    /// <summary>
+    /// For a tool that repeats earlier writes after <see cref="StopKeeping"/>: until the calling asynchronous method
+    /// returns, its removals make rows with this attribution.
+    /// </summary>
+    public void KeepAs(Attribution removal) => _shards.Undo.KeepAs(removal);
 
     /// <summary>Whether no bucket was ever created.</summary>
     public async ValueTask<bool> IsStoreNewAsync(CancellationToken token) =>
@@ -111,6 +121,27 @@ public sealed class Trash
         return tallies.Select(tally => tally.Horizon).Append(since).Max();
     }
 
+    /// <summary>
+    /// The disks retain the content that undo did not keep, or released early. Returns the latest such removal that
+    /// the bucket may have, and the end of its retention; null if that has passed.
+    /// </summary>
+    public async ValueTask<(DateTimeOffset Before, DateTimeOffset Until)?> FindRetainedAsync(
+        BucketRecord bucket, CancellationToken token)
+    {
+        var horizon = await FindHorizonAsync(bucket, token);
+        var (now, retention) = (_time.GetUtcNow(), Policy?.Retention ?? TimeSpan.Zero);
+        var (before, deletedAt) = (Policy?.Since ?? now, Policy?.Since ?? now);
+        if (await _shards.Settings.FindAsync(TrimmedSetting, token) is { } stored
+            && new RecordReader(stored.Value.Span).Time() is var trimmedAt && trimmedAt > deletedAt)
+        {
+            (before, deletedAt) = (horizon < trimmedAt ? horizon : trimmedAt, trimmedAt);
+        }
+
+        return before > bucket.CreatedAt && deletedAt + retention > now && retention > TimeSpan.Zero
+            ? (before, deletedAt + retention)
+            : null;
+    }
+
     /// <summary>Before this time, a key without a row may have had an object that was erased; null for none.</summary>
     public async ValueTask<DateTimeOffset?> FindErasedAsync(BucketRecord bucket, CancellationToken token) =>
         (await ReadTalliesAsync(bucket, token)).Max(tally => tally.Erased);
@@ -160,6 +191,11 @@ public sealed class Trash
     public async ValueTask<long> SweepAsync(
         ShardTally tally, DateTimeOffset before, long rowsMax, bool isEarly, CancellationToken token)
     {
+        if (isEarly)
+        {
+            await NoteTrimAsync(token);
+        }
+
         long released = 0;
         for (bool isMore = true; isMore && released < rowsMax;)
         {
@@ -200,6 +236,23 @@ public sealed class Trash
             }
 
             from = [.. page.Rows[^1].Key.Span, 0];
+        }
+    }
+
+    /// <summary>A full disk must not stop the release. It pauses undo, which leaves the same evidence.</summary>
+    private async ValueTask NoteTrimAsync(CancellationToken token)
+    {
+        var error = await _shards.Settings.UpdateAsync(TrimmedSetting, _ => EncodeNextHour(), token);
+        if (error is not (MetadataError.None or MetadataError.Full))
+        {
+            throw new IOException($"The system shard of the metadata store takes no change: {error}.");
+        }
+
+        byte[] EncodeNextHour()
+        {
+            var writer = new RecordWriter();
+            writer.Time(DateTimeOffset.UnixEpoch.AddHours((_time.GetUtcNow().ToUnixTimeSeconds() / 3600) + 1));
+            return writer.Finish();
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed class UndoSwitch(TimeProvider time)
     private const int NameLengthMax = 128;
 
     private readonly Lock _gate = new();
+    private readonly AsyncLocal<Attribution?> _repeated = new();
     private volatile UndoPolicy? _policy;
     private ulong _version;
 
@@ -34,8 +35,15 @@ internal sealed class UndoSwitch(TimeProvider time)
         }
     }
 
+    public void KeepAs(Attribution removal) => _repeated.Value = removal;
+
     public Command Wrap(Command command)
     {
+        if (_policy is null && _repeated.Value is { } removal && TrashCodec.MayRetain(command))
+        {
+            return new RetainCommand(removal, command);
+        }
+
         if (_policy?.Since is null || !TrashCodec.MayRetain(command))
         {
             return command;

@@ -1,6 +1,6 @@
 using Ambry.Metadata;
-using Ambry.Metadata.Undo;
 using Ambry.Objects.Consistency;
+using Ambry.Protocol;
 
 namespace Ambry.Node.Restore;
 
@@ -26,10 +26,24 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
             await print(line);
         }
 
-        if (await store.Settings.FindAsync(UndoPolicy.SettingName, token) is not null)
+        foreach (PlainText key in report.UncertainAdded)
         {
-            await print("warning: objects that were deleted since are back if undo still kept them. Repeat each "
-                + "'ambryctl undo restore' since the backup.");
+            await print($"warning: check {key}: it has a write that its client may have seen fail. "
+                + "'ambryctl undo list' or the key's versions show the earlier object, if that is kept.");
+        }
+
+        foreach (PlainText key in report.UncertainLeftOut)
+        {
+            await print($"warning: check {key}: a write is left out, because it was probably refused or replaced.");
+        }
+
+        foreach ((BucketRecord bucket, _) in await store.Trash.ListBucketsAsync(token))
+        {
+            if (report.CreatedBuckets.Contains(bucket.Name))
+            {
+                await print($"warning: {bucket.Name} was deleted and created again. If undo restored it, run "
+                    + $"'ambryctl undo restore {bucket.Name}@{bucket.Id.Value} --to {bucket.Name}'.");
+            }
         }
     }
 

@@ -2,6 +2,7 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Metadata.Undo;
 using Ambry.Node.MetadataStore;
 
 namespace Ambry.Node.Restore;
@@ -22,7 +23,12 @@ internal sealed record RestoreSources(Stream? File, string? Backup, IReadOnlyLis
 /// <param name="print">Prints a line for the operator.</param>
 internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSources sources, Func<string, Task> print)
 {
+    private const string UndoWarning = "warning: objects that were deleted since are back if undo still kept them, and "
+        + "later undos are lost. Repeat those soon: their objects are deleted for good after the retention, or after a "
+        + "day if space is short. During that day, only 'ambryctl undo erase' frees the space of their buckets.";
+
     private RestoredAccess _access = new();
+    private bool _hasUndo;
 
     /// <summary>Why the blobs cannot be searched; null if they can.</summary>
     public string? BlobFault { get; set; }
@@ -75,6 +81,11 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         }
 
         await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
+        if (_hasUndo)
+        {
+            await print(UndoWarning);
+        }
+
         IDisk home = blobs.Local.OpenHome();
         foreach (string line in await UndoneChanges.DescribeAsync(home, done.CreatedAt, Process.Time, token))
         {
@@ -111,7 +122,11 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         {
             LogSegmentBytes = MetadataSettings.SegmentBytesDefault,
             CheckSetting = CheckSetting,
-            OnSetting = _access.Count,
+            OnSetting = setting =>
+            {
+                _access.Count(setting);
+                _hasUndo |= setting.Name == UndoPolicy.SettingName;
+            },
             Store = Process.Options.MetadataStore.ToOptions(),
             Amend = sources.IsBackupOnly ? null : (store, point) => AddLaterObjectsAsync(store, point, token),
         };

@@ -38,7 +38,7 @@ public sealed record BackupCatalog(
     /// <summary>Doubles up to the interval, because a failed backup holds space until it is compacted.</summary>
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMinutes(1);
 
-    /// <summary>The digest of the master keys that the newest backup has; null for none.</summary>
+    /// <summary>The digest of the master keys that the newest backup has, or null. Other text requests one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MasterKeys { get; init; }
 
@@ -68,6 +68,10 @@ public sealed record BackupCatalog(
     /// retries keep their delays.
     /// </summary>
     internal bool Lacks(string? masterKeys) => CurrentAt is not null && Attempts == 0 && MasterKeys != masterKeys;
+
+    /// <summary>A request that arrives during a backup stays, because the backup may lack its changes.</summary>
+    internal string? MasterKeysAfter(BackupCatalog begun, string? digest) =>
+        MasterKeys == begun.MasterKeys ? digest : MasterKeys;
 
     /// <summary>One early backup replaces another, so that a few new keys do not displace all older states.</summary>
     internal BackupCatalog WithoutEarly(StoredBackup successor) =>

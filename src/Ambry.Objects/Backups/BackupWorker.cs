@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -40,6 +41,13 @@ public sealed class BackupWorker
 
     /// <exception cref="IOException">The system shard is unavailable.</exception>
     public ValueTask<BackupCatalog> ReadCatalogAsync(CancellationToken token) => _catalogs.ReadAsync(token);
+
+    /// <summary>Lets the next run, in any process, take a backup ahead of its time, as a new master key does.</summary>
+    /// <param name="cause">Differs from that of every earlier call.</param>
+    /// <exception cref="IOException">The system shard is unavailable.</exception>
+    public static async Task<BackupCatalog> RequestAsync(
+        IMetadataStore metadata, TimeProvider time, string cause, CancellationToken token) =>
+        await new BackupCatalogStore(metadata, time).ChangeAsync(now => now with { MasterKeys = cause }, token);
 
     /// <summary>Takes a backup if one is due and the store has changed. One caller at a time. Returns 0.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -159,7 +167,8 @@ public sealed class BackupWorker
         var comparedAt = Now;
         if (await IsUnchangedAsync(catalog, token) && await IsIntactAsync(catalog.Backups[^1], token))
         {
-            Publish(await _catalogs.ChangeAsync(now => now.WithCurrent(comparedAt) with { MasterKeys = keys }, token));
+            Publish(await _catalogs.ChangeAsync(
+                now => now.WithCurrent(comparedAt) with { MasterKeys = now.MasterKeysAfter(catalog, keys) }, token));
             _services.Metrics?.Ran("unchanged");
             return;
         }
@@ -225,7 +234,7 @@ public sealed class BackupWorker
                 throw new IOException($"It cannot be read back: {error}.");
             }
 
-            await CommitAsync(backup, summary.ShardDigests, keys, isEarly, token);
+            await CommitAsync(backup, summary.ShardDigests, catalog, keys, isEarly, token);
             return backup;
         }
         catch (IOException fault)
@@ -236,14 +245,19 @@ public sealed class BackupWorker
     }
 
     private async ValueTask CommitAsync(
-        StoredBackup backup, IReadOnlyList<ulong> digests, string? keys, bool isEarly, CancellationToken token)
+        StoredBackup backup,
+        IReadOnlyList<ulong> digests,
+        BackupCatalog begun,
+        string? keys,
+        bool isEarly,
+        CancellationToken token)
     {
         // A process that took over the lease may have deleted chunks of this backup since it was read back.
         var catalog = await _catalogs.ChangeAsync(
             now => now.Unfinished.Contains(backup.Label.Id) || now.Backups.Contains(backup)
                 ? (isEarly ? now.WithoutEarly(backup) : now).With(backup, digests, _services.KeptMax) with
                 {
-                    MasterKeys = keys,
+                    MasterKeys = now.MasterKeysAfter(begun, keys),
                     Early = isEarly ? backup.Blob : null,
                 }
                 : now.WithExpired(backup),

@@ -16,6 +16,12 @@ internal sealed record LaterBlob(BlobId Id, DateTimeOffset CreatedAt, ObjectBlob
     /// <summary>Whether it keeps its number and its id, which give it its place among the key's versions.</summary>
     public bool IsImported => Root.ImportedNumber != 0;
 
+    /// <summary>Whether the version that it replaces becomes a row of undo.</summary>
+    public bool KeepsReplaced { get; init; }
+
+    /// <summary>Whether a later blob replaces it.</summary>
+    public bool IsReplaced { get; init; }
+
     /// <summary>Two lists of one upload are one version.</summary>
     public Guid Write => Root.UploadId == Guid.Empty ? Root.ReferenceId : Root.UploadId;
 }
@@ -25,7 +31,12 @@ internal sealed record LaterBlob(BlobId Id, DateTimeOffset CreatedAt, ObjectBlob
 /// the blobs since the restore point. Changes nothing. Used once.
 /// </summary>
 internal sealed class LaterBlobSearch(
-    IBlobListing listing, IBlobRouter router, IMetadataStore metadata, RestorePoint point, LaterObjectsReport report)
+    IBlobListing listing,
+    IBlobRouter router,
+    ShardedMetadataStore metadata,
+    UndoPolicy? undo,
+    RestorePoint point,
+    LaterObjectsReport report)
 {
     /// <summary>A blob is stored before its commit, which may wait for an election. Clocks differ too.</summary>
     private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
@@ -141,6 +152,7 @@ internal sealed class LaterBlobSearch(
     {
         HashSet<BlobId> used = [];
         ObjectVersion? current = null;
+        TrashRow? removed = null;
         bool hasImports = false;
         if (await FindBucketAsync(metadata, blobs[0].Root, token) is { } bucket)
         {
@@ -149,10 +161,18 @@ internal sealed class LaterBlobSearch(
             used.UnionWith(references.Blobs);
             hasImports = bucket.HasSetting(BucketSettings.Imported);
             current = (await metadata.FindObjectAsync(bucket, blobs[0].Key, token)).Version;
+            removed = undo is null || !blobs[0].MayBeEarlier
+                ? null
+                : await metadata.Trash.WalkAsync(new(bucket, blobs[0].Root.Key, IsKey: true), token)
+                    .FirstOrDefaultAsync(token);
         }
 
         HashSet<Guid> writes =
             [.. blobs.Where(blob => used.Contains(blob.Id) || point.Garbage.Contains(blob.Id)).Select(b => b.Write)];
+
+        // Another list of the current upload must not make it a row, whose release would delete the parts of both.
+        writes.UnionWith(current?.UploadId is { } upload ? [upload] : []);
+        var unknown = blobs[(blobs.FindLastIndex(blob => writes.Contains(blob.Write)) + 1)..];
 
         // A later null version has replaced an earlier one, or has taken over its content in an append.
         var lastNull = blobs.FindLast(blob => blob is { IsImported: false, Root.Mode: not VersionMode.On });
@@ -164,7 +184,7 @@ internal sealed class LaterBlobSearch(
                 continue;
             }
 
-            if (blob.IsImported || current is null || await FollowsAsync(blob, current, token))
+            if (blob.IsImported || (IsNewer(blob, current, removed) && await FollowsAsync(blob, current, token)))
             {
                 chosen.Add(blob);
             }
@@ -175,16 +195,42 @@ internal sealed class LaterBlobSearch(
             }
         }
 
-        return chosen;
+        if (unknown is [.., { MayBeEarlier: true, IsImported: false } last]
+            && (current ?? removed?.Version) is not null)
+        {
+            (chosen.Contains(last) ? report.UncertainAdded : report.UncertainLeftOut)
+                .Add($"{last.Root.BucketName}/{last.Key}");
+        }
+
+        // An append may have taken over the content of an earlier blob, which the release of a row would delete.
+        bool keepsReplaced = undo?.Since is not null && blobs.TrueForAll(
+            blob => blob is { IsImported: false, Root: { Mode: VersionMode.Off, IsAppended: false } });
+        return keepsReplaced && chosen is [var newest]
+            ? WithReplaced(newest, unknown.Where(blob => IsNewer(blob, current, removed)))
+            : chosen;
     }
+
+    /// <summary>An undo since the source may have made any of a key's overwritten objects current again.</summary>
+    private static List<LaterBlob> WithReplaced(LaterBlob newest, IEnumerable<LaterBlob> all) =>
+    [
+        .. all.Where(blob => blob.Write != newest.Write).DistinctBy(blob => blob.Write)
+            .Select(blob => blob with { KeepsReplaced = true, IsReplaced = true }),
+        newest with { KeepsReplaced = true },
+    ];
+
+    /// <summary>A write that was perhaps refused must also be newer than the key's last rename or deletion.</summary>
+    /// <param name="removed">The key's newest row.</param>
+    private static bool IsNewer(LaterBlob blob, ObjectVersion? current, TrashRow? removed) =>
+        !(WrittenAt(blob) < current?.LastModified)
+        && (!blob.MayBeEarlier || blob.Root.Mode == VersionMode.On
+            || !(blob.CreatedAt < (current is null ? removed?.Removal.At : InstallTime.Of(current))));
 
     /// <summary>
     /// A write that was perhaps refused replaces an object only if the object's blob is deleted. With undo that blob
-    /// stays live, so the write counts: a refused one has almost always lost its own blob.
+    /// stays live, so the write counts, and the report names it: a refused one has almost always lost its own blob.
     /// </summary>
-    private async ValueTask<bool> FollowsAsync(LaterBlob blob, ObjectVersion current, CancellationToken token) =>
-        WrittenAt(blob) >= current.LastModified
-        && (!blob.MayBeEarlier || blob.Root.Mode == VersionMode.On || current.IsDeleteMarker
-            || await metadata.Settings.FindAsync(UndoPolicy.SettingName, token) is not null
-            || (await router.GetPropertiesAsync(current.Blob.Id, token)).Error == RouterError.NotFound);
+    private async ValueTask<bool> FollowsAsync(LaterBlob blob, ObjectVersion? current, CancellationToken token) =>
+        current is null || !blob.MayBeEarlier || blob.Root.Mode == VersionMode.On || current.IsDeleteMarker
+        || undo?.Retention > TimeSpan.Zero
+        || (await router.GetPropertiesAsync(current.Blob.Id, token)).Error == RouterError.NotFound;
 }

@@ -27,12 +27,10 @@ public sealed class LaterObjects(
     /// <exception cref="IOException">The metadata store failed, and must be discarded.</exception>
     public async Task<LaterObjectsReport> RunAsync(RestorePoint point, CancellationToken token)
     {
-        var keys = await new LaterBlobSearch(listing, router, metadata, point, _report).RunAsync(progress, token);
-        var buckets = keys.GroupBy(key => (key[0].Root.BucketName, key[0].Root.BucketCreatedAt))
-            .OrderByDescending(bucket => bucket.Key.BucketCreatedAt)
-            .DistinctBy(bucket => bucket.Key.BucketName)
-            .OrderBy(bucket => bucket.Key.BucketCreatedAt)
-            .ToList();
+        var undo = await metadata.Trash.RefreshAsync(token);
+        metadata.Trash.StopKeeping();
+        var keys = await new LaterBlobSearch(listing, router, metadata, undo, point, _report).RunAsync(progress, token);
+        var buckets = ChooseBuckets(keys, keepsEarlier: undo?.Since is not null);
         foreach (var bucket in await metadata.ListBucketsAsync(token))
         {
             await RemoveDeletedAsync(bucket, token);
@@ -46,7 +44,7 @@ public sealed class LaterObjects(
                 continue;
             }
 
-            if (ofBucket.Any(key => key.Exists(blob => blob.IsImported)))
+            if (ofBucket.Exists(key => key.Exists(blob => blob.IsImported)))
             {
                 bucket = await AllowImportsAsync(bucket, token);
             }
@@ -76,6 +74,32 @@ public sealed class LaterObjects(
         IMetadataStore store, BucketRecord bucket, ReadOnlyMemory<byte> prefix, CancellationToken token) =>
         store.WalkVersionsAsync(bucket, VersionWalk.All with { Prefix = prefix }, token)
             .Where(item => !item.Version!.IsDeleteMarker);
+
+    /// <summary>
+    /// Returns the keys by bucket, oldest bucket first. An earlier bucket of a name is filled and deleted again,
+    /// because undo may have restored its objects into the next one. A lock would prevent that deletion.
+    /// </summary>
+    private List<List<List<LaterBlob>>> ChooseBuckets(List<List<LaterBlob>> keys, bool keepsEarlier)
+    {
+        HashSet<string> names = [];
+        List<List<List<LaterBlob>>> chosen = [];
+        foreach (var bucket in keys.GroupBy(key => (key[0].Root.BucketName, key[0].Root.BucketCreatedAt))
+            .OrderByDescending(bucket => bucket.Key.BucketCreatedAt))
+        {
+            if (names.Add(bucket.Key.BucketName) || (keepsEarlier && !bucket.Any(key => key.Exists(IsLocked))))
+            {
+                chosen.Add([.. bucket]);
+            }
+            else
+            {
+                _report.Foreign += bucket.Sum(key => key.Count);
+            }
+        }
+
+        return [.. chosen.OrderBy(bucket => bucket[0][0].Root.BucketCreatedAt)];
+    }
+
+    private static bool IsLocked(LaterBlob blob) => blob.Root.Fields.Find(VersionFields.Lock) is not null;
 
     /// <summary>A deleted blob stays readable until its compaction, so its key would serve outdated content.</summary>
     private async ValueTask RemoveDeletedAsync(BucketRecord bucket, CancellationToken token)
@@ -143,7 +167,7 @@ public sealed class LaterObjects(
 
     /// <summary>
     /// Undo keeps the blobs of a deleted bucket live, so only its successor shows the deletion. Its versions become
-    /// rows. No other removal here may make a row, because a later append may have taken over the content.
+    /// rows. Other removals make none by default, because a later append may have taken over the content.
     /// </summary>
     private async ValueTask<bool> TryDeleteAsync(BucketRecord bucket, DateTimeOffset successor, CancellationToken token)
     {
@@ -185,7 +209,7 @@ public sealed class LaterObjects(
     private async ValueTask<BucketRecord> EnableVersioningAsync(
         BucketRecord bucket, List<LaterBlob> blobs, CancellationToken token)
     {
-        bool isLocked = blobs.Exists(blob => blob.Root.Fields.Find(VersionFields.Lock) is not null);
+        bool isLocked = blobs.Exists(IsLocked);
         if (bucket.Versioning != VersioningMode.Enabled
             && (isLocked || blobs.Exists(blob => blob.Root.Mode == VersionMode.On)))
         {
@@ -217,7 +241,7 @@ public sealed class LaterObjects(
         {
             LaterBlob[] added = [.. (await Task.WhenAll(some.Select(AddKeyAsync))).SelectMany(key => key)];
             all.AddRange(added);
-            _report.Added += added.Length;
+            _report.Added += added.Count(blob => !blob.IsReplaced);
             _report.Unreadable += some.Sum(key => key.Count()) - added.Length;
             await progress($"added {_report.Added} later objects");
         }
@@ -254,6 +278,13 @@ public sealed class LaterObjects(
         {
             version = version with { Tags = upload.Tags };
             Require(await metadata.AbortUploadAsync(bucket, blob.Key, id, token));
+        }
+
+        if (blob.KeepsReplaced)
+        {
+            // With the write's own time, a restore of a moment can be repeated.
+            var at = version.LastModified > blob.CreatedAt ? version.LastModified : blob.CreatedAt;
+            metadata.Trash.KeepAs(new(at, "a metadata restore"));
         }
 
         Require((await metadata.CommitObjectAsync(bucket, blob.Key, version, default, token)).Error);

@@ -20,6 +20,12 @@ public sealed class LaterObjectsReport
     /// <summary>The later blobs of other stores and of deleted buckets.</summary>
     public long Foreign { get; internal set; }
 
+    /// <summary>The keys whose current version is a write that the source may have refused.</summary>
+    public ISet<string> UncertainAdded { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    /// <summary>The keys that lack such a write, although it may have been acknowledged.</summary>
+    public ISet<string> UncertainLeftOut { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
     public ISet<string> CreatedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
 
     /// <summary>The buckets whose later blobs show that versioning or object lock was enabled.</summary>

@@ -10,11 +10,14 @@ namespace Ambry.Objects.Consistency;
 /// </summary>
 internal sealed class LaterSharedParts(IBlobRouter router, ShardedMetadataStore metadata)
 {
+    private ILookup<string, BucketRecord>? _buckets;
+
     /// <exception cref="IOException">A part cannot be read, or the metadata store failed.</exception>
     public async ValueTask AddReferencesAsync(IEnumerable<BlobId> objects, CancellationToken token)
     {
         List<ReferenceRelease> keyless = [];
-        foreach (var composite in objects.Where(blob => blob.Kind == BlobKind.Composite))
+        HashSet<BlobId> seen = [.. objects.Where(blob => blob.Kind == BlobKind.Composite)];
+        for (Queue<BlobId> lists = new(seen); lists.TryDequeue(out var composite);)
         {
             var list = await router.GetPartsAsync(composite, ReadScope.Live, token);
             Require(list.Error);
@@ -25,7 +28,13 @@ internal sealed class LaterSharedParts(IBlobRouter router, ShardedMetadataStore 
                 if (ObjectBlobMetadata.TryDecode(read.UserMetadata, out var found) && found!.SharedPart is { } shared
                     && !await TryAddToVersionAsync(shared, token) && !await TryAddToTrashAsync(shared, token))
                 {
+                    // The source may share the content of a row in turn, whose release would delete it.
                     keyless.Add(shared);
+                    if (shared.Blob.Kind == BlobKind.Composite && seen.Add(shared.Blob)
+                        && (await router.GetPropertiesAsync(shared.Blob, token)).Error != RouterError.NotFound)
+                    {
+                        lists.Enqueue(shared.Blob);
+                    }
                 }
             }
         }
@@ -44,10 +53,19 @@ internal sealed class LaterSharedParts(IBlobRouter router, ShardedMetadataStore 
         }
     }
 
-    /// <summary>An object that undo keeps here may have been restored and shared since.</summary>
+    /// <summary>An object that undo keeps here may have been shared since. A later bucket has a new id.</summary>
     private async ValueTask<bool> TryAddToTrashAsync(ReferenceRelease shared, CancellationToken token)
     {
-        var (bucket, key, _) = shared.OwningKey;
+        _buckets ??= (await metadata.Trash.ListBucketsAsync(token)).Select(deleted => deleted.Record)
+            .Concat(await metadata.ListBucketsAsync(token)).ToLookup(bucket => bucket.Name);
+        return await _buckets[shared.OwningKey.Bucket.Name].Append(shared.OwningKey.Bucket).ToAsyncEnumerable()
+            .AnyAsync((bucket, stop) => TryAddToRowAsync(bucket, shared, stop), token);
+    }
+
+    private async ValueTask<bool> TryAddToRowAsync(
+        BucketRecord bucket, ReferenceRelease shared, CancellationToken token)
+    {
+        var key = shared.OwningKey.Key;
         var row = await metadata.Trash.WalkAsync(new(bucket, key.Bytes, IsKey: true), token)
             .FirstOrDefaultAsync(row => row.Version.Blob.Id == shared.Blob, token);
         if (row is null || !await metadata.Trash.TryShareAsync(bucket, row, token))

@@ -141,9 +141,14 @@ public sealed class ObjectUndo
             ? end
             : null;
 
-    /// <summary>Returns for each blob whether it is certainly deleted.</summary>
-    public Task<List<bool>> AreDeletedAsync(IEnumerable<BlobId> blobs, CancellationToken token) =>
-        RunAllAsync(blobs, async blob => (await _router.GetPropertiesAsync(blob, token)).Error == RouterError.NotFound);
+    /// <summary>Returns for each blob of an erased object whether its content can be overwritten.</summary>
+    public Task<List<ErasedContent>> FindRemainsAsync(IEnumerable<BlobId> blobs, CancellationToken token) =>
+        RunAllAsync(blobs, async blob => (await _router.GetPropertiesAsync(blob, token)).Error switch
+        {
+            RouterError.None => ErasedContent.Live,
+            RouterError.NotFound => await FindRetainedAsync(blob, token),
+            _ => ErasedContent.Unknown,
+        });
 
     private static async Task<List<TResult>> RunAllAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> run)
     {
@@ -167,6 +172,28 @@ public sealed class ObjectUndo
         _ => chosen is null || (plan.Source.Bucket.Versioning != VersioningMode.Off
             && VersionOrder.IsNewer(row.Version.Number, chosen.Version.Number)),
     };
+
+    /// <summary>A deleted list is always retained. Its own parts were deleted alike, so one stands for all.</summary>
+    private async Task<ErasedContent> FindRetainedAsync(BlobId deleted, CancellationToken token)
+    {
+        if (deleted.Kind != BlobKind.Composite)
+        {
+            return ToState((await _router.GetPropertiesAsync(deleted, ReadScope.IncludeDeleted, token)).Error);
+        }
+
+        var list = await _router.GetPartsAsync(deleted, ReadScope.IncludeDeleted, token);
+        return list.Error != RouterError.None ? ToState(list.Error)
+            : list.Parts.Where(part => part.Id.Kind != BlobKind.Loan).ToList() is [.., var last]
+                ? await FindRetainedAsync(last.Id, token)
+                : ErasedContent.Gone;
+
+        static ErasedContent ToState(RouterError error) => error switch
+        {
+            RouterError.None => ErasedContent.Retained,
+            RouterError.NotFound => ErasedContent.Gone,
+            _ => ErasedContent.Unknown,
+        };
+    }
 
     private async ValueTask<RestoreCursor?> ChooseRowsAsync(
         RestorePlan plan,

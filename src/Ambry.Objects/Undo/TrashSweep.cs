@@ -24,6 +24,9 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
     /// <summary>A row that is dated further ahead comes from a wrong clock.</summary>
     public static readonly TimeSpan SkewMax = TimeSpan.FromHours(1);
 
+    /// <summary>The operator's time to repeat the undos that a metadata restore has lost.</summary>
+    private static readonly TimeSpan RestoreHold = TimeSpan.FromDays(1);
+
     private static readonly TimeSpan ForgetInterval = TimeSpan.FromMinutes(1);
 
     private readonly LockClock _clock = new(time, logger, SkewMax);
@@ -67,6 +70,16 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
         if (due.Count > 0 && await StoreProvenance.FindStartAsync(metadata, token) is var start && start <= now)
         {
             due.RemoveAll(one => one.Before <= start);
+        }
+
+        if (due.Count > 0 || tallies.Sum(one => one.Tally.StoredBytes) > storedBytesMax)
+        {
+            var held = await FindHeldAsync(tallies, policy, now, token);
+            due.RemoveAll(one => held.Contains(one.Of));
+            tallies = tallies.FindAll(one => !held.Contains(one));
+
+            // An erasure leaves the oldest time outdated. A sweep up to that time corrects it, and releases nothing.
+            due.AddRange(held.Where(one => one.Tally.Horizon >= one.Tally.Oldest).Select(o => (o, o.Tally.Oldest)));
         }
 
         long released = (await Task.WhenAll(
@@ -133,6 +146,20 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
             WorkerStatus.Fail(fault.Message);
             return default;
         }
+    }
+
+    /// <summary>
+    /// Rows from before a metadata restore may be all that is left of objects that were live. So at first they yield
+    /// neither to space nor to a bucket's shorter retention.
+    /// </summary>
+    private async Task<HashSet<ShardTally>> FindHeldAsync(
+        List<ShardTally> tallies, UndoPolicy policy, DateTimeOffset now, CancellationToken token)
+    {
+        var bornAt = await StoreProvenance.FindBornAtAsync(metadata.Settings, token) ?? now;
+        var age = (now - bornAt).Duration();
+        return age < RestoreHold && age < policy.Retention
+            ? [.. tallies.Where(one => one.Tally.Rows > 0 && one.Tally.Oldest < bornAt)]
+            : [];
     }
 
     private async ValueTask<BucketRecord?> FindDeletedAsync(BucketId id, CancellationToken token) =>

@@ -40,6 +40,7 @@ public sealed class CopyObjectTests(AmbryFixture fixture) : SharedStoreTest(fixt
         foreach (var key in (string[])["2", "0", "5", "1", "4"])
         {
             await DeleteAsync(key);
+            await EraseAsync();
             (await GetAsync("3")).Body.AsSpan().SequenceEqual(body).ShouldBeTrue($"after {key} went");
         }
 

@@ -33,6 +33,10 @@ public abstract class SharedStoreTest(AmbryFixture fixture) : IAsyncLifetime
     private protected Task<RawResponse> DeleteAsync(string key, params (string Name, string Value)[] headers) =>
         Client.SendAsync("DELETE", $"/{Bucket}/{key}", headers: headers);
 
+    /// <summary>Releases the references that undo keeps, so that garbage collection runs beside the test.</summary>
+    private protected async Task EraseAsync() =>
+        (await Client.SendAsync("DELETE", $"/{Bucket}", [("undo", "")])).Status.ShouldBe(200);
+
     private protected Task<RawResponse> ListAsync(params (string Name, string Value)[] query) =>
         Client.SendAsync("GET", $"/{Bucket}", [("list-type", "2"), .. query]);
 

@@ -54,6 +54,24 @@ public sealed class BackupWorkerTests
     }
 
     [Fact]
+    public async Task A_request_during_a_backup_causes_one_more()
+    {
+        await using var world = await BackupWorld.CreateAsync();
+        var source = new ScriptedBackup(
+            world.Store, () => BackupWorker.RequestAsync(world.Store, world.Objects.Routing.Time, "job", default));
+        await world.RunAsync(worker: world.NewWorker(source));
+
+        await world.ChangeAsync();
+        await world.RunAsync(Minute);
+
+        var found = await world.FindAsync();
+        found.Count.ShouldBe(2);
+        await world.ChangeAsync();
+        await world.RunAsync(Minute);
+        (await world.FindAsync()).ShouldBe(found);
+    }
+
+    [Fact]
     public async Task An_unchanged_store_gets_no_backup_and_its_age_starts_again()
     {
         await using var world = await BackupWorld.CreateAsync();

@@ -95,10 +95,7 @@ public sealed class LaterObjectsTests : IAsyncLifetime
     [Fact]
     public async Task The_leaked_blob_of_a_refused_put_replaces_nothing()
     {
-        var old = (await VersionsAsync())[0];
-        var read = await _world.Routing.Router.GetPropertiesAsync(old.Blob.Id, default);
-        ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root).ShouldBeTrue();
-        await _world.Routing.PutAsync([9], new(1, 1, (root! with { ReferenceId = Guid.Empty }).Encode()));
+        await LeakAsync();
         await BackUpAsync();
 
         await RestoreAsync();
@@ -299,6 +296,164 @@ public sealed class LaterObjectsTests : IAsyncLifetime
         (await _world.ReadAsync("key")).ShouldBe([1]);
         var earlier = (await _store.Trash.ListBucketsAsync(default)).Single().Record;
         $"{(await _store.Trash.WalkAsync(new(earlier, default), default).SingleAsync()).Key}".ShouldBe("old");
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_undo_of_an_overwrite_can_be_repeated(byte wanted)
+    {
+        await EnableUndoAsync();
+        await BackUpAsync();
+        List<DateTimeOffset> moments = [];
+        foreach (byte content in (byte[])[2, 3])
+        {
+            moments.Add(_world.Routing.Time.GetUtcNow().AddMilliseconds(-1));
+            await PutAsync("old", content);
+        }
+
+        (await RestoreAsync()).Added.ShouldBe(1);
+
+        (await _world.ReadAsync("old")).ShouldBe([3]);
+        await _store.Trash.RefreshAsync(default);
+        await UndoTests.RestoreAsync(_world, _store, plan => plan with { At = moments[wanted - 1] });
+        await UndoTests.SweepAsync(_world, _store, TimeSpan.FromHours(25));
+        (await _world.ReadAsync("old")).ShouldBe([wanted]);
+        _world.LiveBlobs.Count.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("absorbed")]
+    [InlineData("shared")]
+    [InlineData("shared twice")]
+    public async Task The_rows_of_a_restore_take_no_content_from_a_later_append(string how)
+    {
+        await EnableUndoAsync();
+        await BackUpAsync();
+
+        // The restore skips this id, so the bucket gets another one than its blobs have.
+        await CreateBucketAsync("empty");
+        await CreateAgainAsync();
+        await PutAsync(how == "absorbed" ? "log" : "source", 1);
+        if (how != "absorbed")
+        {
+            await _world.CopyAsync("source", "log");
+            await PutAsync("source", 7);
+        }
+
+        await _world.AppendAsync("log", [2]);
+        if (how == "shared twice")
+        {
+            await _world.CopyAsync("log", "copy");
+        }
+
+        Tick();
+        await _world.AppendAsync("log", [3]);
+        int blobs = _world.LiveBlobs.Count;
+
+        await RestoreAsync();
+
+        await _store.Trash.RefreshAsync(default);
+        await UndoTests.SweepAsync(_world, _store, TimeSpan.FromHours(25));
+        _world.LiveBlobs.Count.ShouldBe(blobs - 1, "only the object of the first bucket goes");
+        (await _world.ReadAsync("log")).ShouldBe([1, 2, 3]);
+    }
+
+    [Fact]
+    public async Task The_later_objects_of_a_bucket_that_was_created_again_can_be_restored()
+    {
+        await EnableUndoAsync();
+        await BackUpAsync();
+        var first = await BucketAsync();
+        await PutAsync("later", 5);
+        await _world.DeleteAsync("later");
+        await CreateAgainAsync();
+        await PutAsync("new", 6);
+
+        await RestoreAsync();
+
+        await UndoTests.RestoreAsync(_world, _store, plan => plan with { Source = new(first, default) });
+        (await _world.ReadAsync("later")).ShouldBe([5]);
+        (await _world.ReadAsync("new")).ShouldBe([6]);
+    }
+
+    [Fact]
+    public async Task A_write_that_was_perhaps_refused_is_named_and_the_object_before_it_is_kept()
+    {
+        await EnableUndoAsync();
+        var old = (await VersionsAsync())[0];
+        await LeakAsync();
+        await BackUpAsync();
+
+        var report = await RestoreAsync();
+
+        (await _store.Trash.WalkAsync(new(await BucketAsync(), default), default).SingleAsync())
+            .Version.Blob.Id.ShouldBe(old.Blob.Id);
+        report.UncertainAdded.ShouldBe(["bucket/old"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_refused_write_does_not_revert_a_later_deletion_or_rename(bool isRenamed)
+    {
+        await EnableUndoAsync();
+        await PutAsync("source", 2);
+        await LeakAsync();
+        Tick();
+        await (isRenamed ? _world.RenameAsync("source", "old") : _world.DeleteAsync("old"));
+        await BackUpAsync();
+
+        var report = await RestoreAsync();
+
+        (await _world.ReadAsync("old")).ShouldBe(isRenamed ? [2] : null);
+        report.UncertainLeftOut.ShouldBe(["bucket/old"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Restored_rows_yield_to_space_only_after_a_day_or_an_erasure(bool isErased)
+    {
+        var (hour, pressed) = (TimeSpan.FromHours(1), TimeSpan.FromMinutes(1));
+        await _store.Trash.ConfigureAsync(isOn: true, TimeSpan.FromDays(7), null, default);
+        await _world.DeleteAsync("old");
+        await BackUpAsync();
+        await RestoreAsync();
+        await _store.Trash.RefreshAsync(default);
+        await PutAsync("old", 2);
+        await _world.DeleteAsync("old");
+
+        (await UndoTests.SweepAsync(_world, _store, hour, pressed, bytesMax: 1)).ShouldBe(0);
+
+        if (isErased)
+        {
+            var row = await _store.Trash.WalkAsync(new(await BucketAsync(), default), default).LastAsync();
+            await _store.Trash.EraseAsync(await BucketAsync(), row, advancesHorizon: true, default);
+            await UndoTests.SweepAsync(_world, _store, default, pressed);
+        }
+
+        await UndoTests.SweepAsync(_world, _store, isErased ? default : 23 * hour, pressed);
+        _world.LiveBlobs.ShouldBeEmpty();
+    }
+
+    private async Task EnableUndoAsync() =>
+        await _store.Trash.ConfigureAsync(isOn: true, TimeSpan.FromDays(1), null, default);
+
+    private async Task CreateAgainAsync()
+    {
+        await _world.DeleteAsync("old");
+        await _world.Store.DeleteBucketAsync(ObjectsWorld.Bucket, default);
+        await CreateBucketAsync(ObjectsWorld.Bucket);
+    }
+
+    /// <summary>Stores a blob for the first key, and does not commit it.</summary>
+    private async Task LeakAsync()
+    {
+        var old = (await VersionsAsync())[0];
+        var read = await _world.Routing.Router.GetPropertiesAsync(old.Blob.Id, default);
+        ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root).ShouldBeTrue();
+        await _world.Routing.PutAsync([9], new(1, 1, (root! with { ReferenceId = Guid.Empty }).Encode()));
     }
 
     private async Task<BucketRecord> BucketAsync() => (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
