@@ -21,8 +21,8 @@ internal sealed class EraseJob(
     private const string Retained = "retained by disks";
     private const string Unchecked = "unchecked";
 
-    private const string FreedNote = "'bytes freed' counts this job's compaction on all replicas, without the space "
-        + "that background compaction frees meanwhile or later";
+    private const string FreedNote = "'bytes freed' counts the log space that this job compacted on all replicas, with "
+        + "unused ends of segments; it omits background compaction";
 
     /// <summary>Each round frees one link of a chain of references.</summary>
     private const int RoundsMax = 8;

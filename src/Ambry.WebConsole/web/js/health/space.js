@@ -42,7 +42,8 @@ const free = (space) =>
                 follow(
                     "Give the space back",
                     await admin(ERASE, { all: true }),
-                    (done) => `Erased ${count(done.erased ?? 0, "object")}, freed ${bytes(done["bytes freed"] ?? 0)}. Background compaction may free more.`,
+                    (done) =>
+                        `Erased ${count(done.erased ?? 0, "object")}, freed ${bytes(done["bytes freed"] ?? 0)}. Background compaction may free more.`,
                 ),
         },
     );
@@ -71,7 +72,9 @@ export const spaceCard = ({ space }) =>
                 ["Waiting for compaction", bytes(space.compactableBytes)],
                 ["Undo reaches back to", reach(space)],
             ]),
-            muted("Estimates, without replicas and parity. A deleted copy counts as kept although it shares its content."),
+            muted(
+                "Estimates, without replicas and parity. A deleted copy counts as kept although it shares its content.",
+            ),
         ],
         {
             controls:
