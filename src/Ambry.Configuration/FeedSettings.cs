@@ -17,7 +17,8 @@ internal static class FeedSettings
         "1GiB",
         "1MiB",
         "1TiB",
-        "Above this size the feed drops its oldest records, even unread ones. All gateways need the same value.");
+        "Above this size the feed drops its oldest records, even unread ones. All gateways need the same value. "
+            + "A target keeps one dead letter for each 8 KiB.");
 
     public static FeedOptions Read(SettingsReader settings) => new()
     {

@@ -17,6 +17,9 @@ internal sealed record FeedOptions
     /// <summary>For the whole store. Each shard has an equal share.</summary>
     public long BytesMax { get; init; } = 1L << 30;
 
+    /// <summary>For one target. A letter has 1 to 2 KiB, so they take less than a quarter of the feed's size.</summary>
+    public long DeadLettersMax => BytesMax / (8 * 1024);
+
     /// <summary>The unfinished items of one target, over all shards. Each takes a few KiB of memory.</summary>
     public int QueuedMax { get; init; } =
         (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (256 * 1024), 1024, 16_384);

@@ -30,6 +30,7 @@ internal sealed class RunningTarget : IAsyncDisposable
         int promptMax = definition.Cdn is not null ? AttemptLimits.InFlightMax : isHttp ? 32 : 128;
         Limits = new AttemptLimits(promptMax, services.Time);
         Retries = new TargetRetries(services, definition.Name, Limits);
+        Letters = new DeadLetters(services, definition);
         services.Metrics.Started(definition.Name);
         _events = new EventConnection(services, definition);
         _objects = new S3Target(services, definition);
@@ -46,6 +47,9 @@ internal sealed class RunningTarget : IAsyncDisposable
 
     public AttemptLimits Limits { get; }
 
+    /// <summary>All shards write through this instance, which counts the letters.</summary>
+    public DeadLetters Letters { get; }
+
     /// <summary>The failures that must count against an item before it is set aside.</summary>
     public int Attempts { get; }
 
@@ -56,7 +60,7 @@ internal sealed class RunningTarget : IAsyncDisposable
     /// <param name="head">An earlier worker may have sent the records up to here.</param>
     public IFeedConsumer CreateConsumer(int shard, FeedReader reader, FeedPosition head)
     {
-        var route = new EventRoute(_events, new DeadLetters(_services, Definition), head);
+        var route = new EventRoute(_events, Letters, head);
         return Known.Type switch
         {
             KnownTarget.S3Type => new Replicator(new(_services, this, _objects, shard), reader.Note, head),

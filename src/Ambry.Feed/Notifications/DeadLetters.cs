@@ -17,6 +17,15 @@ internal sealed class DeadLetters(FeedServices services, TargetDefinition target
 {
     private const string Reason = "reason";
     private const int LetterBytesMax = 1 << 20;
+    private const int CountPageItems = 1000;
+
+    private static readonly TimeSpan CountPauseMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CountPauseMax = TimeSpan.FromMinutes(1);
+
+    // Guards the two fields below.
+    private readonly SemaphoreSlim _counting = new(1, 1);
+    private (long At, TimeSpan Pause) _counted;
+    private long _count;
 
     public string Target => target.Name;
 
@@ -30,6 +39,7 @@ internal sealed class DeadLetters(FeedServices services, TargetDefinition target
             return;
         }
 
+        await AttemptLimits.HoldAsync(_counting, () => TakeRoomLockedAsync(token), token);
         ChangeOrigin.Current = new ChangeOrigin(ChangeCause.DeadLetter);
         byte[] body = DeadLetter.BodyOf(message);
         var write = new WriteRequest(bucket, NameOf(message), new MemoryStream(body))
@@ -103,6 +113,36 @@ internal sealed class DeadLetters(FeedServices services, TargetDefinition target
     }
 
     private static ObjectKey KeyOf(string name) => new(Encoding.UTF8.GetBytes(name));
+
+    /// <summary>
+    /// Other gateways, operators and lifecycle rules also change the letters, so the count is renewed, in about a
+    /// hundredth of the time. The limit can be exceeded by the letters that others have written since.
+    /// </summary>
+    private async Task TakeRoomLockedAsync(CancellationToken token)
+    {
+        long limit = services.Options.DeadLettersMax;
+        if (services.Time.GetElapsedTime(_counted.At) >= _counted.Pause)
+        {
+            long began = services.Time.GetTimestamp();
+            _count = 0;
+            for (string? after = ""; after is not null && _count < limit;)
+            {
+                var (names, isTruncated) = await ListAsync(after, CountPageItems, token);
+                _count += names.Length;
+                after = isTruncated ? names.LastOrDefault() : null;
+            }
+
+            TimeSpan pause = CountPauseMin + (100 * services.Time.GetElapsedTime(began));
+            _counted = (services.Time.GetTimestamp(), pause < CountPauseMax ? pause : CountPauseMax);
+        }
+
+        if (_count >= limit)
+        {
+            throw new IOException($"the target is at its limit of {limit} dead letters; retry or skip them");
+        }
+
+        _count++;
+    }
 
     private async Task<bool> ExistsAsync(BucketRecord bucket, string name, CancellationToken token) =>
         (await services.Metadata.FindObjectAsync(bucket, KeyOf(name), token)).OrAbsent()

@@ -14,7 +14,7 @@ internal sealed class VersionChangeItem(
     ReplicaRoute route, BucketRecord bucket, FeedRecord record, VersionChange change)
     : TargetItem(bucket.Id, bucket.Name, record.Key, record)
 {
-    private DeadLetters Letters => new(route.Services, route.Running.Definition);
+    private DeadLetters Letters => route.Running.Letters;
 
     /// <summary>Returns null for a letter of another kind.</summary>
     public static VersionChange? TryParse(DeadLetter letter)
