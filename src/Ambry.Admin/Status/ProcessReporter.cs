@@ -99,7 +99,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
     }
 
     private NodeCondition ConditionOf(StorageNode storage, NodeStatus status) =>
-        WithTierFacts(storage, ClusterConditions.Of(status, storage.Replication)) with
+        WithTierFacts(storage, WithFreeSpace(storage, ClusterConditions.Of(status, storage.Replication))) with
         {
             Device = SharedDevices.Of(view.Node.Local.All)
                 .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
@@ -107,6 +107,9 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             Unprobed = storage.HasUnprobedDisk,
             DeletedBytes = storage.DeletedBytes,
         };
+
+    private NodeCondition WithFreeSpace(StorageNode storage, NodeCondition node) =>
+        node with { FreeBytes = node.FreeBytes ?? view.Node.Local.Set?.Find(storage.Id)?.UnusedDiskFreeBytes };
 
     private static NodeCondition WithTierFacts(StorageNode storage, NodeCondition node)
     {

@@ -97,7 +97,7 @@ internal sealed class SetSpace
         return new(new PartitionId(partition.Id), DiskOf(from).Node, from.MountPath, to.Node, to.MountPath, "");
     }
 
-    /// <summary>A node measures its disk only once it has a replica. Until then the disk counts as empty.</summary>
+    /// <summary>An earlier release does not measure a disk without replicas, so that disk counts as empty.</summary>
     private static long? FreeBytesOf(NodeCondition? node, long diskBytes) =>
         node is { FreeBytes: null, Replicas.Count: 0 } ? diskBytes : node?.FreeBytes;
 }

@@ -72,7 +72,6 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
             : [.. led[0].Members.Where(node => Array.TrueForAll(led, shard => shard.Members.Contains(node)))];
     }
 
-    /// <summary>A disk that the map lacks is not open yet, and counts as empty.</summary>
     private NodeCondition FillOf(DataNodeId node, long sizeBytes)
     {
         ClusterView view = local.Maps.Live.Current;
@@ -80,7 +79,9 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
             new ReplicaCondition(replica.Partition.Value, InSync: true, Drained: false, Sealed: false, UsedBytes: 0))];
         return new NodeCondition(node.ToString(), view.Layout.Version, replicas)
         {
-            FreeBytes = set.Find(node)?.Storage?.Disks is [var disk] ? disk.FreeBytes : sizeBytes,
+            FreeBytes = set.Find(node)?.Storage?.Disks is [var disk]
+                ? disk.FreeBytes
+                : set.Find(node)?.UnusedDiskFreeBytes ?? sizeBytes,
             Release = 1,
         };
     }

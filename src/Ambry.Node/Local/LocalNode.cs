@@ -40,6 +40,7 @@ internal sealed class LocalNode : IMetadataService
     private readonly LocalStorage _storage;
     private readonly MemberSlot _member;
     private readonly StallGuard? _guard;
+    private long _folderFreeBytes;
 
     /// <param name="node">Its lifetime closes the node.</param>
     public LocalNode(LocalNodes local, NodeContext node, FileDisk folder)
@@ -58,6 +59,9 @@ internal sealed class LocalNode : IMetadataService
     public StorageNode? Storage => _storage.Node;
 
     public string Folder => Options.DataFolder;
+
+    /// <summary>The free space of a set's disk without replicas, which no store measures; otherwise null.</summary>
+    public long? UnusedDiskFreeBytes => IsUnusedDisk ? Volatile.Read(ref _folderFreeBytes) : null;
 
     /// <summary>Null outside a set.</summary>
     public FolderDevice? Device { get; }
@@ -99,6 +103,8 @@ internal sealed class LocalNode : IMetadataService
     private ServerOptions Options => _node.Options;
 
     private RunningSet? Set => _local.Set;
+
+    private bool IsUnusedDisk => Set is not null && Storage?.Disks is null or [];
 
     /// <summary>By then its callers have given up. An only member has nobody to leave its shards to.</summary>
     private bool IsMemberStalled =>
@@ -162,6 +168,7 @@ internal sealed class LocalNode : IMetadataService
         await Fence.AdvanceFromAsync(this, Storage, token);
         if (_guard is not null)
         {
+            await MeasureUnusedDiskAsync();
             _node.Drive("cluster map", FollowAsync, MapInterval);
             _node.Drive("stalls", _guard.RunOnceAsync, StallInterval);
         }
@@ -178,7 +185,9 @@ internal sealed class LocalNode : IMetadataService
             await Set.Started.WaitAsync(token);
         }
 
-        return await _storage.FollowAsync(Fence, token);
+        int changes = await _storage.FollowAsync(Fence, token);
+        await MeasureUnusedDiskAsync();
+        return changes;
     }
 
     /// <summary>The first call opens a member that waits to be added.</summary>
@@ -200,6 +209,24 @@ internal sealed class LocalNode : IMetadataService
     {
         await disk.Lifetime.DisposeAsync();
         disk.Lifetime.Workers.Clear();
+    }
+
+    private async ValueTask MeasureUnusedDiskAsync()
+    {
+        if (!IsUnusedDisk)
+        {
+            return;
+        }
+
+        try
+        {
+            await _local.Layer(_folder).CallAsync(disk => Volatile.Write(ref _folderFreeBytes, disk.FreeBytes));
+        }
+        catch (IOException)
+        {
+            // The disk's supervisor reports the fault.
+            Volatile.Write(ref _folderFreeBytes, 0);
+        }
     }
 
     private async Task OpenStorageAsync(CancellationToken token)

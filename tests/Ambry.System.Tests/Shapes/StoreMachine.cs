@@ -47,6 +47,9 @@ internal sealed class StoreMachine(string root, int disks)
 
     public TimeSpan ElectionTimeout { get; set; } = TestNode.ElectionTimeout;
 
+    /// <summary>The folders whose switch also covers the files outside their replicas.</summary>
+    public HashSet<string> WholeDisks { get; } = [];
+
     public DiskSwitch SwitchOf(string folder) => _switches.GetOrAdd(folder, _ => new DiskSwitch());
 
     /// <param name="programs">Null to serve in this process.</param>
@@ -101,7 +104,7 @@ internal sealed class StoreMachine(string root, int disks)
         {
             Layer = disk => disk.Name.EndsWith(DevLayout.MountPath, StringComparison.Ordinal)
                 ? new FaultyDisk(disk, SwitchOf(Path.GetDirectoryName(disk.Name)!))
-                : disk,
+                : WholeDisks.Contains(disk.Name) ? new FaultyDisk(disk, SwitchOf(disk.Name)) : disk,
         };
         await server.ServeAsync(stop);
     }
