@@ -75,7 +75,7 @@ internal sealed class Checkpointer(ReplicationServices services)
         return due;
     }
 
-    private async ValueTask<bool> TryCheckpointAsync(
+    public async ValueTask<bool> TryCheckpointAsync(
         PartitionId partition, ReplicaBinding binding, CancellationToken token)
     {
         try

@@ -57,7 +57,7 @@ internal static partial class Log
     [LoggerMessage(
         EventId = 3514,
         Level = LogLevel.Warning,
-        Message = "Partition {Partition} at {Peer} is another store, or lost its end: it is read from {Lsn} of "
+        Message = "Partition {Partition} at {Peer} is another store: it is read from {Lsn} of "
             + "{Incarnation} instead of {OldLsn} of {OldIncarnation}.")]
     public static partial void Restarted(
         ILogger logger,
@@ -67,6 +67,12 @@ internal static partial class Log
         Guid incarnation,
         long oldLsn,
         Guid oldIncarnation);
+
+    [LoggerMessage(
+        EventId = 3544,
+        Level = LogLevel.Information,
+        Message = "Partition {Partition} at {Peer} has reopened: it is read again from {Lsn} instead of {OldLsn}.")]
+    public static partial void Rewound(ILogger logger, PartitionId partition, DataNodeId peer, long lsn, long oldLsn);
 
     [LoggerMessage(
         EventId = 3515,

@@ -16,6 +16,7 @@ internal sealed class PullRound(
     private static readonly TimeSpan UnlistedFor = TimeSpan.FromMinutes(1);
 
     private readonly List<AskedPartition> _asked = [];
+    private readonly List<AskedPartition> _rewound = [];
     private TimeSpan? _throttledUntil;
     private long _spentBytes;
 
@@ -46,6 +47,12 @@ internal sealed class PullRound(
             }
 
             List<PullSession> sessions = Begin(response);
+            foreach (AskedPartition asked in _rewound)
+            {
+                // A crash would restore the old token, which the peer accepts once it has issued a later one.
+                await new Checkpointer(services).TryCheckpointAsync(asked.Sync.Partition, asked.Binding, token);
+            }
+
             await ApplyAsync(sessions, token);
             RoundOutcome outcome = await EndAsync(sessions, token);
             answers = response.Partitions;
@@ -209,7 +216,12 @@ internal sealed class PullRound(
     private void Restart(in AskedPartition asked, FindToken from)
     {
         FindToken old = asked.Position.Next;
-        if (old != FindToken.Start)
+        if (old.Incarnation == from.Incarnation)
+        {
+            _rewound.Add(asked);
+            Log.Rewound(services.Logger, asked.Sync.Partition, link.Node, from.Lsn, old.Lsn);
+        }
+        else if (old != FindToken.Start)
         {
             Log.Restarted(
                 services.Logger,

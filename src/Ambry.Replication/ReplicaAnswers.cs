@@ -36,6 +36,11 @@ internal sealed class ReplicaAnswers(ReplicationServices services)
         var answers = new ReplicaChanges[places.Count];
         int left = await ReadAsync(places, answers, few: true, request.MaxEntries, token);
         await ReadAsync(places, answers, few: false, left, token);
+        for (int i = 0; i < answers.Length; i++)
+        {
+            places[i].Binding?.OnAnswered(request.Requester, answers[i].Next);
+        }
+
         return new ReplicaMetadataResponse(PeerError.None, answers);
     }
 
@@ -82,13 +87,18 @@ internal sealed class ReplicaAnswers(ReplicationServices services)
             return new Place(position.Partition, PeerError.ReplicaUnavailable, null, default);
         }
 
-        NoteProgress(binding, requester, position);
+        FindToken? rewind = binding.FindRewind(requester, position.Next);
+        if (rewind is null)
+        {
+            NoteProgress(binding, requester, position);
+        }
+
         binding.PullFrom(requester)?.OnContact();
         await binding.SyncForPeersAsync(services.Now, services.Options.SyncForPeers, token);
-        FindToken from = position.Next.ResumeAt(binding.Store.IncarnationId, binding.Store.SyncedLsn);
+        FindToken from = rewind ?? position.Next.ResumeAt(binding.Store.IncarnationId, binding.Store.SyncedLsn);
         // A requester that is not a peer only reads the records; no replica's state depends on them.
         bool isCatchingUp = sync.Local.IsBehind && sync.Peers.Any(peer => peer.Node == requester);
-        return new Place(position.Partition, PeerError.None, binding.Store, from, isCatchingUp);
+        return new Place(position.Partition, PeerError.None, binding, from, isCatchingUp, rewind is not null);
     }
 
     private void NoteProgress(ReplicaBinding binding, DataNodeId requester, ReplicaPosition position)
@@ -115,7 +125,7 @@ internal sealed class ReplicaAnswers(ReplicationServices services)
 
     private static async ValueTask<ReplicaChanges> ReadAsync(Place place, int share, CancellationToken token)
     {
-        if (place.Store is not { } store)
+        if (place.Binding?.Store is not { } store)
         {
             return new ReplicaChanges(place.Partition, place.Error, default, 0, 0, []);
         }
@@ -145,10 +155,16 @@ internal sealed class ReplicaAnswers(ReplicationServices services)
 
     /// <param name="From">The position to read from in the current store.</param>
     /// <param name="IsCatchingUp">Whether the replica reports to the peer that it is itself behind.</param>
+    /// <param name="IsRewound">The response then has no records, because the peer takes it for a cut log.</param>
     private readonly record struct Place(
-        PartitionId Partition, PeerError Error, BlobStore? Store, FindToken From, bool IsCatchingUp = false)
+        PartitionId Partition,
+        PeerError Error,
+        ReplicaBinding? Binding,
+        FindToken From,
+        bool IsCatchingUp = false,
+        bool IsRewound = false)
     {
         /// <summary>An upper bound on the records after the position; 0 for none.</summary>
-        public long News { get; } = Store is null ? 0 : Math.Max(0, Store.SyncedLsn - From.Lsn);
+        public long News { get; } = Binding is null || IsRewound ? 0 : Math.Max(0, Binding.Store.SyncedLsn - From.Lsn);
     }
 }

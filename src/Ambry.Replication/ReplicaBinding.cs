@@ -26,7 +26,10 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
     private readonly SemaphoreSlim _checkpoint = new(1);
     private readonly Dictionary<DataNodeId, PeerPull> _pulls = [];
     private readonly long _openedLsn = store.SyncedLsn;
-    private readonly HashSet<DataNodeId> _polledBy = [];
+    private readonly HashSet<DataNodeId> _rewound = [];
+
+    // The nodes that have polled since the opening, each with the highest token that it has received.
+    private readonly Dictionary<DataNodeId, long> _polledBy = [];
     private bool _isOutrun;
     private volatile bool _isConfirmed;
     private PeerProgress? _progress;
@@ -99,10 +102,41 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
         lock (_gate)
         {
             // Includes nodes that the local map does not list as peers yet: their later tokens come from this store.
-            bool isFirst = _polledBy.Count < PollersMax && _polledBy.Add(peer);
+            bool isFirst = _polledBy.Count < PollersMax && _polledBy.TryAdd(peer, 0);
             _isOutrun |= isFirst && _pulls.ContainsKey(peer)
                 && durable.Incarnation == store.IncarnationId && durable.Lsn > _openedLsn;
             return _isOutrun;
+        }
+    }
+
+    /// <summary>
+    /// Returns the token at which a peer must resume, or null if its own is valid. A token that the store has neither
+    /// saved nor issued since it opened may stem from a state that was rolled back, whose LSNs are now other records.
+    /// </summary>
+    public FindToken? FindRewind(DataNodeId peer, FindToken next)
+    {
+        long passed = Math.Min(Progress.PassedBy(peer), store.SyncedLsn);
+        lock (_gate)
+        {
+            if (next.Incarnation != store.IncarnationId || !_pulls.ContainsKey(peer)
+                || !_polledBy.TryGetValue(peer, out long issued) || next.Lsn <= Math.Max(issued, passed))
+            {
+                return null;
+            }
+
+            _rewound.Add(peer);
+            return next with { Lsn = passed };
+        }
+    }
+
+    public void OnAnswered(DataNodeId peer, FindToken next)
+    {
+        lock (_gate)
+        {
+            if (_polledBy.TryGetValue(peer, out long issued))
+            {
+                _polledBy[peer] = Math.Max(issued, next.Lsn);
+            }
         }
     }
 
@@ -119,7 +153,7 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
 
         lock (_gate)
         {
-            _isConfirmed = !_isOutrun && (now - openedAt >= ConfirmedWithin || peers.All(_polledBy.Contains));
+            _isConfirmed = !_isOutrun && (now - openedAt >= ConfirmedWithin || peers.All(HasConfirmedLocked));
             return _isConfirmed;
         }
     }
@@ -206,6 +240,10 @@ internal sealed class ReplicaBinding(BlobStore store, TokenFile file, ReplicaTok
             _checkpoint.Release();
         }
     }
+
+    /// <summary>A peer that was rewound may have records that this store has lost.</summary>
+    private bool HasConfirmedLocked(DataNodeId peer) => _polledBy.ContainsKey(peer)
+        && (!_rewound.Contains(peer) || _pulls.GetValueOrDefault(peer) is { IsInSync: true });
 
     private Task EnterCheckpointAsync() => _checkpoint.WaitAsync();
 

@@ -207,6 +207,63 @@ public class ReturningReplicaTests
         (await world.GetAsync(1, 0, 2)).ShouldBe(PeerError.None);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task Peers_skip_no_record_of_a_rolled_back_disk_that_grew_and_restarted_alone(int restarts)
+    {
+        await using NodesWorld world = await RollBackUnseenAsync(restarts);
+
+        await world.RunAsync();
+
+        for (int node = 0; node < 3; node++)
+        {
+            (await world.GetAsync(node, 0, 1)).ShouldBe(PeerError.Deleted);
+            for (int number = 2; number < 3 + (2 * restarts); number++)
+            {
+                (await world.GetAsync(node, 0, number)).ShouldBe(PeerError.None, $"blob {number} on node {node}");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_rolled_back_disk_that_grew_and_restarted_alone_votes_only_when_it_has_caught_up()
+    {
+        await using NodesWorld world = await RollBackUnseenAsync(restarts: 1);
+        world.Cut.UnionWith([NodesWorld.IdOf(0), NodesWorld.IdOf(2)]);
+
+        await world.RunAsync(rounds: 3);
+        (await world.GetAsync(1, 0, 2)).ShouldBe(PeerError.NotLevel);
+
+        world.Cut.Clear();
+        await world.RunAsync(rounds: 15);
+        (await world.GetAsync(1, 0, 99)).ShouldBe(PeerError.NotFound);
+    }
+
+    /// <summary>Node 1 loses two records, and takes two others before each restart. No peer polls meanwhile.</summary>
+    private static async Task<NodesWorld> RollBackUnseenAsync(int restarts)
+    {
+        NodesWorld world = await LevelAsync(partitions: 1);
+        (await world.PutAsync(1, 0, 1)).ShouldBe(PeerError.None);
+        await world.RunAsync();
+        SimDisk old = world.DiskOf(1, "/d0").Copy();
+        (await world.PutAsync(1, 0, 2)).ShouldBe(PeerError.None);
+        (await world.DeleteAsync(1, 0, 1)).ShouldBe(PeerError.None);
+        await world.RunAsync();
+        world.Crash(1);
+        world.Disks[(1, "/d0")] = old;
+        await world.StartAsync(1);
+        for (int number = 3; number < 3 + (2 * restarts); number += 2)
+        {
+            (await world.PutAsync(1, 0, number)).ShouldBe(PeerError.None);
+            (await world.PutAsync(1, 0, number + 1)).ShouldBe(PeerError.None);
+            await world.StopAsync(1);
+            await world.StartAsync(1);
+        }
+
+        return world;
+    }
+
     private static async Task<NodesWorld> LevelAsync(int partitions = 2, RecordingLogger? logger = null)
     {
         var world = new NodesWorld(nodes: 3, partitions);
