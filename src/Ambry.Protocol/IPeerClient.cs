@@ -25,4 +25,7 @@ public interface IPeerClient
 
     /// <summary>Undeletes a blob. Returns <see cref="PeerError.NotDeleted"/> if it is not deleted.</summary>
     ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token);
+
+    /// <summary>Deletes or undeletes a blob, with life versions if the transport and the node support them.</summary>
+    ValueTask<LifeChangeResponse> ChangeLifeAsync(DataNodeId node, LifeChangeRequest request, CancellationToken token);
 }

@@ -23,6 +23,12 @@ public interface IPeerService
 
     ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token);
 
+    /// <summary>By default the node ignores life versions.</summary>
+    async ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token) =>
+        new(request.IsUndelete
+            ? await UndeleteAsync(new UndeleteBlobRequest(request.Id, request.ChangedAt), token)
+            : await DeleteAsync(new DeleteBlobRequest(request.Id, request.ChangedAt), token));
+
     /// <summary>By default the node keeps no list, and its peers name every partition in their pulls.</summary>
     ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) => new(PeerError.BadRequest);
 

@@ -21,7 +21,7 @@ internal static class RouterErrorMap
         PeerError.AlreadyUpdated or PeerError.TtlUpdateRefused or PeerError.UndeleteRefused => RouterError.NotAllowed,
         PeerError.NotDeleted => RouterError.NotDeleted,
 
-        // The router's changes carry no life version.
+        // Only replication gets this result.
         PeerError.LifeVersionConflict => RouterError.Internal,
 
         // Ids are random, so a collision means that the id source is broken.

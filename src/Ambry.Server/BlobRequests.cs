@@ -33,6 +33,17 @@ internal sealed class BlobRequests(
     public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) => ChangeAsync(
         request.Id, ReplicaOperation.Undelete, 0, store => store.UndeleteAsync(request, token));
 
+    public async ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token)
+    {
+        LifeChangeResponse? stored = null;
+        PeerError error = await ChangeAsync(
+            request.Id,
+            request.IsUndelete ? ReplicaOperation.Undelete : ReplicaOperation.Delete,
+            0,
+            async store => (stored = await store.ChangeLifeAsync(request, token)).Error);
+        return new LifeChangeResponse(error, stored?.LifeVersion);
+    }
+
     /// <inheritdoc cref="IBatchDeleteClient.DeleteTogetherAsync"/>
     /// <remarks>
     /// It is admitted as one request, and counted in the metrics as one for each deleted blob. It is no client's

@@ -34,6 +34,10 @@ public sealed class InProcessPeerClient(Func<DataNodeId, IPeerService?> find)
     public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         find(node)?.UndeleteAsync(request, token) ?? ValueTask.FromResult(PeerError.Unreachable);
 
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        find(node)?.ChangeLifeAsync(request, token) ?? new(new LifeChangeResponse(PeerError.Unreachable));
+
     public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
         DataNodeId node, ChangedPartitionsRequest request, CancellationToken token) =>
         new(find(node)?.GetChangedPartitions(request) ?? new ChangedPartitionsResponse(PeerError.Unreachable));

@@ -166,6 +166,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
         _blobs.UndeleteAsync(request, token);
 
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token) =>
+        _blobs.ChangeLifeAsync(request, token);
+
     public ValueTask<GetBlobResponse> GetAsync(GetBlobRequest request, CancellationToken token) =>
         _blobs.GetAsync(request, token);
 

@@ -239,6 +239,10 @@ public sealed class BlobStore : IAsyncDisposable
     public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
         _clientWriter.UndeleteAsync(request, token);
 
+    /// <summary>Deletes or undeletes a blob in at least the requested life version.</summary>
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token) =>
+        _clientWriter.ChangeLifeAsync(request, token);
+
     /// <summary>
     /// Stores a blob from another replica, even in a sealed store. It overrides a delete of an earlier life version.
     /// The result is also None if the blob exists with the same bytes.

@@ -16,25 +16,36 @@ internal sealed class ClientWriter(
         appender.ChangeAsync(
             request.Id, StoreOperations.Put, appender.Check(request), () => PutLockedAsync(request, token), token);
 
-    public async ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token)
-    {
-        PeerError error = await appender.ChangeAsync(
-            request.Id, StoreOperations.Delete, PeerError.None, () => DeleteLockedAsync(request, token), token);
-        if (error == PeerError.None && request.DeletedAt == DeleteBlobRequest.LongAgo)
-        {
-            Interlocked.Increment(ref _unretainedDeletes);
-        }
-
-        return error;
-    }
+    public async ValueTask<PeerError> DeleteAsync(DeleteBlobRequest request, CancellationToken token) =>
+        (await ChangeLifeAsync(new(request.Id, IsUndelete: false, request.DeletedAt), token)).Error;
 
     public ValueTask<PeerError> UpdateTtlAsync(UpdateTtlRequest request, CancellationToken token) =>
         appender.ChangeAsync(
             request.Id, StoreOperations.UpdateTtl, PeerError.None, () => UpdateTtlLockedAsync(request, token), token);
 
-    public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
-        appender.ChangeAsync(
-            request.Id, StoreOperations.Undelete, PeerError.None, () => UndeleteLockedAsync(request, token), token);
+    public async ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
+        (await ChangeLifeAsync(new(request.Id, IsUndelete: true, request.UndeletedAt), token)).Error;
+
+    public async ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token)
+    {
+        ushort? life = null;
+        string operation = request.IsUndelete ? StoreOperations.Undelete : StoreOperations.Delete;
+        PeerError error = await appender.ChangeAsync(request.Id, operation, PeerError.None, DecideAsync, token);
+        if (error == PeerError.None && !request.IsUndelete && request.ChangedAt == DeleteBlobRequest.LongAgo)
+        {
+            Interlocked.Increment(ref _unretainedDeletes);
+        }
+
+        return new(error, error is PeerError.None or PeerError.Deleted or PeerError.NotDeleted ? life : null);
+
+        async ValueTask<BlobChange> DecideAsync()
+        {
+            (BlobChange change, life) = request.IsUndelete
+                ? await UndeleteLockedAsync(request, token)
+                : await DeleteLockedAsync(request, token);
+            return change;
+        }
+    }
 
     private async ValueTask<BlobChange> PutLockedAsync(PutBlobRequest request, CancellationToken token)
     {
@@ -69,13 +80,27 @@ internal sealed class ClientWriter(
             : RecordChecks.HasSameContent(held, request) ? PeerError.None : PeerError.AlreadyExists;
     }
 
-    private async ValueTask<BlobChange> DeleteLockedAsync(DeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<(BlobChange Change, ushort? Life)> DeleteLockedAsync(
+        LifeChangeRequest request, CancellationToken token)
     {
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
         services.Deleted.OnDeleted(newest is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : 0);
-        return newest is not { } found ? PeerError.NotFound
-            : found.Kind == StoreRecordKind.Delete ? PeerError.Deleted
-            : new DeleteRecord(new DeleteHead(request.Id, found.LifeVersion, UnixMillis.From(request.DeletedAt)));
+        if (newest is not { } found)
+        {
+            return (PeerError.NotFound, null);
+        }
+
+        ushort life = Math.Max(found.LifeVersion, request.LifeVersionMin);
+        var head = new DeleteHead(request.Id, life, UnixMillis.From(request.ChangedAt));
+        if (found.Kind != StoreRecordKind.Delete)
+        {
+            return (new DeleteRecord(head), life);
+        }
+
+        // Compaction drops the superseded tombstone, so the new one takes over its expiry.
+        return life == found.LifeVersion
+            ? (PeerError.Deleted, life)
+            : (new DeleteRecord(head with { ExpiresAtMillis = found.ExpiresAtMillis }), life);
     }
 
     private async ValueTask<BlobChange> UpdateTtlLockedAsync(UpdateTtlRequest request, CancellationToken token)
@@ -95,28 +120,36 @@ internal sealed class ClientWriter(
                 new UpdateHead(request.Id, newest.LifeVersion, UnixMillis.From(request.UpdatedAt), expires));
     }
 
-    private async ValueTask<BlobChange> UndeleteLockedAsync(UndeleteBlobRequest request, CancellationToken token)
+    private async ValueTask<(BlobChange Change, ushort? Life)> UndeleteLockedAsync(
+        LifeChangeRequest request, CancellationToken token)
     {
         if (await data.FindStateAsync(request.Id, token) is not { } state)
         {
-            return PeerError.NotFound;
+            return (PeerError.NotFound, null);
         }
 
         PeerError refused = LifetimeRules.CheckUndelete(
             state, services.Clock.NowMillis, services.RetentionOf(state.Newest));
-        if (refused != PeerError.None)
+        if (refused == PeerError.NotDeleted && request.LifeVersionMin > 0 && state.Put is not null)
         {
-            return refused;
+            // The life version shows whether this replica is live because it has missed the delete.
+            if (state.LifeVersion >= request.LifeVersionMin)
+            {
+                return (PeerError.None, state.LifeVersion);
+            }
+        }
+        else if (refused != PeerError.None)
+        {
+            return (refused, state.LifeVersion);
         }
 
         if (await reader.IsErasedAsync(request.Id, token) || state.ExpiresAtMillis is not { } expires)
         {
-            return PeerError.NotFound;
+            return (PeerError.NotFound, null);
         }
 
-        ushort life = (ushort)(state.LifeVersion + 1);
-        return new UpdateRecord(
-            StoreRecordKind.Undelete,
-            new UpdateHead(request.Id, life, UnixMillis.From(request.UndeletedAt), expires));
+        ushort life = Math.Max((ushort)(state.LifeVersion + 1), request.LifeVersionMin);
+        var head = new UpdateHead(request.Id, life, UnixMillis.From(request.ChangedAt), expires);
+        return (new UpdateRecord(StoreRecordKind.Undelete, head), life);
     }
 }

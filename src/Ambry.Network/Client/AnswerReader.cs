@@ -29,6 +29,7 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMetadataAnswer))),
             MessageType.ChangedPartitionsAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ChangedPartitionsCodec.TryReadAnswer))),
+            MessageType.LifeAnswer => new(ToAnswer(Parse(frame, LifeChangeCodec.TryReadAnswer))),
             MessageType.ClusterMapAnswer =>
                 new(new PeerAnswer(PeerError.None, Parse(frame, ReplicationCodec.TryReadMapAnswer))),
             MessageType.ReportAnswer or MessageType.AuditAnswer =>
@@ -44,6 +45,8 @@ internal sealed class AnswerReader(FrameInput input, MemoryPool<byte> pool)
     private static T Parse<T>(Frame frame, BodyParser<T> parser)
         where T : class =>
         parser(frame.Body.FirstSpan) ?? throw new ProtocolException($"The body of a {frame.Header.Type} is not one.");
+
+    private static PeerAnswer ToAnswer(LifeChangeResponse response) => new(response.Error, response);
 
     private static PeerAnswer ReadOutcome(Frame frame, PendingCall? call)
     {

@@ -78,6 +78,17 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         (await CallAsync(node, BlobCodec.EncodeUndelete(request), default, 0, token).ConfigureAwait(false)).Error;
 
+    /// <summary>Repeats the request without life versions for an earlier release, which refuses it.</summary>
+    public async ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token)
+    {
+        EncodedFrame head = LifeChangeCodec.Encode(request);
+        PeerAnswer answer = await CallAsync(node, head, default, 0, token).ConfigureAwait(false);
+        return answer.Error == PeerError.BadRequest
+            ? await request.SendPlainAsync(this, node, token).ConfigureAwait(false)
+            : answer.Value as LifeChangeResponse ?? new LifeChangeResponse(answer.Error);
+    }
+
     public async ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
         DataNodeId node, ChangedPartitionsRequest request, CancellationToken token)
     {

@@ -27,6 +27,8 @@ internal static class MessageRights
         [MessageType.Delete] = Gateway | Metadata,
         [MessageType.UpdateTtl] = Gateway,
         [MessageType.Undelete] = Gateway,
+        [MessageType.DeleteLife] = Gateway | Metadata,
+        [MessageType.UndeleteLife] = Gateway,
 
         // Gateways compare keys with blobs, and metadata replicas search for their backups.
         [MessageType.ReplicaMetadata] = PeerRoles.All,

@@ -39,6 +39,12 @@ internal enum MessageType : byte
     /// <summary>A fetch with a fragment's numbers, answered like a fetch. Earlier releases refuse it.</summary>
     FetchFragments = 18,
 
+    /// <summary>A DELETE with life versions. Earlier releases refuse it.</summary>
+    DeleteLife = 19,
+
+    /// <summary>An UNDELETE with life versions. Earlier releases refuse it.</summary>
+    UndeleteLife = 20,
+
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
     GetAnswer = 0x82,
@@ -51,6 +57,7 @@ internal enum MessageType : byte
     ChangedPartitionsAnswer = 0x8D,
     ReportAnswer = 0x8E,
     AuditAnswer = 0x91,
+    LifeAnswer = 0x93,
 
     /// <summary>Sent by a closing listener: the peer must send no new requests on this connection.</summary>
     GoAway = 0xC0,
@@ -66,9 +73,9 @@ internal static class MessageTypes
     {
         MessageType.Put => "Put",
         MessageType.Get => "Get",
-        MessageType.Delete => "Delete",
+        MessageType.Delete or MessageType.DeleteLife => "Delete",
         MessageType.UpdateTtl => "UpdateTtl",
-        MessageType.Undelete => "Undelete",
+        MessageType.Undelete or MessageType.UndeleteLife => "Undelete",
         MessageType.ReplicaMetadata => "ReplicaMetadata",
         MessageType.FetchBlobs => "FetchBlobs",
         MessageType.ClusterMap => "ClusterMap",
@@ -95,6 +102,7 @@ internal static class MessageTypes
         {
             MessageType.GetFragment => MessageType.GetAnswer,
             MessageType.FetchFragments => MessageType.FetchBlobsAnswer,
+            MessageType.UndeleteLife => MessageType.LifeAnswer,
             _ => (MessageType)((byte)request | 0x80),
         };
 }

@@ -113,6 +113,9 @@ internal sealed class RequestDispatcher(
             case UndeleteBlobRequest undelete:
                 permit.Answer(await service.UndeleteAsync(undelete, stopping).ConfigureAwait(false));
                 break;
+            case LifeChangeRequest change:
+                permit.Answer(await service.ChangeLifeAsync(change, stopping).ConfigureAwait(false));
+                break;
             case ChangedPartitionsRequest changed:
                 permit.Answer(service.GetChangedPartitions(changed));
                 break;

@@ -90,6 +90,8 @@ internal sealed class RequestPermit(ServerConnection connection, MessageType typ
         Send(PeerError.None, head);
     }
 
+    public void Answer(LifeChangeResponse response) => Send(response.Error, LifeChangeCodec.Encode(response));
+
     public void Answer(ChangedPartitionsResponse response) => Send(
         response.Error,
         response.Error == PeerError.None

@@ -34,6 +34,10 @@ internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvid
     public ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         BlobsOf(node).UndeleteAsync(node, request, token);
 
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        BlobsOf(node).ChangeLifeAsync(node, request, token);
+
     public bool IsInProcess(DataNodeId node) => remote is not null && set.Find(node) is not null;
 
     public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(

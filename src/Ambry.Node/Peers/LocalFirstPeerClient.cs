@@ -55,6 +55,17 @@ internal sealed class LocalFirstPeerClient(
             ? WaitAsync(call, local.UndeleteAsync(node, request, CancellationToken.None), Limits.RequestTimeout, token)
             : remote.UndeleteAsync(node, request, token);
 
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        TryBegin(node, 0) is { } call
+            ? WaitAsync(
+                call,
+                local.ChangeLifeAsync(node, request, CancellationToken.None),
+                Limits.RequestTimeout,
+                new LifeChangeResponse(PeerError.Unreachable),
+                token)
+            : remote.ChangeLifeAsync(node, request, token);
+
     public bool IsInProcess(DataNodeId node) => node == self;
 
     private LocalCalls.Call? TryBegin(DataNodeId node, int bytes) => node == self ? _calls.TryBegin(bytes) : null;
@@ -114,14 +125,18 @@ internal sealed class LocalFirstPeerClient(
         }
     }
 
+    private ValueTask<PeerError> WaitAsync(
+        LocalCalls.Call call, ValueTask<PeerError> write, TimeSpan limit, CancellationToken token) =>
+        WaitAsync(call, write, limit, PeerError.Unreachable, token);
+
     /// <summary>An abandoned write continues, as it does on a remote node.</summary>
-    private async ValueTask<PeerError> WaitAsync(
-        LocalCalls.Call call, ValueTask<PeerError> write, TimeSpan limit, CancellationToken token)
+    private async ValueTask<T> WaitAsync<T>(
+        LocalCalls.Call call, ValueTask<T> write, TimeSpan limit, T timedOut, CancellationToken token)
     {
-        Task<PeerError> work = write.AsTask();
+        Task<T> work = write.AsTask();
         try
         {
-            return await _calls.WaitAsync(call, work, limit, token) ? await work : PeerError.Unreachable;
+            return await _calls.WaitAsync(call, work, limit, token) ? await work : timedOut;
         }
         finally
         {

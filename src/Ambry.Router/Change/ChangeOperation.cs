@@ -21,7 +21,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     public async ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token)
     {
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
-        var change = new Change(true, one => UndeleteOneAsync(new UndeleteBlobRequest(one, now), token));
+        var change = new Change(true, one => UndeleteOneAsync(new(one, IsUndelete: true, now), token));
         RouterError error = await RunAsync(id, isNested: false, change, token);
         services.NotFounds.OnUndeleted(id);
         return error;
@@ -108,17 +108,31 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             : await ConfirmAsync(spread, RouterError.None);
     }
 
+    private async Task<RouterError> UndeleteOneAsync(LifeChangeRequest request, CancellationToken token)
+    {
+        var first = new LifeChange(services, request);
+        RouterError result = await RunUndeleteRoundAsync(first, token);
+        if (result is not (RouterError.None or RouterError.NotDeleted) || first.FindSecondRound() is not { } second)
+        {
+            return result;
+        }
+
+        return await RunUndeleteRoundAsync(second, token) is RouterError.None or RouterError.NotDeleted
+            ? result
+            : RouterError.Unavailable;
+    }
+
     /// <summary>
     /// Needs a majority in every data centre; otherwise a replica that has only the delete could spread it again. A
     /// "not deleted" response does not count: that replica may have missed the delete and then has no record that
     /// overrides it. The undelete does not start if the majorities are unreachable, because a partial one leaves the
     /// blob's state undefined.
     /// </summary>
-    private async Task<RouterError> UndeleteOneAsync(UndeleteBlobRequest request, CancellationToken token)
+    private async Task<RouterError> RunUndeleteRoundAsync(LifeChange change, CancellationToken token)
     {
-        if (services.Map.Current.FindPartition(request.Id.Partition) is not { Serving: var partition } whole)
+        if (services.Map.Current.FindPartition(change.Id.Partition) is not { Serving: var partition } whole)
         {
-            return ErrorWithoutReplicas(request.Id);
+            return ErrorWithoutReplicas(change.Id);
         }
 
         Replica[] asked = ReplicaSelector.ForChange(partition, ReplicaOperation.Undelete)
@@ -129,18 +143,13 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             return RouterError.Unavailable;
         }
 
-        if (partition.ServesFragments && await ReadDeletedAsync(request.Id, token) is var read and not RouterError.None)
+        if (partition.ServesFragments && await ReadDeletedAsync(change.Id, token) is var read and not RouterError.None)
         {
             return read;
         }
 
         IAnswerTracker quorum = DomainTracker.Around(tracker, partition, asked, ReplicaOperation.Undelete);
-        var spread = new ChangeSpread(
-            services,
-            whole,
-            ReplicaOperation.Undelete,
-            (replica, stop) => services.PendingChanges.TrackAsync(
-                request.Id, replica, services.Peers.UndeleteAsync(replica.Node, request, stop)));
+        var spread = new ChangeSpread(services, whole, ReplicaOperation.Undelete, change.SendAsync);
         FanOut fanOut = spread.Start(asked, quorum);
         await fanOut.Decided;
         if (quorum.Reached)

@@ -56,6 +56,20 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope)
     {
+        // A list is always retained, because repeating an interrupted delete needs it.
+        DateTimeOffset deletedAt = scope != DeleteScope.Unused || id.IsList
+            ? services.Time.GetUtcNow().TruncateToMilliseconds()
+            : DeleteBlobRequest.LongAgo;
+        var first = new LifeChange(services, new LifeChangeRequest(id, IsUndelete: false, deletedAt));
+        DeleteOneResult result = await RunRoundAsync(first, scope);
+        return result.Error == RouterError.None && first.FindSecondRound() is { } second
+            ? await RunRoundAsync(second, scope)
+            : result;
+    }
+
+    private async Task<DeleteOneResult> RunRoundAsync(LifeChange change, DeleteScope scope)
+    {
+        BlobId id = change.Id;
         Partition? whole = services.Map.Current.FindPartition(id.Partition);
         Partition? partition = whole?.Serving;
         IReadOnlyList<Replica> replicas = partition is null
@@ -70,16 +84,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         int target = Math.Min(services.Options.DeleteSuccessTarget, replicas.Count);
         var tracker = new DeleteTracker(partition, replicas, target);
 
-        // A list is always retained, because repeating an interrupted delete needs it.
-        bool isRetained = scope != DeleteScope.Unused || id.IsList;
-        var request = new DeleteBlobRequest(
-            id, isRetained ? services.Time.GetUtcNow().TruncateToMilliseconds() : DeleteBlobRequest.LongAgo);
-        var spread = new ChangeSpread(
-            services,
-            whole!,
-            ReplicaOperation.Delete,
-            (replica, token) => services.PendingChanges.TrackAsync(
-                id, replica, services.Peers.DeleteAsync(replica.Node, request, token)));
+        var spread = new ChangeSpread(services, whole!, ReplicaOperation.Delete, change.SendAsync);
         FanOut fanOut = spread.Start(replicas, tracker);
         await fanOut.Decided;
         bool hasQuorum = tracker.Reached;

@@ -135,5 +135,9 @@ public sealed class LocalFirstPeerClientTests
 
         public ValueTask<PeerError> UndeleteAsync(
             DataNodeId node, UndeleteBlobRequest request, CancellationToken token) => new(Written.Task);
+
+        public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+            DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+            request.SendPlainAsync(this, node, token);
     }
 }

@@ -133,6 +133,10 @@ public sealed class InMemoryPeerClient(ClusterView view, MemoryPool<byte> pool) 
         DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         ChangeAsync(new PeerCall(PeerOperation.Undelete, node, request.Id), blob => blob.Undelete(), token);
 
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        request.SendPlainAsync(this, node, token);
+
     private async ValueTask<PeerError> ChangeAsync(
         PeerCall call, Func<StoredBlob, PeerError> change, CancellationToken token)
     {

@@ -191,4 +191,8 @@ internal sealed class SimPeers(StorageNode node, SimDurables durables) : IPeerCl
     public ValueTask<PeerError> UndeleteAsync(
         DataNodeId peer, UndeleteBlobRequest request, CancellationToken token) =>
         node.UndeleteAsync(request, token);
+
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId peer, LifeChangeRequest request, CancellationToken token) =>
+        request.SendPlainAsync(this, peer, token);
 }

@@ -52,6 +52,14 @@ public sealed class MessageCodecTests
             () => BlobCodec.EncodeUndelete(new UndeleteBlobRequest(NetworkKit.Id(1), Time)),
             body => BlobCodec.TryReadUndelete(body)),
         new(
+            nameof(MessageType.DeleteLife),
+            () => LifeChangeCodec.Encode(new LifeChangeRequest(NetworkKit.Id(1), IsUndelete: false, Time, 3)),
+            body => LifeChangeCodec.TryReadRequest(body, isUndelete: false)),
+        new(
+            nameof(MessageType.LifeAnswer),
+            () => LifeChangeCodec.Encode(new LifeChangeResponse(PeerError.Deleted, 3)),
+            body => LifeChangeCodec.TryReadAnswer(body)),
+        new(
             nameof(MessageType.ReplicaMetadata),
             () => ReplicationCodec.Encode(new ReplicaMetadataRequest(
                 Node, [new(new PartitionId(1), Token, Token), new(new PartitionId(2), Token, default)], 50)),

@@ -113,6 +113,8 @@ public sealed class RoleTests : IDisposable
             MessageType.Delete => await client.DeleteAsync(node, new DeleteBlobRequest(id, now), default),
             MessageType.UpdateTtl => await client.UpdateTtlAsync(node, new UpdateTtlRequest(id, now, now), default),
             MessageType.Undelete => await client.UndeleteAsync(node, new UndeleteBlobRequest(id, now), default),
+            MessageType.DeleteLife or MessageType.UndeleteLife =>
+                (await client.ChangeLifeAsync(node, new(id, type == MessageType.UndeleteLife, now), default)).Error,
             MessageType.ReplicaMetadata => (await client.GetReplicaMetadataAsync(
                 node, new ReplicaMetadataRequest(node, [], 1), default)).Error,
             MessageType.ChangedPartitions => (await client.GetChangedPartitionsAsync(

@@ -33,4 +33,8 @@ internal sealed class SlowPeerClient(IPeerClient peers, DataNodeId slow, TimeSpa
     public ValueTask<PeerError> UndeleteAsync(
         DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         peers.UndeleteAsync(node, request, token);
+
+    public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        peers.ChangeLifeAsync(node, request, token);
 }

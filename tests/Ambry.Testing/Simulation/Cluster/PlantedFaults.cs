@@ -101,6 +101,10 @@ public static class PlantedFaults
         public ValueTask<PeerError> UndeleteAsync(
             DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
             client.UndeleteAsync(node, request, token);
+
+        public ValueTask<LifeChangeResponse> ChangeLifeAsync(
+            DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+            client.ChangeLifeAsync(node, request, token);
     }
 
     private sealed class HastyVote(IPeerService service) : IPeerService
@@ -125,6 +129,9 @@ public static class PlantedFaults
 
         public ValueTask<PeerError> UndeleteAsync(UndeleteBlobRequest request, CancellationToken token) =>
             service.UndeleteAsync(request, token);
+
+        public ValueTask<LifeChangeResponse> ChangeLifeAsync(LifeChangeRequest request, CancellationToken token) =>
+            service.ChangeLifeAsync(request, token);
 
         public ChangedPartitionsResponse GetChangedPartitions(ChangedPartitionsRequest request) =>
             service.GetChangedPartitions(request);

@@ -72,16 +72,30 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
             node, "ttl", request.Id, 0, service => service.UpdateTtlAsync(request, CancellationToken.None), token);
 
     public async ValueTask<PeerError> UndeleteAsync(
-        DataNodeId node, UndeleteBlobRequest request, CancellationToken token)
+        DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
+        (await ChangeLifeAsync(node, new(request.Id, IsUndelete: true, request.UndeletedAt), token)).Error;
+
+    public async ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token)
     {
-        PeerError error = await ChangeAsync(
-            node, "undelete", request.Id, 0, service => service.UndeleteAsync(request, CancellationToken.None), token);
-        if (error == PeerError.NotFound)
+        var call = new SimCall<LifeChangeResponse>(
+            $"{(request.IsUndelete ? "undelete" : "delete")} {Short(request.Id)}",
+            Limit,
+            service => service.ChangeLifeAsync(request, CancellationToken.None),
+            static (answer, _) => answer,
+            static () => new LifeChangeResponse(PeerError.Unreachable))
+        {
+            Changes = Owner.Value ?? request.Id,
+            RequestBytes = 100,
+            Describe = static answer => $"{answer.Error} {answer.LifeVersion}",
+        };
+        LifeChangeResponse response = await network.SendAsync(from, network.Find(node), call, token);
+        if (request.IsUndelete && response.Error == PeerError.NotFound)
         {
             network.UndeleteMisses.Add((Owner.Value ?? request.Id, request.Id.Partition));
         }
 
-        return error;
+        return response;
     }
 
     public ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(
@@ -218,7 +232,7 @@ internal sealed class SimPeerClient(SimNetwork network, SimSite from) : IPeerCli
             static (answer, _) => answer,
             static () => PeerError.Unreachable)
         {
-            Changes = name is "delete" or "undelete" ? Owner.Value ?? id : null,
+            Changes = name is "delete" ? Owner.Value ?? id : null,
             RequestBytes = bytes + 100,
         };
         return network.SendAsync(from, network.Find(node), call, token);

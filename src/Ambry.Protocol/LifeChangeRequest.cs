@@ -1,0 +1,16 @@
+namespace Ambry.Protocol;
+
+/// <summary>Asks one replica to delete or undelete a blob, and to return the blob's life version.</summary>
+/// <param name="ChangedAt">The router's timestamp; the same on every replica.</param>
+/// <param name="LifeVersionMin">A replica that has missed undeletes raises the blob to this life version.</param>
+public sealed record LifeChangeRequest(BlobId Id, bool IsUndelete, DateTimeOffset ChangedAt, ushort LifeVersionMin = 0)
+{
+    /// <summary>Sends the request in the form that every release takes, which has no life version.</summary>
+    public async ValueTask<LifeChangeResponse> SendPlainAsync(
+        IPeerClient peers, DataNodeId node, CancellationToken token) => new(IsUndelete
+        ? await peers.UndeleteAsync(node, new UndeleteBlobRequest(Id, ChangedAt), token)
+        : await peers.DeleteAsync(node, new DeleteBlobRequest(Id, ChangedAt), token));
+}
+
+/// <param name="LifeVersion">The blob's life version after the request; null if it is unknown.</param>
+public sealed record LifeChangeResponse(PeerError Error, ushort? LifeVersion = null);
