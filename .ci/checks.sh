@@ -36,7 +36,7 @@ mutation    -     70    alone   the parsers of sites, formation, scanners, curso
 allocations -     1     alone   hot paths
 big_import  -     20    alone   the memory of imports, the index and the metadata store
 nuget       -     3     alone   the embedded, client and Aspire packages, project references
-manual      -     3     alone   README, the tutorial, the checklist
+manual      -     9     alone   the commands of README and the task pages, ambryctl
 packages    -     15    alone   tools/packaging, dependencies, the image, the chart"
 
 # The commits of the releases; docs/formats.md names them.
@@ -137,7 +137,7 @@ lint_scripts() {
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
     compat-tests/suites/{published,ldap}.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
-      compat-tests/{differential,disks,import,feed,mixed,sites,release3} compat-tests/packages/{compose,maintenance}.py \
+      compat-tests/{differential,disks,import,feed,mixed,pages,sites,release3} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap}_suite.py compat-tests/lib
 }
 
@@ -146,6 +146,7 @@ alert_rules() { promtool check config tools/monitoring/prometheus.yml && promtoo
 # The build has applied the analysers and style rules.
 run_lint() {
   check "lint of scripts" lint_scripts
+  check "lint of the manual's commands" compat-tests/pages/account.py
   check "lint of the console" compat-tests/console/lint
   check "lint of alert rules" alert_rules
   check "lint of formatting" dotnet format whitespace --folder --exclude '**/obj' '**/node_modules' artifacts --verify-no-changes

@@ -1,0 +1,56 @@
+"""Disk sets, with and without SSDs."""
+
+from checks import MIB, content
+from reader import buckets, disks, get, put, reads, run, sh, start
+
+LARGE = content(MIB, 1)
+
+
+def fill():
+    buckets("archive")
+    put("archive/large", LARGE)
+
+
+@reads("disk-sets")
+def one_disk_grows_to_four():
+    disks("/data /disk{2..4}")
+    run("chmod", swap={"DIR": "/data"}, page="disks")
+    values = {"DIR": "/data", "listen HOST:PORT": "listen node1:9000", "admin HOST:PORT": "admin node1:9001"}
+    with start("dev --data", values, page="install"):
+        fill()
+        sh("stat -c %a /data/disk0", "750")
+        sh("ss -ltnp", "ambry")
+    with start("/disk{2...4}"):
+        run("ambryctl status$", "Protected: 1 disk", page="status", wait=True)
+        run("--node", "replication", {"HOST:PORT": "localhost:6668"}, page="status")
+        run("--history", "(?i)requests", page="status")
+        assert get("archive/large") == LARGE
+
+
+@reads("disk-sets")
+def a_set_is_restored_after_the_loss_of_two_disks():
+    disks("/data{1..4}")
+    with start("server /data{1...4}"):
+        fill()
+        sh("ambryctl health --survives disk --wait 120")
+    sh("for folder in $(ls -d /data?/mapping | head -n 2); do find ${folder%/*} -mindepth 1 -delete; done")
+    run("ambry restore --data")
+    with start("server /data{1...4}"):
+        sh("ambryctl mapping verify", wait=True)
+        assert get("archive/large") == LARGE
+
+
+@reads("tiers")
+def objects_begin_on_the_ssds_and_cool():
+    disks("/hdd{1..6} /ssd{1..3}")
+    with start("server /hdd"):
+        sh("ambryctl health --survives disk --wait 120")
+        fill()
+        locate = "ambryctl audit --bucket archive --key"
+        assert "hdd" not in sh(f"{locate} large", "ssd", wait=True)
+        run("tier bucket")
+        put("archive/cold", LARGE)
+        assert "ssd" not in sh(f"{locate} cold", "hdd", wait=True)
+        run("tier status", "(?i)fast.*slow")
+        run("tier flush")
+        assert "ssd" not in sh(f"{locate} large", "hdd", wait=True)
