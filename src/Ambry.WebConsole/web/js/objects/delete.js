@@ -59,29 +59,35 @@ export const namesOf = (selection) =>
         selection.length > NAMES_SHOWN && h("li", `and ${selection.length - NAMES_SHOWN} more`),
     );
 
-export async function askToDelete(place, selection, onDone = () => reloadIfIn(place.bucket)) {
-    const undo = !place.isVersioned && (await findUndo(place.bucket, folderOf(selection[0].key)));
+/** The dialog does not wait for this answer, because a second press would then open a second dialog. */
+function undoNotice(place, selection) {
+    if (place.isVersioned) return h("p", "The versions stay, so you can restore them.");
+    const notice = h("p", { "aria-live": "polite" }, "You may not be able to undo this.");
+    findUndo(place.bucket, folderOf(selection[0].key)).then(
+        (undo) => {
+            notice.textContent = undo
+                ? `You can undo this for ${duration(Number(undo.RetentionSeconds))}, or less if the disks fill up.`
+                : "You cannot undo this.";
+        },
+        (fault) => notice.append(" ", fault.message),
+    );
+    return notice;
+}
+
+export function askToDelete(place, selection, onDone = () => reloadIfIn(place.bucket)) {
+    const undoable = !place.isVersioned && selection;
     dialog(
         `Delete ${count(selection.length, "item")}`,
         [
             namesOf(selection),
-            h(
-                "p",
-                place.isVersioned
-                    ? "The versions stay, so you can restore them."
-                    : undo
-                      ? `You can undo this for ${duration(Number(undo.RetentionSeconds))}, or less if the disks fill up.`
-                      : "You cannot undo this.",
-            ),
+            undoNotice(place, selection),
             !place.isVersioned && selection.some((item) => item.isFolder) && typedConfirmation("delete"),
         ],
         {
             label: "Delete",
             danger: true,
             submit: () =>
-                void deleteAll(place.bucket, (signal) => expand(place, selection, signal), undo && selection).then(
-                    onDone,
-                ),
+                void deleteAll(place.bucket, (signal) => expand(place, selection, signal), undoable).then(onDone),
         },
     );
 }
