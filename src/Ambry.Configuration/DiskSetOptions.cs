@@ -38,6 +38,12 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
                 settings.Warnings.Add($"{settings.NameOf(ParityKey)} has no effect: it needs several folders.");
             }
 
+            if (settings.Get(ServerSettings.DataDir) is { } folder && Ellipsis.HasRange(folder))
+            {
+                settings.Warnings.Add($"{settings.NameOf(ServerSettings.DataDir)} expands no range, so this is one "
+                    + $"folder. A disk set starts with: ambry server '{folder}'");
+            }
+
             return null;
         }
 

@@ -12,6 +12,8 @@ internal static partial class Ellipsis
     /// <summary>Far above any command line, and stops a mistyped bound early.</summary>
     private const int ItemsMax = 4096;
 
+    public static bool HasRange(string text) => RangeForm().IsMatch(text);
+
     /// <summary>The first range varies slowest. A text without a range is its only item.</summary>
     /// <exception cref="StartupException">A range is malformed.</exception>
     public static IReadOnlyList<string> Expand(string pattern)

@@ -161,6 +161,14 @@ public sealed class MinioSetupTests : IDisposable
         (await RefusalAsync(_folder)).ShouldContain(cause);
     }
 
+    [Fact]
+    public async Task A_range_in_the_data_flag_is_one_folder_with_a_warning()
+    {
+        (await ReadAsync("--data", $"{_folder}/d{{1...4}}")).DiskSet.ShouldBeNull();
+
+        _warnings.ShouldHaveSingleItem().ShouldStartWith("--data expands no range");
+    }
+
     [Theory]
     [InlineData("MINIO_ROOT_USER_FILE", "missing-file", "missing-file is missing")]
     [InlineData("MINIO_DEFAULT_BUCKETS", "good,Bad_Name", "'Bad_Name' is not a bucket name")]
