@@ -27,5 +27,8 @@ public interface IPeerClient
     ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token);
 
     /// <summary>Deletes or undeletes a blob, with life versions if the transport and the node support them.</summary>
-    ValueTask<LifeChangeResponse> ChangeLifeAsync(DataNodeId node, LifeChangeRequest request, CancellationToken token);
+    /// <remarks>The default sends none, so a wrapper must forward this call.</remarks>
+    ValueTask<LifeChangeResponse> ChangeLifeAsync(
+        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
+        request.SendPlainAsync(this, node, token);
 }
