@@ -46,7 +46,7 @@ internal sealed class MemberRelease(MemberCaller caller, MemberPoll poll, Remote
     }
 
     public static string TooOld(DataNodeId newcomer) =>
-        $"{newcomer} does not answer, or runs a release that is too old for this metadata store: upgrade it first.";
+        $"{newcomer} does not answer yet. If its release is too old for this metadata store, upgrade it first.";
 
     /// <summary>A removed member may still be configured and consider itself a member.</summary>
     private IEnumerable<MetadataShardStatus> ShardsByTheirLeaders() => caller.Directory.Members

@@ -58,8 +58,8 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         {
             string others = more.Length > 0 ? $", like {more.Length} more" : "";
             AcceptOrThrow(
-                $"the only copy of partition {first.Partition}, {copies.FolderOf(first)}, is incomplete or an older "
-                + $"copy{others}{(first.Reason is null ? "" : $": {first.Reason.TrimEnd('.')}")}",
+                $"the only copy of partition {first.Partition}, {copies.FolderOf(first)}, is damaged, incomplete or "
+                + $"an older copy{others}{(first.Reason is null ? "" : $": {first.Reason.TrimEnd('.')}")}",
                 "Put the newest files back.");
         }
     }
