@@ -27,8 +27,5 @@ public interface IPeerClient
     ValueTask<PeerError> UndeleteAsync(DataNodeId node, UndeleteBlobRequest request, CancellationToken token);
 
     /// <summary>Deletes or undeletes a blob, with life versions if the transport and the node support them.</summary>
-    /// <remarks>The default sends none, so a wrapper must forward this call.</remarks>
-    ValueTask<LifeChangeResponse> ChangeLifeAsync(
-        DataNodeId node, LifeChangeRequest request, CancellationToken token) =>
-        request.SendPlainAsync(this, node, token);
+    ValueTask<LifeChangeResponse> ChangeLifeAsync(DataNodeId node, LifeChangeRequest request, CancellationToken token);
 }
