@@ -121,14 +121,16 @@ internal sealed class ClusterMapStore : IDisposable
             }
 
             long offered = next!.Layout.Version;
-            if (offered == version)
+
+            // An edit that lost the agreement to a concurrent one is installed nowhere, so it splits nothing.
+            if (offered == version && (agree is null || next.Layout.ToJson().AsSpan().SequenceEqual(_json)))
             {
                 MapResult result = NoteSplit(next.Layout) ? MapResult.Split : MapResult.Known;
                 return new MapAnswer(result, version, offered, []);
             }
 
             // A node that missed earlier pushes may skip them: the edit's base descends from this node's map.
-            if (offered < version || editedFrom < version)
+            if (offered <= version || editedFrom < version)
             {
                 return new MapAnswer(MapResult.Outdated, version, offered, []);
             }

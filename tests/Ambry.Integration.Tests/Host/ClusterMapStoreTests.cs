@@ -109,6 +109,19 @@ public sealed class ClusterMapStoreTests : IDisposable
         mapStore.Fault.ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData(false, "Outdated")]
+    [InlineData(true, "Known")]
+    public async Task An_edit_that_a_concurrent_one_has_overtaken_is_no_fault(bool isEqual, string result)
+    {
+        using var mapStore = await OpenAsync(Version(3));
+        byte[] edit = (isEqual ? Version(3) : Version(3, "rack-b")).ToJson();
+
+        MapAnswer answer = await mapStore.OfferAsync(edit, "A test", editedFrom: 2, default, agree: _ => default);
+
+        ($"{answer.Result}", mapStore.Fault).ShouldBe((result, null));
+    }
+
     [Fact]
     public async Task A_map_of_another_cluster_or_with_faults_is_not_taken()
     {
