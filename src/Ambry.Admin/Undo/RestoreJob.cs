@@ -129,7 +129,7 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
             !isEmpty ? order.Note
             : order.At is not null ? "nothing was deleted or overwritten since then"
             : order.Id is not null ? "the key has no object with that id"
-            : "no deleted object matches; for overwritten ones, use --at or --id",
+            : "no deleted object matches, or all are back; for overwritten ones, use --id, or --at without versioning",
             gap is null ? null : $"objects deleted before {gap:u} may be missing",
             order.At < erased ? "objects that were erased from this bucket are left out" : null,
         ];
