@@ -71,7 +71,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void A_put_acknowledged_by_one_replica_is_found_out() =>
-        FindPlanted(PlantedFaults.AcknowledgeAtOneReplica, $"{Lost}|was acknowledged and is nowhere");
+        FindPlanted(PlantedFaults.AcknowledgeAtOneReplica, "was acknowledged and is nowhere");
 
     [Fact]
     public void A_replica_that_testifies_before_it_is_level_is_found_out() =>
