@@ -6,8 +6,8 @@ namespace Ambry.Store;
 
 /// <summary>
 /// The rules for blob lifetimes and their changes, as functions of index entries and times, without I/O. A blob's state
-/// is monotonic: first by life version, then from live to deleted and by expiry. Replicas that apply the same changes
-/// in any order therefore converge.
+/// is monotonic: first by life version, then from live to deleted. Its expiry only rises, across life versions.
+/// Replicas that apply the same changes in any order therefore converge.
 /// </summary>
 internal static class LifetimeRules
 {
@@ -118,13 +118,13 @@ internal static class LifetimeRules
 
         if (there.LifeVersion < state.LifeVersion)
         {
-            return MergeDecision.Ignore(PeerError.LifeVersionConflict);
+            return MergeExpiry(state, hasContent, there) ?? MergeDecision.Ignore(PeerError.LifeVersionConflict);
         }
 
         bool isNewLife = there.LifeVersion > state.LifeVersion;
         if (state.IsDeleted && !isNewLife)
         {
-            return MergeIntoTombstone(state, hasContent, there);
+            return MergeExpiry(state, hasContent, there) ?? MergeDecision.Ignore(PeerError.Deleted);
         }
 
         if (there.Kind == StoreRecordKind.Delete)
@@ -149,19 +149,25 @@ internal static class LifetimeRules
     }
 
     /// <summary>
-    /// A later expiry rewrites the tombstone with its original time, because retention counts from the deletion.
+    /// Takes only the later expiry of a record that is otherwise outdated; null if there is none. A tombstone is
+    /// rewritten with its original time, because retention counts from the deletion.
     /// Without content there is nothing to undelete, and replicated content brings its own expiry.
     /// </summary>
-    private static MergeDecision MergeIntoTombstone(in BlobState state, bool hasContent, in StoreEntry there)
+    private static MergeDecision? MergeExpiry(in BlobState state, bool hasContent, in StoreEntry there)
     {
-        long? recorded = ExpiryOf(there);
-        bool isLater = recorded is { } expires && Later(state.ExpiresAtMillis, expires) != state.ExpiresAtMillis;
-        return isLater && hasContent
+        if (!hasContent || ExpiryOf(there) is not { } expires
+            || Later(state.ExpiresAtMillis, expires) == state.ExpiresAtMillis)
+        {
+            return null;
+        }
+
+        MergeDecision write = state.IsDeleted
             ? MergeDecision.Write(StoreRecordKind.Delete, EncodeLater(state, there)) with
             {
                 DeletedAtMillis = state.Newest.TimeMillis,
             }
-            : MergeDecision.Ignore(PeerError.Deleted);
+            : MergeDecision.Write(StoreRecordKind.TtlUpdate, expires);
+        return write with { LifeVersion = state.LifeVersion };
     }
 
     /// <summary>The expiry that a new DELETE must carry, so that the DELETE it supersedes can be dropped.</summary>
@@ -185,12 +191,15 @@ internal static class LifetimeRules
 
 /// <summary>The action for another replica's record.</summary>
 /// <param name="Error">None if a record must be written.</param>
-/// <param name="Kind">The kind of record to write, with the remote record's life version.</param>
+/// <param name="Kind">The kind of record to write.</param>
 /// <param name="ExpiresAtMillis">For a DELETE in the form of <see cref="TombstoneExpiry"/>.</param>
 /// <param name="DeletedAtMillis">The deletion time of a DELETE; null for the remote record's time.</param>
 internal readonly record struct MergeDecision(
     PeerError Error, StoreRecordKind Kind, long ExpiresAtMillis, long? DeletedAtMillis = null)
 {
+    /// <summary>Null for the remote record's life version.</summary>
+    public ushort? LifeVersion { get; init; }
+
     public static MergeDecision Write(StoreRecordKind kind, long expiresAtMillis) =>
         new(PeerError.None, kind, expiresAtMillis);
 

@@ -158,10 +158,9 @@ internal sealed class ReplicaWriter(
     private static NewRecord RecordOf(in MergeDecision result, in StoreEntry entry)
     {
         long time = UnixMillis.From(entry.OperationTime);
+        ushort life = result.LifeVersion ?? entry.LifeVersion;
         return result.Kind == StoreRecordKind.Delete
-            ? new DeleteRecord(new DeleteHead(
-                entry.Id, entry.LifeVersion, result.DeletedAtMillis ?? time, result.ExpiresAtMillis))
-            : new UpdateRecord(
-                result.Kind, new UpdateHead(entry.Id, entry.LifeVersion, time, result.ExpiresAtMillis));
+            ? new DeleteRecord(new DeleteHead(entry.Id, life, result.DeletedAtMillis ?? time, result.ExpiresAtMillis))
+            : new UpdateRecord(result.Kind, new UpdateHead(entry.Id, life, time, result.ExpiresAtMillis));
     }
 }

@@ -122,7 +122,9 @@ public class LifetimeRulesTests
     [InlineData(P, 0, P, 1, 30, PeerError.None, U)]
     [InlineData(P, 0, D, 0, null, PeerError.None, D)]
     [InlineData(P, 1, D, 0, null, PeerError.LifeVersionConflict, null)]
-    [InlineData(U, 1, P, 0, 40, PeerError.LifeVersionConflict, null)]
+    [InlineData(U, 1, P, 0, 30, PeerError.LifeVersionConflict, null)]
+    [InlineData(U, 1, P, 0, 40, PeerError.None, T)]
+    [InlineData(U, 1, D, 0, 40, PeerError.None, T)]
     [InlineData(U, 1, U, 1, 30, PeerError.AlreadyUpdated, null)]
     [InlineData(U, 1, U, 1, 40, PeerError.None, T)]
     [InlineData(D, 0, P, 0, 30, PeerError.Deleted, null)]
@@ -137,7 +139,8 @@ public class LifetimeRulesTests
     [InlineData(D, 0, T, 1, 30, PeerError.None, T)]
     [InlineData(D, 1, U, 1, 30, PeerError.Deleted, null)]
     [InlineData(D, 1, U, 1, 40, PeerError.None, D)]
-    [InlineData(D, 1, U, 0, 40, PeerError.LifeVersionConflict, null)]
+    [InlineData(D, 1, U, 0, 30, PeerError.LifeVersionConflict, null)]
+    [InlineData(D, 1, U, 0, 40, PeerError.None, D)]
     public void What_another_replica_has_is_taken_as_far_as_it_is_newer(
         StoreRecordKind? here,
         ushort hereLife,
