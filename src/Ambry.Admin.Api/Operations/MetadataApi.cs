@@ -97,7 +97,7 @@ public sealed record ShardReport(
 /// <param name="Applied">The index of its last applied entry; null when not reported.</param>
 public sealed record ShardMemberReport(string Node, long? Applied)
 {
-    /// <summary>Whether it leads or follows in this shard; null unless the shards are placed.</summary>
+    /// <summary>Whether it leads or follows in this shard; null from an earlier release.</summary>
     public bool? Ready { get; init; }
 }
 

@@ -52,10 +52,7 @@ internal static class MetadataReports
         ShardMemberReport Describe(DataNodeId member)
         {
             MetadataShardStatus? own = views.FirstOrDefault(view => view.Node == member).Status;
-            return new(member.ToString(), own?.AppliedIndex)
-            {
-                Ready = overview.Placement is null ? null : own is { IsReady: true },
-            };
+            return new(member.ToString(), own?.AppliedIndex) { Ready = own is { IsReady: true } };
         }
     }
 

@@ -44,7 +44,9 @@ internal static class ClusterConditions
     }
 
     /// <summary>The store of a single process is one group with one member. An unknown store has no group.</summary>
-    public static IReadOnlyList<VotingGroup> GroupsOf(MetadataReport? metadata)
+    /// <param name="isByShard">Whether a member counts in one shard while it has a fault in another, as it has while
+    /// it joins them one by one. Placed shards always count so.</param>
+    public static IReadOnlyList<VotingGroup> GroupsOf(MetadataReport? metadata, bool isByShard = false)
     {
         if (metadata?.Place == MetadataReport.Local)
         {
@@ -56,7 +58,10 @@ internal static class ClusterConditions
         return [.. (metadata?.Shards ?? []).Select(shard => new VotingGroup(
             IdsOf(shard.Members),
             IdsOf(shard.Members.Where(member => shard.Committed - member.Applied <= ClusterRules.EntriesBehindMax
-                && (shard.Leader is null || (member.Ready ?? !faulty.Contains(member.Node)))))))];
+                && (shard.Leader is null || IsReady(member))))))];
+
+        bool IsReady(ShardMemberReport member) =>
+            (isByShard || metadata?.Placement is not null ? member.Ready : null) ?? !faulty.Contains(member.Node);
     }
 
     /// <summary>
@@ -70,7 +75,7 @@ internal static class ClusterConditions
             return [new VotingGroup([], [])];
         }
 
-        return [.. GroupsOf(later).Zip(later.Shards, (group, shard) => group with
+        return [.. GroupsOf(later, isByShard: true).Zip(later.Shards, (group, shard) => group with
         {
             InSync = shard.Leader is null ? [] : [.. group.InSync.Except(IdsOf(
                 shard.Members.Where(member => member.Applied < earlier.Shards[shard.Shard].Committed)))],

@@ -262,7 +262,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
                 : ClusterConditions.ProvenGroupsOf(metadata, members);
             DataNodeId[] behind = [.. DataNodes().Where(node => proven.Find(node)?.Replicas
                 .Any(replica => replica is { InSync: true, Lags: true, Pulled: not null }) == true)];
-            bool isMemberBehind = groups.Zip(ClusterConditions.GroupsOf(members))
+            bool isMemberBehind = groups.Zip(ClusterConditions.GroupsOf(members, isByShard: true))
                 .Any(group => group.First.InSync.Count < group.Second.InSync.Count);
             if ((behind is [] && !isMemberBehind) || view.Time.GetElapsedTime(began) >= ProofLimit)
             {

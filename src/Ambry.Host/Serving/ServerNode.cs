@@ -53,6 +53,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     /// <summary>After this, a standalone process starts unready and opens its gateway later.</summary>
     private static readonly TimeSpan KeysLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan NewPartitionsLimit = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan ServingPoll = TimeSpan.FromMilliseconds(20);
 
@@ -256,7 +257,12 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         // New replicas take no writes before they have compared themselves. A refill takes longer than a start may.
-        bool IsLevel() => WriteFault is null || Disks!.Warnings.Count > 0;
+        bool IsLevel() => (WriteFault is null && !AwaitsNewPartition()) || Disks!.Warnings.Count > 0;
+
+        // A grown store takes writes in its old partitions, but its status would call the new ones unavailable.
+        bool AwaitsNewPartition() => _node.Time.GetElapsedTime(started) < NewPartitionsLimit
+            && StorageNodes.SelectMany(node => node.Replicas).GroupBy(replica => replica.Partition)
+                .Any(replicas => replicas.All(replica => replica is { LastLsn: 0, IsInSync: false }));
     }
 
     private async Task OpenServicesAsync(CancellationToken token)
