@@ -97,11 +97,15 @@ internal static class ClusterRules
                 "The node answers without a report, as earlier releases do, so its disks and replicas are not checked",
                 "Finish the upgrade. Until then, use `ambryctl cluster show`.",
                 "upgrade.md"),
-            { Report.Fault: { } fault } => isSelf
-                ? Failing("notReady", $"This process is not ready: {fault}", Remedy, Page)
-                : Attention("notReady", $"The node is not ready: {fault}", Remedy, Page),
+            { Report: { Fault: { } fault, Disks: [{ State: "full" }] } } =>
+                NotReady($"{fault.TrimEnd('.')}. Its disk is full", ProcessRules.SpaceRemedy, ProcessRules.SpacePage),
+            { Report.Fault: { } fault } => NotReady(fault, Remedy, Page),
             _ => null,
         };
+
+        StatusFinding NotReady(string fault, string remedy, string page) => isSelf
+            ? Failing("notReady", $"This process is not ready: {fault}", remedy, page)
+            : Attention("notReady", $"The node is not ready: {fault}", remedy, page);
     }
 
     /// <summary>A node without a report may serve, so it counts as serving.</summary>

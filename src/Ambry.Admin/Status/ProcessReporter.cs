@@ -167,6 +167,12 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         // `ambry dev` keeps its metadata on its one disk, which has its own finding.
         bool hasOwnFolder = options.Plan.HasOwnMap
             && node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member;
+        if (!options.Plan.HasOwnMap && node.Folders.Count == 0 && status.Disks is [var disk])
+        {
+            // The user of a single store knows its folder, and has never seen its mount path.
+            status = status with { Disks = [disk with { MountPath = options.DataFolder }] };
+        }
+
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
             DiskSetWarnings = node.DiskSetWarnings,

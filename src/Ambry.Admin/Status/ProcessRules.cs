@@ -13,6 +13,9 @@ internal static class ProcessRules
     public const string Serving = "serving";
     public const string CatchingUp = "catching up";
     public const string Down = "down";
+    public const string SpacePage = "space.md#the-disk-is-full";
+    public const string SpaceRemedy =
+        "Add space, or delete objects. `ambryctl undo erase --all` frees their space at once, but ends all undo.";
 
     private const double FreeShareMin = 0.1;
     private const int LagSecondsMax = 900;
@@ -79,8 +82,8 @@ internal static class ProcessRules
         _ when disk.State == "full" || disk.FreeBytes < disk.CapacityBytes * FreeShareMin => Attention(
             "diskSpace",
             $"The disk {disk.MountPath} {(disk.State == "full" ? "is full" : "has less than 10% free")}",
-            "Delete objects and run `ambryctl compact`, or add space. `ambryctl undo erase --all` frees kept ones.",
-            "space.md#the-disk-is-full"),
+            SpaceRemedy,
+            SpacePage),
         _ => null,
     };
 

@@ -127,6 +127,32 @@ public sealed class StatusRulesTests
         KindsOf(ClusterRules.Check([], null, new("replicated", [], [new(0, "n:1", 1, 1, members)]))).ShouldBe(kinds);
     }
 
+    [Fact]
+    public void The_first_finding_of_a_full_store_names_its_disk()
+    {
+        ProcessReport full = Report with { Fault = "uploads are refused", Disks = [Disk with { State = "full" }] };
+
+        StatusFinding first = ClusterRules.Check([new("n:1", NodeSummary.Up, full)], null, null)[0];
+
+        first.Problem.ShouldBe("This process is not ready: uploads are refused. Its disk is full.");
+        first.Page.ShouldBe("operations/space.md#the-disk-is-full");
+    }
+
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 1)]
+    public void A_joining_member_protects_the_shards_that_it_follows(bool isReady, int inSync)
+    {
+        var leader = new ShardMemberReport("n:1", 5) { Ready = true };
+        var report = new MetadataReport(
+            "replicated",
+            [new("n:1", null), new("n:2", "is a member of 1 of 2 shards")],
+            [new(0, "n:1", 1, 5, [leader, new("n:2", 5) { Ready = isReady }]), new(1, "n:1", 1, 5, [leader])]);
+
+        ClusterConditions.ProvenGroupsOf(report, report).Select(group => group.InSync.Count).ShouldBe([inSync, 1]);
+        ClusterConditions.GroupsOf(report)[0].InSync.Count.ShouldBe(1, "The planners wait for all shards.");
+    }
+
     private static PeerReport Up(ProcessReport report) => new(PeerError.None, AdminJson.Write(report));
 
     private static string Survey(params PeerReport[] answers) => KindsOf(ClusterRules.Check(
