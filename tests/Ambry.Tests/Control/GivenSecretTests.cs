@@ -100,4 +100,15 @@ public sealed class GivenSecretTests : IDisposable
             "   1: 0100007F:232A 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1001        0 2 1 0 100 0",
             "   2: 0100007F:232B 0100007F:1111 01 00000000:00000000 00:00000000 00000000  1000        0 3 1 0 100 0",
         ]))).ShouldBe(isShown);
+
+    [Theory]
+    [InlineData("127.0.0.3", 3)]
+    [InlineData("127.0.0.2", 2)]
+    [InlineData("localhost", 1)]
+    public void The_token_is_that_of_the_server_at_the_given_address(string host, ulong inode)
+    {
+        IEnumerable<string> table = "321".Select(n => $"0: 0{n}00007F:2329 00000000:0000 0A 0:0 0:0 0 1000 0 {n} 1");
+
+        LocalToken.ListenerOf(new Uri($"http://{host}:9001"), TcpSocket.AtPort(9001, table)).Inode.ShouldBe(inode);
+    }
 }

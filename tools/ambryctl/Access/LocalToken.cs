@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Http.Headers;
 using Ambry.Disks.Processes;
 
@@ -19,17 +20,24 @@ internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(i
     /// <summary>A look takes milliseconds, and some verbs send thousands of requests.</summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<int, (string? Token, long At)> _byPort = [];
+    private readonly ConcurrentDictionary<string, (string? Token, long At)> _byAuthority = [];
 
     /// <summary>Returns the user who owns every listening socket; null if there is no such user.</summary>
     internal static uint? OwnerOf(IEnumerable<TcpSocket> sockets) =>
         sockets.Where(one => one.IsListening).Select(one => one.User).Distinct().ToList() is [var user] ? user : null;
 
+    /// <summary>Several servers may listen at one port, each on its own loopback address.</summary>
+    internal static TcpSocket ListenerOf(Uri url, List<TcpSocket> listeners)
+    {
+        IPAddress address = IPAddress.TryParse(url.DnsSafeHost, out IPAddress? given) ? given : IPAddress.Loopback;
+        return listeners.Find(listener => listener.Local.Address.Equals(address)) ?? listeners[0];
+    }
+
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (request is { Headers.Authorization: null, RequestUri.IsLoopback: true }
-            && Find(request.RequestUri.Port) is { } token)
+            && Find(request.RequestUri) is { } token)
         {
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         }
@@ -72,22 +80,22 @@ internal sealed class LocalToken(HttpMessageHandler inner) : DelegatingHandler(i
         }
     }
 
-    private string? Find(int port) =>
-        _byPort.TryGetValue(port, out var known) && TimeProvider.System.GetElapsedTime(known.At) < KeptFor
+    private string? Find(Uri url) =>
+        _byAuthority.TryGetValue(url.Authority, out var known) && TimeProvider.System.GetElapsedTime(known.At) < KeptFor
             ? known.Token
-            : (_byPort[port] = (Look(port), TimeProvider.System.GetTimestamp())).Token;
+            : (_byAuthority[url.Authority] = (Look(url), TimeProvider.System.GetTimestamp())).Token;
 
-    private static string? Look(int port)
+    private static string? Look(Uri url)
     {
         try
         {
-            List<TcpSocket> listeners = TcpSocket.AtPort(port).FindAll(socket => socket.IsListening);
+            List<TcpSocket> listeners = TcpSocket.AtPort(url.Port).FindAll(socket => socket.IsListening);
             if (OwnerOf(listeners) is not { } user)
             {
                 return null;
             }
 
-            return FoldersOf(listeners[0])
+            return FoldersOf(ListenerOf(url, listeners))
                 .Append(DefaultFolder)
                 .Select(folder => Read(folder, user))
                 .FirstOrDefault(found => found is not null);
