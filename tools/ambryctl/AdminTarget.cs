@@ -9,11 +9,13 @@ namespace Ambry.Control;
 /// <summary>Sends requests to one process's admin listener and prints its errors.</summary>
 internal sealed class AdminTarget : IDisposable
 {
+    public const string DefaultAddress = "127.0.0.1:9001";
+
     public static readonly Option<string> Admin = new("--admin")
     {
         Description = "The admin listener of any process that has, or asks, the metadata store.",
         HelpName = "HOST:PORT",
-        DefaultValueFactory = _ => "127.0.0.1:9001",
+        DefaultValueFactory = _ => DefaultAddress,
     };
 
     private readonly ControlStreams _io;

@@ -18,7 +18,8 @@ internal static class NodeReports
             : open.Folders.Count > 0 ? OfSet(open, version)
             : open.StorageNodes is [var only] ? Of(only)
             : new NodeStatus("no data node", version, [], []);
-        return status with { Fault = open.Fault, Warnings = open.Warnings };
+        string? folder = chosen is null ? null : open.Folders.FirstOrDefault(one => one.Node == chosen.Id)?.Folder;
+        return status with { Fault = open.Fault, Warnings = open.Warnings, Folder = folder };
     }
 
     /// <summary>Reads the map's version first, so the replicas are never older than it.</summary>

@@ -16,6 +16,10 @@ public sealed record NodeStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
+    /// <summary>The folder that this node is in a disk set; null for other nodes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Folder { get; init; }
+
     /// <summary>Problems that need attention although the node serves, one per line.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

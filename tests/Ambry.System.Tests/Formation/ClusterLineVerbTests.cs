@@ -60,6 +60,7 @@ public sealed class ClusterLineVerbTests : IAsyncLifetime
             new PutObjectRequest { BucketName = "kept", Key = $"{i}", ContentBody = new string('x', 20_000 * i) })));
 
         (await ControlAsync(0, "cluster show --status")).ShouldContain(disk);
+        (await ControlAsync(0, "cluster show")).ShouldContain($"free in {_machines[1].DataFolder}/data1");
         (await ControlAsync(0, "cluster rebalance --apply")).ShouldContain("no replica needs to move");
         (await ControlAsync(1, "cluster decommission 127.0.71.2")).ShouldContain("needs 3 machines");
         (await ControlAsync(0, $"cluster decommission {disk}")).ShouldContain("Done.");

@@ -134,7 +134,7 @@ public sealed class ControlClusterMapTests : IDisposable
     }
 
     [Theory]
-    [InlineData("show", "give one of --map FILE and --admin HOST:PORT.")]
+    [InlineData("seal 0", "give one of --map FILE and --admin HOST:PORT.")]
     [InlineData("show --map MAP --admin h:1", "give one of --map FILE and --admin HOST:PORT.")]
     [InlineData("show --admin h", "--admin: 'h' is not HOST:PORT.")]
     [InlineData("show --map MAP.none", "is not there.")]

@@ -22,8 +22,8 @@ internal static class ShowCommand
     {
         var command = new Command(
             "show",
-            "Show nodes, disks, partitions and where their replicas are; with --admin also the state of every replica. "
-            + "Exit 1 when a node does not answer.")
+            "Show nodes, disks, partitions and where their replicas are. Without --map, also their state; "
+            + $"--admin then defaults to {AdminTarget.DefaultAddress}. Exit 1 when a node does not answer.")
         {
             ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, Json, Status,
         };
@@ -34,7 +34,9 @@ internal static class ShowCommand
     private static async Task<int> RunAsync(ParseResult parsed, ControlStreams io, CancellationToken token)
     {
         var faults = new Faults();
-        using IMapSource source = ClusterOptions.Source(parsed, io, faults);
+        using IMapSource source = (parsed.GetValue(ClusterOptions.Map) ?? parsed.GetValue(ClusterOptions.Admin)) is null
+            ? ClusterOptions.Cluster(AdminTarget.DefaultAddress, parsed, io, faults)
+            : ClusterOptions.Source(parsed, io, faults);
         bool isStatus = parsed.GetValue(Status);
         if (isStatus && (source.Nodes is null || parsed.GetValue(Json)))
         {

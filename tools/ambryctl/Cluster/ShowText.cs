@@ -43,8 +43,8 @@ internal static class ShowText
                     $"{id}",
                     $"{status.MapVersion}{(status.MapVersion == layout.Version ? "" : $" (not {layout.Version})")}",
                     Formats.Number(status.Replicas.Count),
-                    string.Join(
-                        ", ", status.Disks.Select(Describe)),
+                    string.Join(", ", status.Disks.Select(Describe))
+                        + (status.Folder is { } folder ? $" in {folder}" : ""),
                     status.Fault ?? "answers",
                 ]
                 : [$"{id}", "-", "-", "-", answer.Fault!]);
@@ -93,6 +93,9 @@ internal static class ShowText
         var taken = layout.PartitionLayout.Partitions
             .SelectMany(p => p.Replicas.Select(r => (Replica: r, Bytes: p.ReplicaCapacityInBytes)))
             .ToLookup(x => (x.Replica.Hostname, x.Replica.Port, x.Replica.MountPath), x => x.Bytes);
+
+        // The replicas of a disk set reserve no space.
+        bool isShared = layout.HardwareLayout.DiskSet is not null;
         var table = new TextTable("NODE", "DISK", "STATE", "CAPACITY", "REPLICAS", "TAKEN", "LEFT");
         foreach (DataNodeLayout node in layout.HardwareLayout.Datacenters.SelectMany(d => d.DataNodes))
         {
@@ -106,8 +109,8 @@ internal static class ShowText
                     Word(disk.HardwareState),
                     Formats.Bytes(disk.CapacityInBytes),
                     Formats.Number(sizes.Count),
-                    $"{Formats.Bytes(used)} ({Percent(used, disk.CapacityInBytes)})",
-                    layout.HardwareLayout.DiskSet is null ? Formats.Bytes(disk.CapacityInBytes - used) : "shared");
+                    isShared ? "-" : $"{Formats.Bytes(used)} ({Percent(used, disk.CapacityInBytes)})",
+                    isShared ? "shared" : Formats.Bytes(disk.CapacityInBytes - used));
             }
         }
 
