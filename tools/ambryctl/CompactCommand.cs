@@ -59,7 +59,14 @@ internal static class CompactCommand
             }
 
             await io.Output.WriteLineAsync(body);
-            return round.Failed == 0 ? 0 : ControlLine.Failed;
+            if (round.Failed == 0)
+            {
+                return 0;
+            }
+
+            await io.Error.WriteLineAsync("ambryctl: compaction did not finish in "
+                + $"{Formats.Count(round.Failed, "partition")}. For a full disk, see docs/operations/space.md.");
+            return ControlLine.Failed;
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {

@@ -72,11 +72,27 @@ internal static class HealthCommand
         HttpClient http, string domain, CancellationToken token)
     {
         (bool isAnswered, string text) = await GetAsync(http, StatusApi.Get.Template, token);
-        return !isAnswered ? (false, text)
-            : AdminJson.TryRead(Encoding.UTF8.GetBytes(text), typeof(StatusSummary))
-                is StatusSummary { Tolerance: { } tolerance }
-                ? ((domain == "disk" ? tolerance.Disks : tolerance.Machines) > 0, tolerance.Text)
-            : (false, "the server is of a release that does not report its fault tolerance");
+        if (!isAnswered)
+        {
+            return (false, text);
+        }
+
+        if (AdminJson.TryRead(Encoding.UTF8.GetBytes(text), typeof(StatusSummary))
+            is not StatusSummary { Tolerance: { } tolerance } status)
+        {
+            return (false, "the server is of a release that does not report its fault tolerance");
+        }
+
+        if ((domain == "disk" ? tolerance.Disks : tolerance.Machines) > 0)
+        {
+            return (true, tolerance.Text);
+        }
+
+        string work = status.Progress is { } progress ? $" In progress: {ProgressWatch.Describe(progress)}." : "";
+        string cause = status.Findings is [var first, ..]
+            ? $" {first.Node ?? "store"}: {first.Problem} `ambryctl status` has all findings, and their remedies."
+            : "";
+        return (false, tolerance.Text + work + cause);
     }
 
     private static async Task<(bool Ready, PlainText Line)> AskAsync(HttpClient http, CancellationToken token) =>

@@ -60,7 +60,7 @@ public sealed class LayoutChangeTests : IAsyncLifetime
         await ControlAsync("cluster", "convert", "0", "--coding", "2+2", "--no-wait");
         await _processes[1].KillAsync();
         (await ControlAsync(1, "status")).ShouldContain("In progress: 1 conversion");
-        await ControlAsync(1, "health", "--survives", "disk");
+        (await ControlAsync(1, "health", "--survives", "disk")).ShouldMatch("1 conversion.*`ambryctl status`");
         await StartAsync(1);
         (await ControlAsync("cluster", "convert", "0")).ShouldContain("Done.");
         (await ControlAsync("cluster", "show")).ShouldMatch(@"READ_WRITE .* 2\+2: (\S+ #\d,? ?){4}");

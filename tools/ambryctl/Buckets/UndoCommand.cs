@@ -70,7 +70,7 @@ internal static class UndoCommand
         };
         if (space.AffordableSeconds is { } seconds)
         {
-            yield return $"A disk is filling up, so a large deletion can be undone for only {ToText(seconds)}.";
+            yield return $"But a disk is filling up, so a large deletion can be undone for only {ToText(seconds)}.";
         }
 
         if (space.KeptBytes > 0)

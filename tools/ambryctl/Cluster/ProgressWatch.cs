@@ -73,11 +73,17 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
             return "";
         }
 
+        if (bytesLeft == 0)
+        {
+            // The steps that follow the copying have no size.
+            return "";
+        }
+
         long done = _peak.BytesLeft - bytesLeft;
         double seconds = io.Time.GetElapsedTime(_peak.At).TotalSeconds * bytesLeft / done;
         string time = seconds < 100 ? $"{seconds:F0} s"
             : seconds < 6000 ? $"{seconds / 60:F0} min" : $"{seconds / 3600:F1} h";
-        return $" ({100.0 * done / _peak.BytesLeft:F0} % done{(bytesLeft > 0 ? $", about {time} more" : "")})";
+        return $" ({Math.Floor(100.0 * done / _peak.BytesLeft):F0} % done, about {time} more)";
     }
 
     private async Task PrintAsync(string figures, string step)

@@ -8,6 +8,8 @@ namespace Ambry.Control.Credentials;
 /// <summary>`ambryctl user`: manages non-root bucket owners and their access keys.</summary>
 internal static class UserCommand
 {
+    private const string IamHint = "`aws iam list-users` shows IAM users, such as those from MinIO.";
+
     private static readonly Argument<string> Id = new("ID")
     {
         Description = "The user's id, as list shows it.",
@@ -91,7 +93,7 @@ internal static class UserCommand
 
     private static Command List(ControlStreams io)
     {
-        var command = new Command("list", "Show the users, and how many keys and buckets each has.")
+        var command = new Command("list", $"Show the accounts, and how many keys and buckets each has. {IamHint}")
         {
             AdminTarget.Admin, ClusterOptions.Token, KeyOptions.Json,
         };
@@ -113,6 +115,10 @@ internal static class UserCommand
             else
             {
                 await table.PrintAsync(io.Output);
+                if (list.Accounts.Count == 0)
+                {
+                    await io.Error.WriteLineAsync($"There is no account beside root. {IamHint}");
+                }
             }
 
             return 0;
