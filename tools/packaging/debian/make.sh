@@ -7,7 +7,7 @@ make_deb() {
   install -D -m 644 "$from/ambry.service" "$tree/lib/systemd/system/ambry.service"
   install -D -m 600 "$from/ambry.default" "$tree/etc/default/ambry"
   install -D -m 644 "$from/copyright" "$tree/usr/share/doc/ambry/copyright"
-  mv "$tree"/usr/lib/ambry/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json,docs,tools,*.md} "$tree/usr/share/doc/ambry"
+  mv "$tree"/usr/lib/ambry/{THIRD-PARTY-NOTICES.txt,sbom.cdx.json,docs,tools,compat-tests,*.md} "$tree/usr/share/doc/ambry"
   rm "$tree/usr/lib/ambry/LICENSE"
   gzip -9n <"$root/CHANGELOG.md" >"$tree/usr/share/doc/ambry/changelog.gz"
   for page in ambry.1 ambryctl.1; do
