@@ -423,12 +423,15 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         return summary;
     }
 
-    /// <summary>Waits out an election, such as a move causes, if the shard has a majority for it.</summary>
+    /// <summary>
+    /// Waits out an election, such as a move causes, if the shard has a majority for it. It also waits while a leader
+    /// lacks a majority: either a new member is about to report, or the leader is about to step down.
+    /// </summary>
     private async Task<MetadataReport?> TryAskMetadataAsync(CancellationToken token)
     {
         long began = view.Time.GetTimestamp();
         MetadataReport? report;
-        while ((report = await TryAskMembersAsync(token))?.Shards.Any(IsElecting) == true
+        while ((report = await TryAskMembersAsync(token))?.Shards.Any(IsSettling) == true
             && view.Time.GetElapsedTime(began) < ProofLimit)
         {
             await Task.Delay(ProofPause, view.Time, token);
@@ -436,8 +439,9 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
 
         return report;
 
-        static bool IsElecting(ShardReport shard) =>
-            shard.Leader is null && 2 * shard.Members.Count(member => member.Applied > 0) > shard.Members.Count;
+        static bool IsSettling(ShardReport shard) => shard.Leader is null
+            ? 2 * shard.Members.Count(member => member.Applied > 0) > shard.Members.Count
+            : shard.Members.Count > 0 && 2 * shard.Members.Count(one => one.Ready == false) >= shard.Members.Count;
     }
 
     private async Task<MetadataReport?> TryAskMembersAsync(CancellationToken token) =>

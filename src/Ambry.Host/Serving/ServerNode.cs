@@ -5,6 +5,7 @@ using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Minio.Import;
 using Ambry.Admin.Status;
+using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -262,7 +263,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         // A grown store takes writes in its old partitions, but its status would call the new ones unavailable.
         bool AwaitsNewPartition() => _node.Time.GetElapsedTime(started) < NewPartitionsLimit
             && StorageNodes.SelectMany(node => node.Replicas).GroupBy(replica => replica.Partition)
-                .Any(replicas => replicas.All(replica => replica is { LastLsn: 0, IsInSync: false }));
+                .Where(replicas => replicas.All(replica => replica.LastLsn == 0)).SelectMany(replicas => replicas)
+                .Any(replica => replica is { State: ReplicaState.Bootstrap, Request: not ReplicaState.Bootstrap });
     }
 
     private async Task OpenServicesAsync(CancellationToken token)
