@@ -112,6 +112,9 @@ internal sealed class SystemSettings(
         return (ToChanges(changes.Read(since)), validFor);
     }
 
+    /// <summary>Whether <see cref="RaiseLevelAsync"/> would succeed at once.</summary>
+    public bool HasRaised(int level) => _level >= level;
+
     /// <summary>
     /// Permanently allows the commands of a level. Returns NotUpgraded if a replica lacks it or does not respond.
     /// </summary>

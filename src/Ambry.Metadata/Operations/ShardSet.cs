@@ -36,7 +36,7 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
 
     /// <summary>Submits a command, unless a replica of the store is too old for it.</summary>
     public ValueTask<CommandOutcome> SubmitAsync(IShard shard, Command command, CancellationToken token) =>
-        CommandTable.LevelOf(command) is > CommandLevel.First and var level
+        CommandTable.LevelOf(command) is > CommandLevel.First and var level && !settings.HasRaised(level)
             ? RaiseAndSubmitAsync(shard, command, level, token)
             : shard.SubmitAsync(CommandCodec.Encode(command), token);
 

@@ -16,7 +16,20 @@ internal sealed class WriteSet(IShardState state)
     // One bit for each first byte of a changed key, modulo 64. Tables that share a bit only lose a short cut.
     private ulong _changedTables;
 
-    public IReadOnlyList<ShardChange> Changes => [.. _changes];
+    public IReadOnlyList<ShardChange> Changes
+    {
+        get
+        {
+            // The set's own copy also allocates a closure and a delegate.
+            var (all, at) = (new ShardChange[_changes.Count], 0);
+            foreach (var change in _changes)
+            {
+                all[at++] = change;
+            }
+
+            return all;
+        }
+    }
 
     public ValueTask<ReadOnlyMemory<byte>?> GetAsync(ReadOnlyMemory<byte> key, CancellationToken token)
     {
