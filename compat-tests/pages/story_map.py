@@ -107,7 +107,8 @@ def a_node_takes_the_place_of_another():
     run("cluster add-node", add=AT)
     join(4, metadata={"members": []})
     run("cluster rebalance --plan", "127.0.0.4", add=AT)
-    run("add-member")
+    # The node is live before it answers its peers.
+    run("add-member", wait=True)
     run("remove-member")
     sh(f"ambryctl mapping balance {AT}")
     run("--plan --admin", "127.0.0.4")
