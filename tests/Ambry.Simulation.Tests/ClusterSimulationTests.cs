@@ -19,7 +19,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
 
     private const int Jobs = 2;
     private const int MapSeedFrom = 1;
-    private static readonly int MapSeedTo = TestForm.Count(6, 30);
+    private static readonly int MapSeedTo = TestForm.Count(10, 30);
 
     [Fact]
     public void What_is_acknowledged_stays_and_the_replicas_become_level_whatever_fails()
@@ -80,7 +80,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     [Fact]
     public void Every_fragment_of_an_acknowledged_blob_comes_back_whatever_fails()
     {
-        List<ClusterSimulationResult> results = RunCoded(TestForm.Count(4, 12), changesMap: false);
+        List<ClusterSimulationResult> results = RunCoded(seeds: 12, changesMap: false);
         results.Sum(r => r.CodedBlobs).ShouldBeGreaterThan(results.Count * 5);
         results.Sum(r => r.Wipes).ShouldBeGreaterThan(results.Count / 2);
     }
@@ -88,7 +88,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     [Fact]
     public void It_holds_while_partitions_are_converted_and_machines_are_lost()
     {
-        List<ClusterSimulationResult> results = RunCoded(TestForm.Count(4, 8), changesMap: true);
+        List<ClusterSimulationResult> results = RunCoded(seeds: 8, changesMap: true);
         results.Sum(r => r.Conversions).ShouldBePositive();
         results.Sum(r => r.LostMachines).ShouldBePositive();
     }
@@ -155,7 +155,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     {
         if (Environment.GetEnvironmentVariable(SeedsVariable) is not { Length: > 0 } text)
         {
-            return (1, TestForm.Count(10, 60));
+            return (1, TestForm.Count(20, 60));
         }
 
         int[] seeds = [.. text.Split('-').Select(number => int.Parse(number, CultureInfo.InvariantCulture))];

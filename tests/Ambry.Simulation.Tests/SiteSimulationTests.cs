@@ -1,4 +1,3 @@
-using Ambry.Testing;
 using Ambry.Testing.Simulation;
 using Ambry.Testing.Simulation.Sites;
 using Shouldly;
@@ -15,16 +14,15 @@ public sealed class SiteSimulationTests(ITestOutputHelper output)
     [Fact]
     public void Sites_converge_and_keep_their_promises()
     {
-        int seeds = TestForm.Count(15, Seeds);
-        var results = Enumerable.Range(1, seeds).Select(seed => SiteSimulation.Run(new(seed))).ToList();
+        var results = Enumerable.Range(1, Seeds).Select(seed => SiteSimulation.Run(new(seed))).ToList();
 
         output.WriteLine(string.Join('\n', results));
         results.Sum(one => one.OperationsInCuts).ShouldBeGreaterThan(results.Sum(one => one.Operations) / 5);
-        results.Count(one => one.Comparisons > 0).ShouldBeGreaterThan(seeds / 4);
-        results.Count(one => one.Purges > 0).ShouldBeGreaterThan(seeds / 10);
-        results.Count(one => one.Revivals > 0).ShouldBeGreaterThan(seeds / 10);
-        results.Count(one => one.Restores > 0).ShouldBeGreaterThan(seeds / 10);
-        results.Count(one => one.Rollbacks > 0).ShouldBeGreaterThan(seeds / 10);
+        results.Count(one => one.Comparisons > 0).ShouldBeGreaterThan(Seeds / 4);
+        results.Count(one => one.Purges > 0).ShouldBeGreaterThan(Seeds / 10);
+        results.Count(one => one.Revivals > 0).ShouldBeGreaterThan(Seeds / 10);
+        results.Count(one => one.Restores > 0).ShouldBeGreaterThan(Seeds / 10);
+        results.Count(one => one.Rollbacks > 0).ShouldBeGreaterThan(Seeds / 10);
     }
 
     [Theory]

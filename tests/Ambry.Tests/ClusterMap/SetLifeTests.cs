@@ -1,7 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
-using Ambry.Testing;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.ClusterMap.Clusters;
@@ -11,7 +10,7 @@ namespace Ambry.Tests.ClusterMap;
 
 public sealed class SetLifeTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, TestForm.Count(8, 24))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 24)];
 
     [Theory]
     [InlineData(9)]

@@ -1,5 +1,4 @@
 using Ambry.Metadata;
-using Ambry.Testing;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Objects.Lifecycle.RuleXml;
@@ -11,9 +10,7 @@ namespace Ambry.Tests.Objects.Lifecycle;
 public sealed class LifecycleYearTests
 {
     private const int Seed = 365;
-
-    /// <summary>The long form writes 100,000 versions.</summary>
-    private static readonly int WritesPerDay = TestForm.Count(70, 280);
+    private const int WritesPerDay = 280;
 
     private static readonly string[] Folders = ["docs/", "logs/", "logs/debug/", "media/", "safe/", "sale/"];
 
@@ -34,7 +31,7 @@ public sealed class LifecycleYearTests
     private VersioningMode _mode;
 
     [Fact]
-    public async Task A_year_of_versions_removes_what_the_model_removes()
+    public async Task A_year_over_100_000_versions_removes_what_the_model_removes()
     {
         await using var world = await LifecycleWorld.CreateAsync(_mode, Rules);
         for (int day = 1; day <= 365; day++)
