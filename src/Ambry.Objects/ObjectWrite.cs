@@ -12,14 +12,9 @@ internal sealed class ObjectWrite(
     ObjectBlobMetadata begun, PutObjectRequest request, BucketRecord bucket, ObjectClock clock, LockClock locks)
 {
     /// <summary>Complete once <see cref="Describe"/> was called.</summary>
-    public ObjectBlobMetadata BlobMetadata { get; private set; } = begun with
-    {
-        Headers = request.Headers,
-        UserMetadata = request.UserMetadata,
-        Fields = request.Fields,
-    };
+    public ObjectBlobMetadata BlobMetadata { get; private set; } = begun;
 
-    /// <summary>Adds the fields that are known once the content is fully read.</summary>
+    /// <summary>Adds the object's attributes, once the content is fully read.</summary>
     public ObjectBlobMetadata Describe()
     {
         var digest = request.Content.Digest();
@@ -28,7 +23,9 @@ internal sealed class ObjectWrite(
         {
             ETag = digest.ETag,
             LastModified = clock.Now(),
-            Fields = locks.ApplyDefault(bucket, BlobMetadata.Fields),
+            Headers = request.Headers,
+            UserMetadata = request.UserMetadata,
+            Fields = locks.ApplyDefault(bucket, request.Fields),
             Checksums = checksum is null ? [] : [checksum],
         };
         return BlobMetadata;
