@@ -9,6 +9,8 @@ from server import until
 from store import Store
 
 SEGMENT = 8 * MIB
+# On a disk of a set of four: a segment for each of seven partitions, and two more.
+RESERVE = 9 * SEGMENT
 
 
 class Uploads:
@@ -72,7 +74,12 @@ def a_full_set_moves_data_to_new_disks_and_keeps_its_reserve():
         store.start()
         uploads = Uploads(store)
         uploads.put_until_full(itertools.repeat(4 * MIB))
+        # The refused uploads left garbage on the last disk with room. Its compaction makes room, and takes segments meanwhile.
+        store.servers[0].ctl("compact")
         store.kill()
+        for disk in store.disks:
+            if store.free_bytes(disk) >= RESERVE + SEGMENT:
+                store.fill(disk, left_bytes=RESERVE + SEGMENT - MIB)
         before = {disk: store.free_bytes(disk) for disk in store.disks}
         print(f"# full with {len(uploads.sizes) * 4} MiB; MiB free: {[free // MIB for free in before.values()]}", flush=True)
 
