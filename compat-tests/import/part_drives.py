@@ -38,6 +38,10 @@ class Filled:
         self.buckets = s3.buckets()
         make_bucket(s3, "hidden", "Enabled")
         self.hidden = [(key, put(s3, "hidden", key, content(key, 300 * KIB))) for key in ("a", "a/b", "a/b", "a/b/c", "a!", "a/part.1")]
+        # MinIO hides a key only in the erasure set of the object above it, and each deployment spreads its keys differently.
+        while len(list(s3.listing("hidden"))) == len(self.hidden) < 100:
+            key = f"a/{len(self.hidden)}"
+            self.hidden.append((key, put(s3, "hidden", key, content(key, 300 * KIB))))
         assert len(list(s3.listing("hidden"))) < len(self.hidden)
         self.answers = minio.recorded()
         self.compare(self.answers)
