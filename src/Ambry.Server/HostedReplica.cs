@@ -78,6 +78,9 @@ internal sealed class HostedReplica(
     /// <summary>Whether its <see cref="DamagedFolder"/> exists. Set under the disk lock.</summary>
     public bool HasDamagedFolder { get; set; }
 
+    /// <summary>Whether the limit on rebuilds refused the last one. Set under the disk lock.</summary>
+    public bool IsRebuiltTooOften { get; set; }
+
     public bool IsRemoved => _isRemoved;
 
     /// <summary>Whether the disk was rolled back, so that the replica must be rebuilt.</summary>
@@ -122,9 +125,9 @@ internal sealed class HostedReplica(
         {
             _isProvisional = isProvisional;
             _isBehind = isBehind && !isProvisional;
+            _isDamaged = store.Status.State == StoreState.Quarantined;
             _hasBrokenFiles = false;
             _isOutrun = false;
-            _isDamaged = store.Status.State == StoreState.Quarantined;
             _store = store;
         }
     }
@@ -140,6 +143,9 @@ internal sealed class HostedReplica(
             }
         }
     }
+
+    /// <summary>Keeps <see cref="NeedsRebuild"/> true until the next opening, although the store closes.</summary>
+    public void OnRebuilding() => _hasBrokenFiles = true;
 
     public void OnNotOpened(Exception fault)
     {

@@ -119,7 +119,8 @@ internal sealed class ReplicaRebuilder(
             return Refuse(replica, $"its files may hold a last copy, and there is no room for them in {aside.Path}");
         }
 
-        if (!await aside.TryCountRebuildAsync(setup.Time.GetUtcNow(), token))
+        replica.IsRebuiltTooOften = !await aside.TryCountRebuildAsync(setup.Time.GetUtcNow(), token);
+        if (replica.IsRebuiltTooOften)
         {
             return Refuse(replica, $"it was rebuilt {DamagedFolder.RebuildsMax} times in a week; replace the disk");
         }
@@ -131,6 +132,7 @@ internal sealed class ReplicaRebuilder(
         Log.RebuildBegan(setup.Logger, replica.Partition, Mount, fate);
         metrics.Rebuilt(host.MountPath);
         replica.IsOfNewPartition = false;
+        replica.OnRebuilding();
         await host.CloseStoreAsync(replica, setup.Logger);
         await opener.OpenStoreAsync(host, replica, token);
         return true;

@@ -258,6 +258,9 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
 
     private string RemedyOf(ReplicaStatus replica) => _state.Hosted.Replicas.GetValueOrDefault(replica.Partition) switch
     {
+        { HasPeers: true, NeedsRebuild: true, IsRebuiltTooOften: true } hosted =>
+            $" (it was rebuilt {DamagedFolder.RebuildsMax} times in a week; replace the disk, or stop the node and "
+            + $"move {replica.MountPath}/{hosted.Folder} aside)",
         { HasPeers: true, NeedsRebuild: true } => " (it is rebuilt when its peers can; the log names any obstacle)",
         { HasPeers: true, IsDamaged: true } hosted =>
             $" (stop the node and move {replica.MountPath}/{hosted.Folder} aside: the next start copies it from its "

@@ -118,9 +118,24 @@ public sealed class ReplicaRebuildTests
             world.StatusOf(0, 0).IsServing.ShouldBe(time <= 3);
         }
 
+        world[0].Health.Faults.ShouldHaveSingleItem().ShouldContain("3 times in a week; replace the disk");
         world.Time.Advance(TimeSpan.FromDays(7));
         await world.RunAsync();
         await ShouldBeWholeAsync(world, 0);
+    }
+
+    [Fact]
+    public async Task A_running_rebuild_does_not_ask_the_operator_to_move_its_folder()
+    {
+        await using NodesWorld world = await StartAsync();
+        await DamageAsync(world, 0, "last record");
+        List<string> faults = [];
+        world.DiskOf(0, "/d0").CallBegun = _ => faults.AddRange(world[0].Health.Faults);
+        await world.RunAsync(rounds: 20);
+        world.DiskOf(0, "/d0").CallBegun = null;
+
+        faults.ShouldContain(fault => fault.Contains("closed"));
+        faults.ShouldNotContain(fault => fault.Contains("stop the node"));
     }
 
     [Fact]
