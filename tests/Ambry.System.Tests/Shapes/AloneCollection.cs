@@ -1,5 +1,5 @@
 namespace Ambry.SystemTests.Shapes;
 
-/// <summary>The tests that count something for the whole process, and so run beside no other.</summary>
+/// <summary>The tests that count for the whole process, or need a quiet machine or all of it.</summary>
 [CollectionDefinition(nameof(AloneCollection), DisableParallelization = true)]
 public sealed class AloneCollection;

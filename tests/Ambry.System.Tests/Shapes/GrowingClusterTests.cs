@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 namespace Ambry.SystemTests.Shapes;
 
 /// <summary>Real processes, which a stop kills, under a load with events and a second site.</summary>
-[Collection(OwnClusterCollection.Name)]
+[Collection(nameof(AloneCollection))]
 [Trait("Form", "Long")]
 public sealed class GrowingClusterTests(ITestOutputHelper output) : IAsyncLifetime
 {

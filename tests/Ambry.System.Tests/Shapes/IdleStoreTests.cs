@@ -8,6 +8,7 @@ using Ambry.Testing.Metadata;
 namespace Ambry.SystemTests.Shapes;
 
 /// <summary>Stores with data, a lifecycle rule and a notification target, under health checks and scrapes.</summary>
+[Collection(nameof(AloneCollection))]
 [Trait("Form", "Long")]
 public sealed class IdleStoreTests
 {
