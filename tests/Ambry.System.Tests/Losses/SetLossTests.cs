@@ -187,15 +187,7 @@ public sealed class SetLossTests : IAsyncLifetime
             }
         }
 
-        missed.ShouldBe(
-            new Dictionary<string, string>
-            {
-                ["ambry.node removed"] = LossTable.Refuses,
-                ["ambry.node emptied"] = OutOfService,
-                ["keys emptied"] = LossTable.Refuses,
-                ["mapping older"] = OutOfService,
-            },
-            ignoreOrder: true);
+        missed.ShouldBe(new Dictionary<string, string> { ["mapping older"] = OutOfService });
     }
 
     private IEnumerable<(string Name, Action<string> Damage)> DamagesOf(string path)
