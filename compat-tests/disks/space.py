@@ -1,6 +1,7 @@
 """Sets whose disks are full."""
 
 import itertools
+import time
 
 from botocore.exceptions import ClientError, ConnectionClosedError
 from checks import MIB, check, content
@@ -47,6 +48,21 @@ class Uploads:
             assert s3.get_object(Bucket=BUCKET, Key=key)["Body"].read() == content(size, key), f"{key} has other bytes"
 
 
+def unused_bytes(store, disk):
+    """A full disk holds a part of its reserve in an empty file, which comes and goes."""
+    def held():
+        try:
+            return (store.disks[disk] / "disk0/compaction.reserve").stat().st_blocks * 512
+        except FileNotFoundError:
+            return 0
+
+    while True:
+        first = held(), store.free_bytes(disk)
+        time.sleep(0.02)
+        if held() == first[0]:
+            return sum(first)
+
+
 @check
 def unequal_disks_that_fill_up_survive_the_losses_that_the_status_allows():
     with Store("unequal", ["2G", "2G", "500M", "500M", "500M"]) as store:
@@ -80,13 +96,13 @@ def a_full_set_moves_data_to_new_disks_and_keeps_its_reserve():
         for disk in store.disks:
             if store.free_bytes(disk) >= RESERVE + SEGMENT:
                 store.fill(disk, left_bytes=RESERVE + SEGMENT - MIB)
-        before = {disk: store.free_bytes(disk) for disk in store.disks}
+        before = {disk: unused_bytes(store, disk) for disk in store.disks}
         print(f"# full with {len(uploads.sizes) * 4} MiB; MiB free: {[free // MIB for free in before.values()]}", flush=True)
 
         def gains():
             """A new metadata replica may take a little. No new segment may."""
             store.servers[0].assert_alive()
-            gained = [store.free_bytes(disk) - free for disk, free in before.items()]
+            gained = [unused_bytes(store, disk) - free for disk, free in before.items()]
             assert min(gained) > -SEGMENT, f"the reserve shrank: {gained}"
             return gained
 
