@@ -60,6 +60,8 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     /// <summary>Returns once every node has a shard, serves and is idle.</summary>
     private static async Task PlaceAsync(List<TestNode> nodes)
     {
+        await Poll.UntilAsync(
+            () => Task.FromResult(nodes.All(node => node.Node.Fault is null)), Limit, "the nodes are not ready");
         var store = (IMetadataAdmin)await nodes[0].Node.MetadataStore.StoreAsync(default);
         DataNodeId[] all = [.. nodes.Select(node => node.Node.Local.All[0].Id)];
         await Poll.UntilAsync(
