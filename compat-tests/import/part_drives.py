@@ -144,7 +144,9 @@ def another_store_imports_two_pools_with_three_sets_and_refuses_a_part_of_them()
     assert "2 pools" in Successor("one-pool", minio, patterns=minio.patterns[:1]).prints(1)
     assert "other machines" in Successor("few", minio, patterns=[minio.folder / "a{1...4}"]).prints(1)
     assert not list(minio.folder.glob(f"*/{OWN}"))
-    for name in ("a1", "a2", "a5", "a9", "b3"):
+    # MinIO chooses the set of the object with reduced redundancy, which survives the loss of only one drive.
+    first = 10 if (minio.folder / "a1/plain/class/reduced").exists() else 1
+    for name in (*(f"a{first + offset}" for offset in (0, 1, 4, 8)), "b3"):
         shutil.rmtree(minio.folder / name)
     with Ambry("--import-folder", minio.folder) as ambry:
         ambry.ctl("import", "start", "--from", " ".join(minio.patterns), "--wait", "--json").fails_with("of-root")
