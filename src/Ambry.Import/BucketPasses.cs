@@ -21,6 +21,9 @@ internal sealed class BucketPasses(
     ImportOptions options,
     Func<ObjectKey, Task> advance)
 {
+    /// <summary>The versions in a page of this store. Larger pages live long enough to make the heap grow.</summary>
+    private const int PageHere = 250;
+
     private static readonly string[] ArchiveClasses = ["GLACIER", "DEEP_ARCHIVE"];
 
     private readonly ResiliencePipeline _retries =
@@ -80,7 +83,7 @@ internal sealed class BucketPasses(
             IsSourceFreed = await DriveState.HasFreedAsync(services, import.Origin, token),
         };
         var here =
-            services.Store.ListByKeyAsync(copier.Pair.Here, new(default, default, after.Bytes, null, 1000), token);
+            services.Store.ListByKeyAsync(copier.Pair.Here, new(default, default, after.Bytes, null, PageHere), token);
         await OrderedWork.RunAsync(
             KeyGroups.JoinAsync(ListAsync(bucket, WalkOf(after, reports: true), token), here),
             options.Parallel,

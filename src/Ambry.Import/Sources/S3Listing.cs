@@ -39,7 +39,7 @@ internal static partial class S3Listing
                     .. position,
                 ],
             };
-            if (await ReadAsync(calls, request, query, byVersions, token) is not { } page)
+            if (await ReadAsync(calls, request, query, byVersions, position, token) is not var (entries, next))
             {
                 await foreach (SourceVersion entry in ListAroundAsync(calls, bucket, query, token))
                 {
@@ -49,8 +49,7 @@ internal static partial class S3Listing
                 yield break;
             }
 
-            List<SourceVersion> entries = EntriesOf(page);
-            position = NextOf(page, entries, byVersions, position);
+            position = next;
             foreach (SourceVersion entry in entries.Where(entry => entry.Key != query.After))
             {
                 yield return entry;
@@ -80,19 +79,31 @@ internal static partial class S3Listing
     [GeneratedRegex(@"(?<=^|[/\\])\s*\.\.?\s*(?:[/\\]|$)|(?<=/)/|\x00")]
     public static partial Regex InvalidAtMinio();
 
-    /// <summary>Returns null if MinIO refuses the query's prefix or marker.</summary>
-    private static async Task<XElement?> ReadAsync(
-        S3Calls calls, ClientRequest request, SourceQuery query, bool byVersions, CancellationToken token)
+    /// <summary>
+    /// Returns null if MinIO refuses the query's prefix or marker. The document is much larger than its entries, so it
+    /// does not outlive this call.
+    /// </summary>
+    private static async Task<(List<SourceVersion> Entries, (string, string?)[]? Next)?> ReadAsync(
+        S3Calls calls,
+        ClientRequest request,
+        SourceQuery query,
+        bool byVersions,
+        (string, string?)[] position,
+        CancellationToken token)
     {
         try
         {
             XElement page = await calls.ReadAsync(request, token);
 
             // Another document would pass for an empty bucket.
-            return page.Name.LocalName.StartsWith("List", StringComparison.Ordinal)
-                && page.Text("IsTruncated") is not null && !(byVersions && page.Children("Contents").Any())
-                    ? page
-                    : throw SourceException.Refused("the source does not answer with a listing");
+            if (!page.Name.LocalName.StartsWith("List", StringComparison.Ordinal)
+                || page.Text("IsTruncated") is null || (byVersions && page.Children("Contents").Any()))
+            {
+                throw SourceException.Refused("the source does not answer with a listing");
+            }
+
+            List<SourceVersion> entries = EntriesOf(page);
+            return (entries, NextOf(page, entries, byVersions, position));
         }
         catch (S3ClientException refusal) when (refusal.Code.StartsWith("XMinioInvalid", StringComparison.Ordinal)
             && (InvalidAtMinio().IsMatch($"{query.Prefix}") || InvalidAtMinio().IsMatch($"{query.After}")))
