@@ -21,6 +21,8 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
     /// <summary>Up to this size the shared pool wastes little and its speed matters.</summary>
     private const int SharedUpTo = 16 * 1024;
 
+    private static readonly TimeSpan TrimPeriod = TimeSpan.FromSeconds(30);
+
     private readonly Arena[] _arenas = [.. Enumerable.Range(0, arenas).Select(_ => new Arena())];
     private long _heldBytes;
 
@@ -60,6 +62,9 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
         }
     }
 
+    /// <summary>Until the timer is disposed, slabs that stay unused for a period go to the garbage collector.</summary>
+    public ITimer StartTrimming(TimeProvider time) => time.CreateTimer(_ => Trim(), null, TrimPeriod, TrimPeriod);
+
     protected override void Dispose(bool disposing)
     {
         foreach (Arena arena in _arenas)
@@ -68,6 +73,18 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
             {
                 Interlocked.Add(ref _heldBytes, (long)arena.Slabs.Count * -SlabBytes);
                 arena.Slabs.Clear();
+            }
+        }
+    }
+
+    private void Trim()
+    {
+        foreach (Arena arena in _arenas)
+        {
+            lock (arena.Gate)
+            {
+                Interlocked.Add(ref _heldBytes, (long)arena.Slabs.RemoveAll(slab => slab.IsIdle) * -SlabBytes);
+                arena.Slabs.ForEach(slab => slab.IsIdle = slab.FreePages == PagesOfSlab);
             }
         }
     }
@@ -104,6 +121,9 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
 
         public int FreePages => BitOperations.PopCount(_free);
 
+        /// <summary>Whether it has been empty since the last trim.</summary>
+        public bool IsIdle { get; set; }
+
         public bool HasRun(int pages) => RunsOf(pages) != 0;
 
         /// <summary>Allocates contiguous pages and returns the index of the first.</summary>
@@ -111,6 +131,7 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
         {
             int first = BitOperations.TrailingZeroCount(RunsOf(pages));
             _free &= ~Mask(first, pages);
+            IsIdle = false;
             return first;
         }
 

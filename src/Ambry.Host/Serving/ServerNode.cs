@@ -219,6 +219,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         MemoryBudget.OfProcess.Report(Options, _node.Logs.CreateLogger("Ambry.Host"));
         PolicyCache.Shared.BytesMax = MemoryBudget.OfProcess.PolicyBytes;
         WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
+        _node.Lifetime.Own(_node.Content.StartTrimming(_node.Time));
         Local = await LocalNodes.LockAsync(_node, layer);
         _node = Local.Process;
         if (Options.Plan == NodePlan.OneDisk)

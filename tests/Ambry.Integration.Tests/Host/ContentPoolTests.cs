@@ -1,5 +1,6 @@
 using System.Buffers;
 using Ambry.Node;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Host;
 
@@ -44,6 +45,24 @@ public sealed class ContentPoolTests
         pool.HeldBytes.ShouldBe(10L * ContentPool.SlabBytes);
         rented.ForEach(owner => owner.Dispose());
         pool.HeldBytes.ShouldBe(2L * ContentPool.SlabBytes);
+    }
+
+    [Fact]
+    public void After_a_burst_only_the_slabs_in_use_stay()
+    {
+        var time = new FakeTimeProvider();
+        using var pool = new ContentPool(64 * MiB);
+        using ITimer trimming = pool.StartTrimming(time);
+        using IMemoryOwner<byte> held = pool.Rent(4 * MiB);
+        Enumerable.Range(0, 5).Select(_ => pool.Rent(4 * MiB)).ToList().ForEach(owner => owner.Dispose());
+
+        time.Advance(TimeSpan.FromSeconds(30));
+        pool.HeldBytes.ShouldBe(6L * ContentPool.SlabBytes);
+        pool.Rent(4 * MiB).Dispose();
+        time.Advance(TimeSpan.FromSeconds(30));
+        pool.HeldBytes.ShouldBe(2L * ContentPool.SlabBytes);
+        time.Advance(TimeSpan.FromMinutes(5));
+        pool.HeldBytes.ShouldBe(ContentPool.SlabBytes);
     }
 
     [Fact]
