@@ -151,7 +151,9 @@ class Program:
             error = re.search(r'"Code":"(\w+)"', text)
             return Step(f"mc {line}", f"fails {error[1] if error else ''}".strip())
         try:
-            output = [json.loads(row) for row in text.splitlines() if row.strip()]
+            # mc prints a policy as one indented document, with its actions in a random order.
+            rows = [text] if text.startswith("{\n") else text.splitlines()
+            output = [json.loads(row) for row in rows if row.strip()]
             text = json.dumps(stable(pick(output) if pick else output), sort_keys=True, ensure_ascii=False)
         except json.JSONDecodeError:
             text = text.strip()
