@@ -17,12 +17,13 @@ from manual import DIFFERENCES, EXTENSIONS
 from steps import Step, cases
 from stores import Program
 
-MODULES = ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
+MODULES = ["service", "service@cluster"]
+MODULES += ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MODULES += ["events", "events@cluster"]
 MODULES += ["metrics", "openid"]
 MODULES += ["directory"]
 MODULES += ["flags", "options", "extensions", "extensions@cluster"]
-MODULES += ["service", "service@cluster", "replicate", "replicate@cluster"]
+MODULES += ["replicate", "replicate@cluster"]
 
 
 def steps_of(case, program):

@@ -1,6 +1,7 @@
 """`mc admin config`, `service` and `info`, on one server and on a cluster."""
 import json
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from admin import expect
@@ -32,6 +33,19 @@ def restart(s3, flags="--wait", **how):
     return s3.mc(f"admin service restart s3 {flags}", errors, **how)
 
 
+def restart_all(s3):
+    """`--wait` asks one machine, and MinIO's old process may still answer. A request to half a cluster is repeated, and fails."""
+    began = time.monotonic()
+    yield restart(s3).gives("ok [null")
+
+    def restarted():
+        servers = info(s3).get("servers", [])
+        return sum(one["state"] == "online" and one.get("uptime", 0) <= time.monotonic() - began + 1
+                   and all(drive["state"] == "ok" for drive in one["drives"]) for one in servers)
+
+    yield settles("the restarted machines", restarted, s3.machines, seconds=120)
+
+
 @covers("Configuration", "Restart")
 def a_script_defines_a_target_and_restarts(s3):
     with ThreadingHTTPServer(("127.0.0.1", 0), Hook) as hook:
@@ -39,9 +53,10 @@ def a_script_defines_a_target_and_restarts(s3):
         threading.Thread(target=hook.serve_forever, daemon=True).start()
         line = f"admin config set s3 notify_webhook:one endpoint=http://127.0.0.1:{hook.server_port}/in?a=b auth_token='Basic abc='"
         yield Step("set", s3.mc(f"{line} queue_limit=0 client_cert= comment='two words'").outcome).gives("ok")
-        yield restart(s3).gives("ok [null")
+        s3.prepare("mb s3/hooked")
+        yield from restart_all(s3)
         yield settles("the ARNs", lambda: info(s3).get("sqsARN"), ["arn:minio:sqs::one:webhook"])
-        s3.prepare("mb s3/hooked", "event add s3/hooked arn:minio:sqs::one:webhook --event put")
+        s3.prepare("event add s3/hooked arn:minio:sqs::one:webhook --event put")
         exported = s3.run(["mc", "admin", "config", "export", "s3"])[1]
         yield Step("the secret is exported", str("abc=" in exported)).differs("Configuration", "False")
         yield s3.mc("admin config import s3", len, stdin=exported).gives("ok")
@@ -63,8 +78,7 @@ def a_script_defines_a_target_and_restarts(s3):
         yield Step("a stored secret for another server", moved.outcome).differs("Configuration", "XMinioConfigError")
         yield s3.mc("admin config set s3 api requests_max=1000").differs("Configuration", "NotImplemented")
         yield s3.mc("admin config reset s3 notify_webhook:one").gives("ok")
-        yield restart(s3).gives("ok [null")
-        # MinIO's old process may still pass the check of --wait.
+        yield from restart_all(s3)
         yield settles("the target", lambda: s3.mc("admin config get s3 notify_webhook:one").outcome, "fails XMinioConfigError")
         hook.shutdown()
 
