@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Runtime;
+using Ambry.Configuration;
 using Ambry.Host.Connections;
 using Ambry.Host.Serving;
 
@@ -25,6 +27,13 @@ internal static class ProcessRuntime
 
     public static void Apply(RuntimeProfile profile)
     {
+        if (MemoryBudget.OfProcess.HeapBytes <= MemoryBudget.HeapBytesMin
+            && Environment.GetEnvironmentVariable("DOTNET_gcConcurrent") is null)
+        {
+            // A background collection does not compact, and the smallest heap has no room for the gaps.
+            GCSettings.LatencyMode = GCLatencyMode.Batch;
+        }
+
         if (profile == RuntimeProfile.SingleProcess)
         {
             // Stops the runtime's experiments with more threads than cores. They cost thread switches, and take time
