@@ -59,7 +59,7 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
             long started = caller.Time.GetTimestamp();
             for (int round = 0; round < BalanceRounds || caller.Time.GetElapsedTime(started) < BalanceLimit; round++)
             {
-                var overview = await StatusAsync(token).ConfigureAwait(false);
+                var overview = await StatusAfterElectionsAsync(token).ConfigureAwait(false);
                 var moves = LeaderBalance.Plan(overview);
                 if (moves.Count == 0)
                 {
@@ -102,6 +102,20 @@ internal sealed class MetadataAdmin(MemberCaller caller, MemberPoll poll, Member
     }
 
     public void Dispose() => _one.Dispose();
+
+    /// <summary>A removed leader or a hand-over leaves a shard without a leader for a moment.</summary>
+    private async ValueTask<MetadataOverview> StatusAfterElectionsAsync(CancellationToken token)
+    {
+        long started = caller.Time.GetTimestamp();
+        var overview = await StatusAsync(token).ConfigureAwait(false);
+        while (overview.LeaderlessShards.Count > 0 && caller.Time.GetElapsedTime(started) < caller.Limits.WithRetry)
+        {
+            await Task.Delay(caller.Limits.PauseMax, caller.Time, token).ConfigureAwait(false);
+            overview = await StatusAsync(token).ConfigureAwait(false);
+        }
+
+        return overview;
+    }
 
     private async Task HandOverAsync(MetadataOverview overview, IEnumerable<LeaderMove> moves, CancellationToken token)
     {

@@ -299,6 +299,23 @@ public sealed class ClusterMetadataStoreTests : MetadataStoreTest
         (change.IsDone, change.DoneShards.Count).ShouldBe((true, 4));
     }
 
+    [Fact]
+    public async Task Balancing_waits_for_an_election_and_names_a_shard_that_stays_without_a_leader()
+    {
+        var store = await OpenStoreAsync();
+        var hasty = await OpenStoreAsync(setup => setup with { CallTimeout = TimeSpan.FromMilliseconds(300) });
+        for (int shard = 0; shard < 4; shard++)
+        {
+            _members.Lead(shard, shard < 3 ? _members.Names[shard] : null);
+        }
+
+        var balancing = store.BalanceLeadersAsync(null, Token).AsTask();
+        (await hasty.BalanceLeadersAsync(null, Token).InTimeAsync()).Failure.ShouldBe("Shard 3 has no leader.");
+        _members.Lead(3, _members.Names[0]);
+
+        (await balancing.InTimeAsync()).Failure.ShouldBeNull();
+    }
+
     protected override async ValueTask<IMetadataStore> OpenAsync(MetadataOptions options)
     {
         _members = new ScriptedMembers(3, options.ShardCount);
