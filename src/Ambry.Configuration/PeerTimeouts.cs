@@ -27,6 +27,9 @@ internal sealed record PeerTimeouts(TimeSpan Answer, TimeSpan Connect)
     /// <summary>For the default election timeout.</summary>
     public static readonly PeerTimeouts Default = For(TimeSpan.FromSeconds(1));
 
+    /// <summary>How long an unused connection stays open. No key sets it.</summary>
+    public TimeSpan Idle { get; init; } = new TcpPeerClientOptions().IdleTimeout;
+
     private TimeSpan Stall => Answer * 2.5;
 
     public static PeerTimeouts Read(SettingsReader settings)
@@ -42,6 +45,7 @@ internal sealed record PeerTimeouts(TimeSpan Answer, TimeSpan Connect)
         ConnectTimeout = Connect,
         RequestTimeout = Answer,
         StallTimeout = Stall,
+        IdleTimeout = Idle,
         StreamTimeout = Max(options.StreamTimeout, Connect * 2),
         MetadataTimeout = Max(options.MetadataTimeout, Stall),
     };

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Ambry.Admin.Metrics;
+using Ambry.Configuration;
 using Ambry.Integration.Tests.Losses;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
@@ -19,6 +20,13 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     private const int WindowSeconds = 30;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
+
+    /// <summary>
+    /// Nodes poll their peers in turn, and this process holds both ends of each connection. If unused ones stayed for
+    /// the usual two minutes, a hundred nodes would exceed a limit of 20,000 open files. They also share its cores.
+    /// </summary>
+    private static readonly PeerTimeouts Timeouts =
+        new(Answer: TimeSpan.FromSeconds(10), Connect: TimeSpan.FromSeconds(5)) { Idle = TimeSpan.FromSeconds(10) };
 
     [Theory]
     [InlineData(30)]
@@ -40,6 +48,7 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
                 machine.ElectionTimeout = TimeSpan.FromSeconds(2);
                 string[] words = ["server", .. await files.WordsOfAsync(machine)];
                 var options = await machine.ReadOptionsAsync(words, default);
+                options = options with { MetadataStore = options.MetadataStore with { PeerTimeouts = Timeouts } };
                 nodes.Add(new TestNode(options) { PlansLayout = true, SharedMetrics = metrics });
             }
 
