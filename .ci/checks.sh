@@ -65,7 +65,8 @@ run_system() {
   fi
   system "system of clusters" 'Form=Long&FullyQualifiedName~.Cluster.'
   system "system of shapes" 'Form=Long&FullyQualifiedName~.Shapes.&FullyQualifiedName!~IdleRequestsTests'
-  system "system of many machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests'
+  system "system of 30 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName!~100'
+  system "system of 100 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName~100'
   system "system of other areas" 'Form=Long&FullyQualifiedName!~.Cluster.&FullyQualifiedName!~.Shapes.'
 }
 

@@ -19,6 +19,8 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     /// <summary>Every periodic request falls into it at least once.</summary>
     private const int WindowSeconds = 30;
 
+    private const int Members = 3;
+
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
 
     /// <summary>
@@ -38,7 +40,7 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     {
         await using var files =
             new ShapedStore(Shape.OwnMap, machines: machines) { Shards = 36, Partitions = machines };
-        files.Members = [.. files.Machines.Take(3)];
+        files.Members = [.. files.Machines.Take(Members)];
         using var metrics = new MetricsText();
         List<TestNode> nodes = [];
         try
@@ -69,18 +71,31 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     /// <summary>Returns once every node has a shard, serves and is idle.</summary>
     private static async Task PlaceAsync(List<TestNode> nodes)
     {
+        // The other nodes are not ready before they have a shard.
         await Poll.UntilAsync(
-            () => Task.FromResult(nodes.All(node => node.Node.Fault is null)), Limit, "the nodes are not ready");
+            () => Task.FromResult(nodes.Take(Members).All(node => node.Node.Fault is null)), Limit, "no leaders");
         var store = (IMetadataAdmin)await nodes[0].Node.MetadataStore.StoreAsync(default);
         DataNodeId[] all = [.. nodes.Select(node => node.Node.Local.All[0].Id)];
-        await Poll.UntilAsync(
-            async () => await store.Placements.PlaceAsync(replicas: 3, all, default) is null, Limit, "no placement");
+        await Poll.UntilAsync(() => TryPlaceAsync(store, all), Limit, "no placement");
         await Poll.UntilAsync(
             () => Task.FromResult(store.Placements.Current!.IsSettled
                 && nodes.All(node => node.Node is { Workers.Activity.IsIdle: true, Fault: null })),
             Limit,
             "the nodes do not come to rest");
         store.Placements.Current!.Holders.ShouldBe(all, ignoreOrder: true);
+    }
+
+    /// <summary>While the other nodes start, a shard may lose its leader during the call.</summary>
+    private static async Task<bool> TryPlaceAsync(IMetadataAdmin store, DataNodeId[] nodes)
+    {
+        try
+        {
+            return await store.Placements.PlaceAsync(replicas: 3, nodes, default) is null;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private static async Task<ConcurrentDictionary<string, int>> CountRequestsAsync()
