@@ -5,7 +5,7 @@ A check without SHORT runs only with --full or by name, and one with equal minut
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
-system      5     50    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
