@@ -76,26 +76,14 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
             () => Task.FromResult(nodes.Take(Members).All(node => node.Node.Fault is null)), Limit, "no leaders");
         var store = (IMetadataAdmin)await nodes[0].Node.MetadataStore.StoreAsync(default);
         DataNodeId[] all = [.. nodes.Select(node => node.Node.Local.All[0].Id)];
-        await Poll.UntilAsync(() => TryPlaceAsync(store, all), Limit, "no placement");
+        await Poll.UntilAsync(
+            async () => await store.Placements.PlaceAsync(replicas: 3, all, default) is null, Limit, "no placement");
         await Poll.UntilAsync(
             () => Task.FromResult(store.Placements.Current!.IsSettled
                 && nodes.All(node => node.Node is { Workers.Activity.IsIdle: true, Fault: null })),
             Limit,
             "the nodes do not come to rest");
         store.Placements.Current!.Holders.ShouldBe(all, ignoreOrder: true);
-    }
-
-    /// <summary>While the other nodes start, a shard may lose its leader during the call.</summary>
-    private static async Task<bool> TryPlaceAsync(IMetadataAdmin store, DataNodeId[] nodes)
-    {
-        try
-        {
-            return await store.Placements.PlaceAsync(replicas: 3, nodes, default) is null;
-        }
-        catch (IOException)
-        {
-            return false;
-        }
     }
 
     private static async Task<ConcurrentDictionary<string, int>> CountRequestsAsync()
