@@ -37,7 +37,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     private volatile StoreMachines? _machines;
     private volatile TierStatus? _tiers;
 
-    /// <summary>The result of the last survey; null before the first.</summary>
+    /// <summary>The result of the last survey; null before the first, and once it is withdrawn.</summary>
     public FaultTolerance? Tolerance => _tolerance;
 
     /// <inheritdoc cref="Tolerance"/>
@@ -152,6 +152,9 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             _capacities[node] = result.Capacities[$"{node}"];
         }
     }
+
+    /// <summary>Replaces the tolerance until the next survey. Null makes it unknown.</summary>
+    public void Use(FaultTolerance? tolerance) => _tolerance = tolerance;
 
     /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
     /// <param name="probesDisks">False lets the disks of idle processes sleep, and trusts their last probes.</param>

@@ -59,7 +59,7 @@ internal sealed class StatusMonitor
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         var monitor = new StatusMonitor(view, node, folder, network);
-        var shared = new SharedSurvey(view, monitor.Survey, network);
+        var shared = new SharedSurvey(view, monitor.Survey, network, node.Ids);
         network?.Reporter = monitor.AnswerPeer;
         network?.Auditor = async (json, token) => monitor.Disks.TryAnswer(json)
             ?? await shared.TryAnswerAsync(json, token)

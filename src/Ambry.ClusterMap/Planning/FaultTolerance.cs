@@ -19,6 +19,8 @@ public sealed record FaultTolerance(
     public const string Unprotected = "unprotected";
     public const string Unavailable = "unavailable";
 
+    private const string MetadataPart = "the metadata store";
+
     /// <summary>Whether every replica and member is proven to be in sync, whatever the figures.</summary>
     public bool InSync { get; init; }
 
@@ -61,6 +63,9 @@ public sealed record FaultTolerance(
         };
     }
 
+    /// <summary>The same plan while the metadata store is unavailable.</summary>
+    public FaultTolerance WithoutMetadata() => new(Unavailable, -1, -1, PlannedDisks, PlannedMachines, MetadataPart);
+
     private static Part Of(PartitionEntry partition, NodeDomains domains, ClusterCondition condition)
     {
         ReplicaEntry[] inSync = [.. partition.Replicas.Where(replica =>
@@ -90,7 +95,7 @@ public sealed record FaultTolerance(
         IReadOnlyList<DataNodeId> planned = due.Count > group.Members.Count ? due : group.Members;
         (int, int) now = Count(group.InSync, group.Members.Count);
         bool isWhole = group.InSync.Count >= Math.Max(1, group.Members.Count);
-        return new("the metadata store", now, Count(planned, planned.Count), group.Members.Count == 1, isWhole);
+        return new(MetadataPart, now, Count(planned, planned.Count), group.Members.Count == 1, isWhole);
 
         (int, int) Count(IReadOnlyList<DataNodeId> nodes, int members) => (
             NodeDomains.Tolerated(nodes.Select(node => domains.KeyOf(node, FailureDomain.Node)), (members / 2) + 1),

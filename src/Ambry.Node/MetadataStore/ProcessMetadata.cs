@@ -72,6 +72,9 @@ internal sealed class ProcessMetadata
     /// <summary>Null unless the store is open, and its nodes each have only some shards.</summary>
     public ShardPlacement? Placement => _cluster?.Placements.Current;
 
+    /// <summary>Whether a leader of a replicated store's system shard has answered lately.</summary>
+    public bool ReachesSystemShard => _cluster is { LeaderlessShards: not [0, ..] };
+
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
     public string? Fault
     {
