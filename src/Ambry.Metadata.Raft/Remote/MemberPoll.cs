@@ -17,14 +17,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
     /// </summary>
     private static readonly TimeSpan Urgent = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>The most replicas that a parity asks for. With more nodes a round asks only a few.</summary>
-    private const int PolledMax = 9;
-
-    /// <summary>An idle process with 64 shards then finds a dead leader within half a minute.</summary>
-    private const int LeadersPerRound = 2;
-
     private Task _asking = Task.CompletedTask;
-    private long _turn;
 
     /// <summary>The member in this process, which every round asks.</summary>
     public DataNodeId? Self { get; init; }
@@ -37,18 +30,19 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
 
     public async Task RunAsync(WorkerStatus status, CancellationToken token)
     {
+        var rounds = new PollRounds(caller.Directory, Self, period, caller.Time);
         while (!token.IsCancellationRequested)
         {
             using var run = status.BeginRun();
             try
             {
-                await Task.WhenAll(ChooseRound().Select(member => AskAsync(member, token))).ConfigureAwait(false);
+                await Task.WhenAll(rounds.NextMembers().Select(node => AskAsync(node, token))).ConfigureAwait(false);
                 if (_asking.IsCompleted)
                 {
-                    _asking = AskLeadersAsync(token);
+                    _asking = Task.WhenAll(rounds.NextProbes().Select(shard => AskLeaderAsync(shard, token)));
                 }
 
-                TimeSpan pause = IsElecting() ? Min(period, Urgent) : status.Activity.Align(period);
+                TimeSpan pause = rounds.MayHurry && IsElecting() ? Min(period, Urgent) : status.Activity.Align(period);
                 await Task.Delay(pause, caller.Time, token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (token.IsCancellationRequested)
@@ -66,10 +60,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
         }
     }
 
-    /// <summary>Sends a small probe to the leaders that did not respond in the last round.</summary>
-    private Task AskLeadersAsync(CancellationToken token) => Task.WhenAll(
-        caller.Directory.Leaderless(period * 1.25).Select(shard => AskLeaderAsync(shard, token)));
-
+    /// <summary>Sends a small probe to a leader.</summary>
     private async Task AskLeaderAsync(int shard, CancellationToken token)
     {
         var read = new ReadRequest(shard, MayForward: false, new GetQuery(null, StateKeys.NextBucket));
@@ -90,23 +81,6 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
     /// <summary>A shard may stay down while all gateways serve the others.</summary>
     private bool IsElecting() => Enumerable.Range(0, caller.Directory.ShardCount)
         .Any(shard => !caller.Directory.IsLed(shard) && !caller.IsDown(shard));
-
-    /// <summary>Leaders in turn, the members of shards in doubt, and one node of any kind.</summary>
-    private IEnumerable<DataNodeId> ChooseRound()
-    {
-        var directory = caller.Directory;
-        var all = directory.Members;
-        if (all.Count <= PolledMax)
-        {
-            return all;
-        }
-
-        long turn = _turn++;
-        var leaders = Enumerable.Range(0, LeadersPerRound)
-            .Select(i => directory.LeaderOf((int)(((turn * LeadersPerRound) + i) % directory.ShardCount)));
-        return leaders.Append(Self).Append(all[(int)(turn % all.Count)]).OfType<DataNodeId>()
-            .Union(directory.TrustLeaders().SelectMany(directory.CandidatesFor));
-    }
 
     private async Task AskAsync(DataNodeId member, CancellationToken token)
     {
