@@ -8,6 +8,9 @@ namespace Ambry.Network;
 /// </summary>
 internal sealed class PeerChannel
 {
+    /// <summary>No call is under way, and the frequent sweeps leave the channel out.</summary>
+    private const int Unwatched = -1;
+
     private readonly DataNodeId _peer;
     private readonly TcpPeerClientOptions _options;
     private readonly NetworkServices _services;
@@ -15,6 +18,10 @@ internal sealed class PeerChannel
     private readonly ConnectionPool _small;
     private readonly ConnectionPool _bulk;
     private readonly Func<Task<Stream?>> _dialStream;
+    private readonly ChannelSweeps _sweeps;
+
+    /// <summary>The calls under way, or <see cref="Unwatched"/>.</summary>
+    private int _calls = Unwatched;
 
     /// <summary>
     /// A cancelled call with progress this recent does not count against the peer. It equals the time that a router
@@ -22,8 +29,14 @@ internal sealed class PeerChannel
     /// </summary>
     private static readonly TimeSpan MovingWithin = TimeSpan.FromSeconds(0.5);
 
-    public PeerChannel(DataNodeId peer, TcpPeerClientOptions options, PeerDialer dialer, NetworkServices services)
+    public PeerChannel(
+        DataNodeId peer,
+        TcpPeerClientOptions options,
+        PeerDialer dialer,
+        ChannelSweeps sweeps,
+        NetworkServices services)
     {
+        _sweeps = sweeps;
         _peer = peer;
         _options = options;
         _services = services;
@@ -56,6 +69,7 @@ internal sealed class PeerChannel
         int overtakers = !isSmall && content.IsEmpty ? _options.BulkRequestsPerConnection : 0;
         var call = new PendingCall(head, content, overtakers, _services.Time, _services.Pool);
         PeerAnswer answer;
+        BeginCall();
         try
         {
             token.ThrowIfCancellationRequested();
@@ -65,6 +79,7 @@ internal sealed class PeerChannel
         }
         finally
         {
+            Interlocked.Decrement(ref _calls);
             call.ReleaseUnsent();
         }
 
@@ -96,10 +111,22 @@ internal sealed class PeerChannel
         _bulk.Sweep(now, _options.StallTimeout, _options, _services.Time);
     }
 
+    /// <summary>Succeeds if no call is under way. The next call then begins another watch.</summary>
+    public bool TryEndWatch() => Interlocked.CompareExchange(ref _calls, Unwatched, 0) == 0;
+
     public void Close()
     {
         _small.Close();
         _bulk.Close();
+    }
+
+    private void BeginCall()
+    {
+        // The first increment only leaves the unwatched state.
+        while (Interlocked.Increment(ref _calls) == 0)
+        {
+            _sweeps.Watch(this);
+        }
     }
 
     private async ValueTask<PeerAnswer> HandshakeAsync(int channel, CancellationToken token)

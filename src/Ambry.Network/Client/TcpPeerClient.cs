@@ -24,6 +24,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     /// </summary>
     private readonly ConcurrentDictionary<(DataNodeId Node, bool IsAudit), PeerChannel> _metadataChannels = new();
     private readonly TcpPeerClientOptions _metadataArguments;
+    private readonly ChannelSweeps _channelSweeps;
     private readonly SweepTimer _sweeps;
     private volatile bool _isDisposed;
 
@@ -38,6 +39,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         };
         _services = services;
         _dialer = new PeerDialer(options, services);
+        _channelSweeps = new ChannelSweeps(options, services.Time);
         _sweeps = new SweepTimer(services, SweepPeriod, Sweep);
     }
 
@@ -189,7 +191,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     {
         _isDisposed = true;
         await _sweeps.DisposeAsync().ConfigureAwait(false);
-        foreach (PeerChannel channel in _channels.Values.Concat(_metadataChannels.Values))
+        foreach (PeerChannel channel in Channels())
         {
             channel.Close();
         }
@@ -203,7 +205,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     {
         PeerChannel channel = _channels.GetOrAdd(
             node,
-            static (node, client) => new PeerChannel(node, client._options, client._dialer, client._services),
+            static (node, client) => client.CreateChannel(node, client._options),
             this);
         if (_isDisposed)
         {
@@ -217,7 +219,7 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
     {
         PeerChannel channel = _metadataChannels.GetOrAdd(
             (node, isAudit),
-            static (key, client) => new(key.Node, client._metadataArguments, client._dialer, client._services),
+            static (key, client) => client.CreateChannel(key.Node, client._metadataArguments),
             this);
         if (_isDisposed)
         {
@@ -227,21 +229,18 @@ public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataCl
         return channel;
     }
 
+    private PeerChannel CreateChannel(DataNodeId node, TcpPeerClientOptions options) =>
+        new(node, options, _dialer, _channelSweeps, _services);
+
+    private IEnumerable<PeerChannel> Channels() =>
+        _channels.Select(one => one.Value).Concat(_metadataChannels.Select(one => one.Value));
+
     private void Sweep()
     {
         try
         {
-            long now = _services.Time.GetTimestamp();
             _dialer.Sweep();
-            foreach ((_, PeerChannel channel) in _channels)
-            {
-                channel.Sweep(now);
-            }
-
-            foreach ((_, PeerChannel channel) in _metadataChannels)
-            {
-                channel.Sweep(now);
-            }
+            _channelSweeps.Sweep(Channels());
         }
         catch (Exception exception)
         {
