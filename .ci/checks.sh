@@ -66,7 +66,8 @@ run_system() {
   system "system of clusters" 'Form=Long&FullyQualifiedName~.Cluster.'
   system "system of shapes" 'Form=Long&FullyQualifiedName~.Shapes.&FullyQualifiedName!~IdleRequestsTests'
   system "system of 30 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName!~100'
-  system "system of 100 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName~100'
+  # Each collection scans the 2,750 threads of this process, so it gets a young generation of 256 MiB.
+  DOTNET_GCgen0size=10000000 system "system of 100 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName~100'
   system "system of other areas" 'Form=Long&FullyQualifiedName!~.Cluster.&FullyQualifiedName!~.Shapes.'
 }
 
