@@ -44,7 +44,7 @@ internal sealed record ObjectMetadata(
 
     private static List<KeyValuePair<string, string>> ReadSystem(OperationCall call)
     {
-        var headers = new List<KeyValuePair<string, string>>();
+        var headers = new List<KeyValuePair<string, string>>(capacity: 1);
         foreach (var name in SystemHeaders)
         {
             var value = call.Header(name);
@@ -69,7 +69,7 @@ internal sealed record ObjectMetadata(
         return headers;
     }
 
-    private static List<KeyValuePair<string, string>> ReadUser(OperationCall call, int bytesMax)
+    private static KeyValuePair<string, string>[] ReadUser(OperationCall call, int bytesMax)
     {
         SortedDictionary<string, string>? metadata = null;
         foreach (var field in call.Request.Headers.AsSpan())

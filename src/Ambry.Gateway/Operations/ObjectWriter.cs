@@ -30,6 +30,7 @@ internal sealed class ObjectWriter(
         {
             Tags = tags,
             Fields = ObjectAcls.FieldsOf(call).WithLock(call, time),
+            Revise = changes.Follow(call),
         };
         var key = await encryption.CreateKeyAsync(call);
         await using var scan = await checks.BeginAsync(call, request.Content.LengthBytes);
@@ -38,7 +39,7 @@ internal sealed class ObjectWriter(
             request = request with { Content = UploadChecks.Through(scan, request.Content) };
         }
 
-        request = changes.Follow(call, key.Encrypt(request));
+        request = key.Encrypt(request);
         return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }
 }

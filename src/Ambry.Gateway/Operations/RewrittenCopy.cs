@@ -37,8 +37,9 @@ internal static class RewrittenCopy
         {
             Tags = copy.Tags,
             Fields = copy.Fields,
+            Revise = changes.Follow(call),
         };
-        request = changes.Follow(call, key.Encrypt(request));
+        request = key.Encrypt(request);
         return (await store.PutObjectAsync(call.Path, request, call.Aborted)).Require(call);
     }
 }

@@ -14,8 +14,9 @@ namespace Ambry.Gateway.Operations;
 /// </summary>
 internal sealed class SettingChanges(EncryptionDocument encryption, BucketAccessCache buckets)
 {
-    public PutObjectRequest Follow(OperationCall call, PutObjectRequest request) =>
-        request with { Revise = (bucket, fields) => ReviseAsync(call, bucket, fields) };
+    /// <summary>For <see cref="PutObjectRequest.Revise"/>.</summary>
+    public Func<BucketRecord, IReadOnlyList<VersionField>, ValueTask<IReadOnlyList<VersionField>>> Follow(
+        OperationCall call) => (bucket, fields) => ReviseAsync(call, bucket, fields);
 
     /// <param name="bucket">The authorized bucket as it is now.</param>
     /// <exception cref="S3Exception">The version must not be stored under the present settings.</exception>

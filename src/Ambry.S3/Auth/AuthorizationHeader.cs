@@ -12,7 +12,7 @@ internal static class AuthorizationHeader
     public static SignedRequest Read(S3Request request, string authorization, string? bodyHash = null)
     {
         var (credential, signedHeaders, signature) = ReadParts(authorization);
-        if (!CredentialScope.TryParse(credential, out var scope, mayLackRegion: bodyHash is not null))
+        if (!CredentialScope.TryParse(credential.Span, out var scope, mayLackRegion: bodyHash is not null))
         {
             throw AuthErrors.Malformed(false, $"the Credential is mal-formed; {AuthErrors.CredentialForm}");
         }
@@ -31,20 +31,21 @@ internal static class AuthorizationHeader
         };
     }
 
-    private static (string Credential, string SignedHeaders, string Signature) ReadParts(string authorization)
+    private static (ReadOnlyMemory<char> Credential, string SignedHeaders, string Signature) ReadParts(
+        string authorization)
     {
-        var text = authorization.AsSpan().Trim();
-        var space = text.IndexOf(' ');
-        CheckType(space < 0 ? text : text[..space], authorization);
-        string? credential = null, signedHeaders = null, signature = null;
-        var rest = space < 0 ? [] : text[(space + 1)..];
-        foreach (var range in rest.Split(','))
+        var text = authorization.AsMemory().Trim();
+        var space = text.Span.IndexOf(' ');
+        CheckType(space < 0 ? text.Span : text.Span[..space], authorization);
+        ReadOnlyMemory<char> credential = default, signedHeaders = default, signature = default;
+        var rest = space < 0 ? default : text[(space + 1)..];
+        foreach (var range in rest.Span.Split(','))
         {
             var part = rest[range].Trim();
-            var equals = part.IndexOf('=');
-            var value = equals < 0 ? "" : part[(equals + 1)..].Trim().ToString();
+            var equals = part.Span.IndexOf('=');
+            var value = equals < 0 ? default : part[(equals + 1)..].Trim();
             ref var place = ref credential;
-            switch (equals < 0 ? [] : part[..equals].TrimEnd())
+            switch (equals < 0 ? [] : part.Span[..equals].TrimEnd())
             {
                 case "Credential":
                     break;
@@ -58,15 +59,15 @@ internal static class AuthorizationHeader
                     throw AuthErrors.Malformed(false, "it holds more than Credential, SignedHeaders and Signature.");
             }
 
-            place = place is null && value.Length != 0
+            place = place.IsEmpty && !value.IsEmpty
                 ? value
                 : throw AuthErrors.Malformed(false, "Credential, SignedHeaders and Signature are given once each.");
         }
 
         return (
-            credential ?? throw Missing("Credential"),
-            signedHeaders ?? throw Missing("SignedHeaders"),
-            signature ?? throw Missing("Signature"));
+            credential.IsEmpty ? throw Missing("Credential") : credential,
+            signedHeaders.IsEmpty ? throw Missing("SignedHeaders") : signedHeaders.ToString(),
+            signature.IsEmpty ? throw Missing("Signature") : signature.ToString());
     }
 
     private static void CheckType(ReadOnlySpan<char> type, string authorization)

@@ -9,10 +9,10 @@ internal readonly record struct CredentialScope(
 
     /// <summary>Parses from the right, because an access key may contain slashes.</summary>
     /// <param name="mayLackRegion">MinIO's admin clients sign for S3 with an empty region.</param>
-    public static bool TryParse(string credential, out CredentialScope scope, bool mayLackRegion = false)
+    public static bool TryParse(ReadOnlySpan<char> credential, out CredentialScope scope, bool mayLackRegion = false)
     {
         scope = default;
-        var rest = credential.AsSpan();
+        var rest = credential;
         if (!TryTakeLast(ref rest, out var terminator) || !TryTakeLast(ref rest, out var service)
             || !(TryTakeLast(ref rest, out var region) || (mayLackRegion && service is S3Service))
             || !TryTakeLast(ref rest, out var date) || rest.IsEmpty)
