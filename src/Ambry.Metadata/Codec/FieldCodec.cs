@@ -21,10 +21,17 @@ internal static class FieldCodec
             return [];
         }
 
-        var pairs = new List<KeyValuePair<string, string>>(Math.Min(count, 16));
-        while (pairs.Count < count && !reader.Failed)
+        // A pair takes two bytes at least, so a damaged count cannot ask for much memory.
+        if (count > reader.Remaining / 2)
         {
-            pairs.Add(KeyValuePair.Create(reader.Text(), reader.Text()));
+            reader.Fail();
+            return [];
+        }
+
+        var pairs = new KeyValuePair<string, string>[count];
+        for (int i = 0; i < count; i++)
+        {
+            pairs[i] = KeyValuePair.Create(reader.Text(), reader.Text());
         }
 
         return pairs;

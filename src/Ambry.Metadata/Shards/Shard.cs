@@ -131,38 +131,35 @@ internal sealed class Shard : IShard
         }
 
         byte[] entry = BatchCodec.Encode(commands);
-        return await TryAppendAsync(entry) is { } index
-            ? BatchResult.Applied(await Machine.ApplyAsync(index, entry, CancellationToken.None))
-            : BatchResult.Failed(MetadataError.Full);
-    }
-
-    /// <summary>
-    /// Returns the entry's index, or null if the log is full and wrote nothing. Any other log fault leaves the outcome
-    /// unknown and propagates to the loop.
-    /// </summary>
-    private async ValueTask<long?> TryAppendAsync(byte[] entry)
-    {
+        long index;
         try
         {
-            long index = await _log.AppendAsync(entry, CancellationToken.None);
-            if (_isLogFull)
-            {
-                _isLogFull = false;
-                Log.LogHasRoom(_logger, Number);
-            }
-
-            return index;
+            index = await _log.AppendAsync(entry, CancellationToken.None);
         }
         catch (LogFullException full)
         {
-            if (!_isLogFull)
-            {
-                _isLogFull = true;
-                Log.LogFull(_logger, full, Number);
-            }
-
-            return null;
+            // A full log wrote nothing. Any other fault leaves the outcome unknown, and propagates to the loop.
+            NoteLogRoom(full);
+            return BatchResult.Failed(MetadataError.Full);
         }
+
+        NoteLogRoom(full: null);
+        return BatchResult.Applied(await Machine.ApplyAsync(index, entry, CancellationToken.None));
+    }
+
+    /// <summary>Logs when the log becomes full, and when it has room again.</summary>
+    private void NoteLogRoom(LogFullException? full)
+    {
+        if (full is not null && !_isLogFull)
+        {
+            Log.LogFull(_logger, full, Number);
+        }
+        else if (full is null && _isLogFull)
+        {
+            Log.LogHasRoom(_logger, Number);
+        }
+
+        _isLogFull = full is not null;
     }
 
     /// <summary>Logs a failed or damaged state, which has no replica to recover from.</summary>
