@@ -52,12 +52,20 @@ internal sealed class DiskWrite(
     // On Linux 6.18, unsplit batches of 4 and 8 MiB reached a fifth of the throughput.
     private const int PieceBytes = 256 * 1024;
 
+    // A gathering write allocates an array of handles, and pins each part. Copying so few bytes needs neither.
+    private const int JoinedBytesMax = 8 * 1024;
+
     public static void Write(
         SafeFileHandle handle, string path, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts)
     {
         try
         {
-            if (PartReader.BytesOf(parts) <= PieceBytes)
+            long bytes = PartReader.BytesOf(parts);
+            if (bytes <= JoinedBytesMax)
+            {
+                WriteJoined(handle, offset, parts, stackalloc byte[(int)bytes]);
+            }
+            else if (bytes <= PieceBytes)
             {
                 RandomAccess.Write(handle, parts, offset);
             }
@@ -70,6 +78,17 @@ internal sealed class DiskWrite(
         {
             throw DiskErrors.Translate(fault, path);
         }
+    }
+
+    private static void WriteJoined(
+        SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, Span<byte> joined)
+    {
+        for (int i = 0, at = 0; i < parts.Count; at += parts[i++].Length)
+        {
+            parts[i].Span.CopyTo(joined[at..]);
+        }
+
+        RandomAccess.Write(handle, joined, offset);
     }
 
     /// <summary>Writes in pieces that end at file offsets aligned to the piece size.</summary>
