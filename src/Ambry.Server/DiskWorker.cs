@@ -117,7 +117,7 @@ public sealed class DiskWorker
         TimeSpan limit = _disk.Health.IsUnprobed ? _options.SpinUpLimit : _options.ProbeLimit;
         DiskProbeResult result = await _probe.RunAsync(
             disk, hasReplica ? StoreOpener.PartitionsFolder : null, _disk.Mark, limit, isPassive);
-        if (result.Fault is null)
+        if (result.Fault is null or DiskFault.Full)
         {
             await _disk.MeasureAsync();
         }

@@ -135,6 +135,22 @@ public class DiskFaultTests
     }
 
     [Fact]
+    public async Task A_disk_without_room_for_a_probe_reports_its_free_bytes()
+    {
+        await using var world = new DiskWorld();
+        await world.OpenAsync();
+        world.StatusOf(0).FreeBytes.ShouldBeGreaterThan(5_000);
+        world.Disks[0].WriteFault = _ => new DiskFullException("no room", null);
+        world.Disks[0].CapacityBytes = 5_000;
+
+        world.Time.Advance(Interval);
+        await world.RunAsync(0);
+
+        world.StatusOf(0).State.ShouldBe(DiskState.Full);
+        world.StatusOf(0).FreeBytes.ShouldBeLessThanOrEqualTo(5_000);
+    }
+
+    [Fact]
     public async Task A_roll_that_finds_no_room_leaves_reads_and_the_disk_is_full_until_a_segment_fits()
     {
         await using var world = new DiskWorld(disks: 1, partitions: 1);
