@@ -33,7 +33,7 @@ internal sealed class MinioMetrics(ProcessView process, string server)
             StoreMachines machines = survey.Machines ?? await survey.ListMachinesAsync(probesDisks: false, token);
             AddMachines(scrape, machines);
             AddDrives(scrape, machines);
-            AddHealth(scrape, machines, survey, node);
+            AddHealth(scrape, machines, survey.Tolerance, node);
             AddCapacity(scrape, survey.ReadCapacity(), node.Maps.Live.Current.Layout);
             if (scrape.Wants("cluster bucket", "cluster_usage_") && node.MetadataStore.Store is { } store
                 && await ShareUsageAsync(store.Quotas).WaitAsync(token) is { } usage)
@@ -90,14 +90,11 @@ internal sealed class MinioMetrics(ProcessView process, string server)
 
     /// <summary>The whole store counts as one erasure set.</summary>
     private static void AddHealth(
-        MinioScrape scrape, StoreMachines machines, ClusterSurvey survey, INodeComponents node)
+        MinioScrape scrape, StoreMachines machines, FaultTolerance? tolerance, INodeComponents node)
     {
         const string Set2 = "cluster_health_erasure_set_";
         const string Set3 = "cluster_erasure_set_";
-        FaultTolerance? tolerance = survey.Tolerance;
-        int? reads = node.Fault is not null || tolerance is { Disks: < 0 } ? 0
-            : tolerance is null && survey.WasReplaced ? null
-            : 1;
+        int? reads = node.Fault is not null || tolerance is { Disks: < 0 } ? 0 : tolerance is null ? null : 1;
         int? writes = node.WriteFault is null ? reads : 0;
         StoreDrive[] drives = [.. machines.Drives];
         scrape.In("cluster").Gauge("cluster_health_status", Set3 + "overall_health", writes);

@@ -36,13 +36,9 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     private volatile FaultTolerance? _tolerance;
     private volatile StoreMachines? _machines;
     private volatile TierStatus? _tiers;
-    private volatile bool _wasReplaced;
 
     /// <summary>The result of the last survey; null before the first, and once it is withdrawn.</summary>
     public FaultTolerance? Tolerance => _tolerance;
-
-    /// <summary>If true, a missing tolerance was withdrawn, and is not just due from the first survey.</summary>
-    public bool WasReplaced => _wasReplaced;
 
     /// <summary>The result of the last survey; null before the first.</summary>
     public StoreMachines? Machines => _machines;
@@ -158,7 +154,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     }
 
     /// <summary>Replaces the tolerance until the next survey. Null makes it unknown.</summary>
-    public void Use(FaultTolerance? tolerance) => (_wasReplaced, _tolerance) = (true, tolerance);
+    public void Use(FaultTolerance? tolerance) => _tolerance = tolerance;
 
     /// <summary>Proves the protection of everything that was acknowledged before this call.</summary>
     /// <param name="probesDisks">False lets the disks of idle processes sleep, and trusts their last probes.</param>
