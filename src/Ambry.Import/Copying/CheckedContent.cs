@@ -7,7 +7,7 @@ namespace Ambry.Import.Copying;
 
 /// <summary>
 /// The content of a source's version. The read of its last bytes fails unless it ends at its size, fits its checksums
-/// and is accepted. It owns the source's content. One reader.
+/// and is accepted. Decoded content must also fit its ETag. It owns the source's content. One reader.
 /// </summary>
 /// <param name="accepts">Decides on the check and the computed ETag.</param>
 internal sealed class CheckedContent(
@@ -69,6 +69,8 @@ internal sealed class CheckedContent(
     private ContentCheck Judge() => _digests.Judge() switch
     {
         ContentCheck.WrongChecksum => throw SourceException.Damaged("its content differs from its checksum"),
+        ContentCheck.WrongETag when opened.IsDecoded => throw SourceException.Damaged(
+            "its content on MinIO's drives differs from its ETag; import it from a running MinIO"),
         var check when accepts(check, _digests.Computed) => check,
         _ => throw SourceException.Damaged("its content differs from its ETag in every read"),
     };

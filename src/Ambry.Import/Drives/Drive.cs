@@ -16,6 +16,9 @@ internal sealed record Drive(PlainFolder Files, string Deployment, string Id, st
     /// <summary>Whether MinIO was still filling it, so that it may lack any version.</summary>
     public bool IsHealing { get; private init; }
 
+    /// <summary>Its place in its erasure set, from 0. The order of the command line plays no part.</summary>
+    public int Position { get; } = Sets.Max(set => Array.IndexOf(set, Id));
+
     public bool IsMounted => Files.Find(FormatPath) is not null;
 
     /// <summary>Whether an exception means that one drive cannot supply something.</summary>

@@ -25,7 +25,8 @@ internal sealed class KeyFile
             }
 
             using Stream file = Files.OpenRead(MetaPath);
-            Versions = XlMeta.ReadEntries(file, entry.SizeBytes, needsBodies: true).ConvertAll(XlVersion.Decode);
+            Versions = XlMeta.ReadEntries(file, entry.SizeBytes, needsBodies: true)
+                .ConvertAll(version => XlVersion.Decode(version, drive.Position));
             _inlineOffset = file.Position;
         }
         catch (Exception fault) when (fault is NotSupportedException || Drive.IsFault(fault))

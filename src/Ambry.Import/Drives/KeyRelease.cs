@@ -93,7 +93,17 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
 
         return version.IsMarker ? null
             : !HasLabels(version.Stored!.Record.ToLabels(), state.Find(version)!, receipt) ? "its tags or lock differ"
-            : (await new ContentComparer(services, copier).ReadBothAsync(version, token)).IsEqual ? null
-            : "its copy has other content";
+            : await CompareContentAsync(version, token);
+    }
+
+    /// <summary>Both sides came from one decoder, so a digest or MinIO's second record must confirm it.</summary>
+    private async Task<string?> CompareContentAsync(SourceVersion version, CancellationToken token)
+    {
+        (bool isEqual, ContentCheck check) = await new ContentComparer(services, copier).ReadBothAsync(version, token);
+        bool isConfirmed = check is ContentCheck.Verified or ContentCheck.ChecksumOnly
+            || !version.Stored!.Copies.Any(copy => copy.Record.IsRenumbered);
+        return !isEqual ? "its copy has other content"
+            : isConfirmed ? null
+            : "no digest confirms the order of its fragments";
     }
 }

@@ -27,6 +27,7 @@ internal static class XlAttributes
         return new SourceObject(version.Headers, version.ToLabels(), content)
         {
             Checksums = checksums,
+            IsDecoded = true,
             Parts = version.Headers.GetValueOrDefault("etag", "").Contains('-') ? [.. parts] : [],
         };
     }

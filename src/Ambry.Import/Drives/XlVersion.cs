@@ -20,6 +20,9 @@ internal sealed record XlVersion(XlEntry Entry)
     /// <summary>The number of this drive's fragment, from 0.</summary>
     public int Fragment { get; private init; }
 
+    /// <summary>Whether EcIndex names another fragment, as it does once MinIO has copied a key onto itself.</summary>
+    public bool IsRenumbered { get; private init; }
+
     public IReadOnlyList<(long Number, long Bytes)> Parts { get; private init; } = [];
 
     /// <summary>As a client sees it, before compression and encryption.</summary>
@@ -32,7 +35,8 @@ internal sealed record XlVersion(XlEntry Entry)
     /// <summary>Why only a running MinIO can read the content; null if the drives suffice.</summary>
     public string? Obstacle { get; private init; }
 
-    public static XlVersion Decode(XlEntry entry)
+    /// <param name="position">Of the drive in its erasure set, from 0.</param>
+    public static XlVersion Decode(XlEntry entry, int position)
     {
         var fields = entry.Body.ToMap().GetValueOrDefault("V2Obj").ToMap();
         if (entry.IsMarker || fields.Count == 0)
@@ -43,9 +47,10 @@ internal sealed record XlVersion(XlEntry Entry)
         long[] sizes = Numbers("PartSizes");
         (long[] numbers, long[] plain) = (Numbers("PartNums"), Numbers("PartASizes"));
         var (system, user) = (fields.GetValueOrDefault("MetaSys").ToMap(), fields.GetValueOrDefault("MetaUsr").ToMap());
+        long fragment = Numbers("EcDist").ElementAtOrDefault(position);
         bool isKnown = Number("EcAlgo") == 1 && Number("CSumAlgo") == 1 && numbers.Length == sizes.Length
             && sizes.All(size => size >= 0) && sizes.Sum() == Number("Size")
-            && Number("EcM") is > 0 and < 256 && Number("EcIndex") is > 0 and < 256
+            && Number("EcM") is > 0 and < 256 && fragment is > 0 and < 256
             && Number("EcBSize") is > 0 and <= BlockBytesMax;
         string? obstacle = FindObstacle(system.Concat(user)) ?? (isKnown ? null : UnknownFormat);
         return new XlVersion(entry)
@@ -53,7 +58,8 @@ internal sealed record XlVersion(XlEntry Entry)
             DataFolder = XlMeta.ToId(fields.GetValueOrDefault("DDir")),
             DataCount = isKnown ? (int)Number("EcM") : 0,
             BlockBytes = (int)Number("EcBSize"),
-            Fragment = (int)Number("EcIndex") - 1,
+            Fragment = (int)fragment - 1,
+            IsRenumbered = fragment != Number("EcIndex"),
             Parts = [.. numbers.Zip(sizes)],
             SizeBytes = Math.Max(obstacle is null ? sizes.Sum() : plain.Sum(), 0),
             Headers = user.ToDictionary(pair => pair.Key, pair => pair.Value.Text, StringComparer.OrdinalIgnoreCase),

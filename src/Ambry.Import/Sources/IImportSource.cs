@@ -103,6 +103,9 @@ internal sealed record SourceObject(IReadOnlyDictionary<string, string> Headers,
     /// <summary>The first one is stored.</summary>
     public IReadOnlyList<ObjectChecksum> Checksums { get; init; } = [];
 
+    /// <summary>Whether this process assembles the content, so that a second equal read proves nothing.</summary>
+    public bool IsDecoded { get; init; }
+
     /// <summary>For a version that is listed without one; null if the source has none.</summary>
     public string? ETag { get; init; }
 

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
+using System.Diagnostics.Metrics;
 using System.IO.Hashing;
 using System.Text;
+using Ambry.Import.Copying;
 using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using MessagePack;
@@ -66,6 +68,38 @@ public sealed class DriveSourceTests : IDisposable
         }
 
         (await ReadAsync(Open())).ShouldContain(expected);
+    }
+
+    /// <summary>After such a copy, EcIndex is the drive's position, and only EcDist names its fragment.</summary>
+    [Theory]
+    [InlineData(2, 3, 4, 1)]
+    [InlineData(3, 4, 1, 2)]
+    [InlineData(4, 1, 2, 3)]
+    public async Task A_key_that_was_copied_onto_itself_keeps_its_bytes(params int[] order)
+    {
+        foreach ((int drive, int fragment) in order.Index())
+        {
+            Write(drive, "media/k/xl.meta", FileOf(SectionOf(drive, 1, string.Join(',', order)), fragment - 1));
+        }
+
+        (await ReadAsync(Open())).ShouldBe("1 hello\n");
+        (await ReadAsync(new DriveSource([_drives[3], _drives[1]], watch: null))).ShouldBe("1 hello\n");
+    }
+
+    [Fact]
+    public async Task No_waiver_accepts_decoded_content_that_contradicts_its_etag()
+    {
+        for (int drive = 0; drive < 4; drive++)
+        {
+            Write(drive, "media/k/xl.meta", FileOf(SectionOf(drive, 1, etag: new string('1', 32)), drive));
+        }
+
+        using var meter = new Meter("test");
+        SourceVersion version = await Open().ListAsync(Bucket, new(), default).SingleAsync();
+        SourceObject opened = await Open().OpenAsync(Bucket, version, withContent: true, default);
+        await using var content = new CheckedContent(version, opened, (_, _) => true, null, new(meter));
+
+        (await Should.ThrowAsync<SourceException>(content.CopyToAsync(Stream.Null))).Message.ShouldContain("ETag");
     }
 
     [Fact]
@@ -186,11 +220,12 @@ public sealed class DriveSourceTests : IDisposable
 
     private static byte[] Pack(object value) => MessagePackSerializer.Serialize(value);
 
-    private static byte[] SectionOf(int drive, int milliseconds)
+    private static byte[] SectionOf(int drive, int milliseconds, string order = "1,2,3,4", string etag = "e")
     {
         string body = $$$"""
             {"V2Obj":{"DDir":"0123456789abcdef","EcAlgo":1,"CSumAlgo":1,"EcM":2,"EcBSize":1048576,
-            "EcIndex":{{{drive + 1}}},"PartNums":[1],"PartSizes":[6],"MetaUsr":{"etag":"e"},"Size":6}}
+            "EcIndex":{{{drive + 1}}},"EcDist":[{{{order}}}],"PartNums":[1],"PartSizes":[6],
+            "MetaUsr":{"etag":"{{{etag}}}"},"Size":6}}
             """;
         object[] header = [new byte[16], milliseconds * 1_000_000, new byte[4], 1, 6];
         return [3, 3, 1, .. Pack(Pack(header)), .. Pack(MessagePackSerializer.ConvertFromJson(body))];
