@@ -48,8 +48,11 @@ internal sealed partial class ContentDigests : IDisposable
         _isMd5 = Md5Form().IsMatch(_etag)
             && opened.Headers.GetValueOrDefault(S3Objects.EncryptionHeader) is null or "AES256";
         int count = PartCountOf(_etag);
-        _arePartsGuessed = opened.Parts.Count == 0 && count > 1;
-        _parts = opened.Parts.Count > 0
+
+        // A replica that arrived in one piece keeps the ETag of its source's parts.
+        bool showsParts = opened.Parts.Count > (count > 1 ? 1 : 0);
+        _arePartsGuessed = !showsParts && count > 1;
+        _parts = showsParts
             ? [.. opened.Parts.Select(part => part.SizeBytes)]
             : GuessParts(version.SizeBytes, count);
         _left = _parts[0];
@@ -102,7 +105,7 @@ internal sealed partial class ContentDigests : IDisposable
         bool areKnown = !_arePartsGuessed || fitsETag;
         var misfits = _checksums.FindAll(one => one.Sum.Fit(one.Wanted) is null);
         bool fitsChecksum = misfits.Count < _checksums.Count;
-        if (misfits.Exists(one => areKnown || !one.Wanted.IsComposite))
+        if (misfits.Exists(one => !one.Wanted.IsComposite || (areKnown && CoversTheseParts(one.Wanted))))
         {
             return ContentCheck.WrongChecksum;
         }
@@ -122,6 +125,10 @@ internal sealed partial class ContentDigests : IDisposable
         _md5.Dispose();
         _checksums.ForEach(one => one.Sum.Dispose());
     }
+
+    /// <summary>MinIO copies a multipart object into one part, and keeps the checksum of the former parts.</summary>
+    private bool CoversTheseParts(ObjectChecksum composite) =>
+        !composite.Value.Contains('-') || PartCountOf(composite.Value) == _parts.Length;
 
     private static string ToHex(ChecksumPart part) => Convert.ToHexStringLower(Convert.FromBase64String(part.Base64));
 

@@ -29,6 +29,9 @@ public sealed class ContentDigestsTests
     [InlineData(Other + "-1", null, false, "AES256", "WrongETag")]
     [InlineData(OfParts, Composite, false, "AES256", "UnknownParts")]
     [InlineData(OfParts, "AAAAAA==", false, "AES256", "WrongChecksum")]
+    [InlineData(Md5, Composite, false, "AES256", "Verified")]
+    [InlineData(Other, Composite, false, "AES256", "WrongETag")]
+    [InlineData(Md5, "AAAAAA==-1", false, "AES256", "WrongChecksum")]
     public void Every_digest_of_the_source_counts(
         string etag, string? crc, bool showsParts, string encryption, string expected)
     {
