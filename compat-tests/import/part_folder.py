@@ -1,9 +1,12 @@
 """A tree of files becomes buckets."""
 
 import os
+import shutil
+import subprocess
 from pathlib import Path
 
 from checks import check, long_check
+from processes import QUIET, run, until
 from target import Ambry
 from uploads import MIB, content
 
@@ -90,3 +93,25 @@ def one_source_neither_removes_nor_replaces_the_objects_of_another():
     ambry.run_import(allowed / "first", "--into", "merged")
     ambry.start_import(allowed / "second", "--into", "merged", "--remove", "--wait").fails_with("merged/both: an object of another source")
     assert [ambry.s3.send("GET", "merged", key).body for key in ("both", "first", "second")] == [b"first", b"first", b"second"]
+
+
+def a_mount_that_ignores_case_serves_a_file_only_under_its_stored_name():
+    write(Path("filer/private/a.txt"), b"secret")
+    mount = allowed / "mounted"
+    mount.mkdir()
+    with subprocess.Popen(["rclone", "-q", "mount", "--vfs-case-insensitive", "--read-only", "filer", mount], env=QUIET) as rclone:
+        try:
+            until((mount / "PRIVATE/A.TXT").exists, "the folder is mounted")
+            ambry.run_import(mount, "--into", "cased", "--name", "cased", "--fallback")
+            for key, status in {"private/a.txt": 200, "PRIVATE/a.txt": 404, "private/A.TXT": 404}.items():
+                ambry.s3.send("GET", "cased", key).expect(status)
+        finally:
+            if os.path.ismount(mount):
+                run("fusermount", "-uz", mount)
+            rclone.kill()
+
+
+if os.access("/dev/fuse", os.W_OK) and shutil.which("rclone") and shutil.which("fusermount"):
+    check(a_mount_that_ignores_case_serves_a_file_only_under_its_stored_name)
+else:
+    print("skip a mount that ignores case: it needs FUSE and rclone")

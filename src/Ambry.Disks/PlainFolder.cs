@@ -5,9 +5,9 @@ using System.Runtime.InteropServices;
 namespace Ambry.Disks;
 
 /// <summary>
-/// A tree of other programs' files. It never follows a symbolic link below its root, so it cannot be led out of
-/// the tree. Paths are relative and separated by '/'. A fault is an <see cref="IOException"/> or an
-/// <see cref="UnauthorizedAccessException"/>. Calls block. Thread safe.
+/// A tree of other programs' files. It finds them only by their stored names, and never follows a symbolic link below
+/// its root, so it cannot be led out of the tree. Paths are relative and separated by '/'. A fault is an
+/// <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>. Calls block. Thread safe.
 /// </summary>
 public sealed class PlainFolder(string root)
 {
@@ -16,12 +16,18 @@ public sealed class PlainFolder(string root)
     private static readonly EnumerationOptions NoLinks =
         new() { AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = false };
 
+    /// <summary>On Windows these include the backslash and the colon.</summary>
+    private static readonly char[] NotInNames = Path.GetInvalidFileNameChars();
+
+    private readonly StoredNames _names = new();
+
     /// <summary>The absolute path without symbolic links.</summary>
     public string Root { get; } = Resolve(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root)));
 
     /// <summary>Whether this is the other folder or lies below it.</summary>
-    public bool IsWithin(PlainFolder other) =>
-        (Root + '/').StartsWith(other.Root.TrimEnd('/') + '/', StringComparison.Ordinal);
+    public bool IsWithin(PlainFolder other) => (Root + Path.DirectorySeparatorChar).StartsWith(
+        other.Root.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar,
+        OperatingSystem.IsWindows() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
 
     /// <summary>In no order.</summary>
     public IEnumerable<PlainEntry> List(string folder) =>
@@ -71,13 +77,16 @@ public sealed class PlainFolder(string root)
         foreach (string name in path.Split('/'))
         {
             if (found?.Kind != PlainKind.Folder || name is "" or "." or ".." or { Length: > 255 }
-                || name.Contains('\0'))
+                || name.AsSpan().ContainsAny(NotInNames))
             {
                 return stopsAtLink && found?.Kind == PlainKind.Link ? found : null;
             }
 
-            var file = new FileInfo(at = Path.Join(at, name));
-            found = (int)file.Attributes == -1 ? null : ToEntry(file);
+            // Windows makes another path of a name such as NUL, or of one that ends in a dot.
+            string folder = at;
+            var file = new FileInfo(at = Path.Join(folder, name));
+            bool exists = file.FullName == at && (int)file.Attributes != -1 && _names.IsStored(folder, name);
+            found = exists ? ToEntry(file) : null;
         }
 
         return found;
