@@ -7,10 +7,10 @@ NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
-upgrade     1.5   12    alone   formats, the peer protocol, metadata commands
+upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 console     2     10    shared  the console, admin operations
-samples     2     3     shared  formats, recovery, restore
+samples     3     8     shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
@@ -40,7 +40,7 @@ manual      -     9     alone   the commands of README and the task pages, ambry
 packages    -     15    alone   tools/packaging, dependencies, the image, the chart"
 
 # The commits of the releases; docs/formats.md names them.
-RELEASE_1=ee0aad4 RELEASE_2=79533207 RELEASE_LAST=056943e0
+RELEASE_1=ee0aad4 RELEASE_2=79533207 RELEASE_3=056943e0 RELEASE_LAST=03c2144e
 
 is_long() { [ "$form" = long ]; }
 
@@ -59,6 +59,11 @@ system() { count_live "$1" .ci/tests.py tests/Ambry.System.Tests -c Release --tl
 run_system() {
   system system 'Form!=Long'
   is_long || return 0
+  if has_commit $RELEASE_3; then
+    check "system: release 0.3.0 is built" build_release $RELEASE_3
+    # Its stores have fewer metadata replicas than their parity needs.
+    AMBRY_TEST_RELEASE=$releases/$RELEASE_3 system "system of shapes from 0.3.0" 'FullyQualifiedName~A_store_of_an_earlier_release'
+  fi
   if has_commit $RELEASE_LAST; then
     check "system: the last release is built" build_release $RELEASE_LAST
     local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
@@ -102,10 +107,13 @@ run_upgrade() {
   if is_long; then
     upgrade $RELEASE_1
     upgrade $RELEASE_2 --upgrade-with-secret
-    upgrade $RELEASE_LAST --upgrade-with-secret
-    upgrade $RELEASE_LAST --shape one-disk --pace 200
-    upgrade $RELEASE_LAST --shape disk-set --pace 200
-    upgrade $RELEASE_LAST --shape urls --pace 200
+    local release
+    for release in $RELEASE_3 $RELEASE_LAST; do
+      upgrade "$release" --upgrade-with-secret
+      upgrade "$release" --shape one-disk --pace 200
+      upgrade "$release" --shape disk-set --pace 200
+      upgrade "$release" --shape urls --pace 200
+    done
   else
     upgrade $RELEASE_LAST --upgrade-with-secret --pace 200
   fi
@@ -127,19 +135,23 @@ run_console() {
   suites "console over TLS" --tls --suite console
 }
 
-# The system tests open the samples of format 1. The long form adds format 2, the sites, and the disk set degraded and restored.
+# The system tests open the samples of format 1. The long form adds format 2, and all other parts of 0.3.0 and 0.4.0.
 run_samples() {
-  local parts="cluster set" older=()
-  if is_long; then parts+=" sites restored degraded" older=(--suite format2); fi
-  COMPAT_PARTS=$parts count samples compat-tests/run "${older[@]}" --suite release3
+  if is_long; then
+    count samples compat-tests/run --suite format2 --suite release3 --suite release4
+  else
+    COMPAT_PARTS="cluster set" count "samples of 0.3.0" compat-tests/run --suite release3
+    COMPAT_PARTS="drives large degraded" count "samples of 0.4.0" compat-tests/run --suite release4
+  fi
 }
 
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/suites/{published,ldap}.sh compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
+    compat-tests/suites/{published,ldap,release4}.sh compat-tests/lib/releases.sh \
+    compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
-      compat-tests/{differential,disks,import,feed,mixed,pages,sites,release3} compat-tests/packages/{compose,maintenance}.py \
+      compat-tests/{differential,disks,import,feed,mixed,pages,sites,releases} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap}_suite.py compat-tests/lib
 }
 
@@ -194,9 +206,9 @@ run_rejections() { COMPAT_SUITE_SECONDS=2400 suites rejections --suite rejection
 run_mixed() { COMPAT_SUITE_SECONDS=2400 suites mixed --suite mixed; }
 
 run_events() {
-  if is_long && has_commit $RELEASE_LAST; then
-    check "events: the last release is built" build_release $RELEASE_LAST
-    local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
+  if is_long && has_commit $RELEASE_3; then
+    check "events: release 0.3.0 is built" build_release $RELEASE_3
+    local -x AMBRY_TEST_RELEASE_3=$releases/$RELEASE_3
   fi
   COMPAT_BROKERS=$programs/brokers suites events --suite events --suite targets
 }

@@ -16,7 +16,8 @@ from store import Store, create_versioned
 
 MARK, STATUS = {"x-ambry-replica": "1"}, "x-amz-replication-status"
 USE_TARGETS = {"Effect": "Allow", "Action": "admin:SetBucketTarget"}
-RELEASE = os.environ.get("AMBRY_TEST_RELEASE")
+# The programs of 0.3.0, whose rules have no author.
+RELEASE = os.environ.get("AMBRY_TEST_RELEASE_3")
 root = store.s3
 
 
@@ -260,7 +261,7 @@ def restart(server, program):
     server.start()
 
 
-def rules_of_the_last_release_keep_running_in_both_directions():
+def rules_without_an_author_keep_running_in_both_directions():
     near, far = Store(name="near"), Store(name="far")
     near.command[0] = far.command[0] = f"{RELEASE}/ambry"
     with near, far:
@@ -289,4 +290,4 @@ def rules_of_the_last_release_keep_running_in_both_directions():
 
 
 if RELEASE:
-    long_check(rules_of_the_last_release_keep_running_in_both_directions)
+    long_check(rules_without_an_author_keep_running_in_both_directions)

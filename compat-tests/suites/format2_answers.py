@@ -1,6 +1,6 @@
 """Asks a server the questions of a sample's manifest, through S3, IAM and the admin API.
 
-The manifests of format 2 and of later releases have one shape, so the suites `format2` and `release3` share this module.
+The manifests of format 2 and of later releases have one shape, so the suites `format2`, `release3` and `release4` share this module.
 """
 
 import base64
@@ -91,11 +91,11 @@ def rows(field, answers):
     return [row for page in answers for row in page.get(field, [])]
 
 
-def http(url, method="GET", headers=None):
+def http(url, method="GET", headers=None, body=None):
     """Uses no proxy and follows no redirect."""
     host = urlsplit(url).netloc
     connection = HTTPConnection(host, timeout=60)
-    connection.request(method, url.partition(host)[2], headers=headers or {})
+    connection.request(method, url.partition(host)[2], body, headers or {})
     return connection.getresponse()
 
 

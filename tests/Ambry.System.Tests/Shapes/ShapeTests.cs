@@ -90,11 +90,11 @@ public sealed class ShapeTests
     [SkippableTheory]
     [MemberData(nameof(Shapes))]
     [Trait("Form", "Long")]
-    public async Task A_store_of_the_last_release_is_upgraded_and_reaches_the_protection_of_its_parity(Shape shape)
+    public async Task A_store_of_an_earlier_release_is_upgraded_and_reaches_the_protection_of_its_parity(Shape shape)
     {
         await using var store = new ShapedStore(shape, shape == Shape.DiskSet ? 7 : null);
         store.Release = Environment.GetEnvironmentVariable("AMBRY_TEST_RELEASE");
-        Skip.If(store.Release is null, "AMBRY_TEST_RELEASE names no folder with the programs of the last release.");
+        Skip.If(store.Release is null, "AMBRY_TEST_RELEASE names no folder with the programs of an earlier release.");
         store.Flags = shape == Shape.DiskSet ? ["--parity=3"] : [];
         await store.StartAsync();
         await store.PutAsync("old");

@@ -72,8 +72,8 @@ class Store(Answers):
         until(lambda: not self.admin(path)["pending"], "no version is pending")
         return only(self.admin(path), "completed failed")
 
-    def replicas(self):
-        return only(self.bucket("replicas")["versions"], REPLICA_FIELDS)
+    def replicas(self, bucket="replicas"):
+        return only(self.bucket(bucket)["versions"], REPLICA_FIELDS)
 
     def has_caught_up(self):
         state = self.admin("/sites")

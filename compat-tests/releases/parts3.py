@@ -35,8 +35,6 @@ def open_degraded(given, expect):
 
 def open_restored(given, expect):
     server = servers.disk_set()
-    for folder in server.folder.glob("*/mapping"):
-        shutil.rmtree(folder)
     servers.restore_disk_set()
     with running(server):
         store = Store(server, given)
@@ -44,15 +42,15 @@ def open_restored(given, expect):
         expect("stored/accounts/root", store.account("root"))
 
 
-def open_sites(given, expect):
+def open_sites(given, expect, store_of=Store):
     east_server, west_server = servers.sites()
     with running(east_server):
-        expect("east", Store(east_server, given).everything())
+        expect("east", store_of(east_server, given).everything())
     with running(west_server):
-        west = Store(west_server, given)
+        west = store_of(west_server, given)
         expect("west", west.everything())
         with running(east_server):
-            east = Store(east_server, given)
+            east = store_of(east_server, given)
             until(lambda: east.has_caught_up() and west.has_caught_up(), "the sites have caught up")
             expect("merged/buckets", east.buckets())
             expect("merged/buckets", west.buckets())
@@ -68,12 +66,15 @@ def open_cluster(given, expect):
     with running(first, second, third):
         stored = Store(first, given).everything()
         expect("stored", stored)
-        second.kill()
-        store = Store(third, given)
-        until(lambda: "error" not in ask(store.s3.list_objects_v2, Bucket="coded"), "two machines serve")
-        expect("stored/buckets/coded", store.bucket("coded"))
-        expect("delivered", store.deliver_events())
-        expect("finished", store.finish(stored["buckets"]))
+        without_one_machine(second, Store(third, given), stored, expect)
+
+
+def without_one_machine(lost, store, stored, expect):
+    lost.kill()
+    until(lambda: "error" not in ask(store.s3.list_objects_v2, Bucket="coded"), "two machines serve")
+    expect("stored/buckets/coded", store.bucket("coded"))
+    expect("delivered", store.deliver_events())
+    expect("finished", store.finish(stored["buckets"]))
 
 
 def gain_fast_disks(machines, given, expect):

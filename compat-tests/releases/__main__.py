@@ -1,5 +1,6 @@
-"""Runs one part of the suite `release3` in the namespaces that release3.sh creates, and prints "ok" or "not ok"."""
+"""Runs one part of the suite `release3` or `release4` in the namespaces that releases.sh creates, and prints "ok" or "not ok"."""
 
+import importlib
 import json
 import os
 import signal
@@ -11,9 +12,10 @@ import traceback
 from pathlib import Path
 
 from format2_answers import decode
-from parts import PARTS
+from servers import RELEASE
 
-SAMPLES = Path(os.environ["COMPAT_ROOT"], "tests/Ambry.Integration.Tests/Formats/release-0.3")
+PARTS = importlib.import_module(f"parts{RELEASE}").PARTS
+SAMPLES = Path(os.environ["COMPAT_ROOT"], f"tests/Ambry.Integration.Tests/Formats/release-0.{RELEASE}")
 # A later release may add fields to these JSON documents.
 MAY_GROW = ("/admin/", "/accounts/", "/delivered/events/")
 SHOWN_MAX = 20
@@ -77,7 +79,7 @@ def main(part):
     # The first process of a namespace ignores a signal that has no handler.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    with tempfile.TemporaryDirectory(prefix=f"release3-{part}-", dir=os.environ["COMPAT_SCRATCH"]) as folder:
+    with tempfile.TemporaryDirectory(prefix=f"release{RELEASE}-{part}-", dir=os.environ["COMPAT_SCRATCH"]) as folder:
         os.chdir(folder)
         run(part)
 

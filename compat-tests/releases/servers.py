@@ -1,6 +1,7 @@
 """The processes of the samples, which run in the current folder. Their ports and keys are part of the stored data."""
 
 import os
+import shutil
 import subprocess
 import time
 from contextlib import ExitStack, contextmanager
@@ -9,27 +10,33 @@ from pathlib import Path
 from format2_answers import http
 
 AMBRY = os.environ["AMBRY"]
-ROOT_KEYS = ("SAMPLEROOTKEY0000003", "sample-secret-of-the-root-owner-000000003")
+RELEASE = int(os.environ["SAMPLE_RELEASE"])
+# The first port, the disks of the set, and the flags of every server. Undo entries would expire after a week.
+PORT, SET_DISKS, FLAGS = {
+    3: (15000, "set/disks/d{1...4}", ()),
+    4: (25000, "set/disks/d{1...5}", ("--deleted-retention", "14000d")),
+}[RELEASE]
+ROOT_KEYS = (f"SAMPLEROOTKEY{RELEASE:07}", f"sample-secret-of-the-root-owner-{RELEASE:09}")
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.upper().startswith(("AMBRY_", "MINIO_", "AWS_", "HTTP"))}
-SET_DISKS = "set/disks/d{1...4}"
-WEBSITE = "127.0.0.1:15080"
+WEBSITE = f"127.0.0.1:{PORT + 80}"
 WAIT_SECONDS = 120
 
 
-def until(condition, description):
-    deadline = time.monotonic() + WAIT_SECONDS
-    while not condition():
+def until(condition, description, seconds=WAIT_SECONDS):
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
         if time.monotonic() > deadline:
-            raise TimeoutError(f"not within {WAIT_SECONDS} s: {description}")
+            raise TimeoutError(f"not within {seconds} s: {description}")
         time.sleep(0.1)
+    return result
 
 
 class Server:
-    def __init__(self, folder, port, *arguments):
+    def __init__(self, folder, port, *arguments, **variables):
         self.folder = Path(folder)
         self.name = self.folder.name
         self.address, self.admin_address = f"127.0.0.1:{port}", f"127.0.0.1:{port + 1}"
-        self.arguments = arguments
+        self.arguments, self.variables = arguments, variables
         self.process = None
         self.log = Path(f"{self.name}.log")
 
@@ -38,10 +45,10 @@ class Server:
 
     def start(self):
         command = [AMBRY, "server", *self.arguments, "--address", self.address, "--console-address", self.admin_address,
-                   "--segment-size", "8MiB", "--customer-keys-without-tls"]
+                   "--segment-size", "8MiB", "--customer-keys-without-tls", *FLAGS]
         keys = {"MINIO_ROOT_USER": ROOT_KEYS[0], "MINIO_ROOT_PASSWORD": ROOT_KEYS[1]}
         with self.log.open("ab") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT | keys)
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT | self.variables | keys)
 
     def assert_alive(self):
         if self.process.poll() is not None:
@@ -70,25 +77,28 @@ def running(*servers):
         yield
 
 
-def disk_set():
-    return Server("set/disks", 15000, SET_DISKS, "--website-listen", WEBSITE, "--scanner", "av=clamd://127.0.0.1:15091")
+def disk_set(**variables):
+    return Server("set/disks", PORT, SET_DISKS, "--website-listen", WEBSITE, "--scanner", f"av=clamd://127.0.0.1:{PORT + 91}", **variables)
 
 
-def restore_disk_set():
+def restore_disk_set(*flags):
+    for folder in Path("set/disks").glob("*/mapping"):
+        shutil.rmtree(folder)
+    command = [AMBRY, "restore", "--data", SET_DISKS, *flags]
     with open("restore.log", "ab") as log:
-        subprocess.run([AMBRY, "restore", "--data", SET_DISKS], stdout=log, stderr=log, env=ENVIRONMENT, timeout=WAIT_SECONDS, check=True)
+        subprocess.run(command, stdout=log, stderr=log, env=ENVIRONMENT, timeout=WAIT_SECONDS, check=True)
 
 
 def replication_target():
-    return Server("set/copy", 15010, "set/copy")
+    return Server("set/copy", PORT + 10, "set/copy")
 
 
 def sites():
-    ports = {"sites/east": 15020, "sites/west": 15030}
+    ports = {"sites/east": PORT + 20, "sites/west": PORT + 30}
     return [Server(folder, port, folder, "--site-listen", f"127.0.0.1:{port + 2}") for folder, port in ports.items()]
 
 
 def cluster():
-    ports = {"cluster/m1": 15040, "cluster/m2": 15050, "cluster/m3": 15060}
+    ports = {"cluster/m1": PORT + 40, "cluster/m2": PORT + 50, "cluster/m3": PORT + 60}
     disks = [f"http://127.0.0.1:{port}{Path.cwd()}/{folder}/d{disk}" for folder, port in ports.items() for disk in (1, 2)]
     return [Server(folder, port, *disks) for folder, port in ports.items()]
