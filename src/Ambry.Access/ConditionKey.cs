@@ -30,6 +30,8 @@ public sealed class ConditionKey
     /// <summary>Whether the resources of one request may have different values.</summary>
     internal bool MayVaryByResource => Name.StartsWith("s3:", StringComparison.Ordinal);
 
+    internal bool IsAddress => Name == "aws:sourceip";
+
     /// <summary>Whether the key tells how a client has reached the server.</summary>
     internal bool IsOfConnection => Name is "aws:sourceip" or "aws:vpcsourceip" or "aws:sourcevpc" or "aws:sourcevpce"
         or "aws:referer" or "aws:useragent" or "s3:tlsversion" or "s3:authtype" or "s3:signatureversion";

@@ -12,10 +12,12 @@ public sealed class ConditionValues : IRequestContext
 
     private readonly ImmutableDictionary<string, string[]> _values;
 
-    private ConditionValues(ImmutableDictionary<string, string[]> values)
+    private ConditionValues(ImmutableDictionary<string, string[]> values, Forwarding? forwarding = null)
     {
-        _values = values;
+        (_values, Forwarding) = (values, forwarding);
     }
+
+    public Forwarding? Forwarding { get; }
 
     /// <summary>The keys that every request has.</summary>
     public static ConditionValues OfConnection(DateTimeOffset now, IPAddress? address, bool isSecure) => Empty
@@ -25,7 +27,9 @@ public sealed class ConditionValues : IRequestContext
         .With("aws:SecureTransport", isSecure ? "true" : "false");
 
     /// <summary>Sets a key. Without values the key is absent.</summary>
-    public ConditionValues With(string key, params string[] values) => new(_values.SetItem(key, values));
+    public ConditionValues With(string key, params string[] values) => new(_values.SetItem(key, values), Forwarding);
+
+    public ConditionValues With(Forwarding? forwarding) => new(_values, forwarding);
 
     internal long Measure() =>
         _values.IsEmpty ? 0 : _values.Sum(pair => 80 + HeapSize.Of(pair.Key) + HeapSize.Of(pair.Value, HeapSize.Of));

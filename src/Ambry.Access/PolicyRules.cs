@@ -30,6 +30,44 @@ internal static class PolicyRules
             HasForeignClaims = who.Kind == PrincipalKind.RoleSession && who.Account != facts.Owner
                 && who.Account != rootAccount && who.Keys.Find(Provider).Count > 0,
         };
+        var decision = Decide(evaluation, ask, facts);
+        if (!ReadsAddress(who, facts) || facts.Context?.Forwarding is not { } forwarding)
+        {
+            return decision;
+        }
+
+        // Some callers pass over a missing Allow, so it must not hide a Deny for another address.
+        for (var i = 0; i < forwarding.Addresses.Count && !decision.IsExplicitDeny; i++)
+        {
+            var (address, bindsAll) = (forwarding.Addresses[i], forwarding.BindsAllPolicies);
+            var other = Decide(evaluation with { ForwardedAddress = address, BindsAllPolicies = bindsAll }, ask, facts);
+            if (other.IsExplicitDeny || evaluation.Budget.IsExceeded || (decision.Grant, other.Grant) is ({ }, null))
+            {
+                decision = other;
+            }
+        }
+
+        return decision;
+    }
+
+    private static bool ReadsAddress(Principal who, in Facts facts) =>
+        facts.Policy is { ReadsAddress: true } || who.Boundary is { Policy.ReadsAddress: true }
+        || ReadsAddress(who.Policies) || ReadsAddress(who.SessionPolicies);
+
+    private static bool ReadsAddress(IReadOnlyList<NamedPolicy>? policies)
+    {
+        var reads = false;
+        for (var i = 0; !reads && i < policies?.Count; i++)
+        {
+            reads = policies[i].Policy.ReadsAddress;
+        }
+
+        return reads;
+    }
+
+    private static Decision Decide(in Evaluation evaluation, in Ask ask, in Facts facts)
+    {
+        var who = evaluation.Who;
 
         // A bucket policy cannot lock the owner out of repairing it.
         var isRepair = who.Kind == PrincipalKind.Account && who.Account == facts.Owner

@@ -15,7 +15,7 @@ public sealed class ResourceBatch(IEnumerable<Resource> resources)
     private const int CachedPatternsMax = 1000;
 
     private readonly string[] _arns = [.. resources.Select(resource => resource.ToArn()).Order(StringComparer.Ordinal)];
-    private readonly Dictionary<string, (Principal, Policy?)> _byAction = [];
+    private readonly Dictionary<(string Action, string? Forwarded), (Principal, Policy?)> _byAction = [];
     private int _patternCount;
 
     internal int ArnLengthMax => field > 0 ? field : field = _arns.Max(arn => arn.Length);
@@ -23,7 +23,7 @@ public sealed class ResourceBatch(IEnumerable<Resource> resources)
     /// <summary>Returns the caller with narrowed policies, and the narrowed resource policy.</summary>
     internal (Principal Who, Policy? OfResource) Narrow(in Evaluation evaluation, Policy? ofResource)
     {
-        if (_byAction.TryGetValue(evaluation.Action, out var narrowed))
+        if (_byAction.TryGetValue((evaluation.Action, evaluation.ForwardedAddress), out var narrowed))
         {
             return narrowed;
         }
@@ -38,7 +38,7 @@ public sealed class ResourceBatch(IEnumerable<Resource> resources)
         narrowed = (who, ofResource?.Narrow(evaluation, this));
         if (!evaluation.Budget.IsExceeded)
         {
-            _byAction.Add(evaluation.Action, narrowed);
+            _byAction.Add((evaluation.Action, evaluation.ForwardedAddress), narrowed);
         }
 
         return narrowed;

@@ -41,6 +41,9 @@ public sealed record GatewayOptions
     /// <summary>The peers whose X-Forwarded-For and X-Forwarded-Proto headers describe the client.</summary>
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
+    /// <summary>Whether all policies see an unlisted proxy's client, and not only those from MinIO.</summary>
+    public bool AllPoliciesCheckForwarded { get; init; }
+
     /// <summary>The object ownership of a bucket that is created without one.</summary>
     public OwnershipControls DefaultOwnership { get; init; } = OwnershipControls.Default;
 

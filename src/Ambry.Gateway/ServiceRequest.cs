@@ -73,6 +73,7 @@ public sealed class ServiceRequest : IDisposable
     /// <summary>The condition keys that every request has.</summary>
     public ConditionValues ReadKeys() => ConditionValues
         .OfConnection(_time.GetUtcNow(), Origin.Address, Origin.IsSecure)
+        .With(Origin.Claimed.Parse(_options))
         .With("aws:RequestedRegion", _options.Region)
         .With("aws:UserAgent", Head.Headers["User-Agent"] is { } agent ? [agent] : []);
 

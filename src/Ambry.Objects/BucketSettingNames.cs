@@ -74,6 +74,9 @@ public static class BucketSettingNames
     /// <summary>Present if the bucket may have versions with a source's ids.</summary>
     public const string Imported = Metadata.BucketSettings.Imported;
 
+    /// <summary>The text minio or other; see <see cref="BucketSource"/>.</summary>
+    public const string ImportSource = "import-source";
+
     /// <summary>The number, in decimal digits, of the only site that accepts the bucket's writes.</summary>
     public const string WritingSite = "writing-site";
 

@@ -51,6 +51,7 @@ internal sealed class ConsoleCall(HttpContext http, ConsoleBackend backend, Date
 
     /// <summary>The condition keys that all of this caller's requests have.</summary>
     public ConditionValues Keys => field ??= ConditionValues.OfConnection(now, Origin.Address, Origin.IsSecure)
+        .With(backend.S3.Proxies.Parse(Origin.Claimed))
         .With("aws:RequestedRegion", backend.Options.Gateway.Region)
         .With("aws:UserAgent", http.Request.Headers.UserAgent.ToString())
         .With("s3:authType", "REST-HEADER")

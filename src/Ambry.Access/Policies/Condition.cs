@@ -79,6 +79,11 @@ internal sealed class Condition
     public bool Holds(in Evaluation evaluation, bool isInDeny)
     {
         var actual = evaluation.Find(Key);
+        if (evaluation.ForwardedAddress == Forwarding.Unreadable && Key.IsAddress)
+        {
+            return isInDeny;
+        }
+
         if (actual.IsCheckedElsewhere)
         {
             return !isInDeny;

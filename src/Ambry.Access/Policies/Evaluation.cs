@@ -42,7 +42,18 @@ internal readonly ref struct Evaluation
     /// <summary>Whether the keys that name no provider, "jwt:…", are absent.</summary>
     public bool HidesClaims { get; init; }
 
+    /// <summary>Takes the place of the peer's address; see <see cref="Forwarding"/>.</summary>
+    public string? ForwardedAddress { get; init; }
+
+    /// <summary>See <see cref="Forwarding.BindsAllPolicies"/>.</summary>
+    public bool BindsAllPolicies { get; init; }
+
     public required MatchBudget Budget { get; init; }
+
+    /// <summary>Whether the policy sees only the peer. A session's policy follows those of its user.</summary>
+    public bool MustHideForwarded(Policy policy) =>
+        ForwardedAddress is not null && !BindsAllPolicies && !policy.ChecksForwarded
+        && !(policy.Kind == PolicyKind.Session && Who.Policies.Any(named => named.Policy.ChecksForwarded));
 
     public ConditionValue Find(ConditionKey key) =>
         Budget.TrySpend(LookUpSteps + (StepsPerCharacter * key.Name.Length) + (StepsPerTagCharacter * key.Tag.Length))
@@ -53,6 +64,7 @@ internal readonly ref struct Evaluation
     private ConditionValue LookUp(ConditionKey key) => key.Name switch
     {
         "aws:username" => Who.Kind == PrincipalKind.User ? Who.External?.UserName ?? Who.Name : null,
+        "aws:sourceip" when ForwardedAddress is not null => ForwardedAddress,
         "aws:userid" => Who.UniqueId,
         "aws:principalarn" => Who.Kind == PrincipalKind.RoleSession ? Who.IssuerArn : Who.Arn,
         "aws:principalaccount" => Who.AccountNumber,

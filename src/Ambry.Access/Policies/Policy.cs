@@ -36,6 +36,7 @@ public sealed class Policy
     {
         (Text, Kind, ReadsObjectTags) = (source.Text, source.Kind, source.ReadsObjectTags);
         (IsPublic, IsMinio) = (source.IsPublic, source.IsMinio);
+        (ReadsAddress, ChecksForwarded) = (source.ReadsAddress, source.ChecksForwarded);
         (_cached, _own, _ids) = (cached, cached is null ? source._own : null, ids);
     }
 
@@ -69,6 +70,16 @@ public sealed class Policy
         ReadsObjectTags,
         _ids));
 
+    /// <summary>Whether a decision may depend on aws:SourceIp.</summary>
+    internal bool ReadsAddress { get; private init; }
+
+    /// <summary>Whether it was written for MinIO, which takes aws:SourceIp from any peer's headers.</summary>
+    internal bool ChecksForwarded
+    {
+        get => field || IsMinio;
+        private init;
+    }
+
     internal bool IsEmpty => Statements.Length == 0;
 
     private Statement[] Statements => Read(budget: null).Statements;
@@ -91,6 +102,12 @@ public sealed class Policy
     /// <summary>The size that counts against IAM's quotas: the characters other than white space.</summary>
     public static int SizeOf(string json) => json.Count(character => character is not (' ' or '\t' or '\r' or '\n'));
 
+    /// <summary>Whether a document mentions aws:SourceIp, without compiling it.</summary>
+    public static bool NamesAddress(string json) => json.Contains("aws:SourceIp", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The same policy, which also sees the addresses of a <see cref="Forwarding"/>.</summary>
+    public Policy CheckingForwarded() => ReadsAddress ? new(this, _cached, _ids) { ChecksForwarded = true } : this;
+
     /// <summary>Ties ARNs to unique ids, so that a new user or role with an old name inherits no grant.</summary>
     public Policy Bind(IReadOnlyDictionary<string, string> uniqueIdByArn) => new(this, _cached, uniqueIdByArn);
 
@@ -105,8 +122,8 @@ public sealed class Policy
         .ToDictionary(account => account.Name, account => FormattableString.Invariant($"{account.Generation}"));
 
     /// <summary>The policy without the Allows that cover admin operations only by "*" or NotAction.</summary>
-    internal Policy ForOperatorActions() => new(
-        Text, Kind, Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesOperatorAction), ReadsObjectTags);
+    internal Policy ForOperatorActions() =>
+        With(Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesOperatorAction));
 
     /// <summary>Whether the statement at a position of a bucket policy is an Allow that names the caller.</summary>
     internal bool GrantsByName(int position, Principal who) =>
@@ -115,6 +132,11 @@ public sealed class Policy
 
     internal PolicyResult Evaluate(in Evaluation evaluation, string source, string name)
     {
+        if (evaluation.MustHideForwarded(this))
+        {
+            return Evaluate(evaluation with { ForwardedAddress = null }, source, name);
+        }
+
         var result = default(PolicyResult);
         var explains = evaluation.Trace is not null && !evaluation.IsTraceBrief;
         var compiled = evaluation.Budget.IsExceeded ? DenyAll._own! : Read(evaluation.Budget);
@@ -145,12 +167,17 @@ public sealed class Policy
     }
 
     /// <summary>The policy without the Allows that cover the writing of replicas only by a wildcard.</summary>
-    internal Policy ForReplicas() => new(
-        Text, Kind, Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesReplication), ReadsObjectTags);
+    internal Policy ForReplicas() =>
+        With(Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesReplication));
 
     /// <summary>A policy that decides the same for this caller and action on the resources of the batch.</summary>
     internal Policy Narrow(in Evaluation evaluation, ResourceBatch batch)
     {
+        if (evaluation.MustHideForwarded(this))
+        {
+            return Narrow(evaluation with { ForwardedAddress = null }, batch);
+        }
+
         List<Statement> statements = [];
         var all = Read(evaluation.Budget).Statements;
         for (var i = 0; i < all.Length && !evaluation.Budget.IsExceeded; i++)
@@ -161,17 +188,25 @@ public sealed class Policy
             }
         }
 
-        return new Policy(Text, Kind, [.. statements], ReadsObjectTags);
+        return With([.. statements]);
     }
 
     /// <param name="read">Runs again after an eviction, and must give the same statements.</param>
     internal static Policy Cached(PolicyCache cache, Func<Policy> read)
     {
         var first = read();
-        return new Policy(first, cache.Add(first.Text, first._own!, () => read().Statements), first._ids);
+        return new Policy(first, cache.Add(first.Text, first._own!, () => read().Statements), first._ids)
+        {
+            // The text shows a variable too, but not a key with JSON's escapes.
+            ReadsAddress = NamesAddress(first.Text)
+                || first.Statements.Any(one => one.Conditions.Any(test => test.Key.IsAddress)),
+        };
     }
 
     internal CompiledPolicy Read(MatchBudget? budget) => _own ?? _cached!.Read(budget);
+
+    private Policy With(Statement[] statements) =>
+        new(Text, Kind, statements, ReadsObjectTags) { ReadsAddress = ReadsAddress, ChecksForwarded = ChecksForwarded };
 
     private static Policy OfEverything(string effect) => PolicyReader.Read(
         $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"*","Resource":"*"}]}""",

@@ -74,6 +74,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
         Task<SpaceReport?> space = TryInTimeAsync<SpaceReport>(limit => SpaceReports.AskAsync(view, limit)!, token);
         Task<string[]?> plain = TryInTimeAsync(limit => IdentityRules.FindPlainSecretsAsync(view.Node, limit), token);
+        Task<string[]?> proxied = TryInTimeAsync(limit => ProxyAdvice.FindAsync(view, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         NodeSummary[] others = await asking;
@@ -113,7 +114,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
                 "status.md#fault-tolerance"));
         }
 
-        string?[] notes = [.. NotesOn(metadata), .. await plain ?? []];
+        string?[] notes = [.. NotesOn(metadata), .. await plain ?? [], .. await proxied ?? []];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(
             verdict, view.Time.GetUtcNow(), findings, [.. notes.OfType<string>()], ReadCapacity(), nodes, metadata)

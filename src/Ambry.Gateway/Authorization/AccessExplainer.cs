@@ -236,6 +236,8 @@ public sealed class AccessExplainer
 
     private sealed class Context(ConditionValues given, ConditionValues defaults, AccessTarget target) : IRequestContext
     {
+        public Forwarding? Forwarding => given.Forwarding;
+
         public ConditionValue Find(ConditionKey key) =>
             given.Find(key) is { Count: > 0 } value ? value
             : key.Name == "s3:existingobjecttag/" ? key.FindTag(target.Version?.Tags)

@@ -70,7 +70,7 @@ internal sealed class BucketAccessCache(
             ? null
             : await ReadAsync(bucket, BucketSettingNames.Acl, token);
         var access = new BucketAccess(
-            policy,
+            BucketSource.MayBeMinio(bucket) ? policy?.CheckingForwarded() : policy,
             ownership,
             acl is null ? null : AclCodec.Read(acl.Value.Span, bucket.Owner),
             BlockCodec.Read(await ReadAsync(bucket, BucketSettingNames.PublicAccessBlock, token)) ?? default)

@@ -9,6 +9,8 @@ internal sealed class RequestContext(
 {
     private AttributeKeys? _attributes;
 
+    public Forwarding? Forwarding => request.Forwarding;
+
     public ConditionValue Find(ConditionKey key) => target.Keys?.Find(key) is { Count: > 0 } own ? own : key.Name switch
     {
         "aws:resourceaccount" or "s3:resourceaccount" =>

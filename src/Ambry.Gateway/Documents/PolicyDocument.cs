@@ -33,6 +33,7 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
         var policy = Parse(call.BucketName, body.Span);
         var ids = ResolvePrincipals(call, policy);
         var owner = target.Bucket?.Owner ?? call.Owner;
+        policy = target.Bucket is { } bucket && BucketSource.MayBeMinio(bucket) ? policy.CheckingForwarded() : policy;
         target = target with { Access = target.Access with { Policy = policy } };
         if (policy.IsPublic
             && (target.Access.Block | (await accounts.ReadAsync(owner, call.Aborted) ?? default))

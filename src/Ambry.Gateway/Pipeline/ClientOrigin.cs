@@ -13,26 +13,35 @@ namespace Ambry.Gateway.Pipeline;
 /// <param name="IsForwarded">Whether the connection is a proxy's, so that its TLS version is not the client's.</param>
 public readonly record struct ClientOrigin(IPAddress? Address, bool IsSecure, bool IsForwarded)
 {
+    /// <summary>The claims of a peer that is not believed. They can only take rights away.</summary>
+    public ForwardingHeaders Claimed { get; init; }
+
     public static ClientOrigin Of(HttpContext http, IReadOnlyList<IPNetwork> trustedProxies)
     {
         var address = http.Connection.RemoteIpAddress is { } peer ? AddressRanges.Unmap(peer) : null;
         var headers = http.Request.Headers;
-        if (!IsTrusted(address, trustedProxies)
+        if (!IsIn(address, trustedProxies)
             || !(headers.ContainsKey("X-Forwarded-For") || headers.ContainsKey("X-Forwarded-Proto")))
         {
-            return new ClientOrigin(address, http.Features.Get<ITlsHandshakeFeature>() is not null, false);
+            return new ClientOrigin(address, http.Features.Get<ITlsHandshakeFeature>() is not null, false)
+            {
+                Claimed = ForwardingHeaders.Of(http, trustedProxies),
+            };
         }
 
         // Each proxy appends its peer, so the entries left of the first untrusted address are the client's own text.
         var hops = headers["X-Forwarded-For"].ToString().Split(',', StringSplitOptions.TrimEntries);
-        for (var i = hops.Length - 1; i >= 0 && IsTrusted(address, trustedProxies); i--)
+        for (var i = hops.Length - 1; i >= 0 && IsIn(address, trustedProxies); i--)
         {
             address = IPEndPoint.TryParse(hops[i], out var hop) ? AddressRanges.Unmap(hop.Address) : null;
         }
 
         var schemes = headers["X-Forwarded-Proto"].ToString().Split(',', StringSplitOptions.TrimEntries);
         var isSecure = schemes.All(scheme => scheme.Equals("https", StringComparison.OrdinalIgnoreCase));
-        return new ClientOrigin(address, isSecure, IsForwarded: true);
+        return new ClientOrigin(address, isSecure, IsForwarded: true)
+        {
+            Claimed = ForwardingHeaders.Of(http, trustedProxies),
+        };
     }
 
     public static bool IsFromUnlistedProxy(HttpContext http, IReadOnlyList<IPNetwork> trustedProxies)
@@ -40,14 +49,14 @@ public readonly record struct ClientOrigin(IPAddress? Address, bool IsSecure, bo
         var headers = http.Request.Headers;
         return (headers.ContainsKey("X-Forwarded-For") || headers.ContainsKey("X-Real-IP")
                 || headers.ContainsKey("Forwarded"))
-            && http.Connection.RemoteIpAddress is { } peer && !IsTrusted(AddressRanges.Unmap(peer), trustedProxies);
+            && http.Connection.RemoteIpAddress is { } peer && !IsIn(AddressRanges.Unmap(peer), trustedProxies);
     }
 
-    private static bool IsTrusted(IPAddress? address, IReadOnlyList<IPNetwork> proxies)
+    internal static bool IsIn(IPAddress? address, IReadOnlyList<IPNetwork> networks)
     {
-        for (var i = 0; address is not null && i < proxies.Count; i++)
+        for (var i = 0; address is not null && i < networks.Count; i++)
         {
-            if (proxies[i].Contains(address))
+            if (networks[i].Contains(address))
             {
                 return true;
             }

@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -10,6 +11,12 @@ namespace Ambry.Gateway.Pipeline;
 public sealed class UnlistedProxies(GatewayOptions options, TimeProvider time, ILogger logger)
 {
     private long _quietUntil = long.MinValue;
+
+    /// <summary>Whether some policies may take a proxy's address for that of its clients.</summary>
+    public bool MayMisleadPolicies => !options.AllPoliciesCheckForwarded
+        && (options.TrustedProxies.Count == 0 || Volatile.Read(ref _quietUntil) != long.MinValue);
+
+    public Forwarding? Parse(ForwardingHeaders claimed) => claimed.Parse(options);
 
     public void Note(HttpContext http)
     {

@@ -90,6 +90,8 @@ internal sealed class ReplicationRights(
 
     private sealed class Context(ConditionValues own, IRequestContext request) : IRequestContext
     {
+        public Forwarding? Forwarding => request.Forwarding;
+
         public ConditionValue Find(ConditionKey key) =>
             own.Find(key) is { Count: > 0 } value ? value
             : key.Name is "s3:existingobjecttag/" or "s3:versionid" ? default

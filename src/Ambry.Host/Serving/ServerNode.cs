@@ -15,6 +15,7 @@ using Ambry.Gateway.Limits;
 using Ambry.Gateway.Scanning;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
+using Ambry.Host.Minio;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
@@ -61,6 +62,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     private readonly RateLimits _rates = new(TimeProvider.System);
     private NodeContext _node;
     private IDisk? _folder;
+    private bool _checksForwarded;
     private volatile StatusMonitor? _monitor;
 
     private ServerNode(NodeContext node) => _node = node;
@@ -370,7 +372,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
                 Kms = new NodeKms(_node, metadataStore, Seal, vault);
                 lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
                 QuerySetup query = Secrets.QuerySetupOf(MetadataStore);
-                var late = setup with { Options = options with { Keys = Kms.Service }, Query = query, Kms = Kms };
+                var known = options with { Keys = Kms.Service, AllPoliciesCheckForwarded = _checksForwarded };
+                var late = setup with { Options = known, Query = query, Kms = Kms };
                 return S3Component.Open(lifetime, late, metadataStore);
             },
             Workers,
@@ -401,6 +404,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         await FeedComponent.LearnStateAsync(store.Feed, token);
+        _checksForwarded = await ForwardingMark.PrepareAsync(_node, store, token);
         await UndoComponent.PrepareAsync(_node, store.Trash, token);
         return store;
     }

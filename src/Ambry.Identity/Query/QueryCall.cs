@@ -101,6 +101,8 @@ internal sealed class QueryCall(
 
     private sealed class Keys(IRequestContext? ofAction, ConditionValues ofRequest) : IRequestContext
     {
+        public Forwarding? Forwarding => ofRequest.Forwarding;
+
         public ConditionValue Find(ConditionKey key) =>
             ofRequest.Find(key) is { Count: > 0 } value ? value : ofAction?.Find(key) ?? default;
     }

@@ -77,6 +77,7 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
             return false;
         }
 
+        await RecordSourceAsync(name, settings.Bucket.IsMinio || settings.IsMinioFolder, token);
         BucketRecord here = await EnrolAsync(name, token);
         var plan = new SettingPlan(services, import.Origin, options, settings, here);
         await plan.MakeAsync(token);
@@ -138,6 +139,20 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
 
         Task RecordAsync(ImportedSetting? setting) =>
             services.Ledgers.ChangeAsync(here, ledger => ledger.With(name, setting), token);
+    }
+
+    /// <summary>Comes before the policy and the objects. A later run from the same source changes nothing.</summary>
+    private async Task RecordSourceAsync(string name, bool isMinio, CancellationToken token)
+    {
+        BucketRecord here = (await services.Store.FindBucketAsync(name, token)).Require();
+        BucketLedger ledger = await services.Ledgers.ReadAsync(here, token);
+        if (ledger.IsInherited || ledger.Origins.Contains(import.Origin))
+        {
+            return;
+        }
+
+        var kind = isMinio || BucketSource.MayBeMinio(here) ? BucketSource.Minio : BucketSource.Other;
+        await SetAsync(name, BucketSettingNames.ImportSource, kind, token);
     }
 
     /// <summary>Comes before the lifecycle rules, which would otherwise start at once.</summary>

@@ -43,6 +43,11 @@ internal static class SettingRewrites
     /// <summary>At MinIO a bucket policy decides only unsigned requests. Here its Deny would bind every user.</summary>
     public static string AdaptMinioPolicy(string policy, List<string> notes)
     {
+        if (Policy.NamesAddress(policy))
+        {
+            notes.Add("its policy tests aws:SourceIp; if clients come through a proxy, list it in s3.trustedProxies");
+        }
+
         JsonObject[] statements;
         JsonNode root;
         try

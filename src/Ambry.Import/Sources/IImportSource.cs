@@ -60,6 +60,9 @@ internal sealed record SourceBucket(string Name, bool HasVersions, bool HasLock,
 /// <summary>The settings of a bucket, as this store takes them.</summary>
 internal sealed record SourceSettings(SourceBucket Bucket)
 {
+    /// <summary>Whether the source is a folder that MinIO has served.</summary>
+    public bool IsMinioFolder { get; set; }
+
     /// <summary>In the order in which they are set.</summary>
     public List<(BucketDocumentKind Kind, string Text)> Documents { get; } = [];
 

@@ -50,6 +50,7 @@ internal sealed class MinioFiles(PlainFolder folder)
     public void AddSettings(SourceSettings settings)
     {
         string path = $"{System}/buckets/{settings.Bucket.Name}";
+        settings.IsMinioFolder = _isThere;
         settings.Unknown.UnionWith(Enum.GetValues<BucketDocumentKind>());
         if (_isThere && folder.Find($"{path}/.metadata.bin") is null)
         {

@@ -12,7 +12,8 @@ internal static class AddressEndpoint
     {
         (string bucket, string key) = ($"{call.Http.Request.Query["bucket"]}", $"{call.Http.Request.Query["key"]}");
         string[] origin = ShareEndpoint.FindPublicOrigin(call, settings).Split("://");
-        var keys = ConditionValues.OfConnection(call.Now, call.Origin.Address, origin[0] == Uri.UriSchemeHttps);
+        var keys = ConditionValues.OfConnection(call.Now, call.Origin.Address, origin[0] == Uri.UriSchemeHttps)
+            .With(call.Keys.Forwarding);
 
         // Browsers would remove such a segment, and reach another object.
         bool isPublic = key.Length > 0 && !key.Split('/').Any(segment => segment is "." or "..")

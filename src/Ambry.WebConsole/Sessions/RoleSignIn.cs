@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Ambry.Gateway.Pipeline;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Oidc;
@@ -103,7 +104,7 @@ internal static class RoleSignIn
         http.Features.Set(user);
         http.Features.Set(call.Http.Features.Get<ITlsHandshakeFeature>());
         http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = "/";
-        foreach (string header in (string[])["Host", "User-Agent", "X-Forwarded-For", "X-Forwarded-Proto"])
+        foreach (string header in (string[])["Host", "User-Agent", "X-Forwarded-Proto", .. ForwardingHeaders.Names])
         {
             http.Request.Headers[header] = call.Http.Request.Headers[header];
         }
