@@ -187,7 +187,7 @@ run_disks() {
   fi
 }
 
-run_import() { suites import --suite import; }
+run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 
 run_drives() {
   local parts=drives

@@ -14,8 +14,9 @@ need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
 run_part() (
   case $1 in
     minio | again | proxied | drives | unreadable) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
+    forwarded) need_conda minio minio-server; need_conda mc minio-client; need_conda nginx nginx ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
-    fallback | volume) need_conda minio minio-server ;;
+    fallback | slashes | volume) need_conda minio minio-server ;;
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
   esac
   { mkdir "$COMPAT_SCRATCH/import-$1" && cd "$COMPAT_SCRATCH/import-$1"; } || exit 1
@@ -26,7 +27,7 @@ run_part() (
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
-for part in ${COMPAT_PARTS:-$(sized "minio again proxied peers fallback folder" "minio again folder")}; do
+for part in ${COMPAT_PARTS:-$(sized "minio again proxied peers fallback folder slashes forwarded" "minio again folder")}; do
   case $part in
     speed | memory) wait; run_part "$part" ;;
     *) run_part "$part" & ;;

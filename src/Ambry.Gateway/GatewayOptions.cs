@@ -100,6 +100,9 @@ public sealed record GatewayOptions
     /// <summary>Null refuses the versions of MinIO's replication.</summary>
     public ReplicaWrites? Replicas { get; init; }
 
+    /// <summary>The objects without an import's fall-back; null if the gateway's store has none.</summary>
+    public IObjectStore? LocalObjects { get; init; }
+
     /// <summary>Null for a store that keeps no deleted objects.</summary>
     public ObjectUndo? Undo { get; init; }
 

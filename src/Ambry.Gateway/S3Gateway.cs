@@ -56,6 +56,7 @@ public sealed class S3Gateway : IDisposable
     private readonly Authorizer _authorizer;
     private readonly OperationHandlers _handlers;
     private readonly MinioExtensions _extensions;
+    private readonly LeadingSlashes _slashes;
     private readonly ErrorResponses _errors;
     private readonly AccessRecorder _recorder;
     private readonly WebsiteEndpoint _website;
@@ -101,6 +102,7 @@ public sealed class S3Gateway : IDisposable
         _handlers = new(store, blocks, rules, new(IsStillAllowedAsync, buckets, time), options, time, undo);
         _website = new WebsiteEndpoint(store, rules, _authorizer, _handlers, _cors, options);
         _extensions = new(store, rules, itemsOf, options, time);
+        _slashes = new LeadingSlashes(store, options);
         InProcess = new InProcessS3(store, calls, rules, options, time);
         Search = new ObjectSearch(store, calls, options, _metrics, time);
         RootBuckets = new RootBuckets(store, calls, rules.Policy, options);
@@ -358,6 +360,7 @@ public sealed class S3Gateway : IDisposable
 
         ZipHandler.Retarget(call);
         await _shares.AdmitAsync(call);
+        await _slashes.RetargetAsync(call);
         await _authorizer.CheckAsync(call);
         return call.Rates?.WithBuckets(call).Admit(call);
     }

@@ -77,6 +77,9 @@ public static class BucketSettingNames
     /// <summary>The text minio or other; see <see cref="BucketSource"/>.</summary>
     public const string ImportSource = "import-source";
 
+    /// <summary>Present if requests for "/a" mean the key "a", as at MinIO.</summary>
+    public const string DropSlashes = "drop-slashes";
+
     /// <summary>The number, in decimal digits, of the only site that accepts the bucket's writes.</summary>
     public const string WritingSite = "writing-site";
 

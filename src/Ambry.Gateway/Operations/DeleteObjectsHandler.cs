@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Access.Records;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -28,6 +29,8 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
 
     private static readonly BodyRules Rules = BodyRules.Document with { RequiresIntegrityHeader = true };
 
+    private readonly LeadingSlashes _slashes = new(store, options);
+
     public S3OperationKind Kind => S3OperationKind.DeleteObjects;
 
     public async Task HandleAsync(S3Call call)
@@ -35,6 +38,11 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         var body = await RequestBody.ReadDocumentAsync(call, Rules, options.DeleteDocumentBytesMax);
         var request = DeleteObjectsRequest.Parse(body);
+        if (request.Items.Any(item => item.Key.Span is [(byte)'/', ..]))
+        {
+            request = request with { Items = await FindKeysAsync(call, [.. request.Items]) };
+        }
+
         var results = new XmlDeleted[request.Items.Count];
         if (Permissions.HasPolicies(call.Caller, call.Access))
         {
@@ -53,6 +61,20 @@ internal sealed class DeleteObjectsHandler(IObjectStore store, GatewayOptions op
         });
         await ResponseDocuments.WriteAsync(
             call, StatusCodes.Status200OK, new DeleteResultDocument(results, request.IsQuiet));
+    }
+
+    /// <summary>Comes before any deletion, so that a name that is listed twice means one key.</summary>
+    private async Task<DeleteObjectsItem[]> FindKeysAsync(S3Call call, DeleteObjectsItem[] items)
+    {
+        var bounds = new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = call.Aborted };
+        await Parallel.ForAsync(0, items.Length, bounds, async (index, token) =>
+        {
+            if (await _slashes.FindKeyAsync(call.Approved, items[index].Key, token) is { } key)
+            {
+                items[index] = items[index] with { Key = key };
+            }
+        });
+        return items;
     }
 
     /// <param name="deciding">Guards the state that the decisions of the request share.</param>

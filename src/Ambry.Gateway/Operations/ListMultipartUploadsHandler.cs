@@ -1,3 +1,6 @@
+using System.Text;
+using Ambry.Access;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -26,8 +29,32 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
         var listed = request.UploadIdMarker == Guid.Empty
             ? ObjectError.NoSuchUpload
             : await store.ListUploadsAsync(call.Bucket, request, call.Aborted);
+        if (listed is { Value.Items: [] } or { Error: ObjectError.NoSuchUpload } && request.UploadIdMarker != Guid.Empty
+            && LeadingSlashes.Shorten(call.Approved, request.Prefix.Span) is { } key)
+        {
+            listed = await ListKeyAsync(call, request, key);
+        }
+
         var listing = listed.Error == ObjectError.NoSuchUpload ? throw InvalidMarker(query) : listed.Require(call);
         await ResponseDocuments.WriteAsync(call, StatusCodes.Status200OK, Show(call, query, listing));
+    }
+
+    /// <summary>MinIO takes the prefix for a whole key, and shows its uploads under the name that was sent.</summary>
+    private async Task<Outcome<UploadListPage>> ListKeyAsync(S3Call call, UploadListQuery asked, byte[] key)
+    {
+        var keys = ConditionValues.Empty.With("s3:prefix", Encoding.UTF8.GetString(key));
+        call.Permissions.Require(call, "s3:ListBucketMultipartUploads", call.TargetFor(default) with { Keys = keys });
+        var marker = LeadingSlashes.Shorten(call.Approved, asked.KeyMarker.Span) ?? asked.KeyMarker;
+        var query = asked with { Prefix = key, KeyMarker = marker };
+        var listed = await store.ListUploadsAsync(call.Bucket, query, call.Aborted);
+        if (listed.Value is not { } page)
+        {
+            return listed;
+        }
+
+        UploadListItem[] own =
+            [.. page.Items.Where(one => one.Key.Length == key.Length).Select(one => one with { Key = asked.Prefix })];
+        return page with { Items = own, IsTruncated = page.IsTruncated && own.Length == page.Items.Count };
     }
 
     private static S3Exception InvalidMarker(ListUploadsQuery query) =>
@@ -44,7 +71,7 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
         {
             if (item.Upload is { } upload)
             {
-                uploads.Add(Show(call, upload));
+                uploads.Add(Show(call, item.Key, upload));
             }
             else
             {
@@ -71,8 +98,8 @@ internal sealed class ListMultipartUploadsHandler(IObjectStore store) : IOperati
             prefixes);
     }
 
-    private static XmlUpload Show(S3Call call, UploadRecord upload) => new(
-        upload.Key.Bytes,
+    private static XmlUpload Show(S3Call call, ReadOnlyMemory<byte> key, UploadRecord upload) => new(
+        key,
         UploadIds.Format(upload.Id),
         call.Owners.Show(upload.Owner),
         ObjectAcls.ShowOwner(call, upload),

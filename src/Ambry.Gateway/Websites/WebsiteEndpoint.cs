@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Access;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
@@ -34,6 +35,8 @@ internal sealed class WebsiteEndpoint(
     private static readonly S3Operation Get = S3OperationTable.Find(S3OperationKind.GetObject);
     private static readonly S3Operation Head = S3OperationTable.Find(S3OperationKind.HeadObject);
     private static readonly S3Operation Preflight = S3OperationTable.Find(S3OperationKind.CorsPreflight);
+
+    private readonly LeadingSlashes _slashes = new(store, options);
 
     public async Task RunAsync(S3Call call, WebsiteVisit visit)
     {
@@ -133,11 +136,12 @@ internal sealed class WebsiteEndpoint(
             ?? throw Documents.BucketDocument.Absent(call, S3Errors.NoSuchWebsiteConfiguration);
     }
 
-    private ValueTask AuthorizeAsync(S3Call call, string key)
+    private async ValueTask AuthorizeAsync(S3Call call, string key)
     {
         (call.Prefetched, call.Keys, call.IsAllowedByAcl) = (null, null, false);
         call.Target = call.Target.WithKey(Encoding.UTF8.GetBytes(key));
-        return authorizer.CheckAsync(call);
+        await _slashes.RetargetAsync(call);
+        await authorizer.CheckAsync(call);
     }
 
     private async Task SendAsync(S3Call call, string key)

@@ -76,7 +76,7 @@ internal static class S3Component
         SiteNode sites = SiteComponent.Open(parts, setup, metadataStore, objects);
         setup.Kms!.DeleteOnlyIf(sites.MayExpireAsync);
         GatewayOptions options = setup.Options with { Targets = targets, Sites = sites.Reads };
-        options = options with { Undo = objects.OpenUndo(metadataStore) };
+        options = options with { Undo = objects.OpenUndo(metadataStore), LocalObjects = objects };
         options = options with { Replicas = new ReplicaWrites(metadataStore, imports.Objects) };
         options = options with { WriteParquet = InventoryComponent.FindParquet() };
         var gateway = parts.Own(new S3Gateway(store, setup.Accounts, time, node.Ids, logs, options));

@@ -153,6 +153,10 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
 
         var kind = isMinio || BucketSource.MayBeMinio(here) ? BucketSource.Minio : BucketSource.Other;
         await SetAsync(name, BucketSettingNames.ImportSource, kind, token);
+        if (isMinio)
+        {
+            await SetAsync(name, BucketSettingNames.DropSlashes, "1"u8.ToArray(), token);
+        }
     }
 
     /// <summary>Comes before the lifecycle rules, which would otherwise start at once.</summary>

@@ -30,7 +30,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
         "POST /imports", "POST /imports/{name}/finish", "POST /imports/free",
         "POST /tiers/flush", "POST /buckets/{bucket}/tier", "POST /feed/enable", "POST /targets/{name}",
-        "POST /targets/{name}/retry", "POST /targets/{name}/skip",
+        "POST /targets/{name}/retry", "POST /targets/{name}/skip", "POST /buckets/{bucket}/slashes",
         "DELETE /targets/{name}", "POST /targets/{name}/test", "POST /targets/{name}/replay",
         "POST /targets/{name}/resync", "POST /sites/verify", "POST /sites/repair", "POST /sites/promote",
         "POST /sites/peers/{name}/address", "POST /sites/peers/{name}/retry", "POST /sites/peers/{name}/give-up",

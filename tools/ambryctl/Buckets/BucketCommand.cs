@@ -5,7 +5,7 @@ using Ambry.Control.Credentials;
 
 namespace Ambry.Control.Buckets;
 
-/// <summary>`ambryctl bucket`: shows the buckets of all accounts. They are created and changed through S3.</summary>
+/// <summary>`ambryctl bucket`: shows the buckets of all accounts. They are created and deleted through S3.</summary>
 internal static class BucketCommand
 {
     [TopLevelVerb("bucket")]
@@ -37,6 +37,6 @@ internal static class BucketCommand
 
             return 0;
         });
-        return new Command("bucket", "The buckets of all accounts.") { list };
+        return new Command("bucket", "The buckets of all accounts.") { list, SlashesCommand.Create(io) };
     }
 }

@@ -15,6 +15,7 @@ import { allowLogDelivery } from "./log-delivery.js";
 import { usageCard } from "./quota.js";
 import { replicationCard } from "./replication.js";
 import { scanCard } from "./scan.js";
+import { slashesCard } from "./slashes.js";
 import { tierCard } from "./tier.js";
 import { cacheCard, websiteCard } from "./website.js";
 
@@ -207,6 +208,7 @@ export function settingsPage(bucket) {
             "General",
             usageCard(bucket),
             tierCard(bucket),
+            slashesCard(bucket),
             may.GetBucketTagging && tagsCard(bucket.name, undefined, may.PutBucketTagging),
         ),
         group(
