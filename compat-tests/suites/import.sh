@@ -27,7 +27,7 @@ run_part() (
 )
 
 # The parts often wait, so they run side by side. A measurement has the machine to itself.
-for part in ${COMPAT_PARTS:-$(sized "minio again proxied peers fallback folder slashes forwarded" "minio again folder")}; do
+for part in ${COMPAT_PARTS:-$(sized "minio again proxied peers fallback folder slashes forwarded" "minio again folder slashes")}; do
   case $part in
     speed | memory) wait; run_part "$part" ;;
     *) run_part "$part" & ;;

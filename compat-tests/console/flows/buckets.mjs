@@ -76,7 +76,9 @@ export default {
         await submit(page, "Save", { "Default retention": "Governance", Period: "3" });
         await click(card(page, "Tags"), "Edit");
         await submit(page, "Save", { "Tag name": "team", "Tag value": "finance" });
-        await put(Bucket, { ledger: "1" });
+        await click(card(page, "Leading slashes"), "Drop or keep");
+        await submit(page, "Save", { Slashes: "Dropped: /a means the key a, as at MinIO" });
+        await put(Bucket, { "/ledger": "1" });
         const stored = await s3.headObject({ Bucket, Key: "ledger" });
         assert.deepEqual([stored.ServerSideEncryption, stored.ObjectLockMode], ["AES256", "GOVERNANCE"]);
         assert.deepEqual((await s3.getBucketTagging({ Bucket })).TagSet, [{ Key: "team", Value: "finance" }]);
