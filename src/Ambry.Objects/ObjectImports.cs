@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
 using Ambry.Objects.Encryption;
@@ -17,6 +18,7 @@ public sealed class ObjectImports
 
     private readonly IMetadataStore _metadata;
     private readonly ImportOperations _imports;
+    private readonly IBlobRouter _router;
     private readonly IIdSource _ids;
     private readonly LockClock _locks;
     private readonly PendingBlobs _pending;
@@ -31,7 +33,7 @@ public sealed class ObjectImports
         PendingBlobs pending)
     {
         (_metadata, _imports, _ids, _locks, _pending) = (metadata, imports, ids, locks, pending);
-        _content = new ContentWriter(metadata, router);
+        (_router, _content) = (router, new ContentWriter(metadata, router));
     }
 
     /// <summary>Exceptions of the content stream propagate, and nothing is stored.</summary>
@@ -44,9 +46,7 @@ public sealed class ObjectImports
             return ErrorOf(await _imports.InsertAsync(bucket, key, fallback, marker, imported.Replaces, token));
         }
 
-        var begun = await _pending.BeginAsync(bucket, key, bucket.Owner, _ids.NextId(), token);
-        long length = request.Content.LengthBytes ?? 0;
-        begun = begun with { CommitDeadline = begun.CommitDeadline.AddSeconds(length / BytesPerSecondMin) };
+        var begun = Extend(await _pending.BeginAsync(bucket, key, bucket.Owner, _ids.NextId(), token), request.Content);
         var tier = ObjectPlacement.Of(bucket, request.Headers);
         var options = PendingBlobs.ToOptions(
             begun, request.Content.LengthBytes, () => begun.Describe(imported.Describe(begun.Owner)), tier);
@@ -63,27 +63,61 @@ public sealed class ObjectImports
             imported = imported with { Put = request with { Fields = _locks.ApplyDefault(bucket, fields) } };
         }
 
-        if (_pending.IsTooLate(begun, put.Id))
-        {
-            await _pending.DiscardAsync(put.Id, DeleteScope.Unused);
-            return ObjectError.Unavailable;
-        }
-
         var version = imported.Describe(bucket.Owner) with
         {
             ReferenceId = begun.ReferenceId,
             Blob = new BlobReference(put.Id),
             SizeBytes = request.Content.PlainBytesOf(put.SizeBytes),
         };
-        var result = await _imports.InsertAsync(
-            bucket, key, fallback, version, imported.Replaces, CancellationToken.None);
-        result = await _pending.RescueAsync(begun, put.Id, result);
-        if (result.Error.HadNoEffect())
+        return await CommitAsync(begun, put.Id, () => _imports.InsertAsync(
+            bucket, key, fallback, version, imported.Replaces, CancellationToken.None));
+    }
+
+    /// <summary>Gives a version the request's content and envelope. Its size stays, so no quota applies.</summary>
+    public async ValueTask<ObjectError> ReplaceContentAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion wrong, PutObjectRequest request, CancellationToken token)
+    {
+        if (await _imports.RequireRepairsAsync(token) is not MetadataError.None and var refusal)
         {
-            await _pending.DiscardAsync(put.Id, DeleteScope.Unused);
+            return ObjectErrorMap.From(refusal);
         }
 
-        return ErrorOf(result);
+        // Sites and rebuilds know a version by its reference id. But a change of the master key that is in progress
+        // must fail, or it would bring the former data key back.
+        var right = wrong with
+        {
+            ReferenceId = wrong.IsEncrypted() ? _ids.NextId() : wrong.ReferenceId,
+            Fields = wrong.Fields.With(request.Fields),
+            Checksum = wrong.IsImported ? wrong.Checksum : null,
+        };
+        var content = request.Content;
+        var begun = Extend(await _pending.BeginAsync(bucket, key, right.Owner, right.ReferenceId, token), content);
+        var options = PendingBlobs.ToOptions(
+            begun, content.LengthBytes, () => begun.Describe(right), ObjectPlacement.Of(bucket, right.Headers));
+        var put = await _router.PutAsync(options, content.Stream, token);
+        return put.Error != RouterError.None
+            ? ObjectErrorMap.From(put.Error)
+            : await CommitAsync(begun, put.Id, () => _imports.ReplaceContentAsync(
+                bucket, key, wrong, right with { Blob = new BlobReference(put.Id) }, CancellationToken.None));
+    }
+
+    /// <summary>Lets an import read a version. Like its writes, that needs no grant.</summary>
+    public StoredObject ToStored(BucketRecord bucket, ObjectKey key, ObjectVersion version) =>
+        StoredObject.Of(new ObjectPath(bucket.Ref, key.Bytes), bucket, version);
+
+    /// <summary>Whether an import wrote a blob, and the id of that version at its source.</summary>
+    /// <exception cref="IOException">The blob is unavailable.</exception>
+    public async ValueTask<(bool IsImported, string? SourceId)> FindSourceAsync(BlobId blob, CancellationToken token)
+    {
+        var read = await _router.GetPropertiesAsync(blob, ReadScope.IncludeDeleted, token);
+        if (read.Error != RouterError.None)
+        {
+            throw new IOException($"its content cannot be read ({read.Error})");
+        }
+
+        return ObjectBlobMetadata.TryDecode(read.UserMetadata, out var written) && written is { ImportedNumber: not 0 }
+            ? (true, written.Fields.Find(VersionFields.SourceId) is { } id ? Encoding.UTF8.GetString(id.Span) : null)
+            : default;
     }
 
     /// <param name="tags">Null removes the version, unless it is locked.</param>
@@ -102,4 +136,26 @@ public sealed class ObjectImports
         ErrorOf(await _metadata.SetLockAsync(bucket, key, version, change, _locks.Check(true), token));
 
     private static ObjectError ErrorOf(ObjectResult result) => ObjectErrorMap.From(result.Error);
+
+    private static ObjectBlobMetadata Extend(ObjectBlobMetadata begun, ObjectContent content) =>
+        begun with { CommitDeadline = begun.CommitDeadline.AddSeconds((content.LengthBytes ?? 0) / BytesPerSecondMin) };
+
+    /// <summary>Gives a stored blob its key, or deletes it.</summary>
+    private async ValueTask<ObjectError> CommitAsync(
+        ObjectBlobMetadata begun, BlobId blob, Func<ValueTask<ObjectResult>> commit)
+    {
+        if (_pending.IsTooLate(begun, blob))
+        {
+            await _pending.DiscardAsync(blob, DeleteScope.Unused);
+            return ObjectError.Unavailable;
+        }
+
+        var result = await _pending.RescueAsync(begun, blob, await commit());
+        if (result.Error.HadNoEffect())
+        {
+            await _pending.DiscardAsync(blob, DeleteScope.Unused);
+        }
+
+        return ErrorOf(result);
+    }
 }

@@ -66,6 +66,7 @@ internal enum CommandKind : byte
     ReviseImported = 111,
     MarkKey = 112,
     EndFallback = 113,
+    ReplaceContent = 114,
     Retain = 120,
     SweepTrash = 121,
     EraseTrash = 122,

@@ -33,7 +33,10 @@ internal static class CommandLevel
     /// <summary>Nodes that have only some shards, and backups in parts.</summary>
     public const int Placement = 9;
 
-    public const int Newest = Placement;
+    /// <summary><see cref="CommandKind.ReplaceContent"/>.</summary>
+    public const int Repairs = 10;
+
+    public const int Newest = Repairs;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";

@@ -152,6 +152,9 @@ internal static class CommandTable
         new Row<EndFallbackCommand>(
             [CommandKind.EndFallback], _ => CommandLevel.Imports,
             ImportCommandCodec.Read, ImportCommandCodec.Write, ImportCommands.ApplyAsync),
+        new Row<ReplaceContentCommand>(
+            [CommandKind.ReplaceContent], _ => Repairs,
+            ImportCommandCodec.Read, ImportCommandCodec.Write, ContentCommands.ApplyAsync),
         new Row<RetainCommand>(
             [CommandKind.Retain], retain => Math.Max(CommandLevel.Undo, LevelOf(retain.Inner)),
             TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),

@@ -1,4 +1,5 @@
 using Ambry.Metadata.Commands;
+using Ambry.Protocol;
 
 namespace Ambry.Metadata.Importing;
 
@@ -29,3 +30,23 @@ internal sealed record MarkKeyCommand(BucketId Bucket, ObjectKey Key, Guid Fallb
 /// count.
 /// </summary>
 internal sealed record EndFallbackCommand(BucketId Bucket, Guid Fallback) : Command(CommandKind.EndFallback);
+
+/// <summary>
+/// Gives a version the blob, the reference id and the envelope of <paramref name="Right"/>, if it still has those of
+/// <paramref name="Wrong"/>.
+/// </summary>
+internal sealed record ReplaceContentCommand(
+    BucketId Bucket, ObjectKey Key, VersionRef Version, ContentPlace Wrong, ContentPlace Right)
+    : Command(CommandKind.ReplaceContent);
+
+/// <param name="Fields">Only the envelope, if there is one.</param>
+internal sealed record ContentPlace(BlobId Blob, Guid ReferenceId, IReadOnlyList<VersionField> Fields)
+{
+    public ReadOnlyMemory<byte> Envelope => Fields.Find(VersionFields.Encryption) ?? default;
+
+    public static ContentPlace Of(ObjectVersion version) => new(
+        version.Blob.Id, version.ReferenceId, [.. version.Fields.Where(one => one.Number == VersionFields.Encryption)]);
+
+    public bool IsOf(ObjectVersion version) => (Blob, ReferenceId) == (version.Blob.Id, version.ReferenceId)
+        && Envelope.Span.SequenceEqual(Of(version).Envelope.Span);
+}

@@ -41,6 +41,18 @@ internal static class ImportCommandCodec
         writer.Id(end.Fallback);
     }
 
+    public static void Write(RecordWriter writer, ReplaceContentCommand replace)
+    {
+        ObjectCommandCodec.WriteName(writer, replace.Bucket, replace.Key);
+        writer.OptionalNumber(replace.Version.Number);
+        foreach (ContentPlace place in (ContentPlace[])[replace.Wrong, replace.Right])
+        {
+            writer.Blob(place.Blob);
+            writer.Id(place.ReferenceId);
+            FieldCodec.WriteFields(writer, place.Fields);
+        }
+    }
+
     public static Command Read(ref RecordReader reader, CommandKind kind)
     {
         var bucket = BucketCodec.ReadId(ref reader);
@@ -58,7 +70,12 @@ internal static class ImportCommandCodec
                 reader.Bool() ? FieldCodec.ReadPairs(ref reader) : null),
             CommandKind.MarkKey =>
                 new MarkKeyCommand(bucket, reader.Key(), reader.Id(), (KeyMark)reader.Count((int)KeyMark.Changed)),
+            CommandKind.ReplaceContent => new ReplaceContentCommand(
+                bucket, reader.Key(), new(reader.OptionalNumber()), ReadPlace(ref reader), ReadPlace(ref reader)),
             _ => new EndFallbackCommand(bucket, reader.Id()),
         };
     }
+
+    private static ContentPlace ReadPlace(ref RecordReader reader) =>
+        new(reader.Blob(), reader.Id(), FieldCodec.ReadFields(ref reader));
 }

@@ -54,6 +54,20 @@ public sealed class ImportOperations
             new ReviseImportedCommand(bucket.Id, key, fallback, VersionRef.Of(version), version.ReferenceId, now, tags),
             token);
 
+    /// <summary>Permanently bars metadata replicas of releases without repairs, or returns NotUpgraded.</summary>
+    public ValueTask<MetadataError> RequireRepairsAsync(CancellationToken token) =>
+        _shards.Settings.RaiseLevelAsync(CommandLevel.Repairs, token);
+
+    /// <summary>Gives any version the content of <paramref name="right"/>, also in a key that has changed.</summary>
+    public ValueTask<ObjectResult> ReplaceContentAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion wrong, ObjectVersion right, CancellationToken token) =>
+        _shards.ChangeObjectAsync(
+            bucket,
+            key,
+            new ReplaceContentCommand(
+                bucket.Id, key, VersionRef.Of(wrong), ContentPlace.Of(wrong), ContentPlace.Of(right)),
+            token);
+
     /// <summary>Removes one of <see cref="ExpiryMarkers"/>, and never an object that has replaced it.</summary>
     public async ValueTask<MetadataError> RemoveExpiryAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion marker, CancellationToken token)

@@ -254,6 +254,8 @@ public sealed class CommandCodecTests
             bucket, key, samples.Id(), new(ulong.MaxValue), samples.Id(), MetadataSamples.Time, version.Tags),
         new MarkKeyCommand(bucket, key, samples.Id(), KeyMark.Changed),
         new EndFallbackCommand(bucket, samples.Id()),
+        new ReplaceContentCommand(
+            bucket, key, new(7), ContentPlace.Of(version), new(version.Blob.Id, samples.Id(), version.Fields)),
     ];
 
     private static Command[] SettingCommands() =>

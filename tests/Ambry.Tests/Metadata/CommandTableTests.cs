@@ -24,6 +24,7 @@ public sealed class CommandTableTests
         [6] = [100, 101, 102, 103],
         [7] = [104],
         [8] = [120, 121, 122, 123, 124],
+        [10] = [114],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
