@@ -68,12 +68,18 @@ internal sealed class CheckedContent(
 
     private ContentCheck Judge() => _digests.Judge() switch
     {
-        ContentCheck.WrongChecksum => throw SourceException.Damaged("its content differs from its checksum"),
-        ContentCheck.WrongETag when opened.IsDecoded => throw SourceException.Damaged(
+        ContentCheck.WrongChecksum => throw Contradict("its content differs from its checksum"),
+        ContentCheck.WrongETag when opened.IsDecoded => throw Contradict(
             "its content on MinIO's drives differs from its ETag; import it from a running MinIO"),
         var check when accepts(check, _digests.Computed) => check,
         _ => throw SourceException.Damaged("its content differs from its ETag in every read"),
     };
+
+    private SourceException Contradict(string cause)
+    {
+        opened.OnContradicted?.Invoke();
+        return SourceException.Damaged(cause);
+    }
 
     private async ValueTask<int> ReadSourceAsync(Memory<byte> buffer, CancellationToken token)
     {

@@ -33,6 +33,9 @@ internal sealed class DriveSource : IImportSource
     /// <summary>This store's root keys, which stand for MinIO's. Those are not on the drives.</summary>
     public (string? AccessKey, string? SecretKey) Root { get; init; }
 
+    /// <summary>The contents that a whole read has proved wrong, by their folders and times.</summary>
+    public BoundedSet<(string?, long)> Contradicted { get; init; } = new();
+
     private DriveWalk Walk => _opened.Value.Walk;
 
     private DriveBuckets Buckets => new(Layout);
@@ -74,7 +77,10 @@ internal sealed class DriveSource : IImportSource
         SourceBucket bucket, SourceVersion version, bool withContent, CancellationToken token)
     {
         StoredVersion stored = await FindReadableAsync(bucket, version, token);
-        return stored.Record.ToObject(withContent ? new FragmentReader(stored, offset: 0) : Stream.Null);
+        return stored.Record.ToObject(withContent ? new FragmentReader(stored, offset: 0) : Stream.Null) with
+        {
+            OnContradicted = () => Contradicted.Add(ContentOf(stored)),
+        };
     }
 
     public async Task<SourceLabels> ReadLabelsAsync(
@@ -84,8 +90,14 @@ internal sealed class DriveSource : IImportSource
             : (await FindReadableAsync(bucket, version, token)).Record.ToLabels();
 
     public async Task<Stream> OpenRangeAsync(
-        SourceBucket bucket, SourceVersion version, long offset, long length, CancellationToken token) =>
-        new FragmentReader(await FindReadableAsync(bucket, version, token), offset);
+        SourceBucket bucket, SourceVersion version, long offset, long length, CancellationToken token)
+    {
+        // No digest covers a range, and clients download large objects in ranges.
+        StoredVersion stored = await FindReadableAsync(bucket, version, token);
+        return Contradicted.Contains(ContentOf(stored))
+            ? throw SourceException.Shown(SourceFault.Damaged, "its content differs from its ETag or checksum")
+            : new FragmentReader(stored, offset);
+    }
 
     /// <summary>Blocks.</summary>
     public void RequireStopped(bool isFresh = false)
@@ -100,6 +112,9 @@ internal sealed class DriveSource : IImportSource
     public void Dispose()
     {
     }
+
+    private static (string?, long) ContentOf(StoredVersion stored) =>
+        (stored.Record.DataFolder, stored.Record.Entry.Nanoseconds);
 
     /// <summary>A stray MinIO formats emptied drives anew. Following it would remove every imported user.</summary>
     private (DriveLayout, DriveWalk) OpenLayout(IReadOnlyList<string> paths)

@@ -109,6 +109,9 @@ internal sealed record SourceObject(IReadOnlyDictionary<string, string> Headers,
     /// <summary>Whether this process assembles the content, so that a second equal read proves nothing.</summary>
     public bool IsDecoded { get; init; }
 
+    /// <summary>Called if a digest proves the content wrong.</summary>
+    public Action? OnContradicted { get; init; }
+
     /// <summary>For a version that is listed without one; null if the source has none.</summary>
     public string? ETag { get; init; }
 

@@ -9,7 +9,7 @@ using Ambry.S3.Client;
 namespace Ambry.Import.Sources;
 
 /// <summary>
-/// Opens the source of an import, behind the outbound guard or within the allowed folders. Immutable.
+/// Opens the source of an import, behind the outbound guard or within the allowed folders. Thread safe.
 /// </summary>
 /// <param name="folders">The trees that the configuration allows.</param>
 internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider time)
@@ -18,6 +18,8 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
 
     /// <summary>For the calls that have no shorter limit of their own.</summary>
     private static readonly TimeSpan HeadersLimit = TimeSpan.FromMinutes(3);
+
+    private readonly BoundedSet<(string?, long)> _contradicted = new();
 
     public OutboundNetwork Network { get; init; } = OutboundNetwork.Direct;
 
@@ -72,8 +74,11 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
     public DriveSource OpenOwn() => CreateOwn().Checked();
 
     private DriveSource CreateOwn() => Own is { } own
-        ? new DriveSource(own.Paths, own.Watch) { Own = own, Root = Root }
+        ? new DriveSource(own.Paths, own.Watch) { Own = own, Root = Root, Contradicted = _contradicted }
         : throw SourceException.Refused("this server has not started on MinIO's drives");
+
+    private DriveSource CreateForeign(string[] paths) =>
+        new(paths, new MinioWatch(paths, Expand, time)) { Root = Root, Contradicted = _contradicted };
 
     private static X509ChainPolicy Trust(string pem)
     {
@@ -113,7 +118,7 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
 
             return paths is [var only] && Drive.TryOpen(only, out _) is null
                 ? new FolderSource(new PlainFolder(only), import.Into)
-                : import.Into is null ? new DriveSource(paths, new MinioWatch(paths, Expand, time)) { Root = Root }
+                : import.Into is null ? CreateForeign(paths)
                 : throw SourceException.Refused("the buckets on MinIO's drives keep their names");
         }
         catch (Exception fault) when (

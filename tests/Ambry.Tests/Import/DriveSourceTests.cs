@@ -95,11 +95,13 @@ public sealed class DriveSourceTests : IDisposable
         }
 
         using var meter = new Meter("test");
-        SourceVersion version = await Open().ListAsync(Bucket, new(), default).SingleAsync();
-        SourceObject opened = await Open().OpenAsync(Bucket, version, withContent: true, default);
+        DriveSource source = Open();
+        SourceVersion version = await source.ListAsync(Bucket, new(), default).SingleAsync();
+        SourceObject opened = await source.OpenAsync(Bucket, version, withContent: true, default);
         await using var content = new CheckedContent(version, opened, (_, _) => true, null, new(meter));
 
         (await Should.ThrowAsync<SourceException>(content.CopyToAsync(Stream.Null))).Message.ShouldContain("ETag");
+        await Should.ThrowAsync<SourceException>(source.OpenRangeAsync(Bucket, version, 1, 2, default));
     }
 
     [Fact]
