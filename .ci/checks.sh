@@ -40,7 +40,8 @@ manual      -     9     alone   the commands of README and the task pages, ambry
 packages    -     15    alone   tools/packaging, dependencies, the image, the chart"
 
 # The commits of the releases; docs/formats.md names them.
-RELEASE_1=ee0aad4 RELEASE_2=79533207 RELEASE_3=056943e0 RELEASE_LAST=03c2144e
+RELEASE_1=ee0aad4 RELEASE_2=79533207 RELEASE_3=056943e0 RELEASE_4=03c2144e
+RELEASE_LAST=$RELEASE_4
 
 is_long() { [ "$form" = long ]; }
 
@@ -190,7 +191,8 @@ run_disks() {
 run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 
 run_drives() {
-  local parts=drives
+  local parts="drives misread"
+  local -x AMBRY_RELEASE_4=$releases/$RELEASE_4
   if is_long; then parts+=" unreadable volume"; fi
   COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import
 }

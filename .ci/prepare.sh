@@ -38,6 +38,7 @@ prepare() {
   {
     check "install" install_programs
     [ -z "${forms[upgrade]:-}" ] || check "build of the last release" build_release "$RELEASE_LAST"
+    [ -z "${forms[drives]:-}" ] || check "build of release 0.4.0" build_release "$RELEASE_4"
   } &
   check "build with analysers" dotnet build Ambry.S3.sln -c Release -v q -clp:NoSummary
   has_passed "build with analysers" && check "publish" publish

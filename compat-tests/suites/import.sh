@@ -15,6 +15,10 @@ run_part() (
   case $1 in
     minio | again | proxied | drives | unreadable) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
     forwarded) need_conda minio minio-server; need_conda mc minio-client; need_conda nginx nginx ;;
+    misread)
+      need_conda minio minio-server
+      [ -x "${AMBRY_RELEASE_4:-}/ambry" ] || { echo "skip misread: AMBRY_RELEASE_4 must name the programs of release 0.4.0"; exit 0; }
+      ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
     fallback | slashes | volume) need_conda minio minio-server ;;
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;

@@ -79,7 +79,7 @@ internal sealed record ServerOptions
 
     public WebsiteSettings Website { get; init; } = new();
 
-    public ImportSettings Import { get; init; } = new([], 0);
+    public ImportSettings Import { get; init; } = new([], 0, false);
 
     /// <summary>The drives of MinIO in which a single server's folders lie; mostly none.</summary>
     public IReadOnlyList<string> MinioDrives =>

@@ -14,6 +14,7 @@ internal sealed class ImportMetrics
     private readonly Counter<long> _rereads;
     private readonly Counter<long> _freed;
     private long _problems;
+    private long _misread;
 
     public ImportMetrics(Meter meter)
     {
@@ -33,6 +34,11 @@ internal sealed class ImportMetrics
             () => Volatile.Read(ref _problems),
             "{problem}",
             "Problems of the last jobs of incomplete imports");
+        meter.CreateObservableGauge(
+            "ambry.import.misread",
+            () => Volatile.Read(ref _misread),
+            "{version}",
+            "Versions that release 0.4.0 misread from MinIO's drives, and that are not repaired");
     }
 
     public void Copied(bool isDone) => _versions.Add(1, Outcome(isDone));
@@ -50,6 +56,8 @@ internal sealed class ImportMetrics
 
     public void Publish(IEnumerable<ImportDefinition> imports) =>
         Volatile.Write(ref _problems, imports.Sum(import => import.ProblemCount));
+
+    public void PublishMisread(long versions) => Volatile.Write(ref _misread, versions);
 
     private static KeyValuePair<string, object?> Outcome(bool isDone) => new("outcome", isDone ? "done" : "failed");
 }

@@ -9,6 +9,9 @@ namespace Ambry.Import;
 /// <param name="Marks">Its oldest buckets with their times of creation, if it shows milliseconds as MinIO does.</param>
 internal sealed record ImportOrigin(string Id, string Name, string From, IReadOnlyList<string> Marks)
 {
+    /// <summary>False if release 0.4.0 has imported from it, and so may have misread the fragments of drives.</summary>
+    public bool IsReadInOrder { get; init; }
+
     /// <summary>Whether an earlier import had another source under this name or address.</summary>
     [JsonIgnore]
     public bool IsSuccessor { get; init; }
@@ -36,18 +39,22 @@ internal sealed class ImportOrigins(ISystemSettings settings)
                 .Select(one => $"{one.Key} {one.Value!.Value.ToUnixTimeMilliseconds()}"),
         ];
         string from = import.From.TrimEnd('/');
-        ImportOrigin[] known = [.. (await settings.ListAsync(Prefix, token)).Select(Parse)];
+        ImportOrigin[] known = await ListAsync(token);
         ImportOrigin[] alike = [.. known.Where(one => one.From == from), .. known.Where(HasName)];
         ImportOrigin? same = Array.Find(known, one => one.Marks.Intersect(marks).Any()) ?? Array.Find(
             alike, one => marks.Length == 0 || one.Marks.Count == 0 || (one.From == from && HasName(one)));
         string id = same?.Id ?? (Array.Exists(known, one => one.Id == import.From) ? $"{import.Start}" : import.From);
         return new ImportOrigin(id, import.Name, from, [.. marks.Union(same?.Marks ?? []).Take(MarksMax)])
         {
+            IsReadInOrder = same?.IsReadInOrder ?? true,
             IsSuccessor = same is null && alike.Length > 0,
         };
 
         bool HasName(ImportOrigin one) => hasOwnName && one.Name == import.Name;
     }
+
+    public async Task<ImportOrigin[]> ListAsync(CancellationToken token) =>
+        [.. (await settings.ListAsync(Prefix, token)).Select(Parse)];
 
     public async Task RecordAsync(ImportOrigin origin, CancellationToken token)
     {

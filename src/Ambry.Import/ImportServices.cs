@@ -2,6 +2,7 @@ using Ambry.Access;
 using Ambry.Gateway;
 using Ambry.Gateway.InProcess;
 using Ambry.Import.Copying;
+using Ambry.Import.Repair;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -28,6 +29,11 @@ internal sealed record ImportServices(
     public BucketLedgers Ledgers { get; } = new(Metadata);
 
     public ImportOrigins Origins { get; } = new(Metadata.Settings);
+
+    public MisreadCheck Misreads => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
+
+    /// <summary>Whether the operator wants misread content served as it is.</summary>
+    public bool ServesMisread { get; init; }
 
     /// <summary>Set once, before any job runs: the gateway is built over the fall-back, which needs the rest.</summary>
     public S3Gateway Gateway { get; set; } = null!;

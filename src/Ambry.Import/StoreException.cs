@@ -22,7 +22,7 @@ internal sealed class StoreException(ObjectError error) : IOException(Describe(e
     private static string Describe(ObjectError error) => error switch
     {
         ObjectError.InsufficientCapacity => "the disks here are full",
-        ObjectError.NotUpgraded => "a metadata replica is down, or runs a release without imports",
+        ObjectError.NotUpgraded => "a metadata replica is down, or runs an earlier release",
         ObjectError.NoSuchBucket => "the bucket here was deleted",
         _ => $"this store answers {error}",
     };

@@ -80,6 +80,9 @@ public static class BucketSettingNames
     /// <summary>Present if requests for "/a" mean the key "a", as at MinIO.</summary>
     public const string DropSlashes = "drop-slashes";
 
+    /// <summary>Present once a site has found content in it that release 0.4.0 misread from MinIO's drives.</summary>
+    public const string Misread = "misread";
+
     /// <summary>The number, in decimal digits, of the only site that accepts the bucket's writes.</summary>
     public const string WritingSite = "writing-site";
 

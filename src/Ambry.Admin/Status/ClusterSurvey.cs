@@ -96,6 +96,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
 
         findings.AddRange(TierRules.Check(_tiers));
         findings.AddRange([.. await ofImports ?? [], .. IdentityRules.Check(view.Node.Iam?.Keys.Iam)]);
+        findings = [.. findings.OrderBy(finding => finding.Severity != StatusSummary.Failing)];
         if (metadata is null && view.Node.MetadataStore.Store is not null)
         {
             findings.Add(Findings.Attention(

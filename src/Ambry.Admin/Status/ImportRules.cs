@@ -35,6 +35,7 @@ internal static class ImportRules
                 "Keep its source. Mend or waive the problems that its job names, and start it again.",
                 "import.md#the-report")),
             .. lifted,
+            .. await MisreadRules.AskAsync(view.Node.Imports, token),
             .. imports.Any(import => import.From == OwnDrives.Name) ? AskDrives(view.Node) : [],
         ];
     }

@@ -24,6 +24,14 @@ public static class ForeignObjects
         return new PutObjectRequest(owner, content, metadata.Headers, metadata.UserMetadata, Condition: default);
     }
 
+    /// <summary>The stream owns the reader, and must be disposed asynchronously.</summary>
+    public static Stream ToStream(ObjectReader reader, long lengthBytes) =>
+        new ObjectReaderStream(reader, lengthBytes, hashes: null);
+
+    /// <summary>Returns the data key of an object under a master key.</summary>
+    public static ValueTask<byte[]> UnwrapAsync(Envelope envelope, IKeyService keys, CancellationToken token) =>
+        keys.UnwrapAsync(envelope.KeyName, envelope.WrappedKey, envelope.EncodeHeader(), token);
+
     /// <summary>Encrypts with a new data key. The ETag stays as the digest has it.</summary>
     public static async ValueTask<PutObjectRequest> EncryptAsync(
         PutObjectRequest request, Envelope envelope, IKeyService keys, CancellationToken token)

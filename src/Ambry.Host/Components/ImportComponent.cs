@@ -4,6 +4,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Import;
 using Ambry.Import.Copying;
 using Ambry.Import.Drives;
+using Ambry.Import.Repair;
 using Ambry.Import.Sources;
 using Ambry.Log;
 using Ambry.Metadata;
@@ -22,6 +23,9 @@ internal static class ImportComponent
 
     private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromMinutes(1));
 
+    private static readonly LoopInterval RepairInterval =
+        LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(2)).OrUntilWork();
+
     public static ImportServices Open(
         ComponentLifetime parts, S3ComponentSetup setup, ShardedMetadataStore metadata, ObjectStore objects)
     {
@@ -39,8 +43,12 @@ internal static class ImportComponent
             node.Time)
         {
             CacheAge = metadata is LocalMetadataStore ? TimeSpan.Zero : ClusterCacheAge,
+            ServesMisread = node.Options.Import.ServesMisread,
         };
         parts.Drive("imports", services.RunOnceAsync, Interval, node.Time, node.WorkerLog);
+        bool isShared = metadata is not LocalMetadataStore && services.Sources.Own is null;
+        var repair = new MisreadWorker(services, isShared);
+        parts.Drive("import repair", repair.RunOnceAsync, RepairInterval, node.Time, node.WorkerLog);
         return services;
     }
 

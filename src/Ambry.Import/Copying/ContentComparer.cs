@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Ambry.Gateway.InProcess;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.S3.Errors;
@@ -24,14 +23,15 @@ internal sealed class ContentComparer(ImportServices services, KeyCopier copier)
     {
         Receipt? receipt = await copier.Receipts.FindAsync(version.Key, version.Id, token);
         ContentCheck check = receipt?.Check ?? ContentCheck.Unknown;
-        if (ReadsAll || (Repairs && check == ContentCheck.WrongETag && !Pair.Import.Waived.Contains(Waivers.ETags)))
+        bool isAccepted = receipt?.IsFromServer == true && Pair.Import.Waived.Contains(Waivers.ETags);
+        if (ReadsAll || (Repairs && check == ContentCheck.WrongETag && !isAccepted))
         {
             try
             {
                 check = await VerifyAsync(version, local, receipt, outcome, token);
             }
-            catch (Exception fault) when (
-                fault is S3Exception or SourceException { Fault: not SourceFault.Unavailable })
+            catch (Exception fault) when (fault is S3Exception or SourceException { Fault: not SourceFault.Unavailable }
+                or StoreException { ConcernsOneKey: true })
             {
                 outcome.Problems.Add($"{version}: its content is not confirmed: {fault.Message.TrimEnd('.')}");
                 return;
@@ -61,44 +61,50 @@ internal sealed class ContentComparer(ImportServices services, KeyCopier copier)
     private async Task<ContentCheck> VerifyAsync(
         SourceVersion version, ObjectVersion local, Receipt? receipt, KeyOutcome outcome, CancellationToken token)
     {
-        (bool isEqual, ContentCheck check) = await ReadBothAsync(version, token);
-        if (isEqual)
+        StoredContent here = await FindHereAsync(version, local, token);
+        (bool isEqual, ContentCheck check) = await ReadBothAsync(version, here, token);
+        if (!isEqual)
         {
-            if (receipt is not null && receipt.Check != check)
+            if (!Repairs || !local.IsImported || check != ContentCheck.Verified)
             {
-                await copier.Receipts.PutAsync(version.Key, version.Id, receipt with { Check = check }, token);
+                throw SourceException.Damaged("its content differs");
             }
 
-            return check;
+            SourceObject right = await Pair.Source.OpenAsync(Pair.There, version, withContent: true, token);
+            if (!await here.ReplaceAsync(right, Pair.Throttle, token))
+            {
+                // A client or the repair of misread content came first.
+                return await VerifyAsync(version, local, receipt, outcome, token);
+            }
+
+            outcome.Tallies.Add((ImportCounters.Repaired, $"{version}: its content was wrong here, and is replaced"));
+            receipt ??= Receipt.Of(Pair.Origin, version, right.Labels, ContentCheck.Unknown);
         }
 
-        if (!Repairs || !local.IsImported || check != ContentCheck.Verified)
+        if (receipt is not null
+            && receipt with { Check = check, IsFromServer = check == ContentCheck.WrongETag } is var next
+            && next != receipt)
         {
-            throw SourceException.Damaged("its content differs");
+            await copier.Receipts.PutAsync(version.Key, version.Id, next, token);
         }
 
-        if (receipt is not null && Receipt.OfTags(local.Tags) != receipt.Tags && !Pair.Restores)
-        {
-            throw SourceException.Damaged("its content differs, and its tags were changed here; --restore resets both");
-        }
-
-        // Only a null version can be replaced in one step.
-        if (!local.IsNull)
-        {
-            await copier.RemoveAsync(version.Key, local, token);
-        }
-
-        receipt = await copier.Versions.CopyAsync(version, local.Number, local.IsNull ? local : null, token);
-        await copier.Receipts.PutAsync(version.Key, version.Id, receipt, token);
-        outcome.Tallies.Add((ImportCounters.Repaired, $"{version}: its content was wrong here, and is replaced"));
-        return receipt.Check;
+        return check;
     }
 
-    public async Task<(bool IsEqual, ContentCheck Check)> ReadBothAsync(SourceVersion version, CancellationToken token)
+    public async Task<(bool IsEqual, ContentCheck Check)> ReadBothAsync(
+        SourceVersion version, ObjectVersion local, CancellationToken token) =>
+        await ReadBothAsync(version, await FindHereAsync(version, local, token), token);
+
+    private async Task<StoredContent> FindHereAsync(
+        SourceVersion version, ObjectVersion local, CancellationToken token) =>
+        await new StoredContent(services, Pair.Here, version.Key, local).ReloadAsync(token)
+        ?? throw SourceException.Refused("it changed here while it was read");
+
+    private async Task<(bool IsEqual, ContentCheck Check)> ReadBothAsync(
+        SourceVersion version, StoredContent here, CancellationToken token)
     {
-        var request = new ReadRequest(Pair.Here.Name, $"{version.Key}") { VersionId = KeyState.IdOf(version) };
-        await using OpenedObject here = await services.Gateway.InProcess.ReadAsync(services.Maker, request, token);
-        byte[] stored = await SHA256.HashDataAsync(here.Content, token);
+        await using Stream bytes = await here.OpenAsync(token);
+        byte[] stored = await SHA256.HashDataAsync(bytes, token);
         SourceObject there = await Pair.Source.OpenAsync(Pair.There, version, withContent: true, token);
         await using var content = new CheckedContent(version, there, (_, _) => true, Pair.Throttle, services.Metrics);
         return ((await SHA256.HashDataAsync(content, token)).SequenceEqual(stored), content.Check);

@@ -4,6 +4,7 @@ using Ambry.Gateway.InProcess;
 using Ambry.Identity.Kms;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Import.Copying;
@@ -30,6 +31,10 @@ internal sealed class ImportKeys(IKeyService service, KmsKeyStore store, KeyAdmi
         await EnsureAsync(envelope.KeyName, token);
         return await ForeignObjects.EncryptAsync(request, envelope, service, token);
     }
+
+    /// <summary>Returns a version's data key; null for plaintext.</summary>
+    public async Task<byte[]?> UnwrapAsync(ObjectVersion version, CancellationToken token) =>
+        Envelope.Of(version.Fields) is { } envelope ? await ForeignObjects.UnwrapAsync(envelope, service, token) : null;
 
     public async Task EnsureAsync(string name, CancellationToken token)
     {

@@ -16,6 +16,12 @@ internal sealed record Receipt(long Origin, long Version, long Tags, long Retent
     /// <summary>Whether it was current at the source, and arrived below a delete or an overwrite here.</summary>
     public bool IsCovered { get; init; }
 
+    /// <summary>
+    /// Whether content that contradicts its ETag came as it is from a server or a file. Release 0.4.0 did not record
+    /// that, and also took such content from its own decoder.
+    /// </summary>
+    public bool IsFromServer { get; init; } = Check == ContentCheck.WrongETag;
+
     public static Receipt Of(string origin, SourceVersion version, SourceLabels? labels, ContentCheck check) => new(
         OfOrigin(origin),
         OfVersion(version),
@@ -43,6 +49,7 @@ internal sealed record Receipt(long Origin, long Version, long Tags, long Retent
         return stored == Guid.Empty ? null : new(At(1..4), At(4..8), At(8..12), At(12..), isHeld, check)
         {
             IsCovered = (bytes[0] & 0x20) != 0,
+            IsFromServer = (bytes[0] & 0x10) != 0,
         };
 
         long At(Range range) => ToNumber(bytes[range]);
@@ -50,7 +57,7 @@ internal sealed record Receipt(long Origin, long Version, long Tags, long Retent
 
     public Guid Encode()
     {
-        long flags = 0x80 | (IsHeld ? 0x40 : 0) | (IsCovered ? 0x20 : 0) | (byte)Check;
+        long flags = 0x80 | (IsHeld ? 0x40 : 0) | (IsCovered ? 0x20 : 0) | (IsFromServer ? 0x10 : 0) | (byte)Check;
         Span<byte> bytes = stackalloc byte[16];
         BinaryPrimitives.WriteInt64BigEndian(bytes, (flags << 56) | (Origin << 32) | Version);
         BinaryPrimitives.WriteInt64BigEndian(bytes[8..], (Tags << 32) | Retention);

@@ -15,6 +15,14 @@ internal sealed class DriveMarks(IReadOnlyList<string> folders)
     /// <inheritdoc cref="DriveState.IsFreed"/>
     public const string Freed = ".minio-freed";
 
+    /// <summary>The store has content that release 0.4.0 misread, and that a repair has left.</summary>
+    public const string Misread = ".minio-misread";
+
+    private bool? _wasMisread;
+
+    /// <summary>As of the first call, so that the disks of an idle store may sleep.</summary>
+    public bool WasMisread => _wasMisread ??= Has(Misread);
+
     /// <summary>Names the deployment that was imported.</summary>
     public static string Of(DriveLayout layout) => $".minio-{CanonicalText.DigestOf(layout.Drives[0].Deployment)}";
 

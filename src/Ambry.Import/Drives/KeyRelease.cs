@@ -29,6 +29,11 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
             return $"{key}: it has more than {KeyGroups.VersionsMax} versions";
         }
 
+        if (listed.Exists(IsRenumbered) && await services.Misreads.NeedsOriginalsAsync(token))
+        {
+            return $"{key}: the repair of a copy may need it; see 'ambryctl status'";
+        }
+
         try
         {
             return (copies ? await CopyAsync(key, listed, token) : null) ?? await CompareAsync(key, listed, token);
@@ -39,6 +44,9 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
             return $"{key}: {fault.Message.TrimEnd('.')}";
         }
     }
+
+    private static bool IsRenumbered(SourceVersion version) =>
+        version.Stored!.Copies.Any(copy => copy.Record.IsRenumbered);
 
     private static bool HasLabels(SourceLabels there, ObjectVersion local, Receipt? receipt)
     {
@@ -93,15 +101,14 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
 
         return version.IsMarker ? null
             : !HasLabels(version.Stored!.Record.ToLabels(), state.Find(version)!, receipt) ? "its tags or lock differ"
-            : await CompareContentAsync(version, token);
+            : await CompareContentAsync(version, state.Find(version)!, token);
     }
 
     /// <summary>Both sides came from one decoder, so a digest or MinIO's second record must confirm it.</summary>
-    private async Task<string?> CompareContentAsync(SourceVersion version, CancellationToken token)
+    private async Task<string?> CompareContentAsync(SourceVersion version, ObjectVersion local, CancellationToken token)
     {
-        (bool isEqual, ContentCheck check) = await new ContentComparer(services, copier).ReadBothAsync(version, token);
-        bool isConfirmed = check is ContentCheck.Verified or ContentCheck.ChecksumOnly
-            || !version.Stored!.Copies.Any(copy => copy.Record.IsRenumbered);
+        var (isEqual, check) = await new ContentComparer(services, copier).ReadBothAsync(version, local, token);
+        bool isConfirmed = check is ContentCheck.Verified or ContentCheck.ChecksumOnly || !IsRenumbered(version);
         return !isEqual ? "its copy has other content"
             : isConfirmed ? null
             : "no digest confirms the order of its fragments";

@@ -3,7 +3,7 @@ using Ambry.Objects;
 
 namespace Ambry.Import.Fallback;
 
-// The operations that need no source: those on buckets and uploads, and those on a version that is here.
+// The operations that need no source: those on buckets and uploads.
 internal sealed partial class FallbackStore
 {
     public ValueTask<Outcome<BucketRecord>> CreateBucketAsync(CreateBucketRequest request, CancellationToken token) =>
@@ -37,10 +37,6 @@ internal sealed partial class FallbackStore
     public ValueTask<ObjectError> RequireUpgradeAsync(CancellationToken token) =>
         _store.RequireUpgradeAsync(token);
 
-    public ValueTask<Outcome<StoredObject>> AppendObjectAsync(
-        StoredObject current, AppendObjectRequest request, CancellationToken token) =>
-        _store.AppendObjectAsync(current, request, token);
-
     public ValueTask<Outcome<UploadRecord>> CreateUploadAsync(
         ObjectPath path, CreateUploadRequest request, CancellationToken token) =>
         _store.CreateUploadAsync(path, request, token);
@@ -52,15 +48,6 @@ internal sealed partial class FallbackStore
     public ValueTask<Outcome<PartRecord>> PutPartAsync(
         ObjectPath path, string uploadId, int partNumber, ObjectContent content, CancellationToken token) =>
         _store.PutPartAsync(path, uploadId, partNumber, content, token);
-
-    public ValueTask<Outcome<PartRecord>> SharePartAsync(
-        StoredObject source,
-        ObjectPath path,
-        string uploadId,
-        int partNumber,
-        ContentDigest digest,
-        CancellationToken token) =>
-        _store.SharePartAsync(source, path, uploadId, partNumber, digest, token);
 
     public ValueTask<Outcome<PartListPage>> ListPartsAsync(
         ObjectPath path, string uploadId, int afterPart, int maxParts, CancellationToken token) =>

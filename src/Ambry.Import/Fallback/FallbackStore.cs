@@ -23,6 +23,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     public FallbackStore(ImportServices services)
     {
         (_store, _metadata) = (services.Store, services.Metadata);
+        _misreads = services.Misreads;
         _sources = new FallbackSources(services);
         _keys = new FallbackKeys(services, _pulls);
     }
@@ -38,6 +39,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     public ValueTask<Outcome<ObjectReader>> OpenReadAsync(
         StoredObject source, long offset, long length, CancellationToken token) => FallbackKeys.IsRemote(source)
         ? OpenRemoteAsync(source, offset, length, token)
+        : _misreads.IsGuarding ? OpenCheckedAsync(source, offset, length, token)
         : _store.OpenReadAsync(source, offset, length, token);
 
     public async ValueTask<Outcome<ListPage>> ListObjectsAsync(
@@ -73,6 +75,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
         Func<StoredObject, CopyObjectRequest> decide,
         CancellationToken token)
     {
+        await RequireRightAsync(source, sourceVersionId, token);
         if (await OpenAsync(source.Bucket, token) is null && await OpenAsync(target.Bucket, token) is null)
         {
             return await _store.CopyObjectAsync(source, sourceVersionId, target, decide, token);
@@ -89,6 +92,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     public async ValueTask<Outcome<StoredObject>> RenameObjectAsync(
         ObjectPath source, ObjectPath target, RenameObjectRequest request, CancellationToken token)
     {
+        await RequireRightAsync(source, versionId: null, token);
         await TakeOverAsync(source, token);
         await TakeOverAsync(target, token);
         return await _store.RenameObjectAsync(source, target, request, token);

@@ -1,0 +1,63 @@
+using Ambry.Objects;
+using Ambry.Protocol;
+
+namespace Ambry.Import.Repair;
+
+/// <summary>
+/// Runs a <see cref="MisreadPass"/> at the start, and repeats it while anything is left. One caller at a time.
+/// </summary>
+/// <param name="isShared">Whether other processes use the metadata store.</param>
+internal sealed class MisreadWorker(ImportServices services, bool isShared)
+{
+    /// <summary>Repeated passes take a twentieth of the time.</summary>
+    private const int PauseFactor = 20;
+
+    private static readonly TimeSpan PauseMax = TimeSpan.FromHours(6);
+
+    /// <summary>Only another site's mark can give such a store new work.</summary>
+    private static readonly TimeSpan ClearPause = TimeSpan.FromMinutes(1);
+
+    private readonly BoundedSet<BlobId> _unordered = new();
+
+    private readonly WorkLease _lease = new(
+        services.Metadata.Settings, $"{MisreadState.Name}/lease", services.Ids.NextId(), services.Time, isShared);
+
+    private (long Since, TimeSpan Length) _pause;
+
+    public async ValueTask<int> RunOnceAsync(CancellationToken token)
+    {
+        long start = services.Time.GetTimestamp();
+        if (services.Time.GetElapsedTime(_pause.Since) < _pause.Length
+            || await FindWorkAsync(token) is not var (scope, last))
+        {
+            return 0;
+        }
+
+        var pass = new MisreadPass(services, scope, last, new VersionRepair(services, scope, _unordered));
+        await _lease.TryRunAsync(pass.RunAsync, token);
+
+        // A pass that repaired something says little about the cost of the next one.
+        if ((await FindWorkAsync(token))?.State.Repaired == last.Repaired)
+        {
+            TimeSpan pause = PauseFactor * services.Time.GetElapsedTime(start);
+            _pause = (services.Time.GetTimestamp(), pause < PauseMax ? pause : PauseMax);
+        }
+
+        return 0;
+    }
+
+    private async Task<(MisreadScope Scope, MisreadState State)?> FindWorkAsync(CancellationToken token)
+    {
+        try
+        {
+            var work = await services.Misreads.RefreshAsync(token);
+            _pause = work is null ? (services.Time.GetTimestamp(), ClearPause) : default;
+            return work;
+        }
+        catch (IOException)
+        {
+            // The metadata store reports its own outages, and reads stay guarded.
+            return null;
+        }
+    }
+}
