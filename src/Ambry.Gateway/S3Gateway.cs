@@ -129,6 +129,8 @@ public sealed class S3Gateway : IDisposable
 
     public UnlistedProxies Proxies { get; }
 
+    public WithheldDetails Withheld => _permissions.Withheld;
+
     public BucketLogs BucketLogs { get; }
 
     public InventoryReports Inventories { get; }

@@ -108,6 +108,9 @@ public sealed record ProcessReport(
 {
     /// <summary>The data nodes of the process. Only peers get it, and earlier releases do not send it.</summary>
     public IReadOnlyList<DataNodeReport>? DataNodes { get; init; }
+
+    /// <summary>Advice that changes no verdict. Earlier releases do not send it.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 }
 
 /// <summary>One data node's share of its process's report.</summary>

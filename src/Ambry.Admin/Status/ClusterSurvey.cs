@@ -116,6 +116,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         }
 
         string?[] notes = [.. NotesOn(metadata), .. await plain ?? [], .. await proxied ?? []];
+        notes = [.. notes.Union(answers.SelectMany(node => node.Report?.Notes ?? [])).Take(Findings.CountMax)];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(
             verdict, view.Time.GetUtcNow(), findings, [.. notes.OfType<string>()], ReadCapacity(), nodes, metadata)

@@ -78,6 +78,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             ReadBackupAge(),
             hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null)
         {
+            Notes = [.. GatewayAdvice.Find(view.Node)],
             DataNodes = replicas.Length > ConditionsMax ? null : [.. nodes.Select(node => new DataNodeReport(
                 ConditionOf(node.Storage, node.Status),
                 node.Status.Disks,

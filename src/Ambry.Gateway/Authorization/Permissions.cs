@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Access;
+using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Acls;
 using Ambry.S3.Errors;
@@ -28,6 +29,8 @@ internal sealed class Permissions(GatewayOptions options, TimeProvider time, Gat
 
     /// <inheritdoc cref="GatewayOptions.IsLenient"/>
     public bool IsLenient => options.IsLenient;
+
+    public WithheldDetails Withheld { get; } = new(options, time);
 
     public bool IsRoot(Principal who) => AccessRules.IsRoot(who, _state);
 

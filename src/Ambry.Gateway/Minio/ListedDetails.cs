@@ -16,7 +16,7 @@ internal readonly record struct DetailedItem(VersionListItem Item, XmlDetails? D
 
 /// <summary>
 /// Adds metadata and tags to one page of a listing, as far as the caller may read them for each object. A client takes
-/// an entry without tags for an untagged object, so the listing fails instead if the caller could delete that object.
+/// an entry without tags for an untagged object, so the listing fails instead if the caller could destroy that object.
 /// </summary>
 internal sealed class ListedDetails(IObjectStore store, S3Call call)
 {
@@ -107,13 +107,13 @@ internal sealed class ListedDetails(IObjectStore store, S3Call call)
     {
         bool mayRead = May(item, "s3:GetObject", "s3:GetObjectVersion");
         bool showsTags = version.Tags.Count == 0 || May(item, "s3:GetObjectTagging", "s3:GetObjectVersionTagging");
-        if ((!showsTags || (!mayRead && version.UserMetadata.Count > 0))
-            && May(item, "s3:DeleteObject", "s3:DeleteObjectVersion"))
+        if ((!showsTags || (!mayRead && version.UserMetadata.Count > 0)) && MayDestroy(item))
         {
+            string action = (item.IsLatest ? "s3:GetObject" : "s3:GetObjectVersion") + (showsTags ? "" : "Tagging");
+            call.Permissions.Withheld.Note(new(call.BucketName, call.Caller.Arn ?? call.Caller.Name, action));
             throw new S3Exception(
                 S3Errors.AccessDenied,
-                $"A listing with metadata needs {(showsTags ? "s3:GetObject" : "s3:GetObjectTagging")} "
-                + "for the objects and versions that its caller may delete.");
+                $"A listing with metadata needs {action} for the objects that its caller may delete for good.");
         }
 
         var tags = version.Tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}");
@@ -147,6 +147,12 @@ internal sealed class ListedDetails(IObjectStore store, S3Call call)
 
         return all;
     }
+
+    /// <summary>With versioning, only a deletion by id is final, and only a listing of versions shows ids.</summary>
+    private bool MayDestroy(VersionListItem item) => !call.Permissions.Withheld.HasUndo(call.Approved) && May(
+        call.Approved.Versioning == VersioningMode.Enabled ? item with { IsLatest = false } : item,
+        "s3:DeleteObject",
+        "s3:DeleteObjectVersion");
 
     /// <summary>A request can name the current version by its key or by its id.</summary>
     private bool May(VersionListItem item, string action, string? ofVersion = null)

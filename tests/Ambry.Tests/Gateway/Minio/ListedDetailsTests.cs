@@ -1,3 +1,4 @@
+using Ambry.Metadata;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Access.PolicyTexts;
@@ -39,6 +40,29 @@ public sealed class ListedDetailsTests : ExtensionTest
         {
             $"{page.Status} {page.Values("UserMetadata").Count} {page.Values("UserTags").Count}".ShouldBe(expected);
         }
+    }
+
+    [Theory]
+    [InlineData("nothing", "DeleteObject", "403 403")]
+    [InlineData("undo", "DeleteObject*", "200 200")]
+    [InlineData("undo without retention", "DeleteObject", "403 403")]
+    [InlineData("versioning", "DeleteObject", "200 200")]
+    [InlineData("versioning", "DeleteObject*", "200 403")]
+    public async Task A_listing_fails_only_where_a_deletion_is_final(string protection, string right, string expected)
+    {
+        var retention = TimeSpan.FromDays(protection == "undo" ? 7 : 0);
+        bool hasUndo = protection.StartsWith("undo", StringComparison.Ordinal);
+        await ((ShardedMetadataStore)Shards).Trash.ConfigureAsync(hasUndo, retention, null, default);
+        await (protection == "versioning" ? SetVersioningAsync() : Task.CompletedTask);
+        await ExpectAsync("200", Owner, PutKept);
+        Attach(Ann, Allow("ListBucket*", "bucket"), Allow($"GetObject {right}", "bucket/*"));
+
+        var (objects, versions) = (await SendAsync(Ann, Objects), await SendAsync(Ann, Versions));
+
+        $"{objects.Status} {versions.Status}".ShouldBe(expected);
+        objects.Text.ShouldNotContain("keep");
+        World.Gateway.Withheld.Refusals.Select(one => one.Action)
+            .ShouldBe(versions.Status == 403 ? ["s3:GetObjectTagging"] : []);
     }
 
     [Theory]
