@@ -12,6 +12,9 @@ public interface IPeerSites
     /// <summary>Identifies this site; null outside a group.</summary>
     (Guid Group, int Number)? Place => null;
 
+    /// <summary>The names of the peers whose last call has failed.</summary>
+    IReadOnlyList<string> Absent => [];
+
     /// <summary>Whether requests for a bucket's objects consult the peers.</summary>
     bool Asks(BucketRecord bucket);
 

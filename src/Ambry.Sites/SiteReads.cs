@@ -36,6 +36,9 @@ public sealed class SiteReads : IPeerSites
 
     public (Guid Group, int Number)? Place => _membership.Known is { } view ? (view.Group.Id, view.State.Site) : null;
 
+    public IReadOnlyList<string> Absent =>
+        [.. (_membership.Known?.Peers ?? []).Where(peer => peer.IsDown).Select(peer => peer.Member.Name)];
+
     public bool Asks(BucketRecord bucket) => _membership.Known is { Peers.Count: > 0 } view
         && (view.IsFirstCopy || !bucket.HasSetting(BucketSettingNames.LocalReads));
 

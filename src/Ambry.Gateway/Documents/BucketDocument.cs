@@ -71,7 +71,12 @@ internal abstract class BucketDocument(IBucketStore store, string selector, stri
     {
         (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         var value = await AcceptAsync(call, await ReadAsync(call, rules, options));
-        return (await StoreAsync(call.Bucket, value, call.Aborted)).Require(call);
+        var stored = await StoreAsync(call.Bucket, value, call.Aborted);
+        return stored.Error == ObjectError.Unavailable && options.Sites?.Absent is [_, ..] absent
+            ? throw new S3Exception(
+                S3Errors.ServiceUnavailable,
+                $"The change is not confirmed, and these sites do not answer: {string.Join(", ", absent)}.")
+            : stored.Require(call);
     }
 
     /// <summary>Also succeeds if the bucket has no such document.</summary>

@@ -12,6 +12,9 @@ public static class SharedNames
     /// <summary>A bucket with this setting accepts no version, because the group is deciding its deletion.</summary>
     public const string DeletionHold = "deletion-hold";
 
+    /// <summary>A bucket setting at the primary, followed by the number of a site that has never received it.</summary>
+    public const string UnsentPrefix = "unsent/";
+
     public const string MasterKeyPrefix = "kms/";
 
     /// <summary>Every site adds the versions of its own key ring to it, also during a cut.</summary>
@@ -45,5 +48,5 @@ public static class SharedNames
     /// <summary>Rules that name targets, the marks of imports, holds and tiers belong to one site.</summary>
     public static bool IsOfBucket(string setting) => setting is not (
         BucketSettings.Notification or "replication" or "replica-writers" or "import" or "fallback" or DeletionHold
-        or "tier");
+        or "tier") && !setting.StartsWith(UnsentPrefix, StringComparison.Ordinal);
 }

@@ -46,7 +46,7 @@ internal sealed class ControlComparison(SiteServices services, Membership member
     {
         var request = new ControlRequest(Since: null, OfAll: true);
         var theirs = await peer.CallAsync(SiteCalls.Control, request, token);
-        var own = await new ControlSource(services, membership).ReadAsync(request, token);
+        var own = await new ControlSource(services, membership).ReadAsync(caller: null, request, token);
         var (here, there) = (ItemsOf(own), ItemsOf(theirs));
         const string Restoring = "was restored or rolled back, and has not caught up";
         string?[] lines =

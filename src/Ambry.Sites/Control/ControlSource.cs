@@ -27,7 +27,7 @@ internal sealed class ControlSource(SiteServices services, Membership membership
             await membership.ChangeAsync(group => group.Merge(theirs), token);
         }
 
-        var page = await ReadAsync(request, token);
+        var page = await ReadAsync(caller, request, token);
         var progress = await PeerProgress.FindAsync(services, caller, token);
         var trouble = await services.FindAsync(PeerTrouble.SettingOf(caller), SiteJson.Default.PeerTrouble, token);
         var backlog = await new PeerReaders(services).MeasureAsync(caller, token);
@@ -39,7 +39,8 @@ internal sealed class ControlSource(SiteServices services, Membership membership
         };
     }
 
-    public async ValueTask<ControlPage> ReadAsync(ControlRequest request, CancellationToken token)
+    /// <param name="caller">Null if the page stays at this site.</param>
+    public async ValueTask<ControlPage> ReadAsync(SiteMember? caller, ControlRequest request, CancellationToken token)
     {
         for (long started = services.Time.GetTimestamp();
             request.Since == Control.KnownPosition && services.Time.GetElapsedTime(started) < PollLimit;)
@@ -59,7 +60,7 @@ internal sealed class ControlSource(SiteServices services, Membership membership
 
         for (int round = 0; round < RoundsMax; round++)
         {
-            await ReadChangedAsync(request, journal, buckets, settings, token);
+            await ReadChangedAsync(caller, request, journal, buckets, settings, token);
             journal = await Control.ReadJournalAsync(journal.Position, token);
             if (journal is { IsComplete: true, Buckets: [] } && !journal.Settings.Any(name => IsWanted(request, name)))
             {
@@ -101,6 +102,7 @@ internal sealed class ControlSource(SiteServices services, Membership membership
     }
 
     private async ValueTask ReadChangedAsync(
+        SiteMember? caller,
         ControlRequest request,
         ControlJournal journal,
         Dictionary<string, BucketEntry> buckets,
@@ -109,7 +111,7 @@ internal sealed class ControlSource(SiteServices services, Membership membership
     {
         foreach (string name in journal.Buckets)
         {
-            var bucket = await Control.ReadBucketAsync(name, token);
+            var bucket = await UnsentBuckets.ReadForAsync(services, caller, name, token);
             buckets[name] = new BucketEntry(name, bucket is null ? null : BucketState.Of(bucket));
         }
 

@@ -84,6 +84,7 @@ internal sealed class Decisions(SiteServices services, Membership membership)
             seed = seed with { CreatedAt = seed.CreatedAt.AddMilliseconds(1) };
         }
 
+        seed = UnsentBuckets.Mark(view, seed);
         return await SpreadAsync(view, await services.Local.CreateBucketAsync(seed, token), token);
     }
 
@@ -91,7 +92,8 @@ internal sealed class Decisions(SiteServices services, Membership membership)
         GroupView view, BucketRecord bucket, string name, ReadOnlyMemory<byte>? value, CancellationToken token)
     {
         bool needsAll = Protects(bucket, name, value);
-        if (needsAll && !await AreAllFollowingAsync(view, token))
+        SiteClient[] informed = needsAll ? UnsentBuckets.ListInformed(view, bucket) : [];
+        if (informed is not [] && !await AreFollowingAsync(view, informed, token))
         {
             return new BucketResult(MetadataError.NoLeader, null);
         }
@@ -108,7 +110,10 @@ internal sealed class Decisions(SiteServices services, Membership membership)
         var result = await services.Local.SetBucketSettingAsync(bucket, name, value, token);
         if (needsAll && result.Error == MetadataError.None)
         {
-            return await IsCopiedByAllAsync(view, token) ? result : new BucketResult(MetadataError.Unavailable, null);
+            // A peer may have received the bucket since the check.
+            return await IsCopiedAsync(view, UnsentBuckets.ListInformed(view, result.Bucket!), token)
+                ? result
+                : new BucketResult(MetadataError.Unavailable, null);
         }
 
         return await SpreadAsync(view, result, token);
@@ -132,16 +137,16 @@ internal sealed class Decisions(SiteServices services, Membership membership)
     }
 
     /// <summary>Moves the journal on first, because a peer that cannot call this site may have all of it.</summary>
-    private async ValueTask<bool> AreAllFollowingAsync(GroupView view, CancellationToken token) =>
+    private async ValueTask<bool> AreFollowingAsync(GroupView view, SiteClient[] peers, CancellationToken token) =>
         (await services.Local.ChangeSettingAsync("site/probe", "{}"u8.ToArray(), null, token)).Error
             == MetadataError.None
-        && await IsCopiedByAllAsync(view, token);
+        && await IsCopiedAsync(view, peers, token);
 
-    private async ValueTask<bool> IsCopiedByAllAsync(GroupView view, CancellationToken token)
+    private async ValueTask<bool> IsCopiedAsync(GroupView view, SiteClient[] peers, CancellationToken token)
     {
         var (mark, isCopied) = (await MarkAsync(services, view, token), (bool?)false);
         await services.WaitAsync(
-            async () => (isCopied = await AskAllAsync(view.Peers, SiteCalls.Copied, mark, token)) != false,
+            async () => (isCopied = await AskAllAsync(peers, SiteCalls.Copied, mark, token)) != false,
             SettleLimit,
             token);
         return isCopied == true;

@@ -94,4 +94,22 @@ public sealed class SiteDecisionTests
         async Task<ObjectError> EnableAsync(string bucket) => (await a.Objects.SetBucketSettingAsync(
             bucket, BucketSettings.Versioning, BucketSettings.ToBytes(VersioningMode.Enabled), default)).Error;
     });
+
+    [Fact]
+    public void Only_a_site_that_has_received_a_bucket_holds_up_its_versioning() => RunWithTwo(async (world, a, b) =>
+    {
+        await a.Objects.CreateBucketAsync("seen", Owner, "us-east-1", default);
+        world.Network.Cut(a, b);
+        await world.PassAsync(seconds: 10);
+        await a.Objects.CreateBucketAsync("unseen", Owner, "us-east-1", default);
+
+        (await EnableAsync("seen"), await EnableAsync("unseen")).ShouldBe((ObjectError.Unavailable, ObjectError.None));
+        world.Network.Heal();
+        await world.UntilAsync("it arrives", () => Task.FromResult(b.Store.BucketCache.Find("unseen") is not null));
+        b.Store.BucketCache.Find("unseen")!.Settings.Keys.ShouldBe([BucketSettings.Versioning]);
+        a.Store.BucketCache.Find("unseen")!.Settings.Keys.ShouldBe([BucketSettings.Versioning]);
+
+        async Task<ObjectError> EnableAsync(string bucket) => (await a.Objects.SetBucketSettingAsync(
+            bucket, BucketSettings.Versioning, BucketSettings.ToBytes(VersioningMode.Enabled), default)).Error;
+    });
 }
