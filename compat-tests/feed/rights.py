@@ -169,6 +169,17 @@ def buckets_that_replicate_to_each_other_take_only_the_marks_of_replicators():
 
 
 @check
+def keys_with_a_mere_wildcard_replicate_in_both_directions_but_cannot_make_up_a_mark():
+    create("east", "west")
+    grant("ann", statement("s3:*", "east", "east/*", "west", "west/*"))
+    connect("wildcard", ann)
+    replicate(root, "east", "west", target="wildcard").expect()
+    replicate(root, "west", "east", target="wildcard").expect()
+    assert_no_echo((root, "east"), (root, "west"))
+    ann.send("PUT", "east", "hidden", headers={"x-ambry-replica": f"wildcard/{uuid.uuid4().hex}"}).expect(403)
+
+
+@check
 def a_stream_obeys_a_condition_on_its_prefix():
     grant("ann", statement("s3:*", "own", StringNotLike={"s3:prefix": "hr/*"}))
     for prefix, status in (("hr/", 403), ("public/", 200)):

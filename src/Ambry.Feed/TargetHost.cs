@@ -20,8 +20,8 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
 
     private static readonly TimeSpan AnswerLife = TimeSpan.FromSeconds(30);
 
-    // By target and destination bucket. Guarded by itself.
-    private readonly Dictionary<(string, string), (long AskedAt, Task<bool> SendsOn)> _answers = [];
+    // By target, destination bucket and the mark in question. Guarded by itself.
+    private readonly Dictionary<(string, string, string?), (long AskedAt, Task<bool> Answer)> _answers = [];
 
     private volatile ImmutableDictionary<string, RunningTarget> _running = [];
 
@@ -67,7 +67,12 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
     /// <inheritdoc/>
     public async Task<bool> MaySendOnAsync(ReplicationRule rule, CancellationToken token) =>
         await services.Catalog.FindAsync(rule.Target, token) is not { Type: KnownTarget.S3Type } definition
-        || await ShareQuestionAsync(definition, rule.Bucket).WaitAsync(token);
+        || await ShareQuestionAsync(definition, rule.Bucket, mark: null).WaitAsync(token);
+
+    /// <inheritdoc/>
+    public async Task<bool> HasSentAsync(ReplicationRule rule, string mark, CancellationToken token) =>
+        await services.Catalog.FindAsync(rule.Target, token) is { Type: KnownTarget.S3Type } definition
+        && await ShareQuestionAsync(definition, rule.Bucket, mark).WaitAsync(token);
 
     /// <summary>Stores a checked target, or a new revision of one.</summary>
     /// <param name="former">Null gives the target a new id.</param>
@@ -123,14 +128,15 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
         _running = [];
     }
 
-    private Task<bool> ShareQuestionAsync(TargetDefinition target, string bucket)
+    /// <param name="mark">Null asks whether the bucket may have rules.</param>
+    private Task<bool> ShareQuestionAsync(TargetDefinition target, string bucket, string? mark)
     {
         lock (_answers)
         {
-            if (_answers.TryGetValue((target.Name, bucket), out var known)
+            if (_answers.TryGetValue((target.Name, bucket, mark), out var known)
                 && services.Time.GetElapsedTime(known.AskedAt) < AnswerLife)
             {
-                return known.SendsOn;
+                return known.Answer;
             }
 
             if (_answers.Count >= AnswersMax)
@@ -138,8 +144,11 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
                 _answers.Clear();
             }
 
-            Task<bool> asking = new TargetTest(services, target).MaySendOnAsync(bucket, CancellationToken.None);
-            _answers[(target.Name, bucket)] = (services.Time.GetTimestamp(), asking);
+            var test = new TargetTest(services, target);
+            Task<bool> asking = mark is null
+                ? test.MaySendOnAsync(bucket, CancellationToken.None)
+                : test.HasSentAsync(bucket, mark, CancellationToken.None);
+            _answers[(target.Name, bucket, mark)] = (services.Time.GetTimestamp(), asking);
             return asking;
         }
     }

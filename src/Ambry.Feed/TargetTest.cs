@@ -44,6 +44,17 @@ internal sealed class TargetTest(FeedServices services, TargetDefinition target)
         await ProbeAsync((probe, stop) => probe.AskForRulesAsync(bucket, stop), token)
             is not (true, "ReplicationConfigurationNotFoundError" or "NotImplemented");
 
+    /// <inheritdoc cref="ITargetDirectory.HasSentAsync"/>
+    /// <exception cref="IOException">It does not answer, so the sender should try again.</exception>
+    public async Task<bool> HasSentAsync(string bucket, string mark, CancellationToken token)
+    {
+        using var objects = new S3Target(services, target) { ShownMark = mark };
+        var probe = new DestinationProbe(services, target, objects);
+        var (hasAnswered, text) = await LimitAsync(
+            async stop => (await probe.ListAsync(bucket, stop)).IsOfThisStore ? mark : null, token);
+        return hasAnswered ? text == mark : throw new IOException($"{target.Name} cannot confirm a replica: {text}");
+    }
+
     private async Task<(bool Passed, string? Text)> ProbeAsync(
         Func<DestinationProbe, CancellationToken, Task<string?>> ask, CancellationToken token)
     {

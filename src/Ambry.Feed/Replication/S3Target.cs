@@ -37,6 +37,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
     private readonly SemaphoreSlim _opening = new(1, 1);
     private (HttpClient Http, S3Client Client, string? Region)? _open;
 
+    /// <summary>Another mark than this target's, to ask whether the server knows it as its own.</summary>
+    public string? ShownMark { get; init; }
+
     /// <summary>Bounds the versions in flight over all shards, and with them the connections and buffers.</summary>
     public SemaphoreSlim Slots { get; } = new(32, 32);
 
@@ -162,7 +165,7 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
             var (_, client, region) = _open ??= Open(await services.Catalog.OpenAsync(definition, token));
             string mark = ReplicationLoops.MarkOf(definition.Name, definition.Id, services.Sites?.Place?.Group);
             var headers = request.Headers.Where(header => header.Name != TagsHeader || !OmitsTags(definition))
-                .Append((ChangeOrigins.ReplicaHeader, mark));
+                .Append((ChangeOrigins.ReplicaHeader, ShownMark ?? mark));
 
             // Without it, a MinIO that replicates to this store would send the change back.
             if (definition.Minio is not null && request.Method != HttpMethod.Get && request.Method != HttpMethod.Head)

@@ -32,6 +32,9 @@ public interface ITargetDirectory
 
     /// <summary>False if a rule's destination is known to have no replication rules of its own.</summary>
     Task<bool> MaySendOnAsync(ReplicationRule rule, CancellationToken token);
+
+    /// <summary>Whether a rule's destination knows a replica's mark as that of one of its own targets.</summary>
+    Task<bool> HasSentAsync(ReplicationRule rule, string mark, CancellationToken token);
 }
 
 /// <summary>A target without its settings. Immutable.</summary>

@@ -23,8 +23,8 @@ internal enum ReplicaKind
 
 /// <summary>
 /// Judges the headers that mark a write as a replica. Only a replicator's mark suppresses events and backups. Other
-/// stores may have keys with a mere "s3:*", so such a mark is not refused, unless sending the write on could loop.
-/// Thread safe.
+/// stores may have keys with a mere "s3:*", so such a mark is not refused, unless sending the write on could loop
+/// and no destination knows the mark as its own. Thread safe.
 /// </summary>
 internal sealed class ReplicaMarks(IBucketStore store, ReplicationDocument rules, GatewayOptions options)
 {
@@ -104,9 +104,23 @@ internal sealed class ReplicaMarks(IBucketStore store, ReplicationDocument rules
             return ReplicaKind.Unconfirmed;
         }
 
+        if (await IsFromAnyAsync(call, returning))
+        {
+            return ReplicaKind.Unconfirmed;
+        }
+
         return returning.Count > 0 || isSentByPeer ? throw Refuse(action)
             : sending.Length > 0 ? ReplicaKind.None
             : ReplicaKind.Unconfirmed;
+    }
+
+    /// <summary>A mark has the random id of its sender's target, so a user of this bucket cannot make one up.</summary>
+    private async ValueTask<bool> IsFromAnyAsync(S3Call call, List<ReplicationRule> returning)
+    {
+        string mark = call.Header(ChangeOrigins.ReplicaHeader)!;
+        return options.Targets is { } targets && ReplicationLoops.IsMark(mark)
+            && await returning.DistinctBy(rule => (rule.Target, rule.Bucket)).ToAsyncEnumerable()
+                .AnyAsync(async (rule, token) => await targets.HasSentAsync(rule, mark, token), call.Aborted);
     }
 
     /// <summary>A name that a concurrent change drops returns with the caller's next write.</summary>

@@ -16,8 +16,14 @@ public static class ReplicationLoops
 
     public const string Refusal = "Destination bucket cannot be the same as the source bucket.";
 
+    private const int MarkLengthMax = 160;
+
     /// <summary>The value of <see cref="ChangeOrigins.ReplicaHeader"/>.</summary>
     public static string MarkOf(string target, Guid id, Guid? group) => $"{target}/{id:n}/{group:n}".TrimEnd('/');
+
+    /// <summary>Whether a caller's text has the form of a mark, so that it may be shown to another store.</summary>
+    internal static bool IsMark(string text) => text.Length < MarkLengthMax && text.All(c => c is > ' ' and <= '~')
+        && text.Split('/') is [_, { Length: 32 }] or [_, { Length: 32 }, { Length: 32 }];
 
     /// <summary>Refuses a request that would loop, and records in the call whether it writes a replica.</summary>
     internal static async ValueTask CheckAsync(S3Call call, ITargetDirectory? targets, ReplicationDocument rules)
@@ -30,7 +36,7 @@ public static class ReplicationLoops
     /// <exception cref="S3Exception">The request would copy a bucket into itself.</exception>
     private static async ValueTask RecognizeAsync(S3Call call, ITargetDirectory? targets, ReplicationDocument rules)
     {
-        if (call.Header(ChangeOrigins.ReplicaHeader) is not { Length: < 160 } mark || targets is null
+        if (call.Header(ChangeOrigins.ReplicaHeader) is not { Length: < MarkLengthMax } mark || targets is null
             || mark.Split('/') is not [var name, var id, .. var group] || !call.Caller.IsOfAccount)
         {
             return;
