@@ -18,6 +18,13 @@ internal static class MinioRequests
 
     private const string Prefix = "x-minio-";
 
+    /// <summary>The first words after the prefix that MinIO and its clients use. Others are a caller's own.</summary>
+    private static readonly string[] Families =
+    [
+        "check", "config", "extract", "fanout", "force", "from", "healing", "internal", "lifecycle", "meta",
+        "multipart", "replication", "source", "tagging", "tier",
+    ];
+
     private static readonly HashSet<string> Accepted = new(StringComparer.OrdinalIgnoreCase)
     {
         ForceDelete, ForceCreate, Extract,
@@ -26,9 +33,6 @@ internal static class MinioRequests
         MinioReplicas.Mark, "x-minio-source-proxy-request", "x-minio-check-replication-ready",
         "x-minio-tagging-proxied", "x-minio-source-replication-tagging-timestamp",
         "x-minio-source-replication-retention-timestamp", "x-minio-source-replication-legalhold-timestamp",
-
-        // A client that copies from a MinIO may repeat the headers of its response.
-        "x-minio-deployment-id", "x-minio-transition",
     };
 
     /// <exception cref="S3Exception">NotImplemented, with the name.</exception>
@@ -36,7 +40,7 @@ internal static class MinioRequests
     {
         foreach (var (name, value) in call.Request.Headers.AsSpan())
         {
-            if (Begins(name, Prefix) && value.Length > 0 && !Accepted.Contains(name) && !IsOfReplica(call, name))
+            if (IsMinios(name) && value.Length > 0 && !Accepted.Contains(name) && !IsOfReplica(call, name))
             {
                 throw Refuse(name);
             }
@@ -54,7 +58,7 @@ internal static class MinioRequests
     /// <summary>A fan-out list is outside the signed policy, so the bearer of any form could write every key.</summary>
     public static void Check(PostForm form)
     {
-        if (form.Fields.FirstOrDefault(field => Begins(field.Key, Prefix) && field.Value.Length > 0).Key is { } name)
+        if (form.Fields.FirstOrDefault(field => IsMinios(field.Key) && field.Value.Length > 0).Key is { } name)
         {
             throw Refuse(name);
         }
@@ -86,8 +90,12 @@ internal static class MinioRequests
 
     public static bool Begins(string name, string start) => name.StartsWith(start, StringComparison.OrdinalIgnoreCase);
 
+    private static bool IsMinios(string name) => Begins(name, Prefix) && HasFamily(name[Prefix.Length..]);
+
+    private static bool HasFamily(string rest) => Array.Exists(Families, family => Begins(rest, family));
+
     /// <summary>On a bucket, an unknown sub-resource would be answered with a listing, or create the bucket.</summary>
-    private static bool IsForeign(string name, bool isOfObject) => name == "lambdaArn" || Begins(name, Prefix)
+    private static bool IsForeign(string name, bool isOfObject) => name == "lambdaArn" || IsMinios(name)
         || (!isOfObject && (name is "qos" or "qos-metrics" || Begins(name, "minio-") || Begins(name, "replication-")));
 
     /// <summary>The other requests of a replication, such as those for parts, repeat the version's headers.</summary>

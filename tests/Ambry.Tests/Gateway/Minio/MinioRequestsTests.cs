@@ -8,7 +8,7 @@ public sealed class MinioRequestsTests : ExtensionTest
     private const string Refused = "501 NotImplemented";
 
     [Theory]
-    [InlineData("PUT /bucket/new|X-Minio-Of-Tomorrow: 1")]
+    [InlineData("PUT /bucket/new|X-Minio-Force-Of-Tomorrow: 1")]
     [InlineData("PUT /bucket/new|x-minio-source-mtime: 2020-01-01T00:00:00Z")]
     [InlineData("PUT /bucket/new|x-minio-source-replication-request: true|x-minio-source-etag: a")]
     [InlineData("DELETE /bucket/x|x-minio-source-replication-check: true")]
@@ -21,6 +21,11 @@ public sealed class MinioRequestsTests : ExtensionTest
         await ExpectAsync(Refused, Owner, request);
         (await ListKeysAsync()).ShouldBe("x");
     }
+
+    [Theory]
+    [InlineData("GET /bucket/x|x-minio-request-tag: nightly")]
+    [InlineData("PUT /bucket/new|X-Minio-Request-Tag: nightly")]
+    public Task A_header_of_the_callers_own_is_ignored(string request) => ExpectAsync("200", Owner, request);
 
     [Fact]
     public async Task Versioning_with_exceptions_and_fan_out_are_refused()
