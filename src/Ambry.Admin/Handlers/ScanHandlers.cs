@@ -76,9 +76,12 @@ internal static class ScanHandlers
         BucketRef bucket = (await call.RequireBucketAsync(name)).Ref;
         var set = await BucketsOf(call)
             .SetBucketSettingAsync(bucket, BucketSettingNames.Scan, rule?.Encode(), call.Token);
-        if (set.Error != ObjectError.None)
+        ObjectError error = set.Error == ObjectError.None && rule is null
+            ? await FormerChecks.ForgetAsync(BucketsOf(call), name, call.Token)
+            : set.Error;
+        if (error != ObjectError.None)
         {
-            throw new AdminException(BucketCalls.ToError(name, set.Error));
+            throw new AdminException(BucketCalls.ToError(name, error));
         }
     }
 }

@@ -3,6 +3,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.Minio;
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Scanning;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -57,7 +58,7 @@ internal sealed class CreateBucketHandler(IObjectStore store, AccountBlocks acco
 
         bool mayExist = MinioRequests.IsOn(call, MinioRequests.ForceCreate) || options.Region == OldestRegion;
         var request = new CreateBucketRequest(call.BucketName, call.Owner, options.Region) { Settings = settings };
-        var created = await store.CreateBucketAsync(request, call.Aborted);
+        var created = await FormerChecks.CreateBucketAsync(store, request, call.Aborted);
         if (created is { Error: ObjectError.BucketExists, Value: { } existing } && existing.Owner != call.Owner)
         {
             throw new S3Exception(S3Errors.BucketAlreadyExists) { Extras = [new("BucketName", call.BucketName)] };

@@ -1,4 +1,5 @@
 using Ambry.Gateway.Pipeline;
+using Ambry.Gateway.Scanning;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.S3.Errors;
@@ -8,17 +9,17 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Operations;
 
 /// <summary>DELETE on a bucket, which must have no objects, versions or delete markers.</summary>
-internal sealed class DeleteBucketHandler(IObjectStore store) : IOperationHandler
+internal sealed class DeleteBucketHandler(IObjectStore store, GatewayOptions options) : IOperationHandler
 {
     public S3OperationKind Kind => S3OperationKind.DeleteBucket;
 
     public async Task HandleAsync(S3Call call)
     {
-        // A new bucket of this name would lack the operator's check.
-        if (call.Approved.HasSetting(BucketSettingNames.Scan) && !call.Permissions.IsRoot(call.Caller))
+        bool hasCheck = call.Approved.HasSetting(BucketSettingNames.Scan);
+        bool isRoot = call.Permissions.IsRoot(call.Caller);
+        if (hasCheck && !isRoot)
         {
-            throw new S3Exception(
-                S3Errors.AccessDenied, "The bucket has an upload check. An operator must turn that off first.");
+            await KeepCheckAsync(call);
         }
 
         var error = await store.DeleteBucketAsync(call.Bucket, call.Aborted);
@@ -35,6 +36,23 @@ internal sealed class DeleteBucketHandler(IObjectStore store) : IOperationHandle
         }
 
         error.Require(call);
+        if (hasCheck && isRoot)
+        {
+            (await FormerChecks.ForgetAsync(store, call.BucketName, call.Aborted)).Require(call);
+        }
+
         await ResponseDocuments.WriteEmptyAsync(call, StatusCodes.Status204NoContent);
+    }
+
+    private async Task KeepCheckAsync(S3Call call)
+    {
+        // Another site would create the next bucket of this name without the check.
+        if (options.Sites?.Place is not null)
+        {
+            throw new S3Exception(
+                S3Errors.AccessDenied, "The bucket has an upload check. An operator must turn that off first.");
+        }
+
+        (await FormerChecks.KeepAsync(store, call.Approved, call.Aborted)).Require(call);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class OperationHandlers
             new AbortMultipartUploadHandler(store),
             new CorsPreflightHandler(),
             new CreateBucketHandler(store, accounts, options),
-            new DeleteBucketHandler(store),
+            new DeleteBucketHandler(store, options),
             new DeleteObjectHandler(store, sites),
             new DeleteObjectTaggingHandler(store),
             new DeleteObjectsHandler(store, options, sites),

@@ -55,8 +55,17 @@ public sealed class UploadCheckTests : GatewayTest
         (await World.SendAsync("PUT", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(200);
         await SetAsync(new("clamd"));
 
-        (await World.SendAsync("DELETE", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(403);
+        (await World.SendAsync("DELETE", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(204);
+        (await IsCreatedWithCheckAsync()).ShouldBeTrue();
         (await World.SendAsync("DELETE", "/bucket")).Status.ShouldBe(204);
+        (await IsCreatedWithCheckAsync()).ShouldBeFalse();
+
+        async Task<bool> IsCreatedWithCheckAsync()
+        {
+            (await World.SendAsync("PUT", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(200);
+            var bucket = await World.Store.Objects.FindBucketAsync("bucket", default);
+            return bucket.Value!.HasSetting(BucketSettingNames.Scan);
+        }
     }
 
     [Fact]
