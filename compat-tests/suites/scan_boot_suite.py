@@ -36,7 +36,9 @@ def both_and_a_clamd_that_skips_large_content_are_reported():
     tested, status = ctl("scan", "status"), ctl("status")
     metrics = urllib3.PoolManager().request("GET", f"http://{ADMIN}/metrics").data.decode()
     assert tested.returncode == 1, tested
-    for name, words in ("icap", ", so it counts as unavailable"), ("new", ", and is still used"), ("clamd", " in content within"):
+    assert "scanner new: ok; warning: it passes the EICAR test file, and is still used" in tested.stdout, tested
+    assert "The scanner new may be broken" in status.stdout and 'ambry_gateway_scanner_broken{scanner="new"} 1' in metrics, status
+    for name, words in ("icap", ", so it counts as unavailable"), ("clamd", " in content within"):
         assert f"scanner {name}: FAILED: it passes the EICAR test file{words}" in tested.stdout, tested
         assert f"The scanner {name} is broken" in status.stdout, status
         assert f'ambry_gateway_scanner_broken{{scanner="{name}"}} 1' in metrics

@@ -52,7 +52,8 @@ public sealed record BucketScan(
 public sealed record ScanStatus(IReadOnlyList<ScannerLine> Scanners, IReadOnlyList<BucketScanRule> Buckets);
 
 /// <param name="Fault">Null if the scanner works.</param>
-public sealed record ScannerLine(string Name, string? Fault = null);
+/// <param name="Warning">Advice about a scanner that works.</param>
+public sealed record ScannerLine(string Name, string? Fault = null, string? Warning = null);
 
 [JsonSerializable(typeof(BucketScanRequest))]
 [JsonSerializable(typeof(BucketScan))]

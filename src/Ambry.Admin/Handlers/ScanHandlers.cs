@@ -22,7 +22,7 @@ internal static class ScanHandlers
             }
 
             var probes = NamesOf(call).Union(rules.Select(rule => rule.Scanner))
-                .Select(async name => new ScannerLine(name, await scanners.ProbeAsync(name, call.Token)));
+                .Select(name => ProbeAsync(scanners, name, call.Token));
             return new ScanStatus(await Task.WhenAll(probes), rules);
         });
 
@@ -57,6 +57,14 @@ internal static class ScanHandlers
             await SetAsync(call, request.Bucket, rule: null);
             return new TextLine($"{request.Bucket}: uploads are not checked");
         });
+
+    private static async Task<ScannerLine> ProbeAsync(Scanners scanners, string name, CancellationToken token)
+    {
+        string? text = await scanners.ProbeAsync(name, token);
+        return scanners.Defects.Any(one => one.IsAdvice && (one.Scanner, one.Text) == (name, text))
+            ? new ScannerLine(name, Warning: text)
+            : new ScannerLine(name, text);
+    }
 
     private static Scanners ScannersOf(AdminContext call) =>
         call.Process.OfGateway(node => node.Scanners, "no scanners here: this process is no gateway");

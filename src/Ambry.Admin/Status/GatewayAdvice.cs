@@ -10,5 +10,10 @@ internal static class GatewayAdvice
             yield return $"A listing with metadata of {bucket} was refused within the last day, because {caller} lacks "
                 + $"{action}. `mc mirror --preserve` then copies nothing. Grant it, or enable undo or versioning.";
         }
+
+        foreach (var defect in (node.Scanners?.Defects ?? []).Where(one => one.IsAdvice))
+        {
+            yield return $"The scanner {defect.Scanner} may be broken: {defect.Text}.";
+        }
     }
 }

@@ -7,8 +7,8 @@ namespace Ambry.Admin.Status;
 /// <summary>Finds the scanners that this gateway lacks, and broken ones. It connects to none. Stateless.</summary>
 internal static class ScannerRules
 {
-    public static IEnumerable<StatusFinding> FindBroken(Scanners? scanners) => (scanners?.Defects ?? []).Select(
-        defect => new StatusFinding(
+    public static IEnumerable<StatusFinding> FindBroken(Scanners? scanners) => (scanners?.Defects ?? [])
+        .Where(defect => !defect.IsAdvice).Select(defect => new StatusFinding(
             defect.IsUsed ? StatusSummary.Attention : StatusSummary.Failing,
             "scannerBroken",
             $"The scanner {defect.Scanner} is broken: {defect.Text}.",

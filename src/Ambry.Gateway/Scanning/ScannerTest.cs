@@ -42,7 +42,10 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
         (State.Passes, _) => new(
             address.Name,
             "it passes the EICAR test file, and is still used; list it in scan.eicarExempt if it lacks that signature",
-            IsUsed: true),
+            IsUsed: true)
+        {
+            IsAdvice = true,
+        },
         (State.Finds, State.Passes) => new(
             address.Name, "it passes the EICAR test file in content within scan.bytesMax; lower that", IsUsed: true),
         _ => null,

@@ -71,8 +71,7 @@ internal static class ScanCommand
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
             var (status, _) = await target.CallAsync(ScanApi.Status, new(), token);
-            var lines = status.Scanners
-                .Select(line => $"scanner {line.Name}: {(line.Fault is null ? "ok" : $"FAILED: {line.Fault}")}")
+            var lines = status.Scanners.Select(Describe)
                 .Concat(status.Buckets.Select(Describe).DefaultIfEmpty("No bucket's uploads are checked."));
             await io.Output.WriteLineAsync(string.Join(Environment.NewLine, lines));
             io.Result.Set("scanners", status.Scanners);
@@ -81,6 +80,9 @@ internal static class ScanCommand
         });
         return command;
     }
+
+    private static string Describe(ScannerLine line) => $"scanner {line.Name}: "
+        + (line.Fault is { } fault ? $"FAILED: {fault}" : line.Warning is { } text ? $"ok; warning: {text}" : "ok");
 
     private static string Describe(BucketScanRule rule) =>
         $"bucket {rule.Bucket}: {rule.Scanner}; unavailable: {(rule.AcceptUnavailable ? "accept" : "refuse")}; "
