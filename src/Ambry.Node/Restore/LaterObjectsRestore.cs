@@ -68,6 +68,8 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         (1, $"{report.Added} later object(s) were found on the disks and added. {report.Removed} version(s) were "
             + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "
             + "recent deletes, copies, renames, tags, ACLs, changed locks, users or settings."),
+        (report.Added + report.Removed, "So this is not the state of the backup. To go back to before an accident, "
+            + "restore again with --backup-only, before the server starts."),
         (report.CreatedBuckets.Count, "warning: these later buckets have default settings, and belong to the writer "
             + $"of their first object: {string.Join(", ", report.CreatedBuckets)}."),
         (report.ChangedBuckets.Count, "versioning or object lock is enabled, as the later objects show, in: "
