@@ -1,11 +1,7 @@
 """A volume that MinIO has filled to 80 % moves through kills and power cuts. Needs root and loop devices."""
 
 import contextlib
-import fcntl
-import os
 import random
-import shutil
-import struct
 import time
 
 from checks import check
@@ -13,33 +9,7 @@ from drives import Owner, Successor
 from processes import run, until
 from scale import SEED
 from uploads import KIB, MIB, content, delete, make_bucket, put
-
-# ext4 stops at once, and writes neither its journal nor any dirty page.
-SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, struct.pack("I", 2)
-
-
-class Volume:
-    def __init__(self, folder, size):
-        self.folder, self._image = folder, f"{folder}.img"
-        folder.mkdir()
-        run("mkfs.ext4", "-q", "-m", "0", self._image, size)
-
-    def __enter__(self):
-        run("mount", "-o", "loop", self._image, self.folder)
-        return self
-
-    def __exit__(self, *_):
-        run("umount", self.folder)
-
-    def used(self):
-        usage = shutil.disk_usage(self.folder)
-        return usage.used / usage.total
-
-    def cut_power(self):
-        assert os.path.ismount(self.folder)
-        handle = os.open(self.folder, os.O_RDONLY)
-        fcntl.ioctl(handle, SHUTDOWN, WITHOUT_FLUSH)
-        os.close(handle)
+from volumes import Volume
 
 
 def fill(minio, volume, chance):
@@ -80,10 +50,10 @@ def move(name, count, size):
         run("sync", "-f", *(volume.folder for volume in volumes))
         digest, ambry = minio.digest(), Successor(f"on-{name}", minio, reserve="0")
         stack.callback(ambry.kill)
-        assert "it will pause" in ambry.prints(0, "--check")
+        assert "waits for room" in ambry.prints(0, "--check")
         crash(ambry.start(), volumes)
-        until(lambda: "import free" in ambry.hindrance(), "the copy pauses")
-        print(f"# {name}: {len(sizes)} versions; the copy pauses at {max(volume.used() for volume in volumes):.0%}", flush=True)
+        until(lambda: "import free" in ambry.hindrance(), "the copy waits")
+        print(f"# {name}: {len(sizes)} versions; the copy waits at {max(volume.used() for volume in volumes):.0%}", flush=True)
         sizes["new", put(ambry.s3, "media", "new", content(MIB, MIB))] = MIB
         gone = min(sizes)
         delete(ambry.s3, "media", *gone)

@@ -22,6 +22,10 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
         }
     }
 
+    /// <summary>The unit of a file's space, and the space of a small folder, which only ext4 gives a block.</summary>
+    public static (int BlockBytes, int FolderBytes) AllocationOf(string folder) =>
+        OperatingSystem.IsLinux() && LibC.FindExtBlockBytes(folder) is { } bytes ? (bytes, bytes) : (4096, 0);
+
     /// <summary>Where the system gives no answer, the folder's drive stands for its device.</summary>
     public static FolderDevice Of(string folder)
     {

@@ -116,6 +116,10 @@ internal static class LibC
     public static bool IsOnBtrfs(string path) =>
         FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Btrfs;
 
+    /// <summary>Null for other file systems than ext2, ext3 and ext4.</summary>
+    public static int? FindExtBlockBytes(string path) =>
+        FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Ext4 ? (int)system.BlockBytes : null;
+
     /// <summary>
     /// Whether a folder is on ext4 or XFS. Both keep cached writes out of a file during a direct write, and drop the
     /// cached pages that it replaces. Before Linux 5.16, a read at the end of an ext4 file could cache zeros meanwhile.
@@ -351,6 +355,9 @@ internal static class LibC
     {
         [FieldOffset(0)]
         public long Type;
+
+        [FieldOffset(8)]
+        public long BlockBytes;
     }
 
     [StructLayout(LayoutKind.Sequential)]

@@ -1,5 +1,6 @@
 using Ambry.Import.Copying;
 using Ambry.Import.Drives;
+using Ambry.Import.Planning;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -32,22 +33,14 @@ internal sealed class BucketPasses(
     private readonly RateLimit? _throttle =
         options.BytesPerSecond > 0 ? new RateLimit(services.Time, options.BytesPerSecond) : null;
 
+    public ImportSurvey Survey { get; } = new(services, import, source) { Restores = options.Restores };
+
     /// <summary>Repeats a step while this store is briefly unavailable.</summary>
     public async Task RetryAsync(Func<CancellationToken, Task> step, CancellationToken token) =>
         await _retries.ExecuteAsync(async stop => await step(stop), token);
 
-    public async Task CountAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
-    {
-        await foreach (var (key, versions) in ListAsync(bucket, WalkOf(after, reports: options.IsDryRun), token))
-        {
-            job.Add(ImportCounters.Versions, versions.Count);
-            job.Add(ImportCounters.Bytes, versions.Sum(version => version.SizeBytes));
-            job.Add(ImportCounters.Archived, versions.Count(version => ArchiveClasses.Contains(version.StorageClass)));
-            job.Add(ImportCounters.Hidden, versions.Count(version => version.IsHidden));
-            versions.ForEach(version => NameUnreadable(bucket, version));
-            await advance(key);
-        }
-    }
+    public Task CountAsync(SourceBucket bucket, ObjectKey after, CancellationToken token) =>
+        Survey.WalkAsync(bucket, WalkOf(after, reports: options.IsDryRun), key => CountAsync(bucket, key), token);
 
     /// <summary>A version that fails is left to the comparison, which tries it again and reports it.</summary>
     public async Task CopyAsync(SourceBucket bucket, ObjectKey after, CancellationToken token)
@@ -102,17 +95,26 @@ internal sealed class BucketPasses(
             token);
     }
 
-    /// <summary>A run has it as a problem only in its comparison, which may be hours away.</summary>
-    private void NameUnreadable(SourceBucket bucket, SourceVersion version)
+    private Task CountAsync(SourceBucket bucket, KeyPlan key)
     {
-        if (version.Obstacle is { } cause && options.IsDryRun)
+        job.Add(ImportCounters.Versions, key.Versions.Count);
+        job.Add(ImportCounters.Bytes, key.Versions.Sum(version => version.SizeBytes));
+        job.Add(ImportCounters.Archived, key.Versions.Count(version => ArchiveClasses.Contains(version.StorageClass)));
+        job.Add(ImportCounters.Hidden, key.Versions.Count(version => version.IsHidden));
+        foreach (string refusal in key.Refusals)
         {
-            job.Fail($"{bucket.Name}/{version}: {SourceException.Unreadable(cause).Message}");
+            if (options.IsDryRun)
+            {
+                job.Fail($"{bucket.Name}/{refusal}");
+            }
+            else
+            {
+                // A run has it as a problem only in its comparison, which may be hours away.
+                job.Tally(ImportCounters.Unreadable, $"{bucket.Name}/{refusal}");
+            }
         }
-        else if (version.Obstacle is not null)
-        {
-            job.Tally(ImportCounters.Unreadable, $"{bucket.Name}/{version}: {version.Obstacle}");
-        }
+
+        return advance(key.Versions[0].Key);
     }
 
     /// <param name="reports">True for the last walk of a run, so that each finding counts once.</param>

@@ -8,6 +8,9 @@ internal interface IImportReport
     /// <summary>A fact of the plan, or a difference that loses neither data nor protection.</summary>
     void Note(PlainText line);
 
+    /// <summary>A note that many earlier notes do not crowd out.</summary>
+    void Conclude(PlainText line) => Note(line);
+
     /// <summary>Something that did not arrive as it was. The import then does not count as complete.</summary>
     void Fail(PlainText line);
 

@@ -144,9 +144,19 @@ internal sealed class ImportRun
         ImportStage.Plan => PlanAsync(token),
         ImportStage.SetUp => SetUpAsync(token),
         ImportStage.Count => CountAsync(token),
-        ImportStage.Copy => WalkAsync((bucket, stop) => _passes.CopyAsync(bucket, _after, stop), token),
+        ImportStage.Copy => CopyAsync(token),
         _ => WalkAsync(CompareAsync, token),
     };
+
+    private async Task CopyAsync(CancellationToken token)
+    {
+        if (_source.Own is not null)
+        {
+            await _passes.RetryAsync(stop => _passes.Survey.AwaitRoomAsync(Names, stop), token);
+        }
+
+        await WalkAsync((bucket, stop) => _passes.CopyAsync(bucket, _after, stop), token);
+    }
 
     private async Task CompareAsync(SourceBucket bucket, CancellationToken token)
     {
@@ -240,6 +250,11 @@ internal sealed class ImportRun
 
     private async Task CountAsync(CancellationToken token)
     {
+        if (_progress.Bucket == 0 && _after.Span.IsEmpty)
+        {
+            await _passes.Survey.BeginAsync(token);
+        }
+
         await WalkAsync((bucket, stop) => _passes.CountAsync(bucket, _after, stop), token);
         _job.Note($"{_progress.Buckets.Count} buckets have {_job.CountOf(ImportCounters.Versions)} versions "
             + $"with {_job.CountOf(ImportCounters.Bytes)} bytes");
@@ -251,6 +266,11 @@ internal sealed class ImportRun
         if (_job.CountOf(ImportCounters.Archived) is > 0 and var archived)
         {
             _job.Note($"{archived} versions are archived, and arrive only if they are restored at the source");
+        }
+
+        if (_source.Own is not null)
+        {
+            await _passes.RetryAsync(async stop => (await _passes.Survey.JudgeAsync(Names, stop)).Report(_job), token);
         }
     }
 

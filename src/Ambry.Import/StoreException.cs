@@ -1,10 +1,11 @@
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 
 namespace Ambry.Import;
 
 /// <summary>This store refused a step of an import. A client of a fall-back gets 503 for it.</summary>
-internal sealed class StoreException(ObjectError error) : IOException(Describe(error))
+internal sealed class StoreException(ObjectError error) : IOException(Describe(error), ToShown(error))
 {
     public ObjectError Error { get; } = error;
 
@@ -18,6 +19,10 @@ internal sealed class StoreException(ObjectError error) : IOException(Describe(e
         StoreException refusal => refusal.Error is ObjectError.Busy or ObjectError.Unavailable,
         _ => fault is IOException and not Sources.SourceException,
     };
+
+    private static S3Exception? ToShown(ObjectError error) => error == ObjectError.InsufficientCapacity
+        ? new(S3Errors.ServiceUnavailable, "The store is full, and this request must import the object first.")
+        : null;
 
     private static string Describe(ObjectError error) => error switch
     {

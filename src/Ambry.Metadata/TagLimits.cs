@@ -11,7 +11,7 @@ public static class TagLimits
     public const int MaxValueChars = 256;
 
     /// <summary>Whether count and lengths are within the limits and no name is empty or repeated.</summary>
-    internal static bool AreInBounds(IReadOnlyList<KeyValuePair<string, string>> tags) =>
+    public static bool AreInBounds(IReadOnlyList<KeyValuePair<string, string>> tags) =>
         tags.Count <= MaxCount
         && tags.All(tag => tag.Key.Length is > 0 and <= MaxNameChars && tag.Value.Length <= MaxValueChars)
         && tags.Select(tag => tag.Key).Distinct(StringComparer.Ordinal).Count() == tags.Count;

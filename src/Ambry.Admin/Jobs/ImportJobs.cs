@@ -179,6 +179,8 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
             }
         }
 
+        public void Conclude(PlainText line) => job.Find(line);
+
         public void Fail(PlainText line)
         {
             Increment(ImportCounters.Problems);

@@ -55,7 +55,7 @@ internal static class ImportRules
                 "import",
                 $"MinIO's drives have unreadable versions ({job.CountOf(ImportCounters.Unreadable)}), "
                 + $"such as {first[Start.Length..]}",
-                "Their requests get 503. Import them from a running MinIO.",
+                "Their requests get 503. The import's job names each with its cause.",
                 "minio-drives.md#what-the-drives-cannot-supply");
         }
     }

@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
+using Ambry.ClusterMap;
 using Ambry.Configuration;
+using Ambry.Host.Minio;
 using Ambry.Identity.Secrets;
 using Ambry.Import;
 using Ambry.Import.Copying;
@@ -35,7 +37,7 @@ internal static class ImportComponent
             metadata,
             objects,
             new ImportCatalog(metadata.Settings, new OutboundSecrets(metadata.Settings, setup.Seal!)),
-            OpenerOf(node.Options, node.Time),
+            OpenerOf(node.Options, node.Time, setup.Layout),
             new ImportKeys(setup.Kms!.Service, setup.Kms.Store, setup.Kms.Administration),
             setup.Options,
             new ImportMetrics(meter),
@@ -52,21 +54,26 @@ internal static class ImportComponent
         return services;
     }
 
-    public static SourceOpener OpenerOf(ServerOptions options, TimeProvider time) => new(options.Import.Folders, time)
-    {
-        Network = options.Outbound,
-        Expand = Expand,
-        Root = (
-            options.Variables(RootCredentials.AccessKeyVariable), options.Variables(RootCredentials.SecretKeyVariable)),
-        Own = options.MinioDrives is [_, ..] paths
-            ? new OwnDrives(
-                paths,
-                new MinioWatch(paths, Expand, time),
-                new DriveRoom(paths, options.Import.ReserveBytes, time),
-                new DriveMarks(options.Folders),
-                IsDurable: options.Durability != DurabilityMode.Interval)
-            : null,
-    };
+    /// <param name="layout">Returns the store's present layout; null before its first start.</param>
+    public static SourceOpener OpenerOf(ServerOptions options, TimeProvider time, Func<ClusterLayout>? layout = null) =>
+        new(options.Import.Folders, time)
+        {
+            Network = options.Outbound,
+            Expand = Expand,
+            Root = (
+                options.Variables(RootCredentials.AccessKeyVariable), options.Variables(RootCredentials.SecretKeyVariable)),
+            Own = options.MinioDrives is [_, ..] paths
+                ? new OwnDrives(
+                    paths,
+                    new MinioWatch(paths, Expand, time),
+                    new DriveRoom(paths, options.Import.ReserveBytes, time),
+                    new DriveMarks(options.Folders),
+                    IsDurable: options.Durability != DurabilityMode.Interval)
+                {
+                    FindShapeAsync = token => StoreShapes.FindAsync(options, layout?.Invoke(), token),
+                }
+                : null,
+        };
 
     private static IReadOnlyList<string> Expand(string path)
     {

@@ -148,6 +148,8 @@ internal sealed record S3ComponentSetup(
     public NodeKms? Kms { get; init; }
 
     public SecretSeal? Seal { get; init; }
+
+    public Func<ClusterMap.ClusterLayout>? Layout { get; init; }
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>

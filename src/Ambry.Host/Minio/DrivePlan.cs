@@ -1,84 +1,109 @@
-using Ambry.Admin.Minio.Import;
+using System.Collections.Concurrent;
+using Ambry.Admin.Api;
+using Ambry.Configuration;
 using Ambry.Import;
 using Ambry.Import.Drives;
+using Ambry.Import.Planning;
 using Ambry.Import.Sources;
 using Ambry.Protocol;
 
 namespace Ambry.Host.Minio;
 
-/// <summary>Prints what a first start would find on MinIO's drives. It needs no store. Used once.</summary>
-internal sealed class DrivePlan(DriveSource source, TextWriter output) : IImportReport
+/// <summary>
+/// Prints what a first start would do with MinIO's drives. It is the import's dry run, against an empty store. Used
+/// once.
+/// </summary>
+internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextWriter output) : IImportJob
 {
-    private const int ProblemsMax = 1000;
     private const int ProgressVersions = 100_000;
 
-    private long _problems;
+    private readonly ConcurrentDictionary<string, long> _counters = [];
+    private readonly ImportDefinition _import = new(OwnDrives.Name, OwnDrives.Name);
+    private long _shownVersions;
+
+    public long CountOf(string counter) => _counters.GetValueOrDefault(counter);
+
+    public void Count(string counter, long value) => _counters[counter] = value;
 
     public void Note(PlainText line) => output.WriteLine($"  {line}");
 
+    public void Tally(string counter, PlainText line) => output.WriteLine($"  {counter}: {line}");
+
     public void Fail(PlainText line)
     {
-        if (++_problems <= ProblemsMax)
+        _counters.AddOrUpdate(ImportCounters.Problems, 1, (_, count) => count + 1);
+        Tally("problem", line);
+    }
+
+    public ValueTask CheckpointAsync(ImportProgress progress)
+    {
+        if (CountOf(ImportCounters.Versions) >= _shownVersions + ProgressVersions)
         {
-            Note($"problem: {line}");
+            _shownVersions = CountOf(ImportCounters.Versions);
+            Note($"{_shownVersions} versions so far");
         }
+
+        return ValueTask.CompletedTask;
     }
 
     public async Task WriteAsync(CancellationToken token)
     {
-        await output.WriteLineAsync("The start imports MinIO's drives, and leaves their files as they are:");
-        source.Layout.Notes.ForEach(line => Note(line));
-        long bytes = 0;
-        foreach (string bucket in (await source.ListBucketsAsync(token)).Keys.Order(StringComparer.Ordinal))
+        string[] buckets = [.. (await source.ListBucketsAsync(token)).Keys.Order(StringComparer.Ordinal)];
+        await output.WriteLineAsync("\nThe start imports MinIO's drives, and leaves their files as they are:");
+        try
         {
-            try
-            {
-                bytes += await DescribeAsync(bucket, token);
-            }
-            catch (SourceException fault)
-            {
-                Fail($"{bucket}: {fault.Message}");
-            }
+            await RunDryAsync(buckets, token);
+        }
+        catch (StartupException fault)
+        {
+            Fail($"settings and users were not checked, because no store opens in TMPDIR: {fault.Message}");
+            await SurveyAsync(buckets, token);
         }
 
-        if (await DriveAccounts.TryExportAsync(source, this, token) is { } all)
-        {
-            Note($"users: {all.Users.Count}; groups: {all.Groups.Count}; "
-                + $"service accounts: {all.ServiceAccounts.Count}");
-        }
-
-        long room = source.Own!.Room.FindBytes(isFreeing: false);
-        Note($"the copy has {bytes >> 20} MiB, and the disks have room for about {room >> 20} MiB"
-            + (bytes < room ? "" : "; it will pause until 'ambryctl import free' removes MinIO's files"));
-        if (source.Own.Watch.Look().Running is { } running)
+        if (source.Own!.Watch.Look().Running is { } running)
         {
             Note($"{running}; stop it before the start");
         }
 
-        Note($"problems: {_problems}");
+        Note($"problems: {CountOf(ImportCounters.Problems)}");
     }
 
-    private async Task<long> DescribeAsync(string bucket, CancellationToken token)
+    private async Task RunDryAsync(string[] buckets, CancellationToken token)
     {
-        SourceSettings settings = await source.ReadSettingsAsync(bucket, token);
-        (long count, long bytes) = (0, 0);
-        await foreach (SourceVersion version in source.ListAsync(settings.Bucket, new SourceQuery(), token))
+        await using ScratchStore store = await ScratchStore.OpenAsync(options, token);
+        await store.Node.Gateway!.Opening.WaitAsync(token);
+        var asked = new ImportOptions(buckets, Users: true, IsDryRun: true, false, false, 0, ImportApi.ParallelDefault)
         {
-            bytes += version.SizeBytes;
-            if (version.Obstacle is { } cause)
+            HasAllBuckets = true,
+        };
+        var start = new ImportProgress(_import.Name, asked);
+        await new ImportRun(store.Node.Imports!, _import, source, store.Node.AccountImport!, this, start)
+            .RunAsync(token);
+    }
+
+    /// <summary>The part of the dry run that needs no store.</summary>
+    private async Task SurveyAsync(string[] buckets, CancellationToken token)
+    {
+        var survey = new ImportSurvey(services: null, _import, source);
+        await survey.BeginAsync(token);
+        foreach (string name in buckets)
+        {
+            try
             {
-                Fail($"{bucket}/{version}: {SourceException.Unreadable(cause).Message}");
+                await survey.WalkAsync((await source.ReadSettingsAsync(name, token)).Bucket, new(), NameAsync, token);
+            }
+            catch (SourceException fault)
+            {
+                Fail($"{name}: {fault.Message}");
             }
 
-            if (++count % ProgressVersions == 0)
+            Task NameAsync(KeyPlan key)
             {
-                Note($"{bucket}: {count} versions so far");
+                key.Refusals.ForEach(line => Fail($"{name}/{line}"));
+                return Task.CompletedTask;
             }
         }
 
-        string[] amounts = [$"{count} versions with {bytes} bytes", .. settings.Notes, .. settings.LeftOut];
-        Array.ForEach(amounts, line => Note($"{bucket}: {line}"));
-        settings.Differences.ForEach(one => Fail($"{bucket}: {one.Line}"));
-        return bytes;
+        (await survey.JudgeAsync(buckets, token)).Report(this);
     }
 }

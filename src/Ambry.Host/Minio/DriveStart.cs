@@ -34,7 +34,7 @@ internal static class DriveStart
                 : new DriveSource(opener.Own!.Paths, watch: null) { Own = opener.Own, Root = opener.Root };
             if (plan is not null)
             {
-                await new DrivePlan(source, plan).WriteAsync(token);
+                await new DrivePlan(options, source, plan).WriteAsync(token);
             }
 
             return null;

@@ -364,6 +364,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         {
             Leads = MetadataStore.Leads,
             Seal = Seal,
+            Layout = () => Maps.Live.Current.Layout,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             WaitForStoreAndKeysAsync,

@@ -39,6 +39,13 @@ internal static class ServerStart
 
         await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
         bool isCheck = parsed.GetValue(SettingsFlags.Check);
+        if (isCheck)
+        {
+            // The plan comes last, where it stays on the screen.
+            await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
+            await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
+        }
+
         if (await DriveStart.CheckAsync(options, isCheck ? Console.Out : null, token) is { } refusal)
         {
             await PrintAsync([refusal]);
@@ -61,8 +68,6 @@ internal static class ServerStart
             return await process.RunAsync(token);
         }
 
-        await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
-        await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
         return 0;
     }
 

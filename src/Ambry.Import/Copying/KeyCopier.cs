@@ -57,8 +57,11 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
         ? KeyMark.None
         : await services.Metadata.Imports.FindMarkAsync(pair.Here, key, pair.Fallback, token);
 
-    public async Task MarkAsync(ObjectKey key, KeyMark mark, CancellationToken token) =>
+    public async Task MarkAsync(ObjectKey key, KeyMark mark, CancellationToken token)
+    {
         (await services.Metadata.Imports.MarkAsync(pair.Here, key, pair.Fallback, mark, token)).Require();
+        pair.Source.Own?.Room.NoteChange();
+    }
 
     /// <summary>The current version here, which may be a delete marker; null if the key has none.</summary>
     public async Task<ObjectVersion?> FindCurrentAsync(ObjectKey key, CancellationToken token)
@@ -87,9 +90,9 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
                 return outcome;
             }
 
-            if (listed.Count > KeyGroups.VersionsMax)
+            if (CopyRules.FindRefusal(key, listed) is { } refusal)
             {
-                outcome.Missing.Add($"{key}: it has more than {KeyGroups.VersionsMax} versions");
+                outcome.Missing.Add(refusal);
                 return outcome;
             }
 

@@ -1,5 +1,5 @@
 using Ambry.Gateway.Encryption;
-using Ambry.Gateway.InProcess;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -26,8 +26,9 @@ internal sealed record BucketPair(ImportDefinition Import, IImportSource Source,
 
     public RateLimit? Throttle { get; init; }
 
-    /// <summary>Whether the source's files go once they are copied.</summary>
-    public bool IsFreeing { get; init; }
+    public CopyPurpose Purpose { get; init; }
+
+    public bool CanLock => BucketLock.Of(Here) is not null;
 }
 
 /// <summary>
@@ -63,12 +64,7 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
     public async Task<Receipt> CopyAsync(
         SourceVersion version, ulong number, ObjectVersion? replaces, CancellationToken token)
     {
-        if (version.Key.Span.Length is 0 or > ObjectKey.MaxBytes || version.SizeBytes > SizeBytesMax
-            || version.Id?.Length > ObjectKey.MaxBytes)
-        {
-            throw SourceException.Refused("its key or version id exceeds 1,024 bytes, or its size 390 GiB");
-        }
-
+        CopyRules.RequireLimits(version);
         var imported = new ImportedVersion(number, version.Id, version.LastModified, Put: null) { Replaces = replaces };
         if (version.IsMarker)
         {
@@ -82,7 +78,7 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
             try
             {
                 return await (pair.Source.Own is { } own && version.Obstacle is null
-                    ? own.Room.RunAsync(version.SizeBytes, pair.IsFreeing, CopyNowAsync)
+                    ? own.Room.RunAsync(version.SizeBytes, pair.Purpose, CopyNowAsync)
                     : CopyNowAsync());
             }
             catch (SourceException fault) when (fault.Fault == SourceFault.Damaged && read < ReadsMax)
@@ -130,26 +126,16 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
     private async Task<PutObjectRequest> ToRequestAsync(
         SourceObject opened, ObjectContent content, CancellationToken token)
     {
-        bool canLock = BucketLock.Of(pair.Here) is not null;
-        if (!canLock && opened.Labels.Lock != default)
-        {
-            throw SourceException.Refused("it is locked, and the bucket here has no object lock");
-        }
-
+        PutObjectRequest request = CopyRules.ToRequest(pair.Here.Owner, opened, content, pair.CanLock);
         try
         {
-            var request = ForeignObjects.ToRequest(pair.Here.Owner, content, opened.Headers) with
-            {
-                Tags = opened.Labels.Tags ?? [],
-                Fields = canLock ? opened.Labels.Lock.AddTo([]) : [],
-            };
             Envelope? envelope = await FindEnvelopeAsync(opened.Headers, token)
                 ?? (services.Options.EncryptsAll ? ImportKeys.ToEnvelope("AES256", null, false) : null);
             return envelope is null ? request : await services.Keys.EncryptAsync(request, envelope, token);
         }
         catch (S3Exception refusal)
         {
-            throw SourceException.Refused($"this store refuses it: {refusal.Message.TrimEnd('.')}");
+            throw CopyRules.ToRefusal(refusal);
         }
     }
 

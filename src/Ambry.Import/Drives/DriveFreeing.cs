@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Planning;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Objects;
@@ -59,8 +60,17 @@ internal sealed class DriveFreeing(ImportServices services, DriveSource source, 
     /// <summary>Returns the last line of the report.</summary>
     public async Task<string> RunAsync(CancellationToken token)
     {
-        await source.Own!.Marks.SetAsync(DriveMarks.Freed, token);
         Array.ForEach(await CompleteAsync(services, source, token), fault => job.Fail(fault));
+
+        // A job that resumes has given up the way back, and gains nothing by stopping.
+        if (job.CountOf(ImportCounters.VersionsFreed) == 0 && await FindRefusalAsync(token) is { } refusal)
+        {
+            job.Fail(refusal);
+            return "nothing was removed";
+        }
+
+        source.Own!.Room.Verdict = null;
+        await source.Own.Marks.SetAsync(DriveMarks.Freed, token);
         for (int parallel = Parallel; ; parallel = 1)
         {
             // A key that found no room may fit alone, or after the others have gone.
@@ -111,6 +121,20 @@ internal sealed class DriveFreeing(ImportServices services, DriveSource source, 
         }
     }
 
+    private async Task<string?> FindRefusalAsync(CancellationToken token)
+    {
+        if (await services.Catalog.FindAsync(OwnDrives.Name, token) is not { IsEnding: false } open)
+        {
+            return null;
+        }
+
+        var survey = new ImportSurvey(services, open, source) { IsFreeing = true };
+        var buckets = (await source.ListBucketsAsync(token)).Keys;
+        SpaceVerdict verdict = await _retries.ExecuteAsync(async stop => await survey.JudgeAsync(buckets, stop), token);
+        job.Note(verdict.Fills);
+        return verdict.FreeingRefusal;
+    }
+
     private async Task FreeAsync(string name, int parallel, CancellationToken token)
     {
         try
@@ -142,7 +166,7 @@ internal sealed class DriveFreeing(ImportServices services, DriveSource source, 
         ImportDefinition? open = await services.Catalog.FindAsync(OwnDrives.Name, token);
         bool copies = open is { IsEnding: false } && BucketSetup.ImportOf(here) == open.Name;
         var pair = new BucketPair(open ?? new(OwnDrives.Name, OwnDrives.Name), source, there, here);
-        return new KeyRelease(services, new KeyCopier(services, pair with { IsFreeing = true }), copies);
+        return new KeyRelease(services, new KeyCopier(services, pair with { Purpose = CopyPurpose.Freeing }), copies);
     }
 
     private async Task<Verdict> JudgeAsync(KeyRelease? release, KeyGroup<SourceVersion> group, CancellationToken token)

@@ -1,42 +1,86 @@
 using Ambry.Disks;
+using Ambry.Import.Planning;
 using Ambry.Objects;
 
 namespace Ambry.Import.Drives;
+
+/// <summary>The space of one file system.</summary>
+/// <param name="Drives">The roots of MinIO's drives on it.</param>
+/// <param name="SizeBytes">Without the blocks that only root may use, as `df` counts.</param>
+internal sealed record DiskRoom(IReadOnlyList<string> Drives, long SizeBytes, long FreeBytes, long ReserveBytes);
+
+/// <summary>Decides how much of the reserve a copy may use.</summary>
+internal enum CopyPurpose
+{
+    /// <summary>None of it.</summary>
+    Bulk,
+
+    /// <summary>Most of it, because it gives its space back.</summary>
+    Freeing,
+
+    /// <summary>All of it, because the reserve is for clients.</summary>
+    Request,
+}
 
 /// <summary>Keeps copies from taking the space that clients need. Thread safe, under <c>_gate</c>.</summary>
 /// <param name="reserveBytes">Of each disk; 0 for a tenth of it.</param>
 internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, TimeProvider time)
 {
+    /// <summary>The freeing leaves this share of the reserve.</summary>
+    public const int FreeingDivisor = 3;
+
     private const long UsualReserveBytesMax = 100L << 30;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
-    private DriveInfo[]? _disks;
+    private (DriveInfo Disk, string[] Drives)[]? _disks;
+    private volatile SpaceVerdict? _verdict;
+    private bool _hasChanged;
     private long _claimedBytes;
     private long _refusedAt;
 
     public bool IsPaused => Volatile.Read(ref _refusedAt) is not 0 and var at && time.GetElapsedTime(at) < 2 * Pause;
 
-    /// <summary>The content that still fits. A disk set stores about twice as much, evenly.</summary>
-    /// <param name="isFreeing">Such a copy gives its space back, so it may use most of the reserve.</param>
-    public long FindBytes(bool isFreeing)
+    /// <summary>The last judgement of a run; null before the first.</summary>
+    public SpaceVerdict? Verdict
+    {
+        get => _verdict;
+        set => _verdict = value;
+    }
+
+    /// <summary>The bytes that the store takes for each byte of a large object. A forecast corrects it.</summary>
+    public double Expansion { get; set; } = Math.Min(paths.Count, 2);
+
+    /// <summary>Whether a read may leave a copy. Reads alone must not fill a disk that cannot take them all.</summary>
+    public bool HasSpare(long bytes) =>
+        Verdict is { Copy.Fits: true } && Volatile.Read(ref _claimedBytes) + bytes < FindBytes(CopyPurpose.Bulk);
+
+    /// <summary>Notes that a client may have changed what is left to copy.</summary>
+    public void NoteChange() => Volatile.Write(ref _hasChanged, true);
+
+    public bool TakeChange() => Interlocked.Exchange(ref _hasChanged, false);
+
+    /// <summary>Leaves out a failed disk, which takes no copies. Blocks.</summary>
+    public DiskRoom[] Look()
     {
         _disks ??=
         [
-            .. paths.Where(path => Directory.Exists(Path.Join(path, Drive.System)))
-                .DistinctBy(path => FolderDevice.Of(path).Space).Select(path => new DriveInfo(path)),
+            .. from path in paths
+               where Directory.Exists(Path.Join(path, Drive.System))
+               group new PlainFolder(path).Root by FolderDevice.Of(path).Space into drives
+               select (new DriveInfo(drives.First()), drives.ToArray()),
         ];
-        return (_disks.Min(disk => FindBytes(disk, isFreeing)) ?? 0) * _disks.Length / Math.Min(paths.Count, 2);
+        return [.. _disks.Select(one => TryLook(one.Disk, one.Drives)).OfType<DiskRoom>()];
     }
 
     /// <summary>Runs a copy of so many bytes.</summary>
     /// <exception cref="StoreException">It does not fit beside those that run.</exception>
-    public async Task<T> RunAsync<T>(long bytes, bool isFreeing, Func<Task<T>> copy)
+    public async Task<T> RunAsync<T>(long bytes, CopyPurpose purpose, Func<Task<T>> copy)
     {
         lock (_gate)
         {
-            _claimedBytes += _claimedBytes + bytes < FindBytes(isFreeing)
+            _claimedBytes += _claimedBytes + bytes < FindBytes(purpose)
                 ? bytes
                 : throw new StoreException(ObjectError.InsufficientCapacity);
         }
@@ -71,16 +115,29 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         }
     }
 
-    private long? FindBytes(DriveInfo disk, bool isFreeing)
+    /// <summary>The content that still fits. A disk set spreads it evenly.</summary>
+    private long FindBytes(CopyPurpose purpose)
+    {
+        DiskRoom[] disks = Look();
+        long least = disks.Select(disk => disk.FreeBytes - purpose switch
+        {
+            CopyPurpose.Bulk => disk.ReserveBytes,
+            CopyPurpose.Freeing => disk.ReserveBytes / FreeingDivisor,
+            _ => 0,
+        }).DefaultIfEmpty().Min();
+        return (long)(Math.Max(least, 0) * disks.Length / Expansion);
+    }
+
+    private DiskRoom? TryLook(DriveInfo disk, string[] drives)
     {
         try
         {
-            long reserve = reserveBytes > 0 ? reserveBytes : Math.Min(disk.TotalSize / 10, UsualReserveBytesMax);
-            return Math.Max(disk.AvailableFreeSpace - (isFreeing ? reserve / 3 : reserve), 0);
+            (long total, long free) = (disk.TotalSize, disk.AvailableFreeSpace);
+            long reserve = reserveBytes > 0 ? reserveBytes : Math.Min(total / 10, UsualReserveBytesMax);
+            return new DiskRoom(drives, Math.Max(total - disk.TotalFreeSpace + free, 1), free, reserve);
         }
         catch (Exception fault) when (Drive.IsFault(fault))
         {
-            // A failed disk takes no copies.
             return null;
         }
     }

@@ -63,6 +63,32 @@ internal sealed class FragmentReader(StoredVersion version, long offset) : Forwa
         return _buffer.AsMemory((int)skipped..length);
     }
 
+    /// <summary>Throws as a read would if too few drives have a part at its full length. Blocks.</summary>
+    public void RequireFiles()
+    {
+        foreach ((long number, long bytes) in _record.Parts.Where(part => part.Bytes > 0))
+        {
+            if (_copies.Where(copy => Has(copy.File, copy.Record, number, bytes)).Take(_record.DataCount).Count()
+                < _record.DataCount)
+            {
+                throw SourceException.Shown(SourceFault.Damaged, "its content is missing or damaged on MinIO's drives");
+            }
+        }
+
+        bool Has(KeyFile file, XlVersion own, long number, long bytes)
+        {
+            try
+            {
+                file.OpenPart(own, number, StoredBytesOf(bytes)).Dispose();
+                return true;
+            }
+            catch (Exception fault) when (Drive.IsFault(fault))
+            {
+                return false;
+            }
+        }
+    }
+
     protected override void Dispose(bool disposing)
     {
         CloseFiles();

@@ -1,3 +1,5 @@
+using Ambry.Import.Planning;
+
 namespace Ambry.Import.Drives;
 
 /// <summary>The drives of MinIO on which this server has started. Its store shares their space. Thread safe.</summary>
@@ -7,6 +9,8 @@ internal sealed record OwnDrives(
 {
     /// <summary>Both the source and the name of their import. The paths may differ at the next start.</summary>
     public const string Name = "drives";
+
+    public required Func<CancellationToken, Task<StoreShape>> FindShapeAsync { get; init; }
 
     public DriveReaders Readers { get; } = new();
 
@@ -19,7 +23,7 @@ internal sealed record OwnDrives(
             ? ("MinIO's files are gone, but their import has not ended, so listings get 503",
                 "If you removed them after the move, as before a restore, run 'ambryctl import finish drives --force'.")
         : Room.IsPaused
-            ? ("The copy of MinIO's drives is paused, because the disks have no room for both copies",
+            ? ("The copy of MinIO's drives is paused, because the disks have filled up meanwhile",
                 "Enlarge them, or run 'ambryctl import free --yes', which removes MinIO's files as it copies them.")
-        : null;
+        : Room.Verdict?.Hindrance;
 }

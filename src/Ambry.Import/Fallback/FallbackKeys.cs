@@ -132,6 +132,16 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
             ? wanted.Matches(here)
             : here.LastModified > wanted.LastModified && listed.All(one => one.Id != here.SourceId);
 
+    /// <summary>A response that has begun can no longer name the cause of its failure.</summary>
+    private static async Task RequireReadableAsync(BucketPair pair, SourceVersion version, CancellationToken token)
+    {
+        if (await Task.Run(() => CopyRules.FindRefusal(version, pair.CanLock), token) is { } cause
+            && version.SizeBytes <= VersionCopier.SizeBytesMax)
+        {
+            throw SourceException.Shown(SourceFault.Refused, cause);
+        }
+    }
+
     private Task<IReadOnlyList<SourceVersion>> ListAsync(KeyCopier copier, ObjectKey key, CancellationToken token) =>
         CountAsync(copier.Pair.Source.ListKeyAsync(copier.Pair.There, key, token));
 
@@ -145,6 +155,12 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
     {
         // A response needs the ETag, which a file gets only when it is read.
         mayStream &= !wanted.IsMarker && wanted.ETag.Length > 0;
+        if (mayStream && copier.Pair.Source.Own?.Room.HasSpare(wanted.SizeBytes + listed[0].SizeBytes) == false)
+        {
+            await RequireReadableAsync(copier.Pair, wanted, token);
+            return false;
+        }
+
         if (mayStream && Math.Max(wanted.SizeBytes, listed[0].SizeBytes) > CopiedBytesMax)
         {
             pulls.Prefetch(copier, listed, wanted);

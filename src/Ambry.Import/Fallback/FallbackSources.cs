@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -60,7 +61,7 @@ internal sealed class FallbackSources(ImportServices services) : IDisposable
         && opened.Buckets.TryGetValue(bucket.Name, out SourceBucket? there)
         && new BucketPair(opened.Import, opened.Source, there, bucket) is var pair
         && pair.Fallback == opened.Import.Fallback
-            ? new KeyCopier(services, pair)
+            ? new KeyCopier(services, pair with { Purpose = CopyPurpose.Request })
             : null;
 
     private sealed record Opened(
