@@ -1,5 +1,6 @@
 using Ambry.Import.Drives;
 using Ambry.Import.Sources;
+using Ambry.Protocol;
 using Ambry.S3.Client;
 
 namespace Ambry.Import;
@@ -13,6 +14,7 @@ internal sealed class AccountSteps(
     {
         long before = job.CountOf(ImportCounters.Problems);
         bool isShown = false;
+        buckets = [.. buckets.Union(import.Released.Keys)];
         await services.UsersGate.WaitAsync(token);
         try
         {
@@ -32,13 +34,32 @@ internal sealed class AccountSteps(
         return isShown && job.CountOf(ImportCounters.Problems) == before;
     }
 
-    public Task ImportQuotasAsync(ImportDefinition import, string[] buckets, CancellationToken token)
+    public Task ImportQuotasAsync(ImportDefinition import, string[] buckets, CancellationToken token) =>
+        ImportQuotasAsync(import, buckets, job, options.IsDryRun, token);
+
+    /// <summary>Gives buckets their quotas, and returns those whose quota has no problem.</summary>
+    public async Task<string[]> SettleQuotasAsync(ImportDefinition import, string[] buckets, CancellationToken token)
     {
-        IAccountImport scoped = accounts.For(new AccountScope(import.Origin) { Restores = options.Restores });
-        return source is DriveSource drives
-            ? scoped.ImportQuotasAsync(drives, buckets, job, options.IsDryRun, token)
-            : CallAsync(
-                buckets, (s3, stop) => scoped.ImportQuotasAsync(s3, buckets, job, options.IsDryRun, stop), token);
+        long before = job.CountOf(ImportCounters.Problems);
+        await ImportQuotasAsync(import, buckets, token);
+        List<string> settled = [];
+        foreach (string name in buckets)
+        {
+            var probe = new ProblemProbe(import.Waived);
+            if (job.CountOf(ImportCounters.Problems) > before)
+            {
+                await ImportQuotasAsync(import, [name], probe, isDryRun: true, token);
+            }
+
+            if (!probe.HasProblem)
+            {
+                // The source may not have shown a quota, and a bucket must not leave without its former one.
+                await RestoreQuotaAsync(import, name, token);
+                settled.Add(name);
+            }
+        }
+
+        return [.. settled];
     }
 
     public Task LiftQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>
@@ -46,6 +67,15 @@ internal sealed class AccountSteps(
 
     public Task RestoreQuotaAsync(ImportDefinition import, string bucket, CancellationToken token) =>
         accounts.For(new AccountScope(import.Origin)).RestoreQuotaAsync(bucket, token);
+
+    private Task ImportQuotasAsync(
+        ImportDefinition import, string[] buckets, IImportReport report, bool isDryRun, CancellationToken token)
+    {
+        IAccountImport scoped = accounts.For(new AccountScope(import.Origin) { Restores = options.Restores });
+        return source is DriveSource drives
+            ? scoped.ImportQuotasAsync(drives, buckets, report, isDryRun, token)
+            : CallAsync(buckets, (s3, stop) => scoped.ImportQuotasAsync(s3, buckets, report, isDryRun, stop), token);
+    }
 
     private async Task CallAsync(
         string[] buckets, Func<S3Client, CancellationToken, Task> call, CancellationToken token)
@@ -68,5 +98,18 @@ internal sealed class AccountSteps(
                 .Min(one => (DateTimeOffset?)one.Bucket.CreatedAt),
             OtherBuckets = [.. all.Where(one => one.Ledger.IsShared(import.Origin)).Select(one => one.Bucket.Name)],
         };
+    }
+
+    private sealed class ProblemProbe(IReadOnlyList<string> waived) : IImportReport
+    {
+        public bool HasProblem { get; private set; }
+
+        public void Note(PlainText line)
+        {
+        }
+
+        public void Fail(PlainText line) => HasProblem = true;
+
+        public void Differ(string waiver, PlainText line) => HasProblem |= !waived.Contains(waiver);
     }
 }

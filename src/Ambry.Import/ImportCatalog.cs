@@ -13,6 +13,9 @@ internal sealed record ImportDefinition(string Name, string From)
     /// <summary>No bucket has this name.</summary>
     public const string Users = "the users";
 
+    /// <summary>Stands for the problems that concern neither the users nor one bucket of the run.</summary>
+    public const string Rest = "the source";
+
     /// <summary>The bucket that a whole folder is.</summary>
     public string? Into { get; init; }
 
@@ -65,6 +68,15 @@ internal sealed record ImportDefinition(string Name, string From)
 
     /// <summary>Whether the import is being removed, so that a comparison would no longer be right.</summary>
     public bool IsEnding { get; init; }
+
+    /// <summary>
+    /// The buckets that have left the fall-back before the others. Each has a new id for a later run, because an id
+    /// that has ended admits no copy.
+    /// </summary>
+    public IReadOnlyDictionary<string, Guid> Released { get; init; } = new Dictionary<string, Guid>();
+
+    /// <summary>Those of <see cref="Released"/> that no run has taken up again.</summary>
+    public string[] ListComplete() => [.. Released.Keys.Except(Unsettled).Except(Buckets.Select(one => one.Name))];
 }
 
 /// <summary>Keeps the imports in the system settings. Every fault is an IOException. Thread safe.</summary>

@@ -1,3 +1,4 @@
+using Ambry.Import.Drives;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Objects;
@@ -19,9 +20,10 @@ internal sealed class ImportEnd(ImportServices services)
         ImportDefinition import, bool isForced, IAccountImport accounts, IImportJob job, CancellationToken token)
     {
         job.Count(ImportCounters.Problems, 0);
+        string[] clean = [];
         if (!isForced && !import.IsEnding)
         {
-            await CompareAsync(import, accounts, job, token);
+            clean = await CompareAsync(import, accounts, job, token);
         }
         else if (import.Unsettled.Count > 0)
         {
@@ -30,6 +32,7 @@ internal sealed class ImportEnd(ImportServices services)
 
         if (job.CountOf(ImportCounters.Problems) > 0)
         {
+            await ReleaseEarlyAsync(import, clean, job, token);
             return "the import goes on, because something is missing; start it again, or give that up with --force";
         }
 
@@ -45,6 +48,43 @@ internal sealed class ImportEnd(ImportServices services)
             + (isForced ? "; nothing was compared" : "") + job.DescribeRemarks();
     }
 
+    /// <summary>Ends the import for buckets without a problem, while it stays open for the rest. Idempotent.</summary>
+    public async Task ReleaseEarlyAsync(
+        ImportDefinition import, string[] buckets, IImportReport report, CancellationToken token)
+    {
+        if (buckets is [])
+        {
+            return;
+        }
+
+        if (import.Name == OwnDrives.Name)
+        {
+            var all = await services.Metadata.ListBucketsAsync(token);
+            await DriveState.RememberAsync(services, all.Where(one => BucketSetup.ImportOf(one) == import.Name), token);
+        }
+
+        var next = (import.Fallback == default ? [] : buckets).ToDictionary(name => name, _ => services.Ids.NextId());
+        await services.Catalog.ChangeAsync(
+            import.Name,
+            now => now is null ? null : now with
+            {
+                Unsettled = now.Unsettled is [] && now.Buckets.All(one => buckets.Contains(one.Name))
+                    ? [ImportDefinition.Rest]
+                    : now.Unsettled,
+                Released = next.UnionBy(now.Released, one => one.Key).ToDictionary(),
+                SwitchedAt = now.SwitchedAt.ExceptBy(buckets, one => one.Key).ToDictionary(),
+            },
+            token);
+        await ReleaseAsync(import, buckets, token);
+        report.Conclude($"the import has ended for {buckets.Length} buckets without a problem, such as {buckets[0]}");
+    }
+
+    /// <summary>Whether a client has deleted a bucket that fell back to the server's own drives.</summary>
+    public async Task<bool> WasDeletedAsync(ImportDefinition import, string bucket, CancellationToken token) =>
+        import.Name == OwnDrives.Name
+        && (await services.Metadata.FindBucketAsync(bucket, token) is not { } now || BucketSetup.ImportOf(now) is null)
+        && (await DriveState.ListDeletedAsync(services, token)).Contains(bucket);
+
     /// <summary>Takes buckets out of an import, and removes an import that has none left. Idempotent.</summary>
     public async Task ReleaseAsync(ImportDefinition import, string[] buckets, CancellationToken token)
     {
@@ -57,10 +97,10 @@ internal sealed class ImportEnd(ImportServices services)
                 continue;
             }
 
-            if (import.Fallback != default)
+            if (BucketSetup.FallbackOf(bucket) is var fallback && fallback != default)
             {
                 // Without the setting a delete marks nothing, so the copies in flight must be fenced first.
-                (await services.Metadata.Imports.EndFallbackAsync(bucket, import.Fallback, token)).Require();
+                (await services.Metadata.Imports.EndFallbackAsync(bucket, fallback, token)).Require();
                 await setup.SetAsync(name, BucketSettingNames.Fallback, null, token);
             }
 
@@ -103,7 +143,8 @@ internal sealed class ImportEnd(ImportServices services)
     }
 
     /// <summary>The settings and users follow the source once more, as no later run would see a revocation.</summary>
-    private async Task CompareAsync(
+    /// <returns>The buckets without a problem, here and in their last run.</returns>
+    private async Task<string[]> CompareAsync(
         ImportDefinition import, IAccountImport accounts, IImportJob job, CancellationToken token)
     {
         if (import.Unsettled.Count > 0)
@@ -114,8 +155,15 @@ internal sealed class ImportEnd(ImportServices services)
         using IImportSource source = await services.OpenAsync(import, isPatient: false, token);
         var setup = new BucketSetup(services, import, Options);
         var passes = new BucketPasses(services, import, source, job, Options, _ => Task.CompletedTask);
+        List<string> clean = [];
         foreach (string name in NamesOf(import))
         {
+            if (await WasDeletedAsync(import, name, token))
+            {
+                continue;
+            }
+
+            long before = job.CountOf(ImportCounters.Problems);
             await GoOnAsync(name, async () =>
             {
                 SourceSettings settings = await source.ReadSettingsAsync(name, token);
@@ -125,6 +173,7 @@ internal sealed class ImportEnd(ImportServices services)
                     await setup.ApplyAsync(settings, job, token);
                 }
             });
+            clean.AddRange(job.CountOf(ImportCounters.Problems) == before ? [name] : []);
         }
 
         var steps = new AccountSteps(services, source, accounts, job, Options);
@@ -133,10 +182,10 @@ internal sealed class ImportEnd(ImportServices services)
             await GoOnAsync("users", () => steps.ImportUsersAsync(import, NamesOf(import), token));
         }
 
-        if (job.CountOf(ImportCounters.Problems) == 0)
-        {
-            await GoOnAsync("quotas", () => steps.ImportQuotasAsync(import, NamesOf(import), token));
-        }
+        string[] settled = [];
+        clean.RemoveAll(import.Unsettled.Contains);
+        await GoOnAsync("quotas", async () => settled = await steps.SettleQuotasAsync(import, [.. clean], token));
+        return settled;
 
         async Task GoOnAsync(string subject, Func<Task> step)
         {

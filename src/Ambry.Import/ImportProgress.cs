@@ -64,6 +64,12 @@ internal sealed record ImportProgress(string Name, ImportOptions Options)
     /// <summary>False in the job of an earlier release, whose plan knew nothing of hidden keys.</summary>
     public bool IsProbed { get; init; }
 
+    /// <summary>The subjects with a problem; null in the job of an earlier release.</summary>
+    public IReadOnlyList<string>? Troubled { get; init; }
+
+    /// <summary>The buckets that the run leaves alone, because their fall-back has ended.</summary>
+    public IReadOnlyList<string> Complete { get; init; } = [];
+
     /// <summary>The index of the bucket that the stage works on.</summary>
     public int Bucket { get; init; }
 
@@ -84,6 +90,7 @@ internal static class ImportCounters
     public const string Archived = "versions archived";
     public const string Hidden = "versions hidden";
     public const string Unchecked = "versions unchecked";
+    public const string Unsearched = "searches failed";
     public const string Repaired = "versions repaired";
     public const string Kept = "changes kept";
     public const string LeftOut = "left out";

@@ -25,9 +25,11 @@ internal sealed class ImportRun
     private readonly IImportJob _job;
     private readonly BucketPasses _passes;
     private readonly BucketSetup _setup;
+    private readonly ImportEnd _end;
     private ImportDefinition _import;
     private ImportProgress _progress;
     private ObjectKey _after;
+    private (string Name, long ProblemsBefore)? _subject;
     private long _checkpointAt;
     private (long At, long Versions, long Bytes)? _began;
 
@@ -43,6 +45,7 @@ internal sealed class ImportRun
         _accounts = new AccountSteps(services, source, accounts, job, progress.Options);
         _passes = new BucketPasses(services, import, source, job, progress.Options, AdvanceAsync);
         _setup = new BucketSetup(services, import, progress.Options);
+        _end = new ImportEnd(services);
         _after = new ObjectKey(progress.After);
     }
 
@@ -78,6 +81,10 @@ internal sealed class ImportRun
             : "everything has arrived";
         arrived += _job.DescribeRemarks();
         return Options.IsDryRun ? "nothing was changed"
+            : _job.CountOf(ImportCounters.Unsearched) is > 0 and var doubts
+                && doubts == _job.CountOf(ImportCounters.Problems)
+                ? "every listed key has arrived, but the keys that MinIO hides could not be checked; "
+                    + "allow the search or add --waive hidden-keys, and start it again"
             : !IsClean ? "not everything has arrived; mend the problems, and start it again"
             : _import.Unsettled is [var other, ..] ? $"these buckets have arrived; {other} needs another run"
             : HasFallback && _source.Own is not null ? $"{arrived}; the fall-back ends by itself"
@@ -174,6 +181,7 @@ internal sealed class ImportRun
     {
         _job.Count(ImportCounters.Problems, 0);
         _job.Count(ImportCounters.Copied, 0);
+        _progress = _progress with { Troubled = [] };
         (_source as DriveSource)?.Layout.Notes.ForEach(line => _job.Note(line));
         List<SourceBucket> admitted = [];
         foreach (string name in Options.Buckets)
@@ -223,6 +231,11 @@ internal sealed class ImportRun
             _job.Tally(ImportCounters.LeftOut, $"{name}: it is hidden, or belongs to the file system");
         }
 
+        foreach (string name in _progress.Complete)
+        {
+            _job.Note($"{name}: its import has ended; --bucket imports it again");
+        }
+
         string[] deleted = _import.Name == OwnDrives.Name ? await DriveState.ListDeletedAsync(_services, token) : [];
         foreach (string name in deleted)
         {
@@ -231,7 +244,8 @@ internal sealed class ImportRun
 
         foreach ((BucketRecord bucket, BucketLedger ledger) in await _services.Ledgers.ListAsync(token))
         {
-            if (!ledger.Origins.Contains(_import.Origin) || Options.Buckets.Contains(bucket.Name))
+            if (!ledger.Origins.Contains(_import.Origin) || Options.Buckets.Contains(bucket.Name)
+                || _progress.Complete.Contains(bucket.Name))
             {
                 continue;
             }
@@ -314,9 +328,9 @@ internal sealed class ImportRun
 
     private async Task StartFallbackAsync(CancellationToken token)
     {
-        byte[] id = _import.Fallback.ToByteArray(bigEndian: true);
         foreach (SourceBucket bucket in _progress.Buckets)
         {
+            byte[] id = _import.Released.GetValueOrDefault(bucket.Name, _import.Fallback).ToByteArray(bigEndian: true);
             await _passes.RetryAsync(
                 stop => _setup.SetAsync(bucket.Name, BucketSettingNames.Fallback, id, stop), token);
         }
@@ -335,7 +349,9 @@ internal sealed class ImportRun
         if (Options.Users)
         {
             await GoOnAsync(
-                "users", async stop => hasAll = await _accounts.ImportUsersAsync(_import, Names, stop), token);
+                ImportDefinition.Users,
+                async stop => hasAll = await _accounts.ImportUsersAsync(_import, Names, stop),
+                token);
         }
 
         return hasAll;
@@ -348,43 +364,67 @@ internal sealed class ImportRun
             _job.Note($"{extra} imported versions are no longer at the source; --remove removes them here");
         }
 
-        // A bucket may be above its quota at the source, and a fall-back must be able to copy what is missing.
-        if (Options.IsDryRun || IsClean || !HasFallback)
-        {
-            await GoOnAsync("quotas", stop => _accounts.ImportQuotasAsync(_import, Names, stop), token);
-        }
-        else if (_progress.Buckets.Any(bucket => bucket.IsMinio))
-        {
-            _job.Note("the source's quotas are set only by a run without problems, or by 'import finish --force'");
-        }
-
         if (Options.IsDryRun)
         {
+            await GoOnAsync("the quotas", stop => _accounts.ImportQuotasAsync(_import, Names, stop), token);
             return;
         }
 
-        // The source may not have shown a quota, and a bucket must not leave the import without its former one.
-        foreach (string name in IsClean ? Names : [])
-        {
-            await _accounts.RestoreQuotaAsync(_import, name, token);
-        }
-
+        string[] clean = await ImportQuotasAsync(token);
         _job.Count(ImportCounters.SecondsLeft, 0);
         await ChangeAsync(import => import with { IsIdle = true }, token);
-        if (IsClean)
+        await (IsClean ? SettleAllAsync(token) : SettleSomeAsync(clean, token));
+    }
+
+    /// <summary>Returns the buckets without a problem.</summary>
+    private async Task<string[]> ImportQuotasAsync(CancellationToken token)
+    {
+        var troubled = IsClean ? [] : _progress.Troubled ?? Names;
+
+        // A bucket may be above its quota at the source, and a fall-back must be able to copy what is missing.
+        string[] due = await Names.Except(HasFallback ? troubled : []).ToAsyncEnumerable()
+            .Where(async (name, stop) => !await _end.WasDeletedAsync(_import, name, stop)).ToArrayAsync(token);
+        if (HasFallback && _progress.Buckets.Any(bucket => bucket.IsMinio && troubled.Contains(bucket.Name)))
         {
-            // A bucket that was never set up, or the users, are given up by a run that leaves them out.
-            // So is one that is gone from the server's own drives, because no run can name it.
-            string[] left = [.. _import.Unsettled.Except(Options.ListSubjects())];
-            string[] givenUp = _source.Own is not null && Options.HasAllBuckets
-                ? left
-                : [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
-            Array.ForEach(givenUp, subject => _job.Note($"{subject}: left out, after a run with problems"));
-            await ChangeAsync(import => import with { Unsettled = [.. left.Except(givenUp)] }, token);
-            if (!HasFallback)
-            {
-                await new ImportEnd(_services).ReleaseAsync(_import, Names, token);
-            }
+            _job.Note("a bucket with a problem gets its quota from a later run, or from 'import finish --force'");
+        }
+
+        string[] set = [];
+        await GoOnAsync(
+            "the quotas", async stop => set = await _accounts.SettleQuotasAsync(_import, due, stop), token);
+        return [.. set.Except(troubled)];
+    }
+
+    private async Task SettleAllAsync(CancellationToken token)
+    {
+        // A bucket that was never set up, or the users, are given up by a run that leaves them out.
+        // So is one that is gone from the server's own drives, because no run can name it.
+        string[] left = [.. _import.Unsettled.Except([.. Options.ListSubjects(), ImportDefinition.Rest])];
+        string[] givenUp = _import.Name == OwnDrives.Name && Options.HasAllBuckets
+            ? left
+            : [.. left.Except(_import.Buckets.Select(bucket => bucket.Name))];
+        Array.ForEach(givenUp, subject => _job.Note($"{subject}: left out, after a run with problems"));
+        await ChangeAsync(import => import with { Unsettled = [.. left.Except(givenUp)] }, token);
+        if (!HasFallback)
+        {
+            await _end.ReleaseAsync(_import, Names, token);
+        }
+    }
+
+    /// <summary>A problem holds only its own bucket. The operator ends the fall-back to another server.</summary>
+    private async Task SettleSomeAsync(string[] clean, CancellationToken token)
+    {
+        await ChangeAsync(
+            old => old with { Unsettled = [.. old.Unsettled.Except(clean).DefaultIfEmpty(ImportDefinition.Rest)] },
+            token);
+        if (clean is not [] && HasFallback && _source is DriveSource { Own: not null } drives)
+        {
+            await drives.AwaitQuietAsync(_services.Time, token);
+        }
+
+        if (!HasFallback || _source.Own is not null)
+        {
+            await _end.ReleaseEarlyAsync(_import, clean, _job, token);
         }
     }
 
@@ -401,14 +441,23 @@ internal sealed class ImportRun
         while (_progress.Bucket < _progress.Buckets.Count)
         {
             SourceBucket bucket = _progress.Buckets[_progress.Bucket];
-            await GoOnAsync(bucket.Name, stop => walk(bucket, stop), token);
+            await GoOnAsync(bucket.Name, stop => WalkOneAsync(bucket, stop), token);
             (_progress, _after) = (_progress with { Bucket = _progress.Bucket + 1 }, default);
+        }
+
+        async Task WalkOneAsync(SourceBucket bucket, CancellationToken stop)
+        {
+            if (Options.IsDryRun || !await _end.WasDeletedAsync(_import, bucket.Name, stop))
+            {
+                await walk(bucket, stop);
+            }
         }
     }
 
     /// <summary>Runs a step. If the source refuses it, that is a problem, and the run goes on.</summary>
     private async Task GoOnAsync(string name, Func<CancellationToken, Task> step, CancellationToken token)
     {
+        _subject = (name, _job.CountOf(ImportCounters.Problems));
         try
         {
             await _passes.RetryAsync(step, token);
@@ -416,6 +465,17 @@ internal sealed class ImportRun
         catch (SourceException fault) when (fault.Fault != SourceFault.Unavailable)
         {
             _job.Fail($"{name}: {fault.Message}");
+        }
+
+        NoteTrouble();
+        _subject = null;
+    }
+
+    private void NoteTrouble()
+    {
+        if (_subject is var (name, before) && _job.CountOf(ImportCounters.Problems) > before)
+        {
+            _progress = _progress with { Troubled = _progress.Troubled?.Union([name]).ToList() };
         }
     }
 
@@ -431,6 +491,7 @@ internal sealed class ImportRun
 
     private ValueTask CheckpointAsync()
     {
+        NoteTrouble();
         _checkpointAt = _services.Time.GetTimestamp();
         return _job.CheckpointAsync(_progress with { After = _after.Bytes.ToArray() });
     }

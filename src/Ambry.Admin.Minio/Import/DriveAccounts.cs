@@ -68,8 +68,7 @@ internal sealed class DriveAccounts(string? rootSecret, IImportReport report)
         {
             report.Differ(
                 Waivers.Users,
-                $"Users, groups, policies and service accounts are not imported: {fault.Message}. "
-                + "Import them from a running MinIO.");
+                $"{OwnDrives.NoUsers}: {fault.Message}. Import them from a running MinIO.");
             return null;
         }
     }

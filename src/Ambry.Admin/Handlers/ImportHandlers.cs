@@ -130,8 +130,11 @@ internal static class ImportHandlers
         string[] leftOut = import.Name == OwnDrives.Name && options.HasAllBuckets
             ? await DriveState.ListDeletedAsync(services, token)
             : [];
-        var progress = new ImportProgress(import.Name, options with { Buckets = [.. buckets.Except(leftOut)] })
+        string[] complete = await ListCompleteAsync(services, open, import.From, options, token);
+        options = options with { Buckets = [.. buckets.Except([.. leftOut, .. complete])] };
+        var progress = new ImportProgress(import.Name, options)
         {
+            Complete = [.. complete.Except(leftOut)],
             IsSuccessor = origin.IsSuccessor,
         };
         if (request.Remove && await DriveState.HasFreedAsync(services, origin.Id, token))
@@ -155,6 +158,19 @@ internal static class ImportHandlers
             import, keys, hasOwnName: request.Name is not null || import.From == OwnDrives.Name, token);
         await services.Origins.RecordAsync(origin, token);
         return jobs.Plan(progress);
+    }
+
+    /// <summary>
+    /// The buckets that a run for the remaining problems leaves alone. It would hold their rules again, and bring back
+    /// what these have removed.
+    /// </summary>
+    private static async Task<string[]> ListCompleteAsync(
+        ImportServices services, ImportDefinition? open, string from, ImportOptions options, CancellationToken token)
+    {
+        bool asksMore = options is not { HasAllBuckets: true, Removes: false, Restores: false, VerifiesContent: false };
+        bool hasChanged = from == OwnDrives.Name
+            && services.Sources.Own!.Watch.Look().Stamp > (await DriveState.ReadAsync(services, token)).Stamp;
+        return open is null || asksMore || hasChanged ? [] : open.ListComplete();
     }
 
     private static S3Addressing AddressingOf(string? text) => text switch

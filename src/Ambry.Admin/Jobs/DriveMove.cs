@@ -29,6 +29,7 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
 
     // The job that had ended before this process. A start gives its problems another try.
     private AdminJob? _earlier;
+    private AdminJob? _warnedOfUsers;
     private Task<MinioSighting>? _look;
     private bool _isSettled;
     private string? _logged;
@@ -116,6 +117,12 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             : last is { Kind: not ImportJobs.FreeKind, End: { Outcome: JobOutcome.Found } } && last != _earlier
                 ? $"Not everything on MinIO's drives has arrived; see 'ambryctl mapping job {last.Id}'."
                 : null);
+        if (last != _warnedOfUsers && ImportJobs.DescribeMissingUsers(last) is { } missing)
+        {
+            _warnedOfUsers = last;
+            Log.DrivesNeedAttention(logger, missing);
+        }
+
         if (!seen.IsQuiet || last?.End is not { Outcome: JobOutcome.Found or JobOutcome.Cancelled })
         {
             node.Workers.Activity.Note();
@@ -216,6 +223,7 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             .Where(bucket => bucket.HasSetting(BucketSettingNames.Fallback)).Select(bucket => bucket.Name);
         AdminJob job = _jobs.Find(Name) ?? throw SourceException.Refused("their import did not start");
         var missing = (await source.ListBucketsAsync(token)).Keys.Except(ready)
+            .Except((await services.Catalog.FindAsync(Name, token))?.Released.Keys ?? [])
             .Except(await DriveState.ListDeletedAsync(services, token));
         if (!HasSetUp(job) || missing.Any(name => BucketName.IsWellFormed(name)))
         {

@@ -17,6 +17,12 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
 
     public static string ClaimOf(string name) => $"{Kind} {name}";
 
+    /// <summary>Null unless the job could read none of the users on MinIO's drives.</summary>
+    public static string? DescribeMissingUsers(AdminJob? job) =>
+        job?.Findings.Any(line => line.StartsWith($"problem: {OwnDrives.NoUsers}", StringComparison.Ordinal)) == true
+            ? "MinIO's users cannot be read from its drives, so those that have not arrived get 403"
+            : null;
+
     /// <summary>The newest job of an import in this process.</summary>
     public AdminJob? Find(string name) => node.Jobs.All.FirstOrDefault(job => job.Record.Claim == ClaimOf(name));
 
@@ -79,15 +85,10 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
         }
 
         // A job that has removed files has waited already.
-        while (job.CountOf(ImportCounters.VersionsFreed) == 0 && !source.Own.Watch.Look().IsQuiet)
-        {
-            source.RequireStopped();
-            await Task.Delay(TimeSpan.FromSeconds(1), services.Time, token);
-        }
-
         var report = new Report(job, [], services.Metrics);
         if (job.CountOf(ImportCounters.VersionsFreed) == 0)
         {
+            await source.AwaitQuietAsync(services.Time, token);
             await BackUpAsync(report, token);
         }
 
@@ -196,6 +197,10 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
             else
             {
                 Fail($"{line} (--waive {waiver})");
+                if (waiver == Waivers.HiddenKeys)
+                {
+                    Increment(ImportCounters.Unsearched);
+                }
             }
         }
 

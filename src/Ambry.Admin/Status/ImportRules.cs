@@ -30,8 +30,10 @@ internal static class ImportRules
         [
             .. imports.Where(import => import.ProblemCount > 0).Select(import => Findings.Attention(
                 "import",
-                $"The import {import.Name} has {import.ProblemCount} problem{(import.ProblemCount == 1 ? "" : "s")}, "
-                + "and the lifecycle rules of its buckets wait",
+                $"The import {import.Name} has {import.ProblemCount} problem{(import.ProblemCount == 1 ? "" : "s")}"
+                + (import.Buckets.Select(bucket => bucket.Name).ToList() is [_, ..] held
+                    ? $", and the lifecycle rules of the {Findings.Name("bucket", held)} wait"
+                    : ""),
                 "Keep its source. Mend or waive the problems that its job names, and start it again.",
                 "import.md#the-report")),
             .. lifted,
@@ -47,9 +49,18 @@ internal static class ImportRules
             yield return Findings.Attention("import", problem, remedy, "minio-drives.md");
         }
 
+        AdminJob? job = new ImportJobs(node.Imports, node).Find(OwnDrives.Name);
+        if (ImportJobs.DescribeMissingUsers(job) is { } missing)
+        {
+            yield return Findings.Attention(
+                "import",
+                missing,
+                "Import them from a running MinIO.",
+                "minio-drives.md#what-the-drives-cannot-supply");
+        }
+
         const string Start = $"{ImportCounters.Unreadable}: ";
-        if (new ImportJobs(node.Imports, node).Find(OwnDrives.Name) is { } job
-            && job.Findings.FirstOrDefault(line => line.StartsWith(Start, StringComparison.Ordinal)) is { } first)
+        if (job?.Findings.FirstOrDefault(line => line.StartsWith(Start, StringComparison.Ordinal)) is { } first)
         {
             yield return Findings.Attention(
                 "import",

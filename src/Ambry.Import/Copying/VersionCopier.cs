@@ -1,5 +1,6 @@
 using Ambry.Gateway.Encryption;
 using Ambry.Import.Drives;
+using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -19,10 +20,7 @@ internal sealed record BucketPair(ImportDefinition Import, IImportSource Source,
     public bool Restores { get; init; }
 
     /// <summary>The id of the bucket's fall-back; empty for none.</summary>
-    public Guid Fallback { get; } =
-        Here.Settings.TryGetValue(BucketSettingNames.Fallback, out var id)
-            ? new Guid(id.Span, bigEndian: true)
-            : default;
+    public Guid Fallback { get; } = BucketSetup.FallbackOf(Here);
 
     public RateLimit? Throttle { get; init; }
 

@@ -109,6 +109,17 @@ internal sealed class DriveSource : IImportSource
         }
     }
 
+    /// <summary>Returns once a MinIO that this process cannot see would have shown by a write.</summary>
+    public async Task AwaitQuietAsync(TimeProvider time, CancellationToken token)
+    {
+        while (!await RunAsync(() => _watch!.Look().IsQuiet, token))
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time, token);
+        }
+
+        RequireStopped();
+    }
+
     public void Dispose()
     {
     }

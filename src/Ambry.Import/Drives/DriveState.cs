@@ -47,6 +47,15 @@ internal sealed record DriveState
         return [.. (await ReadAsync(services, token)).Buckets.Except(here).Select(one => one.Key)];
     }
 
+    /// <summary>Records buckets before they leave the import, so that no run brings a deleted one back.</summary>
+    public static Task RememberAsync(
+        ImportServices services, IEnumerable<BucketRecord> buckets, CancellationToken token)
+    {
+        var added = buckets.ToDictionary(bucket => bucket.Name, bucket => bucket.CreatedAt);
+        return ChangeAsync(
+            services, old => old with { Buckets = added.UnionBy(old.Buckets, one => one.Key).ToDictionary() }, token);
+    }
+
     public static async Task ChangeAsync(
         ImportServices services, Func<DriveState, DriveState> change, CancellationToken token) =>
         (await services.Metadata.Settings.UpdateAsync(

@@ -10,6 +10,8 @@ internal sealed record OwnDrives(
     /// <summary>Both the source and the name of their import. The paths may differ at the next start.</summary>
     public const string Name = "drives";
 
+    public const string NoUsers = "Users, groups, policies and service accounts are not imported";
+
     public required Func<CancellationToken, Task<StoreShape>> FindShapeAsync { get; init; }
 
     public DriveReaders Readers { get; } = new();

@@ -60,7 +60,7 @@ internal sealed class FallbackSources(ImportServices services) : IDisposable
         _opened.TryGetValue(name, out Opened? opened) && services.Time.GetElapsedTime(opened.At) < AgeMax
         && opened.Buckets.TryGetValue(bucket.Name, out SourceBucket? there)
         && new BucketPair(opened.Import, opened.Source, there, bucket) is var pair
-        && pair.Fallback == opened.Import.Fallback
+        && (pair.Fallback == opened.Import.Fallback || opened.Import.Released.ContainsKey(bucket.Name))
             ? new KeyCopier(services, pair with { Purpose = CopyPurpose.Request })
             : null;
 

@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
@@ -14,6 +15,7 @@ namespace Ambry.Import.Fallback;
 /// </summary>
 internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
 {
+    private readonly ImportServices _services;
     private readonly ObjectStore _store;
     private readonly ShardedMetadataStore _metadata;
     private readonly FallbackSources _sources;
@@ -22,8 +24,8 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
 
     public FallbackStore(ImportServices services)
     {
-        (_store, _metadata) = (services.Store, services.Metadata);
         _misreads = services.Misreads;
+        (_services, _store, _metadata) = (services, services.Store, services.Metadata);
         _sources = new FallbackSources(services);
         _keys = new FallbackKeys(services, _pulls);
     }
@@ -44,7 +46,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
 
     public async ValueTask<Outcome<ListPage>> ListObjectsAsync(
         BucketRef bucket, ListQuery query, CancellationToken token) => await OpenAsync(bucket, token) is { } copier
-        ? await _keys.CountAsync(new FallbackListing(_store, copier, token).ListObjectsAsync(query))
+        ? await _keys.CountAsync(ListAsync(copier, listing => listing.ListObjectsAsync(query), token))
         : await _store.ListObjectsAsync(bucket, query, token);
 
     public async ValueTask<Outcome<SearchedRange>> SearchAsync(
@@ -55,7 +57,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     public async ValueTask<Outcome<VersionListPage>> ListVersionsAsync(
         BucketRef bucket, VersionListQuery query, CancellationToken token) =>
         await OpenAsync(bucket, token) is { } copier
-            ? await _keys.CountAsync(new FallbackListing(_store, copier, token).ListVersionsAsync(query))
+            ? await _keys.CountAsync(ListAsync(copier, listing => listing.ListVersionsAsync(query), token))
             : await _store.ListVersionsAsync(bucket, query, token);
 
     public ValueTask<Outcome<StoredObject>> PutObjectAsync(
@@ -107,6 +109,10 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
                 ? DeleteAsync(copier, path, request, token)
                 : _store.DeleteObjectAsync(path, request, token));
         }
+        catch (StoreException fault) when (fault.Error == ObjectError.InsufficientCapacity)
+        {
+            return fault.Error;
+        }
         catch (SourceException)
         {
             // An exception would also fail the other keys of a batch.
@@ -138,15 +144,42 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
             ? await _store.SetLockAsync(stored, change, bypassesGovernance, token)
             : ObjectError.NoSuchVersion;
 
-    public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token) =>
-        await FindFallingBackAsync(bucket, token) is null
-            ? await _store.DeleteBucketAsync(bucket, token)
-            : ObjectError.BucketNotEmpty;
+    /// <summary>Only the import of the server's own drives remembers that a bucket must not return.</summary>
+    public async ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken token)
+    {
+        if (await OpenAsync(bucket, token) is { } copier)
+        {
+            var first = new VersionListQuery(default, default, default, null, 1);
+            if (copier.Pair.Source.Own is null
+                || (await new FallbackListing(_store, copier, token).ListVersionsAsync(first)).Items.Count > 0)
+            {
+                return ObjectError.BucketNotEmpty;
+            }
+
+            await DriveState.RememberAsync(_services, [copier.Pair.Here], token);
+        }
+
+        return await _store.DeleteBucketAsync(bucket, token);
+    }
 
     public async ValueTask DisposeAsync()
     {
         await _pulls.DisposeAsync();
         _sources.Dispose();
+    }
+
+    /// <summary>A listing stores nothing, so it may read drives on which a MinIO runs for their import.</summary>
+    private async Task<T> ListAsync<T>(KeyCopier copier, Func<FallbackListing, Task<T>> list, CancellationToken token)
+    {
+        try
+        {
+            return await list(new FallbackListing(_store, copier, token));
+        }
+        catch (SourceException fault) when (fault.Fault == SourceFault.Unavailable && copier.Pair.Source.Own is { } own)
+        {
+            using var present = new DriveSource(own.Paths, watch: null) { Own = own };
+            return await list(new(_store, new KeyCopier(_services, copier.Pair with { Source = present }), token));
+        }
     }
 
     private async ValueTask<BucketRecord?> FindFallingBackAsync(BucketRef bucket, CancellationToken token) =>

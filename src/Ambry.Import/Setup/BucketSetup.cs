@@ -28,6 +28,10 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
             ? Encoding.UTF8.GetString(name.Span)
             : null;
 
+    /// <summary>The id of the bucket's fall-back; empty for none.</summary>
+    public static Guid FallbackOf(BucketRecord bucket) =>
+        bucket.Settings.TryGetValue(BucketSettingNames.Fallback, out var id) ? new(id.Span, bigEndian: true) : default;
+
     /// <summary>Whether all settings of the bucket were imported once.</summary>
     public static bool IsComplete(BucketRecord bucket) =>
         bucket.Settings.GetValueOrDefault(BucketSettingNames.Imported).Span.SequenceEqual(Complete.Span);

@@ -101,7 +101,7 @@ internal static class ImportCommand
         JobVerbs.Verb(
             io,
             "finish",
-            "End an import and its fall-back. Exit 1, and end nothing, while something is missing.",
+            "End an import and its fall-back. Exit 1 while something is missing; its bucket stays in the import.",
             ImportApi.Finish,
             (parsed, _) => new(parsed.GetValue(Import)!, parsed.GetValue(Force)),
             Import,
@@ -182,7 +182,8 @@ internal static class ImportCommand
 
     private static Command CreateStatus(ControlStreams io)
     {
-        var command = new Command("status", "List the imports that are not complete, with their progress.")
+        var command = new Command(
+            "status", "List the incomplete imports. Without --json, exit 1 if one has stopped with problems.")
         {
             Json, AdminTarget.Admin, ClusterOptions.Token,
         };
@@ -193,7 +194,11 @@ internal static class ImportCommand
             await io.Output.WriteLineAsync(parsed.GetValue(Json) ? json
                 : list.Imports.Count == 0 ? "no import is incomplete; 'ambryctl jobs' lists the finished ones"
                 : string.Join('\n', list.Imports.Select(import => $"{(PlainText)Describe(import)}")));
-            return 0;
+
+            // A program that reads the JSON sees the problems there.
+            return !parsed.GetValue(Json) && list.Imports.Any(one => one.Problems > 0 && one.Job?.IsRunning != true)
+                ? 1
+                : 0;
         });
         return command;
     }
