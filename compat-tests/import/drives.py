@@ -12,6 +12,7 @@ from sources import Minio
 from target import Ambry
 
 OWN = ".ambry.sys"
+NO_ROOM = "1000TiB"
 
 
 class Owner(Minio):

@@ -9,12 +9,11 @@ import seed
 from checks import IS_SHORT, check, long_check
 from client import prefixes_in, tagging
 from compare import assert_none, hidden_differences, inventory, object_differences, setting_differences
-from drives import OWN, Owner, Successor
+from drives import NO_ROOM, OWN, Owner, Successor
 from scale import VERSIONS
 from target import Ambry
 from uploads import KIB, MIB, content, delete, make_bucket, put
 
-NO_ROOM = "1000TiB"
 # The passes beside the main comparison would multiply the time of a large run.
 IS_LARGE = VERSIONS > 10_000
 

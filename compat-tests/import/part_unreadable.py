@@ -71,6 +71,8 @@ def encrypted_compressed_and_tiered_objects_are_named_and_arrive_over_the_networ
             assert {folder.split("/")[2] for folder in minio.object_folders()} == set(causes)
             ambry.settle()
             with minio:
+                until(ambry.hindrance, "MinIO is noticed")
+                assert {entry.key for entry in ambry.s3.listing("media")} == {"plain", *causes}
                 ambry.run_import(minio, "--name", "drives")
                 ambry.ctl("import", "finish", "drives").exits(0)
         with ambry:

@@ -49,7 +49,7 @@ class Server:
     def start(self):
         with self.log.open("a") as log:
             self.process = subprocess.Popen(self.command, env=QUIET | self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        until(self._answers, f"{self.name} is ready")
+        until(self.answers, f"{self.name} is ready")
         return self
 
     def kill(self):
@@ -64,7 +64,7 @@ class Server:
     def is_ready(self):
         return self.s3.send("GET").ok
 
-    def _answers(self):
+    def answers(self):
         self.assert_alive()
         try:
             return self.is_ready()

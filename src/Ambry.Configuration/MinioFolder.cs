@@ -11,7 +11,7 @@ internal static class MinioFolder
     /// <summary>A disk that hangs must not stop the start here. The survey of the disks reports it.</summary>
     private static readonly TimeSpan LookLimit = TimeSpan.FromSeconds(2);
 
-    public const string HowToMove =
+    private const string HowToMove =
         "Start Ambry on an empty folder beside MinIO and move the data with 'ambryctl import'; see docs/minio.md.";
 
     /// <summary>Expands the ranges. Returns the store's folders: one, or at least three.</summary>
@@ -25,6 +25,9 @@ internal static class MinioFolder
             ? throw new StartupException(
                 "two folders are not supported: after the loss of one, the other is no majority for the metadata "
                 + "store. Name one folder, or at least three.")
+            {
+                RefusedDrives = DriveOf(folders[0]) is null ? null : [.. folders.Select(DriveOf).OfType<string>()],
+            }
             : folders;
     }
 
@@ -49,7 +52,10 @@ internal static class MinioFolder
     {
         if ((await LookAsync(folders, FindFault)).FirstOrDefault(one => one is not null) is { } fault)
         {
-            throw new StartupException(fault);
+            throw new StartupException(fault)
+            {
+                RefusedDrives = fault.EndsWith(HowToMove, StringComparison.Ordinal) ? [] : null,
+            };
         }
 
         string[] paths = [.. folders.Select(folder => ToFullPath(folder) + '/').Order(StringComparer.Ordinal)];

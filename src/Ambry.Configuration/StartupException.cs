@@ -12,4 +12,7 @@ internal sealed class StartupException : Exception
         : base(message, inner)
     {
     }
+
+    /// <summary>MinIO's drives, if they are the cause; empty if some are on other machines.</summary>
+    public IReadOnlyList<string>? RefusedDrives { get; init; }
 }

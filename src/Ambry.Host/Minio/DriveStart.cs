@@ -17,7 +17,8 @@ internal static class DriveStart
 
     /// <summary>Returns why a first start must not create its store; null if it may.</summary>
     /// <param name="plan">Receives the plan of the import; null for none.</param>
-    public static async Task<string?> CheckAsync(ServerOptions options, TextWriter? plan, CancellationToken token)
+    public static async Task<StartupException?> CheckAsync(
+        ServerOptions options, TextWriter? plan, CancellationToken token)
     {
         if (options.MinioDrives is [] || options.Folders.Any(DevFolder.HoldsStore)
             || !options.MinioDrives.Any(drive => Path.Exists(Path.Join(drive, Drive.System))))
@@ -37,12 +38,17 @@ internal static class DriveStart
                 await new DrivePlan(options, source, plan).WriteAsync(token);
             }
 
-            return null;
+            return plan is not null && ContainerStart.FindUnwritable(options) is { } folder
+                ? new StartupException(
+                    $"the start would fail: this user cannot write to {folder}. Run it as the owner of MinIO's files.")
+                : null;
         }
         catch (SourceException fault)
         {
-            return $"cannot start on MinIO's data: {fault.Message}; nothing was changed. "
-                + (fault.Fault == SourceFault.Unavailable ? "Stop it first." : MinioFolder.HowToMove);
+            string refusal = $"cannot start on MinIO's data: {fault.Message}; nothing was changed.";
+            return fault.Fault == SourceFault.Unavailable
+                ? new StartupException($"{refusal} Stop it first.")
+                : new StartupException(refusal) { RefusedDrives = options.MinioDrives };
         }
     }
 

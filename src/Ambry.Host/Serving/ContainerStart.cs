@@ -39,8 +39,18 @@ internal static class ContainerStart
         return SetUsers(chosen, chosen, chosen) != 0
             ? throw new InvalidOperationException($"setresuid failed: {Marshal.GetLastPInvokeErrorMessage()}")
             : unusable is null ? null
-            : $"the server runs as root: user {id} cannot use {unusable}. Run 'chown -R {id}:{id}' on it.";
+            : $"the server runs as root: user {id} cannot use {unusable}. "
+                + (options.MinioDrives.Contains(unusable)
+                    ? "Keep the owner of MinIO's files, or MinIO may not start again. If that is not root, give each "
+                        + $"{MinioFolder.Nested} to the same owner, and run the container as that user."
+                    : $"Run 'chown -R {id}:{id}' on it.");
     }
+
+    /// <summary>Returns a folder in which this user cannot create the store; null if there is none.</summary>
+    public static string? FindUnwritable(ServerOptions options) => !OperatingSystem.IsLinux() ? null : options.Folders
+        .Select(folder => Directory.Exists(folder) ? folder : Path.GetDirectoryName(MinioFolder.ToFullPath(folder)))
+        .FirstOrDefault(folder => Directory.Exists(folder) && Access(folder, ReadWriteSearch) is not 0
+            && Marshal.GetLastPInvokeError() == PermissionDenied);
 
     public static string? WriteAddress(ServerOptions options)
     {

@@ -26,8 +26,7 @@ internal static class ServerStart
         }
         catch (StartupException fault)
         {
-            await ProcessLife.PrintErrorAsync(fault.Message);
-            return Failed;
+            return await RefuseAsync(fault);
         }
 
         if (ServerOptionsReader.Read(settings).Options is not { } options)
@@ -48,8 +47,7 @@ internal static class ServerStart
 
         if (await DriveStart.CheckAsync(options, isCheck ? Console.Out : null, token) is { } refusal)
         {
-            await PrintAsync([refusal]);
-            return Failed;
+            return await RefuseAsync(refusal);
         }
 
         if (!isCheck)
@@ -105,6 +103,13 @@ internal static class ServerStart
             await PrintAsync([$"warning: {admin.Url} is taken, so the admin API is at {free.Url}."]);
             return free;
         }
+    }
+
+    private static async Task<int> RefuseAsync(StartupException fault)
+    {
+        await ProcessLife.PrintErrorAsync(fault.Message);
+        await Console.Error.WriteAsync(fault.RefusedDrives is { } drives ? MoveCommands.For(drives) : "");
+        return Failed;
     }
 
     private static async Task PrintAsync(IEnumerable<string> lines)

@@ -10,6 +10,7 @@ internal sealed record Drive(PlainFolder Files, string Deployment, string Id, st
 {
     public const string System = ".minio.sys";
     public const string FormatPath = $"{System}/format.json";
+    public const string IsPlain = "has MinIO's old plain layout";
 
     private const int FileBytesMax = 4 << 20;
 
@@ -35,7 +36,7 @@ internal sealed record Drive(PlainFolder Files, string Deployment, string Id, st
                 ? JsonSerializer.Deserialize<FormatFile>(json, JsonSerializerOptions.Web)
                 : null;
             fault = format is null ? $"has no {FormatPath}"
-                : format.Format == "fs" ? "has MinIO's old plain layout"
+                : format.Format == "fs" ? IsPlain
                 : "has an unknown version of MinIO's format";
             return format is { Version: "1", Format: "xl" or "xl-single", Xl: { Version: "3", This: { } id } xl }
                 && xl.Sets?.All(set => set is [not null, ..]) == true && xl.Sets.Any(set => set.Contains(id))
