@@ -96,6 +96,16 @@ def the_plan_holds_for_large_objects_with_one_parity():
 
 
 @check
+def the_plan_holds_for_a_freeing_that_takes_more_than_it_gives_back():
+    with filled("growing", 4, SMALL, 0.48) as (_, ambry, fill):
+        plan = planned(ambry.prints(0, "--check"))[1]
+        ambry.start().free().succeeds()
+        print(f"# growing: planned {plan}, real {fill():.1f}", flush=True)
+        assert abs(plan - fill()) <= fill() / 10
+        put(ambry.s3, "media", "new", content("new", 20 * MIB))
+
+
+@check
 def a_freeing_that_cannot_end_removes_nothing_and_coding_lets_it_end():
     with filled("overfull", 4, SMALL, 0.48, parity=1) as (minio, ambry, fill):
         digest, plan = minio.digest(), ambry.prints(0, "--check")

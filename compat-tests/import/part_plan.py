@@ -59,7 +59,7 @@ def a_complete_bucket_expires_its_objects_and_is_imported_again_only_after_MinIO
         problems = ambry.settle()
         for bucket in ("good", "bad"):
             ambry.s3.put_document(bucket, "lifecycle", EXPIRY).expect()
-        ambry.ctl("lifecycle", "run", "good").exits(0)
+        until(lambda: not ambry.s3.send("HEAD", "good", "old").ok, "the rule applies")
     with ambry:
         assert ambry.settle() == problems
         assert [ambry.s3.send("HEAD", bucket, "old").ok for bucket in ("good", "bad")] == [False, True]

@@ -29,6 +29,8 @@ internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextW
 
     public void Tally(string counter, PlainText line) => output.WriteLine($"  {counter}: {line}");
 
+    public void Differ(string waiver, PlainText line) => Fail($"{line} (--waive {waiver})");
+
     public void Fail(PlainText line)
     {
         _counters.AddOrUpdate(ImportCounters.Problems, 1, (_, count) => count + 1);

@@ -47,9 +47,16 @@ internal static class StoreShapes
         };
     }
 
-    private static PartitionShape? ShapeOf(PartitionEntry[] partitions) => partitions is [.., var newest]
-        ? new PartitionShape(partitions.Length, newest.Replicas.Count, newest.Coding?.Data ?? 1)
-        : null;
+    private static PartitionShape? ShapeOf(PartitionEntry[] partitions)
+    {
+        int[] byDisk = [.. partitions.SelectMany(one => one.Replicas).CountBy(one => one.Port).Select(on => on.Value)];
+        return partitions is not [.., var newest] ? null
+            : new PartitionShape(partitions.Length, newest.Replicas.Count, newest.Coding?.Data ?? 1)
+            {
+                ExtraReplicas = byDisk.Max() - byDisk.Average(),
+                ReplicaBytes = newest.ReplicaCapacityInBytes,
+            };
+    }
 
     private static ClusterLayout PlanLayout(ServerOptions options)
     {

@@ -5,8 +5,8 @@ using Ambry.Import.Sources;
 namespace Ambry.Import.Planning;
 
 /// <summary>
-/// Adds up the space that the copies of MinIO's keys will take, and the space that their files will give back. The
-/// store is taken to spread evenly over the drives. Not thread safe.
+/// Adds up the space that the copies of MinIO's keys will take, and the space that their files will give back. Any
+/// disk may become the fullest, so each is judged as that one. Not thread safe.
 /// </summary>
 internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
 {
@@ -43,12 +43,13 @@ internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
     {
         DiskRoom[] disks = room.Look();
         int drives = disks.Sum(disk => disk.Drives.Count);
+        long skew = disks.Length > 1 ? _atEnd.SkewBytes - (shape.Exists ? _now.SkewBytes : 0) : 0;
         var verdict = new SpaceVerdict(NeededBytes);
         foreach (DiskRoom disk in disks)
         {
             double share = (double)disk.Drives.Count / drives;
             long headroom = (long)(((_atEnd.Replicas * share) + SpareSegments) * shape.SegmentBytes);
-            long copied = disk.FreeBytes - (long)(NeededBytes * share);
+            long copied = disk.FreeBytes - (long)(NeededBytes * share) - skew;
 
             // A file system that compresses gives back less than the files' lengths.
             long freed = copied

@@ -25,6 +25,9 @@ internal sealed class StoreFootprint(StoreShape shape)
 
     public long Bytes => _replicated.Bytes + (_coded?.Bytes ?? 0) + (_metadataBytes * shape.MetadataReplicas);
 
+    /// <summary>The bytes that the fullest disk has above its even share.</summary>
+    public long SkewBytes => _replicated.SkewBytes + (_coded?.SkewBytes ?? 0);
+
     /// <summary>The replicas on all disks, each of which keeps a segment free for deletes.</summary>
     public int Replicas => _replicated.Replicas + (_coded?.Replicas ?? 0);
 
@@ -60,7 +63,10 @@ internal sealed class StoreFootprint(StoreShape shape)
 
         public int Replicas => shape.Count * shape.Width;
 
-        /// <summary>Segments are allocated whole and double in size, and the last one is half full on average.</summary>
+        /// <summary>The other disks get further partitions once these are about half full.</summary>
+        public long SkewBytes => (long)(shape.ExtraReplicas * Math.Min(Bytes / Replicas, shape.ReplicaBytes * 0.55));
+
+        /// <summary>Segments are allocated whole and double in size. The last one is half full on average.</summary>
         public long Bytes
         {
             get

@@ -15,4 +15,10 @@ internal sealed record StoreShape(PartitionShape Replicated, PartitionShape? Cod
 /// <summary>The writable partitions of one kind.</summary>
 /// <param name="Width">The replicas of each.</param>
 /// <param name="Data">The data fragments of a blob; 1 for whole copies.</param>
-internal sealed record PartitionShape(int Count, int Width, int Data);
+internal sealed record PartitionShape(int Count, int Width, int Data)
+{
+    /// <summary>The replicas that one disk has more than the average.</summary>
+    public double ExtraReplicas { get; init; }
+
+    public long ReplicaBytes { get; init; }
+}
