@@ -1,6 +1,7 @@
 """A refused start prints commands, and these move the data."""
 
 import contextlib
+import ctypes
 import os
 import re
 import shutil
@@ -16,6 +17,7 @@ from target import Ambry
 from uploads import KIB, content, make_bucket, put
 
 BODY = content("body", 300 * KIB)
+NEW_NETWORK, ADDRESS = 0x40000000, "192.0.2.1"
 
 
 def seed(minio):
@@ -70,13 +72,16 @@ def two_drives_move_into_a_new_store_or_in_place():
         assert new.s3.send("GET", "media", "a/b").expect().body == BODY
 
 
-@long_check
 def several_machines_move_over_the_network():
+    # In a container, MinIO takes no loopback address for a machine. So this check comes last, in a network of its own.
+    assert ctypes.CDLL(None).unshare(NEW_NETWORK) == 0
+    run("ip", "link", "set", "lo", "up")
+    run("ip", "address", "add", ADDRESS, "dev", "lo")
     machines = [Owner(f"machine{number}", "data") for number in range(4)]
-    urls = [machine.url + machine.patterns[0] for machine in machines]
+    urls = [f"http://{ADDRESS}:{machine.port}{machine.patterns[0]}" for machine in machines]
     with contextlib.ExitStack() as stack:
         for machine in machines:
-            machine.command[2:3] = urls
+            machine.command[2:5] = [*urls, "--address", f":{machine.port}"]
             machine.is_ready = lambda: True
             stack.enter_context(machine)
             del machine.is_ready
@@ -111,3 +116,4 @@ def another_users_drive_fails_the_check_and_keeps_its_owner():
 
 if os.geteuid() == 0:
     long_check(another_users_drive_fails_the_check_and_keeps_its_owner)
+    long_check(several_machines_move_over_the_network)

@@ -20,13 +20,14 @@ run_part() (
       [ -x "${AMBRY_RELEASE_4:-}/ambry" ] || { echo "skip misread: AMBRY_RELEASE_4 must name the programs of release 0.4.0"; exit 0; }
       ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
+    plan | layouts | fill) need_conda minio minio-server; need_conda mc minio-client ;;
     fallback | slashes | volume) need_conda minio minio-server ;;
     speed) need_conda minio minio-server; need rclone "apt-get install rclone" ;;
   esac
   { mkdir "$COMPAT_SCRATCH/import-$1" && cd "$COMPAT_SCRATCH/import-$1"; } || exit 1
   # A copy of the mounts in another suite's namespace would keep a file system alive through its power cut.
   program=("$PYTHON")
-  [ "$1" != volume ] || program=(unshare --mount "$PYTHON")
+  [[ $1 != volume && $1 != fill ]] || program=(unshare --mount "$PYTHON")
   "${program[@]}" "$COMPAT_HERE/import" "$1" 2>&1 | sed -uE "s/^(ok|not ok|#) /\1 $1: /" || echo "not ok the import's part $1 ended with $?"
 )
 

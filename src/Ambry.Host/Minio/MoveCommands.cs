@@ -25,7 +25,7 @@ internal static class MoveCommands
                 To copy everything from the running MinIO, set OLD to its address, such as http://127.0.0.1:9000:
 
                     {Server} &
-                    ambryctl health {Admin} --wait 2m
+                    ambryctl health {Admin} --wait 120
                     printenv MINIO_ROOT_PASSWORD | {Import} \
                         --from "$OLD" --access-key "$MINIO_ROOT_USER" --secret-key -
 
@@ -49,7 +49,7 @@ internal static class MoveCommands
         To copy {(isPlain ? "the objects, without users," : "everything")} from the files of the stopped MinIO:
 
             {Server}{string.Concat(drives.Select(drive => $" --import-folder {(ShellArgument)drive}"))} &
-            ambryctl health {Admin} --wait 2m
+            ambryctl health {Admin} --wait 120
             {Import} --from {(ShellArgument)string.Join(' ', drives)}
 
 
