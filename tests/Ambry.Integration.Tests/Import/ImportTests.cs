@@ -55,7 +55,7 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
         (await ImportAsync(bucket, 1, "--wait")).ShouldContain($"problem: {bucket}/a: another object was written here");
 
         (await ReadAsync(await New.GetObjectAsync(bucket, "a"))).ShouldBe(TestContent.Text("here"));
-        (await ControlAsync(0, "status")).ShouldContain($"{bucket}: 1 buckets");
+        (await ControlAsync(1, "status")).ShouldContain($"{bucket}: 1 buckets");
         (await RunAsync(1, "find", bucket)).ShouldContain("an import into this bucket has not finished");
         await ControlAsync(1, "finish", bucket);
         await ControlAsync(0, "finish", bucket, "--force");
