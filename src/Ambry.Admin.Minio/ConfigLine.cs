@@ -36,7 +36,8 @@ internal sealed partial record ConfigLine(TargetType Type, string? Id, string Re
         TargetType type = types.FirstOrDefault(one => SubsystemOf(one) == head[0]) ?? throw MinioErrors.NotImplemented(
             $"Ambry.S3 has no subsystem '{IamErrors.Quote(head[0].Split('=')[0])}'. "
             + $"It has {string.Join(", ", types.Select(SubsystemOf))}. "
-            + "For other settings, see ambryctl and the server's flags.");
+            + (MinioOpenId.FindAdvice(head[0].Split('_'))
+                ?? "For other settings, see ambryctl and the server's flags."));
         string? id = head is [_, var given] ? (given is "" ? MinioTargets.DefaultId : given) : null;
         var line = new ConfigLine(type, id, words.ElementAtOrDefault(1) ?? "");
         return TargetDefinition.IsName(line.Name)

@@ -138,8 +138,8 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
 
         MinioOperation operation = Operations.GetValueOrDefault($"{request.Method} {path[Prefix.Length..]}")
-            ?? throw MinioErrors.Of(
-                "NotImplemented", 501, "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
+            ?? throw MinioErrors.Of("NotImplemented", 501, MinioOpenId.FindAdvice(path[Prefix.Length..].Split('/'))
+                ?? "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
         (exchange.Operation, exchange.Request.Operation) = (operation, $"MinioAdmin{operation.Action}");
         exchange.Request.IsChange = operation.IsChange;
         exchange.Request.Describe(LoggedParameters, name => request.Query[name]);

@@ -9,6 +9,16 @@ internal static class MinioOpenId
     public static readonly MinioOperation Operation =
         new("GET idp-config/openid", "ConfigUpdate", ListAsync) { IsSealed = true };
 
+    /// <summary>Null unless the words of a refused path or subsystem are about a provider.</summary>
+    public static string? FindAdvice(string[] words) => words switch
+    {
+        ["idp-config" or "identity", "openid", ..] => "Ambry.S3 takes an OIDC provider from the variables "
+            + "MINIO_IDENTITY_OPENID_CONFIG_URL, _CLIENT_ID and _CLIENT_SECRET; see docs/oidc.md.",
+        ["idp-config" or "identity", "ldap", ..] =>
+            "Ambry.S3 takes a directory from the variables MINIO_IDENTITY_LDAP_*; see docs/ldap.md.",
+        _ => null,
+    };
+
     private static Task<object?> ListAsync(MinioCall call)
     {
         call.Authorize();

@@ -14,7 +14,12 @@ internal static class SettingsReport
     {
         foreach (SettingsKey key in ServerSettings.All)
         {
-            if (settings.Plan.Takes(key) && ValueOf(key, settings) is { } text)
+            if (key == IdentitySettings.ProvidersKey && !settings.Has(key.Name)
+                && settings.Get(ModeSettings.OpenId) is [_, ..])
+            {
+                yield return $"{key.Name} = (set) (MINIO_IDENTITY_OPENID_*)";
+            }
+            else if (settings.Plan.Takes(key) && ValueOf(key, settings) is { } text)
             {
                 PlainText value = text;
                 SettingsOrigin origin = settings.OriginOf(key.Name) ?? SettingsOrigin.Default;

@@ -18,6 +18,7 @@ internal sealed class MinioAccountPlan(
     MinioExport source, AccountChanges changes, IamServices iam, IImportReport report)
 {
     private const string Disabled = " It is disabled here until a run can import it.";
+    private const string Unconfigured = "For LDAP or OIDC, configure the provider here as at MinIO.";
 
     private readonly IamEdit _edit = changes.Edit;
     private readonly LdapImportPlan _ldap = new(source, changes, iam, report);
@@ -33,6 +34,8 @@ internal sealed class MinioAccountPlan(
 
     // The labels of the entities that were deleted here. That is reported once, and not again for their users.
     private readonly HashSet<string> _deleted = [];
+
+    private OpenIdImportPlan OpenId => field ??= new(source, changes, iam, _policyIds);
 
     /// <param name="root">The name of MinIO's root; null if it is unknown.</param>
     public void Make(string? root, IReadOnlyList<string> otherBuckets)
@@ -58,7 +61,7 @@ internal sealed class MinioAccountPlan(
         ReportExternal(
             "user",
             source.UserMappings.Concat(source.StsUserMappings),
-            name => name == root || source.Users.ContainsKey(name));
+            name => name == root || source.Users.ContainsKey(name) || OpenId.Covers(name));
         ReportExternal("group", source.GroupMappings.Concat(source.StsGroupMappings), source.Groups.ContainsKey);
     }
 
@@ -326,9 +329,10 @@ internal sealed class MinioAccountPlan(
             return;
         }
 
-        ExternalUser? person = _ldap.FindParent(key);
+        ExternalUser? person = _ldap.FindParent(key) ?? OpenId.FindParent(key);
         string? parentId = person is not null ? person.Id : key.IsExternal
-            ? throw MinioErrors.Invalid($"Its parent {Quote(parent)} signs in through LDAP or another provider.")
+            ? throw MinioErrors.Invalid(
+                $"Its parent {Quote(parent)} signs in through LDAP or another provider. {Unconfigured}")
             : root is null && !source.Users.ContainsKey(parent) && changes.IsOfRoot(accessKey, key.SecretKey) ? null
             : FindParentId(parent, root);
         string? policy = key.SessionPolicy is { } json && !ExportedPolicy.IsBlank(json)
@@ -380,7 +384,7 @@ internal sealed class MinioAccountPlan(
                 report.Differ(
                     Waivers.Users,
                     $"The {kind} {Quote(name)} with {Join(policies)} is not imported. It belongs to LDAP or another "
-                    + "provider, or no longer exists. For LDAP, configure the directory here first.");
+                    + $"provider, or no longer exists. {Unconfigured}");
             }
         }
     }

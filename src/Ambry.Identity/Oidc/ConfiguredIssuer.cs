@@ -55,6 +55,13 @@ internal sealed class ConfiguredIssuer(
             throw WebToken.Invalid("The provider has no UserInfo of the token's subject for this access token.");
         }
 
+        return ToIdentity(settings, settings.Issuer ?? discovery.Issuer, token.Subject, claims);
+    }
+
+    /// <param name="claims">Verified and flattened.</param>
+    public static ExternalIdentity ToIdentity(
+        OpenIdProvider settings, string issuer, string subject, Dictionary<string, string[]> claims)
+    {
         // With case, unlike condition keys: a claim "Policy" that users can set must name no policy.
         var exact = new SortedDictionary<string, string[]>(claims, StringComparer.Ordinal);
         Array.ForEach(OfOneSignIn, name => exact.Remove(name));
@@ -63,8 +70,8 @@ internal sealed class ConfiguredIssuer(
         return new ExternalIdentity
         {
             Provider = settings.Id,
-            Issuer = settings.Issuer ?? discovery.Issuer,
-            Subject = token.Subject,
+            Issuer = issuer,
+            Subject = subject,
             Login = LoginClaims.SelectMany(ValuesOf).First(name => name.Length > 0),
             PolicyNames = settings.RolePolicies is [] ? [.. policies.Distinct().Order(StringComparer.Ordinal)] : [],
             Claims = exact,
