@@ -19,15 +19,21 @@ public sealed record ImportedVersion(ulong Number, string? SourceId, DateTimeOff
     /// <summary>A replica is not sent on, and gets the bucket's default retention like any other write.</summary>
     public bool IsReplica { get; init; }
 
+    /// <summary>Its state in the source's replication; null for none.</summary>
+    public ReplicationState? Replication { get; init; }
+
     /// <summary>The version without its reference and its content. It needs the digest.</summary>
     public ObjectVersion Describe(string owner)
     {
+        ReadOnlyMemory<byte>? state = Replication is null
+            ? ReplicationState.FirstField(IsReplica ? ChangeCause.Replication : 0)
+            : Replication.Encode();
         var version = ObjectVersion.Marker(new MarkerSeed(Guid.Empty, LastModified, owner)) with
         {
             Number = Number,
             IsNull = SourceId is null,
             Fields = (Put?.Fields ?? []).With(VersionFields.SourceId, Encoding.UTF8.GetBytes(SourceId ?? ""))
-                .With(VersionFields.Replication, ReplicationState.FirstField(IsReplica ? ChangeCause.Replication : 0)),
+                .With(VersionFields.Replication, state),
         };
         return Put?.Content.Digest() is not { } digest ? version : version with
         {

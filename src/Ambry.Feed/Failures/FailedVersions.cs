@@ -18,7 +18,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
     private const int ListedMax = 1000;
 
     /// <summary>The cursor's bucket for the dead letters, which sorts after every name.</summary>
-    private const string LettersPlace = "~";
+    public const string LettersPlace = "~";
 
     /// <summary>The same for the gaps, which come last. The cursor's number then counts their rules.</summary>
     private const string GapsPlace = "~~";
@@ -196,6 +196,11 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
     /// <summary>Returns the cause of a failure.</summary>
     private async Task<string?> ResendAsync(VersionChange change, CancellationToken token)
     {
+        if (change.IsHeldAt(_known))
+        {
+            return HeldDeletions.Cause;
+        }
+
         using var objects = new S3Target(Services, Target);
         try
         {

@@ -25,6 +25,9 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
     private readonly HashSet<VersionRef> _handled = [];
     private (VersionRef Version, Exception Fault)? _failure;
 
+    // The delete marker that the present attempt has held, until a newer version hides it.
+    private ObjectVersion? _held;
+
     public int Sent { get; private set; }
 
     /// <summary>Whether the last attempt has left versions as failed.</summary>
@@ -45,7 +48,7 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
     public async Task SendAsync(ReplicatedBucket source, SendMode mode, CancellationToken token)
     {
         var (before, known) = (Sent, mode == SendMode.InOrder ? null : _failure);
-        (_failure, IsDeferred) = (null, false);
+        (_failure, _held, IsDeferred) = (null, null, false);
         try
         {
             ulong? newest = await SendUnsentAsync(source, mode, known, token);
@@ -139,6 +142,25 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
             return true;
         }
 
+        if (_held is not null && VersionOrder.IsNewer(version.Number, _held.Number))
+        {
+            await sender.OmitAsync(_held, token);
+            _held = null;
+        }
+
+        if (await TryAdoptAsync(version, rule, mode, token))
+        {
+            return true;
+        }
+
+        // A marker with a state is one that MinIO has owed, or that had arrived.
+        if (version.IsDeleteMarker && route.Known.HoldsDeletions
+            && !(version.IsImported && sender.CopyOf(version) is not null))
+        {
+            _held = version;
+            return true;
+        }
+
         // An earlier worker's scan may have sent the older versions.
         bool mayHaveArrived = !item.IsNew || VersionOrder.IsNewer(item.Record!.Number, version.Number)
             || sender.CopyOf(version) is not null;
@@ -170,7 +192,7 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
     private async Task CompareAsync(
         ReplicatedBucket source, VersionRef named, ulong? newest, SendMode mode, CancellationToken token)
     {
-        if (await sender.FindAsync(named, token) is not { } version || FindRule(source, version) is null
+        if (await sender.FindAsync(named, token) is not { } version || FindRule(source, version) is not { } rule
             || !ReplicationStatus.IsOwed(sender.CopyOf(version), version))
         {
             return;
@@ -184,7 +206,8 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
                 await FailAsync(version, cause, isOvertaken: false, token);
             }
         }
-        else if (newest is { } number && !VersionOrder.IsNewer(version.Number, number))
+        else if (newest is { } number && !VersionOrder.IsNewer(version.Number, number)
+            && !await TryAdoptAsync(version, rule, mode, token))
         {
             for (bool goesOn = IsLate(version); goesOn && !_handled.Contains(named);)
             {
@@ -198,9 +221,23 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         }
     }
 
+    /// <summary>A version that was made pending to cover late ones must really be sent again.</summary>
+    private async Task<bool> TryAdoptAsync(
+        ObjectVersion version, ReplicationRule rule, SendMode mode, CancellationToken token)
+    {
+        bool isThere = false;
+        if (version.IsImported && sender.CopyOf(version) is null or { IsOwedByMinio: true })
+        {
+            await TryAsync(
+                version, mode, async () => isThere = await sender.TryAdoptAsync(version, rule, token), token);
+        }
+
+        return isThere;
+    }
+
     /// <summary>An import or another site can add a version below those that have arrived.</summary>
     private bool IsLate(ObjectVersion version) => !HasCustomerKey(version) && (sender.CopyOf(version) is { } copy
-        ? copy is { IsDemanded: true, IsSkipped: false }
+        ? copy is { IsDemanded: true, IsSkipped: false } or { IsOwedByMinio: true }
         : version.IsImported || Stamps.IsStamp(version.Number));
 
     /// <summary>

@@ -75,7 +75,7 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
         _lookedAt = null;
         var source = await route.FindAsync(new BucketId(scan.Bucket), token);
-        if (source?.Rules.Stamp != scan.Stamp)
+        if (source is null || StampOf(source) != scan.Stamp)
         {
             _scans.Abandon();
             return [];
@@ -105,6 +105,9 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
         && record is { Kind: RecordKind.Added } or { Part: VersionPart.Tags or VersionPart.Lock }
             or { Part: VersionPart.Other, Origin.Cause: ChangeCause.Site };
 
+    /// <summary>The end of a hold starts a scan, which finds the delete markers.</summary>
+    private ulong StampOf(ReplicatedBucket source) => source.Rules.Stamp ^ (route.Known.HoldsDeletions ? 1UL : 0);
+
     private async ValueTask<BucketScan?> StartNextAsync(CancellationToken token)
     {
         if (_lookedAt is { } at && Services.Time.GetElapsedTime(at) < LookInterval)
@@ -117,7 +120,7 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
         {
             if (await route.FindAsync(bucket.Id, token) is { } source)
             {
-                buckets[bucket.Id.Value] = (source.Rules.Stamp, await Services.IsImportingAsync(bucket, token));
+                buckets[bucket.Id.Value] = (StampOf(source), await Services.IsImportingAsync(bucket, token));
             }
         }
 

@@ -54,6 +54,8 @@ internal sealed record VersionChange(
         _ => true,
     };
 
+    public bool IsHeldAt(KnownTarget target) => Kind == VersionChangeKind.Deletion && target.HoldsDeletions;
+
     /// <summary>Applies the present rules. Returns false if there was nothing to send.</summary>
     /// <param name="inOrderAt">Its record's position; null if later records of the key may be done already.</param>
     public async Task<bool> SendAsync(

@@ -31,6 +31,12 @@ internal sealed class VersionChangeItem(
 
     public override async Task<bool> SendAsync(bool isAhead, CancellationToken token)
     {
+        if (change.IsHeldAt(route.Known))
+        {
+            await Letters.EnsureAsync(ToMessage(), HeldDeletions.Cause, token);
+            return false;
+        }
+
         try
         {
             FeedPosition? inOrderAt = isAhead || IsOvertaken || Cause is not null ? null : Record!.Position;

@@ -97,6 +97,45 @@ internal sealed class VersionSender(ReplicaDestination to)
     }
 
     /// <summary>
+    /// Returns true if an imported version is there under its own id, as MinIO replicates it. It then counts as sent.
+    /// </summary>
+    public async Task<bool> TryAdoptAsync(ObjectVersion version, ReplicationRule rule, CancellationToken token)
+    {
+        if (version.SourceId is not { } id || !rule.IsMinio)
+        {
+            return false;
+        }
+
+        bool hasTags = false;
+        try
+        {
+            if (await to.FindHeadAsync(id, token) is not { } head || head.VersionId != id)
+            {
+                return false;
+            }
+
+            hasTags = head.Headers.ContainsKey("x-amz-tagging-count");
+        }
+        catch (S3ClientException refusal) when (IsFinal(refusal))
+        {
+            if (!version.IsDeleteMarker || refusal.Status != HttpStatusCode.MethodNotAllowed)
+            {
+                return false;
+            }
+        }
+
+        // The attributes there may be older.
+        ulong attributes = ReplicationRules.AttributesOf(version);
+        bool isPlain = attributes == 0 && !hasTags;
+        await to.StoreAsync(version, new(to.Hash, id, isPlain ? attributes : ~attributes, null), token);
+        return isPlain || await UpdateAsync(version, id, token);
+    }
+
+    /// <summary>Lets a delete marker count as sent, like one whose key the destination lacks.</summary>
+    public ValueTask OmitAsync(ObjectVersion marker, CancellationToken token) =>
+        to.StoreAsync(marker, new(to.Hash, "", ReplicationRules.AttributesOf(marker), null), token);
+
+    /// <summary>
     /// Makes a version that has arrived pending again, so that older ones may go before it. Returns false unless it is
     /// current at a destination that keeps versions.
     /// </summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Ambry.Feed.Targets;
 
 /// <summary>Marks a target of MinIO's admin API. Layout: docs/formats.md, "Targets". Immutable.</summary>
@@ -14,6 +16,10 @@ internal sealed record MinioOrigin
 
     /// <summary>Only shown again: a target that is away is tried every few seconds.</summary>
     public long HealthCheckNanoseconds { get; init; }
+
+    /// <summary>Null unless it is imported; see <see cref="Replication.HeldDeletions"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HoldsDeletions { get; init; }
 
     /// <summary>The last one that was started.</summary>
     public ResyncOrder? Resync { get; init; }

@@ -67,7 +67,10 @@ internal sealed partial record TargetDefinition(
             (Shown.GetValueOrDefault(TargetSettings.Accounts) ?? (Type == KnownTarget.S3Type ? "root" : "*"))
             .Split(',', StringSplitOptions.TrimEntries);
         return new(
-            Name, Type, Id, accounts.Contains("*") ? null : [.. accounts.Select(id => id == "root" ? rootOwner : id)]);
+            Name, Type, Id, accounts.Contains("*") ? null : [.. accounts.Select(id => id == "root" ? rootOwner : id)])
+        {
+            HoldsDeletions = Minio?.HoldsDeletions == true,
+        };
     }
 
     /// <summary>The path and the query of a webhook are often its secret, and a URL may have a password.</summary>

@@ -76,7 +76,7 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
                 : new EmptyDocument(NotificationRule.Root, []));
     }
 
-    private static List<NotificationRule> Parse(ReadOnlyMemory<byte> body, string uniqueText)
+    internal static List<NotificationRule> Parse(ReadOnlyMemory<byte> body, string uniqueText)
     {
         var xml = XmlTree.Parse(body, NotificationRule.Root);
         if (xml["EventBridgeConfiguration"] is not null)

@@ -95,7 +95,7 @@ internal sealed class ReplicationDocument(IBucketStore store, GatewayOptions gat
     private static (string, string, string?, bool) DestinationOf(ReplicationRule rule) =>
         (rule.Target, rule.Bucket, rule.StorageClass, rule.SendsDeletions);
 
-    private static ReplicationRules Read(ReadOnlyMemory<byte> body, string uniqueText)
+    internal static ReplicationRules Read(ReadOnlyMemory<byte> body, string uniqueText)
     {
         var xml = XmlTree.Parse(body, ReplicationRules.Root).WithOnly("Role", "Rule");
         string role = xml["Role"]?.Text.Trim() ?? "";

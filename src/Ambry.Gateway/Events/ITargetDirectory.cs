@@ -48,5 +48,8 @@ public sealed record KnownTarget(string Name, string Type, Guid Id, IReadOnlyLis
     /// <summary>The type of a cache that is purged. The other types take events.</summary>
     public const string PurgeType = "purge";
 
+    /// <summary>Whether it came from MinIO, and the move is not confirmed yet.</summary>
+    public bool HoldsDeletions { get; init; }
+
     public bool Admits(string owner) => Owners?.Contains(owner) != false;
 }

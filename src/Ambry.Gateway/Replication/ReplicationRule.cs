@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Ambry.Gateway.Encryption;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 using Ambry.S3.Names;
 using Ambry.S3.Tags;
@@ -20,6 +21,10 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     private const string Criteria = RuleSwitches.Criteria;
 
     public string Id => Xml.Require("ID").Text;
+
+    /// <summary>Whether it names its destination as `mc` does.</summary>
+    public bool IsMinio =>
+        Xml.Require("Destination").Require("Bucket").Text.StartsWith("arn:minio:", StringComparison.Ordinal);
 
     public bool IsEnabled { get; private init; }
 
@@ -68,7 +73,11 @@ public sealed record ReplicationRule(XmlTree Xml, string Target, string Bucket)
     /// <summary>Whether the rule's filter and age admit a version. Its kind and encryption are not looked at.</summary>
     internal bool Covers(ObjectKey key, ObjectVersion version, int shard) =>
         IsEnabled && key.Span.StartsWith(PrefixBytes) && Tags.All(version.Tags.Contains)
-        && (SendsExisting || VersionOrder.IsNewer(version.Number, Start[shard]));
+        && (SendsExisting || VersionOrder.IsNewer(version.Number, Start[shard]) || CoveredAtMinio(version));
+
+    private bool CoveredAtMinio(ObjectVersion version) => version.IsImported
+        && ReplicationState.Of(version) is { Copies: [_, ..] } state
+        && state.Find(ImportedRules.DestinationOf(Target, Bucket)) is not null;
 
     internal bool Sends(ObjectVersion version) => version.IsDeleteMarker
         ? SendsMarkers

@@ -27,8 +27,9 @@ public sealed record ReplicationStatus(ReplicationRules Rules, ITargetDirectory 
         }
 
         string[] wanted = [.. present?.ListCopies(bucket, key, version).Select(one => Of(one.Copy, version)) ?? []];
-        string[] all =
-            wanted.Length > 0 ? wanted : [.. state.Copies.Select(one => one.Failure is null ? Completed : Failed)];
+        string[] all = wanted.Length > 0
+            ? wanted
+            : [.. state.Copies.Select(one => one.Failure is not null ? Failed : one.HasArrived ? Completed : Pending)];
         return all.Contains(Failed) ? Failed : all.Contains(Pending) ? Pending : all.FirstOrDefault();
     }
 

@@ -23,6 +23,11 @@ public sealed record RemoteCopy(ulong Destination, string? VersionId, ulong Attr
     /// <summary>Whether an operator wants an overtaken version sent all the same.</summary>
     public bool IsDemanded => IsOvertaken && Attributes == 1;
 
+    /// <summary>Whether the version was imported while MinIO had yet to send it or its attributes.</summary>
+    public bool IsOwedByMinio => this is { VersionId: null, Attributes: 2, Failure: null };
+
+    public static RemoteCopy OwedByMinio(ulong destination) => new(destination, null, 2, null);
+
     public RemoteCopy AsDemanded() => IsOvertaken ? this with { Attributes = 1 } : this;
 
     public RemoteCopy AsSkipped(bool isSkipped) => isSkipped == IsSkipped

@@ -4,8 +4,8 @@ using Ambry.Metadata.State;
 namespace Ambry.Metadata.Feed;
 
 /// <summary>
-/// A version's part in bucket replication, stored in <see cref="VersionFields.Replication"/>. Only the shard writes the
-/// field. Immutable.
+/// A version's part in bucket replication, stored in <see cref="VersionFields.Replication"/>. Only the shard changes
+/// the field. Immutable.
 /// </summary>
 /// <param name="Exemption">
 /// Replication for a replica, and Lifecycle for a rule's delete marker. Neither is sent. Null for all other versions.
@@ -58,7 +58,7 @@ public sealed record ReplicationState(ChangeCause? Exemption, IReadOnlyList<Remo
             .FirstOrDefault(encoded => encoded.Length <= RecordLimits.FieldBytes);
     }
 
-    private byte[] Encode()
+    public byte[] Encode()
     {
         var writer = new RecordWriter();
         writer.Byte(Version);
