@@ -13,7 +13,7 @@ need_conda() { need "$1" "micromamba create -p DIR -c conda-forge $2"; }
 
 run_part() (
   case $1 in
-    minio | again | proxied | drives | unreadable) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
+    minio | again | proxied | drives | settings | unreadable) need_conda minio minio-server; need_conda mc minio-client; need openssl "apt-get install openssl" ;;
     forwarded) need_conda minio minio-server; need_conda mc minio-client; need_conda nginx nginx ;;
     misread)
       need_conda minio minio-server

@@ -98,18 +98,8 @@ internal static class MinioRemotes
 
     private static void Check(MinioCall call, BucketRecord bucket, Remote wanted)
     {
-        string? missing = wanted switch
-        {
-            { ReplicationSync: true } => "synchronous mode (--sync)",
-            { BandwidthLimit: not 0 } => "limit of bandwidth (--bandwidth)",
-            { DisableProxy: false } when call["proxy"] == "true" => "reads from the destination (--proxy)",
-            { Edge: true } or { EdgeSyncBeforeExpiry: true } => "edge mode",
-            { InsecureTls: true } => "TLS without a check of the certificate",
-            { StorageClass.Length: > 0 } => "storage class of a target; give it to the rule",
-            { Type: not (null or "" or "replication") } or { Api: not (null or "" or "s3v4" or "S3v4") } =>
-                "other type or API of a target",
-            _ => null,
-        };
+        string? missing = wanted.ListMissing().FirstOrDefault()
+            ?? (!wanted.DisableProxy && call["proxy"] == "true" ? "reads from the destination (--proxy)" : null);
         if (missing is not null)
         {
             throw MinioErrors.NotImplemented($"The bucket replication of Ambry.S3 has no {missing}.");
@@ -135,16 +125,12 @@ internal static class MinioRemotes
             : new((await call.Targets.Services.Catalog.OpenAsync(former, call.Token)).Values);
         if (Sets(call, "creds"))
         {
-            values["endpoint"] = wanted.Url;
-            values["region"] = wanted.Region ?? "";
-            values["access_key"] = wanted.Credentials?.AccessKey ?? "";
-            values["secret_key"] = wanted.Credentials?.SecretKey ?? "";
-            values["session_token"] = wanted.Credentials?.SessionToken ?? "";
+            values = wanted.ToSettings().UnionBy(values, pair => pair.Key).ToDictionary();
         }
 
         if (Sets(call, "path"))
         {
-            values["addressing"] = wanted.Path switch { "on" => "path", "off" => "virtual", var other => other ?? "" };
+            values["addressing"] = wanted.Addressing;
         }
 
         return new TargetSettings(values);
@@ -222,9 +208,9 @@ internal static class MinioRemotes
         };
     }
 
-    private sealed record Keys(string? AccessKey, string? SecretKey, string? SessionToken);
+    internal sealed record Keys(string? AccessKey, string? SecretKey, string? SessionToken);
 
-    private sealed record Remote(
+    internal sealed record Remote(
         string? Arn,
         string? Endpoint,
         bool Secure,
@@ -247,5 +233,30 @@ internal static class MinioRemotes
         public string Url => Uri.TryCreate($"{(Secure ? "https" : "http")}://{Endpoint}", UriKind.Absolute, out var url)
             ? url.AbsoluteUri.TrimEnd('/')
             : "";
+
+        public string Addressing => Path switch { "on" => "path", "off" => "virtual", var other => other ?? "" };
+
+        /// <summary>The address and the keys.</summary>
+        public Dictionary<string, string> ToSettings() => new()
+        {
+            ["endpoint"] = Url,
+            ["region"] = Region ?? "",
+            ["access_key"] = Credentials?.AccessKey ?? "",
+            ["secret_key"] = Credentials?.SecretKey ?? "",
+            ["session_token"] = Credentials?.SessionToken ?? "",
+        };
+
+        /// <summary>The features that it asks for and this store lacks.</summary>
+        public IEnumerable<string> ListMissing() => new[]
+        {
+            ReplicationSync ? "synchronous mode (--sync)" : null,
+            BandwidthLimit != 0 ? "limit of bandwidth (--bandwidth)" : null,
+            Edge || EdgeSyncBeforeExpiry ? "edge mode" : null,
+            InsecureTls ? "TLS without a check of the certificate" : null,
+            StorageClass is { Length: > 0 } ? "storage class of a target; give it to the rule" : null,
+            Type is not (null or "" or "replication") || Api is not (null or "" or "s3v4" or "S3v4")
+                ? "other type or API of a target"
+                : null,
+        }.OfType<string>();
     }
 }

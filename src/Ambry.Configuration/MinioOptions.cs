@@ -5,6 +5,9 @@ namespace Ambry.Configuration;
 /// <param name="PublicUrl">The address under which clients know the server; null when none is configured.</param>
 internal sealed record MinioOptions(bool HasPublicMetrics, Uri? PublicUrl)
 {
+    /// <summary>Null unless the server lies on MinIO's drives.</summary>
+    public StoredSettings? Stored { get; init; }
+
     /// <summary>Whether a host name is a subdomain of one of the domains, and not itself one of them.</summary>
     public static bool NamesBucket(string host, IReadOnlyList<string> domains) =>
         !domains.Contains(host, StringComparer.OrdinalIgnoreCase)

@@ -24,6 +24,13 @@ internal sealed class MinioSetup(
 
     /// <summary>Null unless the drives are URLs, which are read once the S3 port is known.</summary>
     private (string[] Patterns, SettingsOrigin Origin)? _urls;
+    private StoredSettings? _stored;
+
+    /// <summary>The first that is set applies.</summary>
+    public static string[] RegionVariables { get; } = ["MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"];
+
+    /// <summary>Finds MinIO's stored settings by the store's folders.</summary>
+    public required Func<string[], Task<StoredSettings?>> ReadStoredAsync { get; init; }
 
     /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
     public async Task ReadAsync(CancellationToken token)
@@ -35,7 +42,7 @@ internal sealed class MinioSetup(
             return;
         }
 
-        settings.SetDefault(ModeSettings.Minio, new MinioOptions(ReadMetricsAccess(), ReadPublicUrl()));
+        settings.SetDefault(ModeSettings.Minio, new(ReadMetricsAccess(), ReadPublicUrl()) { Stored = _stored });
         ReadCertificate();
         ReadAuthorities();
         ReadRegion();
@@ -54,7 +61,8 @@ internal sealed class MinioSetup(
         ReadEncryption();
         await ReadConsoleAsync(token);
         var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);
-        settings.SetDefault(ModeSettings.Targets, targets.Read(variables, settings.Warnings));
+        var defined = targets.Read(variables, settings.Warnings);
+        settings.SetDefault(ModeSettings.Targets, _stored?.TakeTargets(defined, targets) ?? defined);
         bool isPassed = variables.Find("MINIO_OPTS") is not { } flags || MinioFlags.AreGiven(flags, parsed);
         Warn(isPassed ? null : "MINIO_OPTS has no effect: only the flags on the command line count.");
         settings.Warnings.AddRange(variables.Warnings);
@@ -93,6 +101,8 @@ internal sealed class MinioSetup(
 
         string[] folders = await MinioFolder.ChooseAsync(AddFast(drives));
         settings.Set(ServerSettings.DataDir, folders[0], origin);
+        _stored = settings.OriginOf(ServerSettings.DataDir.Name) == origin ? await ReadStoredAsync(folders) : null;
+        _stored?.AddTo(variables);
         if (folders.Length > 1 && settings.OriginOf(ServerSettings.DataDir.Name) == origin)
         {
             UseDiskSet(folders);
@@ -169,7 +179,7 @@ internal sealed class MinioSetup(
 
     private void ReadRegion()
     {
-        foreach (string name in (string[])["MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"])
+        foreach (string name in RegionVariables)
         {
             if (variables.Find(name) is not { } region)
             {

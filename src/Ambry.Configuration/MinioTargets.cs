@@ -51,6 +51,15 @@ internal sealed partial class MinioTargets(IReadOnlyList<TargetType> types)
 
     public static string VariableOf(TargetType type, TargetSetting setting) => PrefixOf(type) + KeyOf(setting);
 
+    /// <summary>The variables from which <see cref="Read"/> has made a target.</summary>
+    public IEnumerable<string> VariablesOf(TargetDefinition target)
+    {
+        TargetType type = Types.First(one => one.Name == target.Type);
+        string id = target.Name[(type.Name.Length + 1)..];
+        return type.AllSettings.Where(one => target.Shown.ContainsKey(one.Name)).Select(KeyOf).Append("ENABLE")
+            .Select(key => PrefixOf(type) + key + (id == DefaultId ? "" : $"_{id}"));
+    }
+
     /// <summary>Whether a key of `mc admin config` asks for what every target has here.</summary>
     public static bool IsNeedless(string key) =>
         key is "queue_dir" or "queue_limit" || IgnoredKeys.Contains(key.ToUpperInvariant());

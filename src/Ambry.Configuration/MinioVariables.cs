@@ -60,6 +60,9 @@ internal sealed class MinioVariables
         return names.Select(name => _values.GetValueOrDefault(name)).FirstOrDefault(value => value is not null);
     }
 
+    /// <summary>Like <see cref="Find"/>, but the name stays unread.</summary>
+    public string? Peek(string name) => _values.GetValueOrDefault(name);
+
     /// <summary>The entries of a list that commas, semicolons or white space separate, up to a comment.</summary>
     public string[] FindList(string name) =>
     [
@@ -155,7 +158,7 @@ internal sealed class MinioVariables
     }
 
     /// <summary>Keeps names in other case too, so that they are reported.</summary>
-    private void Set(string name, string value)
+    public void Set(string name, string value)
     {
         if (string.IsNullOrWhiteSpace(value))
         {

@@ -28,6 +28,8 @@ internal sealed record ImportServices(
 
     public BucketLedgers Ledgers { get; } = new(Metadata);
 
+    public Leftovers Leftovers { get; } = new(Metadata);
+
     public ImportOrigins Origins { get; } = new(Metadata.Settings);
 
     public MisreadCheck Misreads => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;

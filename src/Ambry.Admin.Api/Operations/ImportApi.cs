@@ -40,6 +40,15 @@ public static class ImportApi
     {
         Page = "minio-drives.md",
     };
+
+    public static readonly AdminOperation<NoRequest, JobReport> Confirm = new(
+        "POST /imports/confirm",
+        "ambry:ConfirmImport",
+        OperatorRight.Operate,
+        "Starts a job that accepts what stayed behind at MinIO, and lets imported rules replicate deletions.")
+    {
+        Page = "minio-settings.md",
+    };
 }
 
 /// <param name="Force">Ends the import without a comparison, and gives up whatever is missing.</param>
@@ -49,6 +58,9 @@ public sealed record ImportList(IReadOnlyList<ImportLine> Imports)
 {
     /// <summary>Whether the server has started on drives that have MinIO's files.</summary>
     public bool? IsOnDrives { get; init; }
+
+    /// <summary>A sentence for each thing that waits for the confirmation of the move.</summary>
+    public IReadOnlyList<string>? Unconfirmed { get; init; }
 }
 
 /// <param name="FallbackSince">Null unless its buckets fall back to the source.</param>

@@ -53,6 +53,7 @@ internal static class ImportHandlers
         ])
         {
             IsOnDrives = ServicesOf(call).Sources.Own?.Watch.Last?.Stamp > 0,
+            Unconfirmed = await ConfirmationOf(call).ListOpenAsync(call.Token),
         });
 
     public static readonly AdminHandler Finish = AdminHandler.Of(ImportApi.Finish, async (call, request) =>
@@ -92,6 +93,12 @@ internal static class ImportHandlers
             return AdminError.Conflict(refusal.Message);
         }
     });
+
+    public static readonly AdminHandler Confirm =
+        JobHandlers.Starting(ImportApi.Confirm, (call, _) => ConfirmationOf(call).Plan);
+
+    private static MoveConfirmation ConfirmationOf(AdminContext call) =>
+        new(ServicesOf(call), FeedHandlers.HostOf(call));
 
     private static ImportServices ServicesOf(AdminContext call) =>
         call.Process.OfGateway(node => node.Imports, NoGateway);

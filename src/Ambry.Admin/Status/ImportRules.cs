@@ -38,6 +38,7 @@ internal static class ImportRules
                 "import.md#the-report")),
             .. lifted,
             .. await MisreadRules.AskAsync(view.Node.Imports, token),
+            .. await MoveConfirmation.AskAsync(view.Node, token),
             .. imports.Any(import => import.From == OwnDrives.Name) ? AskDrives(view.Node) : [],
         ];
     }

@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Minio.Import;
 using Ambry.Configuration;
 using Ambry.Host.Components;
 using Ambry.Host.Dev;
@@ -35,6 +36,7 @@ internal static class DriveStart
                 : new DriveSource(opener.Own!.Paths, watch: null) { Own = opener.Own, Root = opener.Root };
             if (plan is not null)
             {
+                await RuleImport.WritePlanAsync(options, source, plan, token);
                 await new DrivePlan(options, source, plan).WriteAsync(token);
             }
 
@@ -71,7 +73,12 @@ internal static class DriveStart
         var move = new DriveMove(services, node, logger);
         try
         {
+            await DriveSettings.KeepAsync(options, token);
             await move.PrepareAsync(token);
+            if (options.Minio!.Stored is { } stored)
+            {
+                await new RuleImport(node, stored).RunAsync(logger, token);
+            }
         }
         catch (Exception fault) when (fault is IOException or TimeoutException)
         {

@@ -36,6 +36,7 @@ internal static class ServerStart
             return settings.IsUsageError ? CommandLine.UsageError : Failed;
         }
 
+        options.Minio?.Stored?.Judge(settings.Warnings);
         await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
         bool isCheck = parsed.GetValue(SettingsFlags.Check);
         if (isCheck)
@@ -81,7 +82,10 @@ internal static class ServerStart
         if (mode == ServerMode.Minio)
         {
             MinioVariables variables = await MinioVariables.LoadAsync(environment, token);
-            await new MinioSetup(settings, parsed, variables, environment).ReadAsync(token);
+            await new MinioSetup(settings, parsed, variables, environment)
+            {
+                ReadStoredAsync = folders => DriveSettings.ReadAsync(folders, token),
+            }.ReadAsync(token);
         }
 
         return settings;

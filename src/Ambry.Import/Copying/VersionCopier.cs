@@ -66,6 +66,7 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
         var imported = new ImportedVersion(number, version.Id, version.LastModified, Put: null) { Replaces = replaces };
         if (version.IsMarker)
         {
+            imported = imported.WithCopiesOf(pair.There, version);
             Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
             return Receipt.Of(pair.Origin, version, labels: null, ContentCheck.Verified);
         }
@@ -95,6 +96,7 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
         var content = new ObjectContent(Stream.Null, 0, () => new ContentDigest(version.ETag, opened.Checksums));
         var imported = new ImportedVersion(
             VersionOrder.ImportedFrom, version.Id, version.LastModified, await ToRequestAsync(opened, content, token));
+        imported = imported.WithCopiesOf(pair.There, version);
         return imported.Describe(pair.Here.Owner) with { SizeBytes = version.SizeBytes };
     }
 
@@ -117,6 +119,7 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
 
         var body = new ObjectContent(content, version.SizeBytes, () => content.Digest);
         imported = imported with { Put = await ToRequestAsync(opened, body, token), Parts = opened.Parts };
+        imported = imported.WithCopiesOf(pair.There, version);
         Require(await services.Objects.InsertAsync(pair.Here, version.Key, pair.Fallback, imported, token));
         return Receipt.Of(pair.Origin, version, opened.Labels, content.Check);
     }

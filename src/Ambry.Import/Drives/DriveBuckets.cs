@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Ambry.Gateway.Documents;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
+using Ambry.Objects;
 using Ambry.S3.Client;
 using Ambry.S3.Names;
 
@@ -27,12 +28,17 @@ internal sealed class DriveBuckets(DriveLayout layout)
         .Where(one => BucketName.IsWellFormed(one.Name) || (one.Name[0] != '.' && one.CreatedAt is not null))
         .ToDictionary();
 
-    public SourceSettings ReadSettings(string bucket)
+    /// <param name="takesRules">Whether the start imports the notification and replication rules.</param>
+    public SourceSettings ReadSettings(string bucket, bool takesRules)
     {
+        string[] rules = [];
         var settings = new SourceSettings(new SourceBucket(bucket, false, false, false) { IsMinio = true });
         try
         {
-            AddDocuments(settings, FieldsOf(bucket));
+            Dictionary<string, Packed> fields = FieldsOf(bucket);
+            AddDocuments(settings, fields);
+            rules = [.. RulesOf(fields).Kinds];
+            Array.ForEach(takesRules ? [] : rules, settings.LeaveOut);
         }
         catch (Exception fault) when (IsUnreadable(fault))
         {
@@ -50,6 +56,7 @@ internal sealed class DriveBuckets(DriveLayout layout)
                 HasVersions = Has(BucketDocumentKind.Versioning),
                 HasLock = Has(BucketDocumentKind.ObjectLock),
                 HasDefaultEncryption = Has(BucketDocumentKind.Encryption),
+                IsReplicated = takesRules && rules.Contains(BucketSettingNames.Replication),
             },
         };
 
@@ -59,6 +66,9 @@ internal sealed class DriveBuckets(DriveLayout layout)
     /// <summary>Empty for none; null if the settings cannot be read, which the bucket's plan reports.</summary>
     public string? FindQuota(string bucket) => TryRead(bucket, "QuotaConfigJSON", value => value.Text);
 
+    /// <summary>Null if the settings cannot be read.</summary>
+    public DriveRules? FindRules(string bucket) => TryRead(bucket, RulesOf);
+
     private static bool IsUnreadable(Exception fault) =>
         Packed.IsMalformed(fault) || fault is SourceException { Fault: not SourceFault.Unavailable };
 
@@ -66,7 +76,8 @@ internal sealed class DriveBuckets(DriveLayout layout)
     {
         foreach ((BucketDocumentKind kind, string field) in Documents)
         {
-            if (Find(field) is { } document && SettingRewrites.Adapt(kind, document, settings.Notes) is { } adapted)
+            if (Find(fields, field) is { } document
+                && SettingRewrites.Adapt(kind, document, settings.Notes) is { } adapted)
             {
                 settings.Documents.Add((kind, adapted.ToString(SaveOptions.DisableFormatting)));
             }
@@ -76,16 +87,29 @@ internal sealed class DriveBuckets(DriveLayout layout)
         {
             SettingRewrites.AddMinioPolicy(settings, policy);
         }
+    }
 
-        settings.LeftOut.AddRange(
-            from name in (string[])["notification", "replication"]
-            where !string.IsNullOrWhiteSpace(Find($"{name}ConfigXML")?.Value)
-            select $"its {name} configuration is not imported");
+    private static DriveRules RulesOf(Dictionary<string, Packed> fields)
+    {
+        var rules = new DriveRules(
+            Find(fields, "NotificationConfigXML"),
+            Find(fields, "ReplicationConfigXML"),
+            fields.GetValueOrDefault("BucketTargetsConfigJSON").Bytes.ToArray());
+        foreach ((BucketDocumentKind kind, string field) in Documents)
+        {
+            if (kind is BucketDocumentKind.Versioning or BucketDocumentKind.Lifecycle && Find(fields, field) is { } xml)
+            {
+                SettingRewrites.Adapt(kind, xml, rules.Losses);
+            }
+        }
 
-        XElement? Find(string field) => fields.GetValueOrDefault(field).Bytes is { IsEmpty: false } text
+        return rules;
+    }
+
+    private static XElement? Find(Dictionary<string, Packed> fields, string field) =>
+        fields.GetValueOrDefault(field).Bytes is { IsEmpty: false } text
             ? ResponseReader.TryParse(text.ToArray()) ?? throw new InvalidDataException($"{field} is malformed")
             : null;
-    }
 
     /// <summary>To the millisecond, as MinIO lists it, so that both ways lead to the same origin.</summary>
     private DateTimeOffset? FindCreation(string bucket) => TryRead<DateTimeOffset?>(bucket, "Created", value =>
@@ -94,11 +118,14 @@ internal sealed class DriveBuckets(DriveLayout layout)
                 + (BinaryPrimitives.ReadUInt32BigEndian(time[8..]) / 1_000_000))
             : null);
 
-    private T? TryRead<T>(string bucket, string field, Func<Packed, T> decode)
+    private T? TryRead<T>(string bucket, string field, Func<Packed, T> decode) =>
+        TryRead(bucket, fields => decode(fields.GetValueOrDefault(field)));
+
+    private T? TryRead<T>(string bucket, Func<Dictionary<string, Packed>, T> decode)
     {
         try
         {
-            return decode(FieldsOf(bucket).GetValueOrDefault(field));
+            return decode(FieldsOf(bucket));
         }
         catch (Exception fault) when (IsUnreadable(fault))
         {

@@ -23,6 +23,12 @@ internal sealed class DriveMarks(IReadOnlyList<string> folders)
     /// <summary>As of the first call, so that the disks of an idle store may sleep.</summary>
     public bool WasMisread => _wasMisread ??= Has(Misread);
 
+    /// <summary>Not empty: it has the copy of MinIO's stored settings.</summary>
+    public const string Settings = ".minio-settings";
+
+    /// <summary>False if a release that left MinIO's settings and rules behind has moved the store.</summary>
+    public bool TakesRules => Has(Settings) || !Has(Served);
+
     /// <summary>Names the deployment that was imported.</summary>
     public static string Of(DriveLayout layout) => $".minio-{CanonicalText.DigestOf(layout.Drives[0].Deployment)}";
 

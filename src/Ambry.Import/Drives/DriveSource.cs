@@ -52,7 +52,11 @@ internal sealed class DriveSource : IImportSource
         RunAsync(() => Buckets.List(), token);
 
     public Task<SourceSettings> ReadSettingsAsync(string bucket, CancellationToken token) =>
-        RunAsync(() => Buckets.ReadSettings(bucket), token);
+        RunAsync(() => Buckets.ReadSettings(bucket, Own?.Marks.TakesRules == true), token);
+
+    /// <inheritdoc cref="DriveBuckets.FindRules"/>
+    public Task<DriveRules?> FindRulesAsync(string bucket, CancellationToken token) =>
+        RunAsync(() => Buckets.FindRules(bucket), token);
 
     /// <inheritdoc cref="DriveBuckets.FindQuota"/>
     public Task<string?> FindQuotaAsync(string bucket, CancellationToken token) =>

@@ -17,6 +17,9 @@ internal sealed record DriveState
     /// <summary>MinIO's last write before the last run.</summary>
     public long Stamp { get; init; }
 
+    /// <summary>The same for the last reading of its notification and replication rules.</summary>
+    public long RulesStamp { get; init; }
+
     /// <summary>Whether all buckets have fallen back once, so that clients may connect.</summary>
     public bool IsSetUp { get; init; }
 

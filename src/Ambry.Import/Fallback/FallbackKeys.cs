@@ -82,6 +82,25 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         }
     }
 
+    /// <summary>Only the removal of a stored object is an event. A deletion must not fail for the sake of it.</summary>
+    public async Task<bool> TryTakeOverForEventAsync(KeyCopier copier, ObjectKey key, CancellationToken token)
+    {
+        if (!copier.Pair.Here.HasSetting(BucketSettings.Notification))
+        {
+            return false;
+        }
+
+        try
+        {
+            await TakeOverAsync(copier, key, token);
+            return true;
+        }
+        catch (Exception fault) when (fault is SourceException or StoreException)
+        {
+            return false;
+        }
+    }
+
     public async ValueTask<Outcome<ObjectReader>> OpenRemoteAsync(
         KeyCopier copier, StoredObject found, long offset, long length, CancellationToken token)
     {

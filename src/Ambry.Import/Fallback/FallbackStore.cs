@@ -218,7 +218,8 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
         // An object that is deleted whatever it is need not be copied first. But a copy from an earlier run may be
         // outdated, and must not be left over if the delete fails after the mark.
         if (request.VersionId is null && request.Condition == default
-            && await copier.FindCurrentAsync(key, token) is not { IsImported: true })
+            && await copier.FindCurrentAsync(key, token) is not { IsImported: true }
+            && !await _keys.TryTakeOverForEventAsync(copier, key, token))
         {
             await copier.MarkAsync(key, KeyMark.Changed, token);
         }

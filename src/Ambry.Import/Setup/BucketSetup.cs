@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Import.Copying;
+using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -83,6 +84,12 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
 
         await RecordSourceAsync(name, settings.Bucket.IsMinio || settings.IsMinioFolder, token);
         BucketRecord here = await EnrolAsync(name, token);
+        if (settings.Bucket.IsMinio && import.Name != OwnDrives.Name)
+        {
+            Leftover[] left = [.. settings.LeftOutKinds.Select(kind => Leftover.OfRules(name, kind))];
+            await services.Leftovers.SetAsync($"bucket/{name}", left, token);
+        }
+
         var plan = new SettingPlan(services, import.Origin, options, settings, here);
         await plan.MakeAsync(token);
         Report(name, settings.Differences.Concat(plan.Differences), report);

@@ -44,6 +44,9 @@ internal sealed record SourceBucket(string Name, bool HasVersions, bool HasLock,
 
     public bool IsMinio { get; init; }
 
+    /// <summary>Whether its replication goes on here, so that its versions keep the state of their copies.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>Whether the source is Google Cloud Storage; see <see cref="GoogleVersions"/>.</summary>
     public bool IsGoogle { get; init; }
 
@@ -74,6 +77,15 @@ internal sealed record SourceSettings(SourceBucket Bucket)
     public List<string> LeftOut { get; } = [];
 
     public List<(string Waiver, string Line)> Differences { get; } = [];
+
+    /// <summary>The names of the configurations among <see cref="LeftOut"/>.</summary>
+    public List<string> LeftOutKinds { get; } = [];
+
+    public void LeaveOut(string kind)
+    {
+        LeftOutKinds.Add(kind);
+        LeftOut.Add($"its {kind} configuration is not imported");
+    }
 }
 
 /// <param name="After">Lists the keys after this one.</param>

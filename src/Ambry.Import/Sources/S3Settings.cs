@@ -127,7 +127,7 @@ internal sealed class S3Settings(S3Calls calls, string bucket)
         {
             if (await FindAsync(name, root, isNeeded: false, token) is { } document && document.Value.Trim() != "")
             {
-                _found.LeftOut.Add($"its {name} configuration is not imported");
+                _found.LeaveOut(name);
             }
         }
 

@@ -111,19 +111,26 @@ internal static class ImportCommand
             "free",
             "Remove MinIO's files from the server's drives, each after its copy is compared. Exit 1 if any stay.",
             ImportApi.Free,
-            ToFree,
+            NeedsYes("MinIO loses its objects, so there is no way back to it"),
+            Yes),
+        JobVerbs.Verb(
+            io,
+            "confirm",
+            "Accept what stayed behind at MinIO, and let its replication rules send deletions. Exit 1 if any fail.",
+            ImportApi.Confirm,
+            NeedsYes("the replicas get all deletions since the move"),
             Yes),
     };
 
-    private static NoRequest ToFree(ParseResult parsed, Faults faults)
+    private static Func<ParseResult, Faults, NoRequest> NeedsYes(string consequence) => (parsed, faults) =>
     {
         if (!parsed.GetValue(Yes))
         {
-            faults.Add("MinIO loses its objects, so there is no way back to it; confirm with --yes.");
+            faults.Add($"{consequence}; confirm with --yes.");
         }
 
         return new NoRequest();
-    }
+    };
 
     private static Option<string> Text(string name, string helpName, string description) =>
         new(name) { Description = description, HelpName = helpName };
@@ -194,6 +201,10 @@ internal static class ImportCommand
             await io.Output.WriteLineAsync(parsed.GetValue(Json) ? json
                 : list.Imports.Count == 0 ? "no import is incomplete; 'ambryctl jobs' lists the finished ones"
                 : string.Join('\n', list.Imports.Select(import => $"{(PlainText)Describe(import)}")));
+            foreach (PlainText line in parsed.GetValue(Json) ? [] : list.Unconfirmed ?? [])
+            {
+                await io.Output.WriteLineAsync($"unconfirmed: {line}");
+            }
 
             // A program that reads the JSON sees the problems there.
             return !parsed.GetValue(Json) && list.Imports.Any(one => one.Problems > 0 && one.Job?.IsRunning != true)

@@ -12,6 +12,7 @@ import { href } from "../kit/routes.js";
 
 const FINISH = "POST /imports/{name}/finish";
 const FREE = "POST /imports/free";
+const CONFIRM = "POST /imports/confirm";
 const BUCKETS_SHOWN = 5;
 
 function force(name, onStarted) {
@@ -74,8 +75,27 @@ const drivesCard = (onStarted) =>
         },
     );
 
+function confirmMove(onStarted) {
+    const content = [
+        h("p", "The listed differences are accepted. Replicas get all deletions since the move, and all later ones."),
+        typedConfirmation("confirm"),
+    ];
+    dialog("Confirm the move", content, { label: "Confirm", danger: true, submit: () => admin(CONFIRM) })
+        .then((job) => job && onStarted(job))
+        .catch(report);
+}
+
+function moveCard(lines, onStarted) {
+    const items = lines.map((line) => h("li.list-group-item", userText(line)));
+    const confirm = button("Confirm the move", () => confirmMove(onStarted), { kind: "warn", small: true });
+    return card("Differences from MinIO", h("ul.list-group.list-group-flush", items), {
+        flush: true,
+        controls: mayAdmin(CONFIRM) && confirm,
+    });
+}
+
 export async function importsCard(onStarted, signal) {
-    const { imports, isOnDrives } = await admin("GET /imports", {}, { signal });
+    const { imports, isOnDrives, unconfirmed } = await admin("GET /imports", {}, { signal });
     const list = h(
         "ul.list-group.list-group-flush",
         imports.map((one) => item(one, onStarted)),
@@ -86,6 +106,7 @@ export async function importsCard(onStarted, signal) {
     );
     return [
         imports.length > 0 && card("Incomplete imports", [list, help], { flush: true }),
+        unconfirmed?.length > 0 && moveCard(unconfirmed, onStarted),
         isOnDrives && mayAdmin(FREE) && drivesCard(onStarted),
     ];
 }

@@ -1,0 +1,303 @@
+"""What a MinIO did goes on after the start on its drives: stored settings, rules and the keys of OIDC users."""
+
+import base64
+import hashlib
+import json
+import os
+import shutil
+from pathlib import Path
+from types import SimpleNamespace
+
+import slapd
+from checks import check, long_check
+from client import tagging
+from drives import OWN, Owner, Successor
+from neighbours import Neighbour, session_of
+from ports import hold_port
+from processes import until
+from sources import mc
+from target import Ambry
+from uploads import delete, make_bucket, put
+
+NEIGHBOUR = Neighbour()
+STATUS = "x-amz-replication-status"
+RELEASE_4 = os.environ.get("AMBRY_RELEASE_4", "") + "/ambry"
+
+
+def configure(minio, *lines):
+    for line in lines:
+        mc(minio, f"admin config set s3 {line}")
+    minio.kill()
+    minio.start()
+
+
+def replicate(source, replica, bucket, flags=""):
+    for server in (source, replica):
+        if bucket not in server.s3.buckets():
+            make_bucket(server.s3, bucket, "Enabled")
+    address = replica.url.replace("//", f"//{':'.join(replica.s3.keys)}@")
+    mc(source, f"replicate add s3/{bucket} --remote-bucket {address}/{bucket} {flags}")
+
+
+def history(server, bucket):
+    return [(entry.key, entry.is_marker, entry.etag) for entry in server.s3.listing(bucket)]
+
+
+def await_history(replica, bucket, wanted):
+    until(lambda: history(replica, bucket) == wanted, lambda: f"the replica has {wanted}, not {history(replica, bucket)}", 60)
+
+
+def await_sent(server, bucket, *keys):
+    until(lambda: all(server.s3.send("HEAD", bucket, key).headers.get(STATUS) == "COMPLETED" for key in keys), f"{keys} are sent", 60)
+
+
+def await_events(bucket, *wanted):
+    def seen():
+        return sorted({event for event in NEIGHBOUR.events if event[2].startswith(f"{bucket}/")}, key=str)
+
+    until(lambda: seen() == sorted(wanted, key=str), lambda: f"the events are {wanted}, not {seen()}", 60)
+
+
+def unconfirmed(ambry, *texts):
+    """Each text is in one line, and there is no other line."""
+    lines = ambry.ask("/imports")["unconfirmed"]
+    assert len(lines) == len(texts) and all(any(text in line for line in lines) for text in texts), lines
+    return lines
+
+
+def confirm(ambry):
+    return ambry.ctl("import", "confirm", "--yes", "--json").succeeds()
+
+
+def key_of(minio, session):
+    made = mc(SimpleNamespace(url=minio.url, s3=minio.s3.with_keys(session)), f"admin user svcacct add s3 {session[0]}")[0]
+    return made["accessKey"], made["secretKey"]
+
+
+def rights_of(server, keys):
+    return [[server.s3.with_keys(one).send("PUT", "home", f"{folder}/1").status for folder in ("ann", "bob")] for one in keys]
+
+
+def define_home(minio):
+    make_bucket(minio.s3, "home")
+    statement = {"Effect": "Allow", "Action": ["s3:*"], "Resource": ["arn:aws:s3:::home/${jwt:preferred_username}/*"]}
+    Path("home.json").write_text(json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
+    mc(minio, "admin policy create s3 home home.json")
+
+
+@check
+def settings_rules_and_keys_go_on_and_deletions_wait_for_the_confirmation():
+    with Owner("replica", "data") as replica:
+        with Owner("busy", "d{1...4}") as minio:
+            configure(minio, f"notify_webhook:orders endpoint={NEIGHBOUR.url}/orders auth_token=hook-secret",
+                      f"audit_webhook:log endpoint={NEIGHBOUR.url}/audit", "api cors_allow_origin=https://app.example",
+                      f"identity_openid config_url={NEIGHBOUR.discovery} client_id=store client_secret=oidc-secret")
+            define_home(minio)
+            keys = [key_of(minio, NEIGHBOUR.sign_in(minio, "1", "store", policy="home", preferred_username="ann"))]
+            NEIGHBOUR.sign_in(minio, "2", "store", policy="readonly")
+            assert rights_of(minio, keys) == [[200, 403]]
+            replicate(minio, replica, "shop")
+            ids = {key: put(minio.s3, "shop", key, key.encode()) for key in ("erased", "hidden", "in/old", "rewritten", "tagged")}
+            await_sent(minio, "shop", *ids)
+            mc(minio, "event add s3/shop arn:minio:sqs::orders:webhook --event put --prefix in/")
+        minio.retire()
+        ambry = Successor("on-busy", minio)
+        plan = ambry.prints(0, "--check")
+        assert "5 go on, 1 stop" in plan and "problems: 0" in plan and "oidc.providers = (set)" in plan, plan[:3000]
+        assert not any(secret in plan for secret in ("hook-secret", "oidc-secret", replica.s3.keys[1]))
+        with ambry:
+            put(ambry.s3, "shop", "in/first", b"at once")
+            assert not ambry.settle() and rights_of(ambry, keys) == [[200, 403]]
+            assert unconfirmed(ambry, "holds its deletions", "audit_webhook:log")[1] in plan
+            assert "audit_webhook:log" in ambry.ctl("status").exits(0, 1).output()
+            before = history(ambry, "shop")
+            await_history(replica, "shop", before)
+            delete(ambry.s3, "shop", "erased", ids["erased"])
+            delete(ambry.s3, "shop", "hidden")
+            delete(ambry.s3, "shop", "rewritten")
+            put(ambry.s3, "shop", "rewritten", b"anew")
+            ambry.s3.put_document("shop", "tagging", tagging({"a": "b"}), "tagged").expect()
+            await_sent(ambry, "shop", "rewritten", "tagged")
+            until(lambda: "ambry-dead-letters" in ambry.s3.buckets() and ambry.s3.listing("ambry-dead-letters"), "the deletion is held")
+            ambry.free().succeeds()
+        for drive in minio.drives():
+            shutil.rmtree(drive / ".minio.sys")
+            assert (drive / OWN / ".minio-settings").stat().st_mode & 0o077 == 0
+        with ambry:
+            NEIGHBOUR.sign_in(ambry, "2", "store", policy="readonly")
+            assert rights_of(ambry, keys) == [[200, 403]]
+            for origin, allowed in (("https://app.example", True), ("https://other.example", False)):
+                assert ("access-control-allow-origin" in ambry.s3.send("GET", "shop", headers={"origin": origin}).headers) == allowed
+            unconfirmed(ambry, "holds its deletions", "audit_webhook:log")
+            assert sorted(history(replica, "shop")) == sorted([*before, ("rewritten", False, hashlib.md5(b"anew").hexdigest())])
+            assert replica.s3.tags("shop", "tagged", ids["tagged"]) == {"a": "b"}
+            assert confirm(ambry)["deletions sent"] == 1
+            unconfirmed(ambry)
+            delete(ambry.s3, "shop", "tagged", ids["tagged"])
+            put(ambry.s3, "shop", "in/second", b"later")
+            await_history(replica, "shop", [entry for entry in history(ambry, "shop") if entry[:2] != ("rewritten", True)])
+            await_events("shop", *(("/orders", "Bearer hook-secret", f"shop/in/{key}") for key in ("first", "second")))
+
+
+@long_check
+def a_disabled_root_stops_the_start_until_a_variable_enables_it():
+    with Owner("rootless", "data") as minio:
+        mc(minio, "admin config set s3 api root_access=off")
+    minio.retire()
+    ambry = Successor("on-rootless", minio)
+    assert all("root_access=off" in ambry.prints(1, *flags) for flags in ([], ["--check"])) and not ambry.folder.exists()
+    ambry.variables["MINIO_API_ROOT_ACCESS"] = "on"
+    with ambry:
+        unconfirmed(ambry)
+    del ambry.variables["MINIO_API_ROOT_ACCESS"]
+    shutil.rmtree(minio.folder / "data/.minio.sys")
+    assert "root_access=off" in ambry.prints(1)
+    (ambry.folder / ".minio-settings").write_text("{}")
+    assert ".minio-settings cannot be read" in ambry.prints(1)
+
+
+@long_check
+def the_defaults_of_no_release_count_as_a_setting():
+    for program in Path(shutil.which("minio")).parent.glob("minio*"):
+        minio = Owner(program.name, "data")
+        minio.command[0] = program
+        with minio:
+            mc(minio, "admin config set s3 scanner speed=slow")
+        minio.retire()
+        assert "0 go on, 0 stop" in (plan := Successor(f"on-{program.name}", minio).prints(0, "--check")), plan[:1000]
+
+
+@long_check
+def a_stored_directory_admits_its_people():
+    with slapd.Slapd("directory", hold_port()) as directory:
+        with Owner("ldap", "data") as minio:
+            pairs = (f"'{name.removeprefix('MINIO_IDENTITY_LDAP_').lower()}={value}'" for name, value in directory.variables.items())
+            configure(minio, f"identity_ldap {' '.join(pairs)}")
+            mc(minio, f"idp ldap policy attach s3 readwrite --group {slapd.group_dn('dev')}")
+        minio.retire()
+        with Successor("on-ldap", minio) as ambry:
+            assert not ambry.settle()
+            unconfirmed(ambry)
+            session = session_of(ambry, "LDAPIdentity", LDAPUsername="alice", LDAPPassword="alice-password")
+            make_bucket(ambry.s3.with_keys(session), "hers", headers={"x-amz-security-token": session[2]})
+
+
+@long_check
+def keys_of_oidc_users_have_the_rights_of_the_last_sign_in_or_of_the_role():
+    provider = f"config_url={NEIGHBOUR.discovery} client_secret=secret"
+    role = "arn:minio:iam:::role/" + base64.urlsafe_b64encode(hashlib.sha1(b"guests").digest()).decode().rstrip("=")
+    with Owner("people", "data") as minio:
+        define_home(minio)
+        configure(minio, f"identity_openid {provider} client_id=store", f"identity_openid:in {provider} client_id=guests role_policy=home")
+        keys = [key_of(minio, NEIGHBOUR.sign_in(minio, "1", "store", policy="readwrite", preferred_username="ann")),
+                key_of(minio, NEIGHBOUR.sign_in(minio, "2", "guests", role, policy="readwrite", preferred_username="bob"))]
+        NEIGHBOUR.sign_in(minio, "1", "store", policy="home", preferred_username="ann")
+        assert (rights := rights_of(minio, keys)) == [[200, 403], [403, 200]], rights
+    minio.retire()
+    ambry = Successor("on-people", minio)
+    with ambry:
+        assert not ambry.settle() and rights_of(ambry, keys) == rights
+    with minio:
+        NEIGHBOUR.sign_in(minio, "1", "store", policy="readonly")
+    minio.retire()
+    with ambry:
+        assert not ambry.settle() and rights_of(ambry, keys) == [[403, 403], [403, 200]]
+        NEIGHBOUR.sign_in(ambry, "1", "store", policy="readwrite")
+        assert rights_of(ambry, keys)[0] == [200, 200]
+
+
+@long_check
+def variables_win_a_missing_target_holds_no_other_rule_and_changes_of_both_sides_stay():
+    late = {"MINIO_NOTIFY_WEBHOOK_ENABLE_late": "on", "MINIO_NOTIFY_WEBHOOK_ENDPOINT_late": f"{NEIGHBOUR.url}/late"}
+    minio = Owner("hooks", "data")
+    minio.variables |= late
+    with minio:
+        configure(minio, *(f"notify_webhook:{name} endpoint={NEIGHBOUR.url}/{name}" for name in ("own", "mixed")))
+        for bucket, name in (("news", "own"), ("news", "mixed"), ("news", "late"), ("quiet", "own"), ("ended", "own")):
+            mc(minio, f"mb -p s3/{bucket}")
+            mc(minio, f"event add s3/{bucket} arn:minio:sqs::{name}:webhook {'' if name == 'mixed' else '--event put'}")
+        with Ambry(name="beside") as other:
+            other.run_import(minio, "--bucket", "news")
+            unconfirmed(other, "notification rules that news had")
+    minio.retire()
+    ambry = Successor("on-hooks", minio)
+    ambry.variables["MINIO_NOTIFY_WEBHOOK_ENDPOINT_mixed"] = f"{NEIGHBOUR.url}/variable"
+    with ambry:
+        assert not ambry.settle()
+        unconfirmed(ambry, "late:webhook is not imported", "no events s3:ObjectAccessed")
+        mc(ambry, f"admin config set s3 notify_webhook:own endpoint={NEIGHBOUR.url}/changed")
+        mc(ambry, "event rm s3/quiet --force")
+    ambry.variables |= late
+    with ambry:
+        put(ambry.s3, "news", "1", b"")
+        await_events("news", *((path, None, "news/1") for path in ("/changed", "/variable", "/late")))
+        confirm(ambry)
+    with minio:
+        mc(minio, "event rm s3/ended --force")
+        mc(minio, "admin config set s3 api requests_max=99")
+    minio.retire()
+    with ambry:
+        unconfirmed(ambry, "api requests_max")
+        assert [len(mc(ambry, f"event ls s3/{bucket}")) for bucket in ("news", "quiet", "ended")] == [3, 0, 0]
+
+
+@long_check
+def only_the_versions_that_minio_owed_are_sent_and_no_replica_goes_back():
+    with Owner("peer", "data") as peer, Owner("owing", "data") as minio:
+        replicate(minio, peer, "fresh", "--replicate delete-marker --bandwidth 1G")
+        replicate(minio, peer, "both")
+        replicate(peer, minio, "both")
+        put(peer.s3, "both", "theirs", b"1")
+        await_sent(peer, "both", "theirs")
+        delete(peer.s3, "both", "theirs")
+        put(peer.s3, "both", "theirs", b"2")
+        await_history(minio, "both", history(peer, "both"))
+        put(minio.s3, "fresh", "sent", b"1")
+        await_sent(minio, "fresh", "sent")
+        peer.kill()
+        put(minio.s3, "fresh", "owed", b"2")
+        delete(minio.s3, "fresh", "sent")
+    minio.retire()
+    with Successor("on-owing", minio) as ambry:
+        assert not ambry.settle() and ambry.s3.send("HEAD", "fresh", "owed").headers[STATUS] == "PENDING"
+        unconfirmed(ambry, "holds its deletions", "no limit of bandwidth")
+        with peer:
+            await_history(peer, "fresh", history(ambry, "fresh"))
+            confirm(ambry)
+            put(ambry.s3, "both", "theirs", b"3")
+            await_history(peer, "both", history(ambry, "both"))
+
+
+def a_store_that_release_4_has_moved_is_told_and_not_changed():
+    with Owner("copy", "data") as replica:
+        with Owner("earlier", "data") as minio:
+            configure(minio, f"notify_webhook:old endpoint={NEIGHBOUR.url}/old")
+            replicate(minio, replica, "past")
+            put(minio.s3, "past", "1", b"1")
+            await_sent(minio, "past", "1")
+            delete(minio.s3, "past", "1")
+            put(minio.s3, "past", "1", b"2")
+            await_history(replica, "past", history(minio, "past"))
+            mc(minio, "event add s3/past arn:minio:sqs::old:webhook --event put")
+            mc(minio, "admin config set s3 api root_access=off")
+        minio.retire()
+        ambry = Successor("on-earlier", minio)
+        ambry.command[0] = RELEASE_4
+        with ambry:
+            assert not ambry.settle()
+            put(ambry.s3, "past", "2", b"since")
+        ambry.command[0] = os.environ["AMBRY"]
+        with ambry:
+            unconfirmed(ambry, "api root_access", "notify_webhook:old", "notification rules", "replication rules")
+            assert not mc(ambry, "event ls s3/past") and ambry.s3.send("GET", "past", query={"replication": ""}).status == 404
+            replicate(ambry, replica, "past")
+            await_sent(ambry, "past", "1", "2")
+            await_history(replica, "past", history(ambry, "past"))
+            unconfirmed(ambry, "api root_access", "notify_webhook:old", "notification rules")
+            confirm(ambry)
+        with ambry:
+            unconfirmed(ambry)
+
+
+if Path(RELEASE_4).exists():
+    long_check(a_store_that_release_4_has_moved_is_told_and_not_changed)
