@@ -3,6 +3,7 @@
 import copy
 import hashlib
 import os
+import re
 import subprocess
 import time
 
@@ -13,6 +14,11 @@ from target import Ambry
 
 OWN = ".ambry.sys"
 NO_ROOM = "1000TiB"
+
+
+def planned(text):
+    """The fills of a plan in per cent: after the copy, and after the freeing."""
+    return [int(number) for number in re.search(r"is then (\d+) % full, and (\d+) % after", text).groups()]
 
 
 class Owner(Minio):

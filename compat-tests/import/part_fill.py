@@ -3,12 +3,11 @@
 import contextlib
 import os
 import random
-import re
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 
 from checks import check
-from drives import Owner, Successor
+from drives import Owner, Successor, planned
 from processes import run, until
 from scale import SEED
 from uploads import KIB, MIB, content, make_bucket, put
@@ -43,10 +42,6 @@ def filled(name, count, sizes, share, parity=None, size="800M"):
         ambry.variables |= variables
         stack.callback(ambry.kill)
         yield minio, ambry, fill
-
-
-def planned(text):
-    return [int(number) for number in re.search(r"is then (\d+) % full, and (\d+) % after", text).groups()]
 
 
 def measure(name, *case, **more):

@@ -5,7 +5,7 @@ import random
 import time
 
 from checks import check
-from drives import Owner, Successor
+from drives import Owner, Successor, planned
 from processes import run, until
 from scale import SEED
 from uploads import KIB, MIB, content, delete, make_bucket, put
@@ -50,7 +50,7 @@ def move(name, count, size):
         run("sync", "-f", *(volume.folder for volume in volumes))
         digest, ambry = minio.digest(), Successor(f"on-{name}", minio, reserve="0")
         stack.callback(ambry.kill)
-        assert "waits for room" in ambry.prints(0, "--check")
+        assert "waits for room" in (plan := ambry.prints(0, "--check")) and "not suffice" not in plan, plan[-1000:]
         crash(ambry.start(), volumes)
         until(lambda: "import free" in ambry.hindrance(), "the copy waits")
         print(f"# {name}: {len(sizes)} versions; the copy waits at {max(volume.used() for volume in volumes):.0%}", flush=True)
@@ -76,7 +76,7 @@ def move(name, count, size):
         crash(ambry, volumes)
         assert not minio.object_folders() and ambry.open_imports() == []
         compare(ambry, sizes, sizes)
-        print(f"# {name}: {max(volume.used() for volume in volumes):.0%} are used after the move", flush=True)
+        print(f"# {name}: {max(volume.used() for volume in volumes):.0%} are used after the move, planned {planned(plan)[1]}%", flush=True)
 
 
 @check

@@ -84,6 +84,8 @@ internal sealed class DriveFreeing(ImportServices services, DriveSource source, 
 
             if (!_lacksRoom || (parallel == 1 && job.CountOf(ImportCounters.VersionsFreed) == before))
             {
+                // The last copies have taken the room that the last compaction made.
+                await (parallel == 1 && !_lacksRoom ? CompactAsync(token) : Task.CompletedTask);
                 break;
             }
 

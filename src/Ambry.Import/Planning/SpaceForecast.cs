@@ -55,8 +55,11 @@ internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
             long freed = copied
                 + Math.Min(disk.Drives.Sum(_fileBytes.GetValueOrDefault), disk.SizeBytes - disk.FreeBytes);
 
-            // The largest key lies twice on the disk for a moment. The freeing may take it first or last.
+            // A freeing that runs out of room compacts.
             long floor = Math.Max(disk.ReserveBytes / DriveRoom.FreeingDivisor, headroom);
+            freed += freed < floor ? (long)((_atEnd.UnusedBytes - _now.UnusedBytes) * share) : 0;
+
+            // The largest key lies twice on the disk for a moment. The freeing may take it first or last.
             long lowest = (long)Math.Max(disk.FreeBytes - (_largest.Bytes * share), freed - (_largest.Freed * share));
             verdict = verdict with
             {

@@ -28,6 +28,9 @@ internal sealed class StoreFootprint(StoreShape shape)
     /// <summary>The bytes that the fullest disk has above its even share.</summary>
     public long SkewBytes => _replicated.SkewBytes + (_coded?.SkewBytes ?? 0);
 
+    /// <summary>The part of <see cref="Bytes"/> at the ends of full segments, which a compaction returns.</summary>
+    public long UnusedBytes => _replicated.UnusedBytes + (_coded?.UnusedBytes ?? 0);
+
     /// <summary>The replicas on all disks, each of which keeps a segment free for deletes.</summary>
     public int Replicas => _replicated.Replicas + (_coded?.Replicas ?? 0);
 
@@ -61,6 +64,8 @@ internal sealed class StoreFootprint(StoreShape shape)
         private long _tailBytes;
         private long _records;
 
+        public long UnusedBytes { get; private set; }
+
         public int Replicas => shape.Count * shape.Width;
 
         /// <summary>The other disks get further partitions once these are about half full.</summary>
@@ -88,6 +93,7 @@ internal sealed class StoreFootprint(StoreShape shape)
             long record = (contentBytes / shape.Data) + headerBytes;
             if (_tailBytes + record > segmentBytes)
             {
+                UnusedBytes += (segmentBytes - _tailBytes) * shape.Width;
                 (_sealedBytes, _tailBytes) = (_sealedBytes + segmentBytes, 0);
             }
 
