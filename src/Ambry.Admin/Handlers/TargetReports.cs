@@ -79,6 +79,9 @@ internal static class TargetReports
             isNamed ? $"the rules of {string.Join(", ", target.Buckets)} still name it" : null,
             isNamed && isS3 ? "their versions count as pending, and do not expire" : null,
             target.Backlog > 0 ? $"its backlog of {target.Backlog} records is dropped" : null,
+            target.Backlog > 0 && !isS3
+                ? "to send them after all, add it again and run 'ambryctl target replay' while the feed has them"
+                : null,
             target.SetAside > 0 && !isS3 ? "its dead letters stay in their bucket" : null,
         ];
         return string.Join("; ", parts.OfType<string>());

@@ -51,6 +51,11 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         (_failure, _held, IsDeferred) = (null, null, false);
         try
         {
+            if (item.LateMark is { } mark && mode != SendMode.Last)
+            {
+                await sender.ReopenCoveredAsync(mark, token);
+            }
+
             ulong? newest = await SendUnsentAsync(source, mode, known, token);
             foreach (VersionRef named in item.Versions.Where(one => !IsDeferred && !_handled.Contains(one)))
             {

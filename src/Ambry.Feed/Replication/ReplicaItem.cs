@@ -23,6 +23,9 @@ internal sealed class ReplicaItem(
     /// <summary>Null unless the key is first compared with the destination.</summary>
     public ResyncPass? Resync { get; init; }
 
+    /// <summary>The mark of an <see cref="UnansweredUpload"/> to look for; null for none.</summary>
+    public string? LateMark { get; init; }
+
     /// <summary>Whether no earlier worker can have sent the record's version.</summary>
     public bool IsNew { get; init; }
 

@@ -25,7 +25,7 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
     public ReadOnlyMemory<byte> Note => _scans.Encode(_resync?.Progress);
 
-    public bool HasRetries => _scans.HasRescans;
+    public bool HasRetries => _scans.HasRescans || route.Target.Unanswered.HasAny(route.Shard);
 
     private FeedServices Services => route.Services;
 
@@ -63,6 +63,11 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
     public async ValueTask<IReadOnlyList<TargetItem>?> ScanAsync(CancellationToken token)
     {
+        if (TakeLooks(Services.Time.GetUtcNow()) is [_, ..] looks)
+        {
+            return looks;
+        }
+
         if (_resync is not null && await _resync.NextAsync(_scans, token) is { } compared)
         {
             return compared;
@@ -99,6 +104,13 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
         _scans.Advance(items, page.Next);
         return items;
     }
+
+    /// <summary>Returns the items that look whether an unanswered upload has arrived late.</summary>
+    public TargetItem[] TakeLooks(DateTimeOffset now) =>
+    [
+        .. route.Target.Unanswered.TakeDue(route.Shard, now).Select(late =>
+            new ReplicaItem(route, _scans, late.Bucket, late.Key, null) { Versions = [], LateMark = late.Mark }),
+    ];
 
     /// <summary>One merge can change several attributes, and its record then names none of them.</summary>
     internal static bool MayNeedSending(FeedRecord record) => record.Origin.Cause != ChangeCause.Replication

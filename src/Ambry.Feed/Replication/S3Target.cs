@@ -46,6 +46,8 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
     /// <summary>The algorithms whose checksums the server has refused or ignored.</summary>
     public ConcurrentDictionary<string, bool> UnknownChecksums { get; } = [];
 
+    public UnansweredUploads Unanswered { get; } = new();
+
     /// <summary>Set once the server has refused parts of different sizes, as R2 does.</summary>
     public bool NeedsEvenParts { get; set; }
 

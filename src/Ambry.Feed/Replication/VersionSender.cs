@@ -153,6 +153,17 @@ internal sealed class VersionSender(ReplicaDestination to)
         return isCurrent;
     }
 
+    /// <summary>Makes the current version pending again if a late upload of another one covers it there.</summary>
+    public async Task ReopenCoveredAsync(string lateMark, CancellationToken token)
+    {
+        var (newest, _) = await Services.Feed.Replication.ListVersionsAsync(to.Source, to.Key, null, 1, token);
+        if (newest is [var version, ..] && ReplicaHeaders.MarkOf(version) != lateMark
+            && CopyOf(version) is { HasArrived: true } && (await FindCurrentAsync(token)).Answer?.Source == lateMark)
+        {
+            await to.StoreAsync(version, new(to.Hash, null, ~ReplicationRules.AttributesOf(version), null), token);
+        }
+    }
+
     /// <inheritdoc cref="VersionUpload.AbortAsync"/>
     public async Task AbortAsync()
     {
@@ -265,6 +276,13 @@ internal sealed class VersionSender(ReplicaDestination to)
         {
             // A later attempt needs new headers, because a retention may have ended.
             await AbortAsync();
+            throw;
+        }
+        catch (Exception fault) when (fault is not SourceFaultException)
+        {
+            Target.Unanswered.Add(
+                Services.Feed.Replication.ShardOf(to.Source, to.Key),
+                new(to.Source, to.Key, ReplicaHeaders.MarkOf(version), Services.Time.GetUtcNow()));
             throw;
         }
 

@@ -88,6 +88,29 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         (await _pair.ListAsync(stores.There, "a")).ShouldHaveSingleItem().VersionId.ShouldBe(own.VersionId);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unanswered_upload_that_arrives_late_does_not_stay_current(bool isDeleted)
+    {
+        await _pair.PutAsync("a", "old");
+        _pair.Relay.LosesAnswer = () => true;
+        await Should.ThrowAsync<IOException>(() => SendAsync("a"));
+        _pair.Relay.LosesAnswer = () => false;
+        await (isDeleted ? _pair.DeleteAsync("a") : _pair.PutAsync("a", "newer"));
+        await SendAsync("a");
+        var before = await _pair.ListAsync(stores.There, "a");
+        await SteppedReplication.SendAsync(_pair.TakeLooks("a", TimeSpan.FromMinutes(1)));
+
+        // A copy keeps the mark, as the late request has it.
+        await stores.There.S3.CopyObjectAsync(_pair.Name, "a", before[^1].VersionId, _pair.Name, "a");
+        await SteppedReplication.SendAsync(_pair.TakeLooks("a", TimeSpan.FromHours(1)));
+
+        var after = await _pair.ListAsync(stores.There, "a");
+        (after.Count, after[0].ETag).ShouldBe((before.Count + 2, before[0].ETag));
+        _pair.TakeLooks("a", TimeSpan.FromHours(2)).ShouldBeEmpty();
+    }
+
     [Fact]
     public async Task A_row_of_deletions_sends_nothing_again()
     {
@@ -147,6 +170,7 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         await RunAsync(0, "replication", "resync");
         await RunAsync(1, "target", "retry");
         (await RunAsync(1, "replication", "status")).ShouldContain("may not have arrived");
+        (await FeedStores.ControlAsync(here, 1, "status")).ShouldContain($"target items {pair.Name}");
         (await RunAsync(1, "target", "items", "--bucket", pair.Name)).Split('\n')
             .Where(line => line.Contains("only the destination", StringComparison.Ordinal))
             .ShouldHaveSingleItem().ShouldContain(surplus);

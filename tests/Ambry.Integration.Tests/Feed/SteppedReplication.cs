@@ -83,6 +83,9 @@ internal sealed class SteppedReplication(AmbryFixture here, AmbryFixture there) 
         return items!.Where(item => $"{item.Id.Key}" == key);
     }
 
+    public TargetItem[] TakeLooks(string key, TimeSpan later) =>
+        new Replicator(RouteOf(key), default, default).TakeLooks(Services.Time.GetUtcNow() + later);
+
     public static async Task SendAsync(IEnumerable<TargetItem> items)
     {
         foreach (TargetItem item in items)
