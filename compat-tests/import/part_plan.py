@@ -116,16 +116,37 @@ def clients_change_keys_that_have_not_arrived_while_the_copy_waits():
         assert [ambry.s3.send("GET", "media", key).body for key in ("copy", "matched", "untouched")] == [BODY, b"new", BODY]
 
 
-@long_check
-def with_a_KMS_the_status_names_the_users_and_listings_work_until_they_have_arrived():
-    minio = Owner("kms", "data")
+def with_kms(name):
+    minio = Owner(name, "data")
     minio.variables |= minio.kms
     with minio:
         make_bucket(minio.s3, "media")
         put(minio.s3, "media", "key", BODY)
         mc(minio, "admin user add s3 ann a-long-password")
+        mc(minio, "admin policy attach s3 readonly --user ann")
+        mc(minio, "admin group add s3 staff ann")
+        mc(minio, "admin config set s3 api cors_allow_origin=https://shop.example")
     minio.retire()
-    with Successor("on-kms", minio) as ambry:
+    return minio
+
+
+@long_check
+def the_key_of_the_KMS_opens_users_and_stored_settings():
+    minio = with_kms("key")
+    ambry = Successor("on-key", minio)
+    ambry.variables |= minio.kms
+    plan = ambry.prints(0, "--check")
+    assert "shop.example" in plan and "1 group" in plan and minio.kms["MINIO_KMS_SECRET_KEY"][-20:] not in plan, plan[-1500:]
+    with ambry:
+        assert ambry.s3.with_keys(("ann", "a-long-password")).send("GET", "media", "key").expect().body == BODY
+
+
+@long_check
+def with_another_key_the_status_names_the_users_and_listings_work_until_they_have_arrived():
+    minio = with_kms("kms")
+    ambry = Successor("on-kms", minio)
+    ambry.variables["MINIO_KMS_SECRET_KEY"] = f"other:{'A' * 43}="
+    with ambry:
         assert len(ambry.settle()) == 1 and held(ambry) == []
         assert "get 403" in ambry.ctl("status").exits(1).output() and "get 403" in ambry.log.read_text()
         with minio:

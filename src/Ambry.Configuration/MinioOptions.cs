@@ -8,6 +8,9 @@ internal sealed record MinioOptions(bool HasPublicMetrics, Uri? PublicUrl)
     /// <summary>Null unless the server lies on MinIO's drives.</summary>
     public StoredSettings? Stored { get; init; }
 
+    /// <summary>Returns MINIO_KMS_SECRET_KEY on MinIO's drives. A record would print a plain secret.</summary>
+    public Func<string?>? KmsSecret { get; init; }
+
     /// <summary>Whether a host name is a subdomain of one of the domains, and not itself one of them.</summary>
     public static bool NamesBucket(string host, IReadOnlyList<string> domains) =>
         !domains.Contains(host, StringComparer.OrdinalIgnoreCase)

@@ -25,24 +25,27 @@ internal sealed class MinioSetup(
     /// <summary>Null unless the drives are URLs, which are read once the S3 port is known.</summary>
     private (string[] Patterns, SettingsOrigin Origin)? _urls;
     private StoredSettings? _stored;
+    private string? _kmsSecret;
 
     /// <summary>The first that is set applies.</summary>
     public static string[] RegionVariables { get; } = ["MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME"];
 
-    /// <summary>Finds MinIO's stored settings by the store's folders.</summary>
-    public required Func<string[], Task<StoredSettings?>> ReadStoredAsync { get; init; }
+    /// <summary>Finds MinIO's stored settings by the store's folders and the secret of its KMS.</summary>
+    public required Func<string[], string?, Task<StoredSettings?>> ReadStoredAsync { get; init; }
 
     /// <exception cref="StartupException">A setting is invalid, or asks for a protection that is missing.</exception>
     public async Task ReadAsync(CancellationToken token)
     {
-        if (await ReadFolderAsync() is null && _urls is null)
+        if (await ReadFolderAsync(token) is null && _urls is null)
         {
             settings.AddUsageFault($"Option '--config' is required, or a folder, or {VolumesVariable}."
                 + (settings.IsGiven(TierSettings.FastKey.Name) ? " Name the slow folders before --fast." : ""));
             return;
         }
 
-        settings.SetDefault(ModeSettings.Minio, new(ReadMetricsAccess(), ReadPublicUrl()) { Stored = _stored });
+        settings.SetDefault(
+            ModeSettings.Minio,
+            new(ReadMetricsAccess(), ReadPublicUrl()) { Stored = _stored, KmsSecret = () => _kmsSecret });
         ReadCertificate();
         ReadAuthorities();
         ReadRegion();
@@ -71,26 +74,26 @@ internal sealed class MinioSetup(
     }
 
     /// <summary>Returns the data folder; null when no layer names one.</summary>
-    private async Task<string?> ReadFolderAsync()
+    private async Task<string?> ReadFolderAsync(CancellationToken token)
     {
         string[] listed = variables.Find(VolumesVariable, "MINIO_ENDPOINTS")
             ?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
         if (parsed.GetValue(MinioFlags.Folders) is { Length: > 0 } given)
         {
-            await ReadDrivesAsync(given, SettingsOrigin.Flag("DIR"));
+            await ReadDrivesAsync(given, SettingsOrigin.Flag("DIR"), token);
             bool isOverridden = listed.Length > 0 && !listed.SequenceEqual(given);
             Warn(isOverridden ? $"{VolumesVariable} has no effect: the command line names the folder." : null);
         }
         else if (listed.Length > 0)
         {
             string name = variables.Find(VolumesVariable) is null ? "MINIO_ENDPOINTS" : VolumesVariable;
-            await ReadDrivesAsync(listed, SettingsOrigin.Variable(name));
+            await ReadDrivesAsync(listed, SettingsOrigin.Variable(name), token);
         }
 
         return settings.IsGiven(ServerSettings.DataDir.Name) ? settings.GetPath(ServerSettings.DataDir) : null;
     }
 
-    private async Task ReadDrivesAsync(string[] drives, SettingsOrigin origin)
+    private async Task ReadDrivesAsync(string[] drives, SettingsOrigin origin, CancellationToken token)
     {
         MinioFolder.RefuseStrayWords(drives, variables.Locate(origin.Name));
         if (Array.Exists(drives, ClusterLine.IsUrl))
@@ -101,7 +104,13 @@ internal sealed class MinioSetup(
 
         string[] folders = await MinioFolder.ChooseAsync(AddFast(drives));
         settings.Set(ServerSettings.DataDir, folders[0], origin);
-        _stored = settings.OriginOf(ServerSettings.DataDir.Name) == origin ? await ReadStoredAsync(folders) : null;
+        if (settings.OriginOf(ServerSettings.DataDir.Name) == origin
+            && folders.Any(folder => MinioFolder.DriveOf(folder) is not null))
+        {
+            _kmsSecret = await variables.FindKmsSecretAsync(token);
+            _stored = await ReadStoredAsync(folders, _kmsSecret);
+        }
+
         _stored?.AddTo(variables);
         if (folders.Length > 1 && settings.OriginOf(ServerSettings.DataDir.Name) == origin)
         {

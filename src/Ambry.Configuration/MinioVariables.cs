@@ -18,7 +18,7 @@ internal sealed class MinioVariables
     private const string SecretsFolder = "/run/secrets";
 
     /// <summary>MinIO's image names these files, whether or not they exist.</summary>
-    private static readonly string[] OptionalFiles = ["access_key", "secret_key", "config.env"];
+    private static readonly string[] OptionalFiles = ["access_key", "secret_key", "kms_master_key", "config.env"];
 
     private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly HashSet<string> _known = [];
@@ -106,6 +106,20 @@ internal sealed class MinioVariables
         return !secret.Contains('\n', StringComparison.Ordinal)
             ? secret
             : throw new StartupException($"{variable}: {file} must hold one line.");
+    }
+
+    /// <summary>The key only opens files on MinIO's drives, so an unreadable one does not stop the start.</summary>
+    public async Task<string?> FindKmsSecretAsync(CancellationToken token)
+    {
+        try
+        {
+            return await FindSecretAsync("MINIO_KMS_SECRET_KEY", token);
+        }
+        catch (StartupException fault)
+        {
+            Warnings.Add(fault.Message);
+            return null;
+        }
     }
 
     private bool Exists(string variable, string file)

@@ -98,8 +98,9 @@ internal sealed class DriveAccounts(string? rootSecret, IImportReport report)
             catch (Exception fault) when (fault is JsonException or FormatException or InvalidOperationException)
             {
                 // The parser's message may quote a secret.
-                throw SourceException.Refused(
-                    json is [(byte)'{', ..] ? $"{path} has an unknown form" : "MinIO has encrypted them");
+                throw SourceException.Refused(json is [(byte)'{', ..]
+                    ? $"{path} has an unknown form"
+                    : "MinIO has encrypted them, and no MINIO_KMS_SECRET_KEY opens them");
             }
         }
 

@@ -70,6 +70,7 @@ internal static class ImportComponent
                     new DriveMarks(options.Folders),
                     IsDurable: options.Durability != DurabilityMode.Interval)
                 {
+                    KmsSecret = options.Minio?.KmsSecret,
                     FindShapeAsync = token => StoreShapes.FindAsync(options, layout?.Invoke(), token),
                 }
                 : null,

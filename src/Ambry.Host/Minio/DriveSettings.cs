@@ -28,7 +28,7 @@ internal static class DriveSettings
 
     /// <summary>Returns null if the folders lie on no drives of MinIO, or nothing is known of its settings.</summary>
     /// <exception cref="StartupException">The store's copy is unreadable.</exception>
-    public static async Task<StoredSettings?> ReadAsync(string[] folders, CancellationToken token)
+    public static async Task<StoredSettings?> ReadAsync(string[] folders, string? kmsSecret, CancellationToken token)
     {
         if (folders.Select(MinioFolder.DriveOf).OfType<string>().ToArray() is not [_, ..] drives)
         {
@@ -45,7 +45,7 @@ internal static class DriveSettings
                 $"{damaged.File} cannot be read. Mend it, or remove it and set MinIO's stored settings as variables.");
         }
 
-        Task<StoredSettings.Copy?> reading = Task.Run(() => ReadDrives(drives, new DriveMarks(folders)), token);
+        var reading = Task.Run(() => ReadDrives(drives, new DriveMarks(folders), kmsSecret), token);
         await ((Task)reading).WaitAsync(hasServed ? LookLimit : Timeout.InfiniteTimeSpan, TimeProvider.System, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         StoredSettings.Copy? there = reading.IsCompleted ? await reading : null;
@@ -119,7 +119,7 @@ internal static class DriveSettings
     }
 
     /// <summary>Returns null for drives that are unusable or another MinIO's. The import reports those.</summary>
-    private static StoredSettings.Copy? ReadDrives(string[] drives, DriveMarks marks)
+    private static StoredSettings.Copy? ReadDrives(string[] drives, DriveMarks marks, string? kmsSecret)
     {
         DriveLayout? layout = null;
         try
@@ -130,7 +130,8 @@ internal static class DriveSettings
                 return null;
             }
 
-            if (layout.ReadSystem("config/config.json") is var json && json is not [(byte)'{', ..])
+            const string Name = "config/config.json";
+            if (KmsFiles.Open(layout.ReadSystem(Name), Name, kmsSecret) is var json && json is not [(byte)'{', ..])
             {
                 return new("", [], json is null ? "the drives lack them" : "MinIO has encrypted them");
             }

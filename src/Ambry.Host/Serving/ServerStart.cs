@@ -84,7 +84,7 @@ internal static class ServerStart
             MinioVariables variables = await MinioVariables.LoadAsync(environment, token);
             await new MinioSetup(settings, parsed, variables, environment)
             {
-                ReadStoredAsync = folders => DriveSettings.ReadAsync(folders, token),
+                ReadStoredAsync = (folders, secret) => DriveSettings.ReadAsync(folders, secret, token),
             }.ReadAsync(token);
         }
 

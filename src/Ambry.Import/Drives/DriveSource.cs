@@ -65,7 +65,8 @@ internal sealed class DriveSource : IImportSource
     /// <summary>Reads MinIO's own objects below a prefix, each with the rest of its key.</summary>
     public Task<Dictionary<string, byte[]>> ReadSystemAsync(string prefix, CancellationToken token) => RunAsync(
         () => Walk.List(Drive.System, "", new(DriveLayout.ToKey(prefix), IsCurrentOnly: true), token).ToDictionary(
-            one => $"{one.Key}"[prefix.Length..], one => Layout.ReadSystem($"{one.Key}") ?? []),
+            one => $"{one.Key}"[prefix.Length..],
+            one => KmsFiles.Open(Layout.ReadSystem($"{one.Key}"), $"{one.Key}", Own?.KmsSecret?.Invoke()) ?? []),
         token);
 
     public IAsyncEnumerable<SourceVersion> ListAsync(SourceBucket bucket, SourceQuery query, CancellationToken token) =>

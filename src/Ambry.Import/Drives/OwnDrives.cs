@@ -12,6 +12,9 @@ internal sealed record OwnDrives(
 
     public const string NoUsers = "Users, groups, policies and service accounts are not imported";
 
+    /// <summary>Returns the secret of <see cref="KmsFiles"/>. A record would print a plain one.</summary>
+    public Func<string?>? KmsSecret { get; init; }
+
     public required Func<CancellationToken, Task<StoreShape>> FindShapeAsync { get; init; }
 
     public DriveReaders Readers { get; } = new();

@@ -71,6 +71,15 @@ public static class MinioPayload
         ? TryOpen(new byte[HeaderBytes], answer.Slice(1, KeyBytes).ToArray(), answer[(1 + KeyBytes)..])
         : null;
 
+    /// <summary>Opens the chunks of a file that MinIO has encrypted with a data key of its KMS.</summary>
+    public static byte[]? TryOpenFile(byte[] key, byte[] nonce, bool isAes, ReadOnlySpan<byte> chunks)
+    {
+        byte algorithm = (byte)(isAes ? Algorithm.Argon2AesGcm : Algorithm.Argon2ChaCha20);
+        return nonce.Length == NonceBytes && !chunks.IsEmpty
+            ? TryOpen([.. new byte[SaltBytes], algorithm, .. nonce], key, chunks)
+            : null;
+    }
+
     private static byte[]? TryOpen(byte[] header, byte[] key, ReadOnlySpan<byte> chunks)
     {
         using var cipher = new Cipher(header, key);
