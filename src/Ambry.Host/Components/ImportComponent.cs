@@ -61,7 +61,8 @@ internal static class ImportComponent
             Network = options.Outbound,
             Expand = Expand,
             Root = (
-                options.Variables(RootCredentials.AccessKeyVariable), options.Variables(RootCredentials.SecretKeyVariable)),
+                options.Variables(RootCredentials.AccessKeyVariable),
+                options.Variables(RootCredentials.SecretKeyVariable)),
             Own = options.MinioDrives is [_, ..] paths
                 ? new OwnDrives(
                     paths,
