@@ -1,6 +1,7 @@
 """Items that a target rejects, outages that look the same, and versions that must wait for their copy."""
 
 import itertools
+import json
 import os
 import time
 
@@ -13,7 +14,7 @@ from replicas import count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned
 
-PARTS = os.environ.get("COMPAT_PARTS", "webhook minio" if IS_SHORT else "webhook minio events run versions existing waits").split()
+PARTS = os.environ.get("COMPAT_PARTS", "webhook minio skip" + ("" if IS_SHORT else " events run versions existing waits")).split()
 ITEMS = int(os.environ.get("COMPAT_OBJECTS", 300 if IS_SHORT else 10_000))
 FAULTS = [500, 403, RESET, 400, 401, 404, 429, 502, 503]
 SHORT_DAY = ["--lifecycle-day", "1s"]
@@ -109,6 +110,27 @@ def a_webhook_that_rejects_one_in_a_hundred_gets_all_others():
     hook.fault = lambda *_: None
     store.ctl("target", "retry", "events").exits(0)
     assert len(hook.names()) == ITEMS and not store.targets()["events"]["setAside"]
+
+
+@part("skip")
+def a_skip_holds_however_soon_it_follows_the_refusal():
+    def skip_after(refusals):
+        name = f"skipped-{refusals}"
+        hook = hook_for(name)
+        hook.fault = lambda _, body: b"ObjectCreated" in body and 422
+        put(name, "bad")
+        until(lambda: hook.refused.total() >= refusals, "the event is refused", pause=0.02)
+        # Without ambryctl, whose start gives the worker time to store its queue.
+        page = store.ask(f"/targets/{name}/skip", "POST", {"bucket": name, "key": "bad"})
+        assert {item["state"] for item in json.loads(page)["items"]} == {"skipped"}, page
+        attempts = hook.refused.total()
+        # A key's events keep their order, so the skipped one would come first.
+        store.s3.send("DELETE", name, "bad").expect()
+        wait_for_names(hook, {f"{name}/bad"})
+        wait_for_target(name, backlog=0)
+        assert hook.refused.total() == attempts and not items(name), (refusals, hook.refused, items(name))
+
+    list(in_parallel(skip_after, [1, 3] if IS_SHORT else [1, 2, 3, 4, 5]))
 
 
 @part("minio")

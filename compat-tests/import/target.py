@@ -25,11 +25,12 @@ class Ambry(Server):
         self.variables = {"MINIO_ROOT_USER": keys[0], "MINIO_ROOT_PASSWORD": keys[1]}
         self.s3 = Client(self.url, keys)
 
-    def ask(self, path, method="GET"):
+    def ask(self, path, method="GET", body=None):
         """The admin API's answer; None for an error, or while the server starts."""
         self.assert_alive()
         token = (self.folder / "admin-token").read_text().strip()
-        request = urllib.request.Request(f"http://{self.admin}{path}", method=method, headers={"Authorization": f"Bearer {token}"})
+        headers = {"Authorization": f"Bearer {token}"} | ({"Content-Type": "application/json"} if body else {})
+        request = urllib.request.Request(f"http://{self.admin}{path}", body and json.dumps(body).encode(), headers, method=method)
         try:
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
                 return json.load(response) if method == "GET" else response.read()

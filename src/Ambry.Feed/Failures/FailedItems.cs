@@ -16,8 +16,8 @@ internal abstract class FailedItems(FeedServices services, TargetDefinition targ
 
     private static readonly TimeSpan PageTime = TimeSpan.FromSeconds(3);
 
-    private readonly long _began = services.Time.GetTimestamp();
     private readonly List<FailedItem> _items = [];
+    private long _began;
 
     protected FeedServices Services => services;
 
@@ -33,10 +33,11 @@ internal abstract class FailedItems(FeedServices services, TargetDefinition targ
             : new FailedEvents(services, target, query);
 
     /// <returns>Also where to go on; null after the last page.</returns>
-    public async Task<(IReadOnlyList<FailedItem> Items, FailureCursor? Next)> RunAsync(
+    public virtual async Task<(IReadOnlyList<FailedItem> Items, FailureCursor? Next)> RunAsync(
         FailureCursor cursor, CancellationToken token)
     {
         FailureCursor? next = cursor;
+        _began = services.Time.GetTimestamp();
         await services.Feed.CatchUpAsync(token);
         do
         {
