@@ -304,6 +304,23 @@ def a_rejected_event_goes_to_the_dead_letter_bucket():
 
 
 @check
+def a_put_under_suspended_versioning_names_no_version():
+    sdk.put_bucket_versioning(Bucket="aws", VersioningConfiguration={"Status": "Suspended"})
+    sdk.put_object(Bucket="aws", Key="suspended.jpg", Body=b"")
+    entity = wait_for_message(webhook, "aws", 4)[-1]["Records"][0]["s3"]["object"]
+    assert entity["key"] == "suspended.jpg" and "versionId" not in entity, entity
+
+
+@check
+def a_refusal_names_every_unknown_queue():
+    arns = {event: f"arn:aws:sqs:us-east-1:000000000000:no-{event}" for event in ("Created", "Removed")}
+    rules = "".join(f"<QueueConfiguration><Queue>{arn}</Queue><Event>s3:Object{event}:*</Event></QueueConfiguration>"
+                    for event, arn in arns.items())
+    error = store.s3.put_document("aws", "notification", f"<NotificationConfiguration>{rules}</NotificationConfiguration>").expect(400)
+    assert [error.xml().findtext(f"ArgumentName{number}") for number in (1, 2)] == list(arns.values()), error
+
+
+@check
 def mc_event_uses_a_target_from_the_variables_of_minio():
     arn = "arn:minio:sqs::PRIMARY:webhook"
     store.s3.send("PUT", "photos").expect()

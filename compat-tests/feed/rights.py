@@ -180,6 +180,14 @@ def keys_with_a_mere_wildcard_replicate_in_both_directions_but_cannot_make_up_a_
 
 
 @check
+def a_rule_into_a_bucket_without_object_lock_gets_a_warning():
+    create_versioned(root, "held", locks=True)
+    create("unheld")
+    replicate(root, "held", "unheld").expect()
+    until(lambda: "Locked versions of held cannot arrive" in store.log.read_text(), "the log has the warning")
+
+
+@check
 def a_stream_obeys_a_condition_on_its_prefix():
     grant("ann", statement("s3:*", "own", StringNotLike={"s3:prefix": "hr/*"}))
     for prefix, status in (("hr/", 403), ("public/", 200)):

@@ -54,4 +54,10 @@ internal static partial class Log
     [LoggerMessage(
         EventId = 9012, Level = LogLevel.Warning, Message = "An operator has skipped {Item} for the target {Target}.")]
     public static partial void ItemSkipped(ILogger logger, PlainText item, string target);
+
+    [LoggerMessage(
+        EventId = 9030,
+        Level = LogLevel.Warning,
+        Message = "Locked versions of {Bucket} cannot arrive at {Target}, whose bucket has no object lock.")]
+    public static partial void DestinationLacksLock(ILogger logger, string bucket, string target);
 }

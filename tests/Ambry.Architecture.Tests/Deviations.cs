@@ -202,6 +202,11 @@ internal static class Deviations
             + "condition, `Content-MD5` or an `x-amz-*` parameter answers InvalidArgument. Version 2 ignores `Range`, "
             + "`Cache-Control`, `Content-Disposition`, `-Encoding` and `-Language` there, because it does not sign "
             + "them.",
+        "These harmless forms are accepted, although AWS refuses them: a replication rule with `Filter` and no "
+            + "`Priority`, a notification's filter rule without `Value`, an empty `encoding-type`, and the deletion "
+            + "of a malformed version id.",
+        "A bucket with object lock and no default retention may replicate into one without object lock. The log and "
+            + "`ambryctl target test` warn that its locked versions will fail.",
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
         "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
             + "lock modes and encryption algorithms in another case are refused.",

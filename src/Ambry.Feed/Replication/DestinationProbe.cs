@@ -54,9 +54,14 @@ internal sealed class DestinationProbe(FeedServices services, TargetDefinition d
             return "DeleteReplication needs a destination with versioning, and keys that may list its versions.";
         }
 
-        if (BucketLock.Of(source) is { HasDefault: true } && await LacksLockAsync(rule.Bucket, token))
+        if (BucketLock.Of(source) is { } locks && await LacksLockAsync(rule.Bucket, token))
         {
-            return "Destination bucket must have Object Lock, because every new version here has a retention.";
+            if (locks.HasDefault)
+            {
+                return "Destination bucket must have Object Lock, because every new version here has a retention.";
+            }
+
+            Log.DestinationLacksLock(services.Audit, source.Name, definition.Name);
         }
 
         return rule.StorageClass is null or StorageClasses.Standard || await TakesClassAsync(rule, token)

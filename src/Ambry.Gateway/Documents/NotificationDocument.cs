@@ -39,13 +39,12 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         }
 
         HashSet<string> tested = [.. former.Where(rule => rule.End is null).Select(rule => rule.Target)];
-        for (int i = 0; i < rules.Count; i++)
+        foreach (var (i, target) in (await RequireTargetsAsync(call, rules)).Index())
         {
-            var target = await RequireTargetAsync(call, rules[i]);
             if (!rules[i].IsMinio && !SkipsTests(call) && tested.Add(target.Name)
                 && !await Targets.TestAsync(target, call.BucketName, call.Aborted))
             {
-                throw Refuse(rules[i].Arn, "The target did not take the test event.");
+                throw Refuse([rules[i].Arn], "The target did not take the test event.");
             }
 
             await Targets.PrepareAsync(target, call.Aborted);
@@ -121,9 +120,13 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         ? xml with { Content = xml.Text.Trim() is ['p' or 'P', ..] ? "Prefix" : "Suffix" }
         : xml with { Children = [.. xml.Children.Select(WithAwsNames)] };
 
-    private static S3Exception Refuse(string arn, string reason) => new(S3Errors.InvalidArgument, Unusable)
+    private static S3Exception Refuse(string[] arns, string reason) => new(S3Errors.InvalidArgument, Unusable)
     {
-        Extras = [new("ArgumentName1", arn), new("ArgumentValue1", reason)],
+        Extras =
+        [
+            .. arns.SelectMany((arn, i) => (KeyValuePair<string, string>[])
+                [new($"ArgumentName{i + 1}", arn), new($"ArgumentValue{i + 1}", reason)]),
+        ],
     };
 
     /// <summary>A stale cache would drop the range of a rule that another gateway has just stored.</summary>
@@ -135,7 +138,7 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
     }
 
     /// <summary>A target that the bucket may not use looks like one that does not exist.</summary>
-    private async ValueTask<KnownTarget> RequireTargetAsync(OperationCall call, NotificationRule rule)
+    private async ValueTask<KnownTarget?> FindTargetAsync(OperationCall call, NotificationRule rule)
     {
         var target = rule.Arn.Split(':') switch
         {
@@ -149,7 +152,21 @@ internal sealed class NotificationDocument(IBucketStore store, ITargetDirectory?
         return target is { Type: not (KnownTarget.S3Type or KnownTarget.PurgeType) }
             && target.Admits(call.BucketOwner)
             ? target
-            : throw Refuse(rule.Arn, "No operator has defined this target for the bucket's account.");
+            : null;
+    }
+
+    private async ValueTask<KnownTarget[]> RequireTargetsAsync(OperationCall call, List<NotificationRule> rules)
+    {
+        List<KnownTarget?> found = [];
+        foreach (var rule in rules)
+        {
+            found.Add(await FindTargetAsync(call, rule));
+        }
+
+        string[] unknown = [.. rules.Where((_, i) => found[i] is null).Select(rule => rule.Arn).Distinct()];
+        return unknown is []
+            ? [.. found.OfType<KnownTarget>()]
+            : throw Refuse(unknown, "No operator has defined this target for the bucket's account.");
     }
 
     /// <summary>

@@ -171,7 +171,9 @@ public sealed record BucketEvent(string Name, FeedRecord Record, string Bucket, 
             WritePairs(json, "userMetadata", Metadata.Select(pair => (SpellAsMinio(pair.Key), pair.Value)));
         }
 
-        if (ChangeRecords.VersionIdOf(Record) is { } id)
+        // AWS names no version for an object that is written while versioning is suspended.
+        bool hasNoId = !IsMinio && Record is { Kind: RecordKind.Added, IsNull: true, IsDeleteMarker: false };
+        if (!hasNoId && ChangeRecords.VersionIdOf(Record) is { } id)
         {
             json.WriteString("versionId", id);
         }

@@ -39,7 +39,7 @@ public sealed record InventoryConfiguration
         string arn = target.Require("Bucket").Text.Trim();
         Destination = arn.StartsWith(BucketArnPrefix, StringComparison.Ordinal)
             ? arn[BucketArnPrefix.Length..]
-            : throw Invalid($"The destination bucket must be given as {BucketArnPrefix}NAME.");
+            : throw new S3Exception(S3Errors.InvalidS3DestinationBucket);
         DestinationPrefix = target["Prefix"]?.Text ?? "";
         AccountId = target["AccountId"]?.Text.Trim() is { Length: > 0 } account ? account : null;
         EncryptionHeaders = ReadEncryption(target["Encryption"]?.WithOnly("SSE-S3", "SSE-KMS"));

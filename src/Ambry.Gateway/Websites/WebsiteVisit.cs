@@ -51,14 +51,14 @@ internal sealed class WebsiteVisit(IReadOnlyList<string> domains)
     /// <summary>Answers with the object's redirect, if it has one.</summary>
     public bool TryRedirect(S3Call call, StoredObject source)
     {
-        if (Error is not null || ObjectHeaders.Find(call, source, WebsiteRedirect.HeaderName) is not { } location)
+        if (ObjectHeaders.Find(call, source, WebsiteRedirect.HeaderName) is not { } location)
         {
             return false;
         }
 
-        Redirect(call, StatusCodes.Status301MovedPermanently, WebsiteUrls.Escape(location));
         call.Http.Response.Headers.CacheControl = ObjectHeaders.Find(call, source, "Cache-Control");
         Complete(call);
+        Redirect(call, StatusCodes.Status301MovedPermanently, WebsiteUrls.Escape(location));
         return true;
     }
 

@@ -102,6 +102,10 @@ public sealed record AclDocument(Acl Acl, Func<string, XmlOwner> Show) : IXmlDoc
             {
                 var text = XmlInput.Text(reader).Trim();
                 permission = Array.Find(AclNames.Permissions, known => known.Name == text).Permission;
+                if (permission == AclPermission.None)
+                {
+                    throw new S3Exception(S3Errors.MalformedACLError);
+                }
             }
 
             return name is "Grantee" or "Permission";

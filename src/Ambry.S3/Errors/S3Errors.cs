@@ -111,6 +111,9 @@ public static class S3Errors
         "The request was not signed.");
     public static readonly S3Error MalformedPolicy = new("MalformedPolicy", 400, "The policy is not valid.");
 
+    public static readonly S3Error InvalidS3DestinationBucket =
+        new("InvalidS3DestinationBucket", 400, "The destination bucket must be given as arn:aws:s3:::NAME.");
+
     public static readonly S3Error MalformedACLError = new("MalformedACLError", 400, "The ACL is not valid.");
 
     public static readonly S3Error MissingSecurityHeader = new(
@@ -419,7 +422,7 @@ public static class S3Errors
         MalformedPOSTRequest, MaxPostPreDataLengthExceeded, InvalidPolicyDocument, AccessDenied, AccountProblem,
         AllAccessDisabled, AuthorizationHeaderMalformed, AuthorizationQueryParametersError, CredentialsNotSupported,
         ExpiredToken, InvalidAccessKeyId, InvalidSecurity, InvalidToken, MissingAuthenticationToken,
-        MalformedPolicy, MalformedACLError,
+        MalformedPolicy, MalformedACLError, InvalidS3DestinationBucket,
         MissingSecurityHeader, NotSignedUp, RequestExpired, RequestTimeTooSkewed, SignatureDoesNotMatch,
         UnauthorizedAccess, BadDigest, EntityTooLarge, EntityTooSmall, IncompleteBody, InvalidChunkSizeError,
         InvalidDigest, MalformedTrailerError, MissingContentLength, RequestTimeout, UnexpectedContent,

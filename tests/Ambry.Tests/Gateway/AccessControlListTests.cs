@@ -44,7 +44,7 @@ public sealed class AccessControlListTests : GatewayTest
     [Theory]
     [InlineData("<ID>stranger</ID>", "FULL_CONTROL", "AccessControlListNotSupported")]
     [InlineData("<URI>http://acs.amazonaws.com/groups/global/AllUsers</URI>", "READ", "AccessControlListNotSupported")]
-    [InlineData("<ID>stranger</ID>", "ALL", "MalformedXML")]
+    [InlineData("<ID>stranger</ID>", "ALL", "MalformedACLError")]
     public async Task A_grant_to_anybody_else_is_refused(string grantee, string permission, string code)
     {
         var answer = await WriteAsync(

@@ -79,6 +79,16 @@ public sealed class BucketWebsiteTests : GatewayTest
     }
 
     [Fact]
+    public async Task An_error_document_may_redirect()
+    {
+        await World.PutAsync("/bucket/error.html", "", ("x-amz-website-redirect-location", "/help"));
+        await ConfigureAsync(Index + Error);
+
+        var answer = await VisitAsync("/missing");
+        $"{answer.Status} {answer["Location"]} {answer["Cache-Control"]}".ShouldBe("301 /help no-store");
+    }
+
+    [Fact]
     public async Task The_host_chooses_the_bucket_and_a_folder_has_its_index()
     {
         (await VisitAsync("/", host: "BUCKET:8080")).Text.ShouldBe("home");
