@@ -98,6 +98,14 @@ def an_imported_bucket_drops_slashes_until_the_operator_keeps_them():
         ambry.ctl("bucket", "slashes", "own", "drop").exits(0)
         ambry.s3.send("GET", "own", "/a").expect(200)
 
+        for server in (minio, ambry):
+            server.s3.send("PUT", "shared").expect()
+            server.s3.send("PUT", "shared", "/a").expect()
+        ambry.import_bucket(minio, "shared").succeeds()
+        for _ in range(2):
+            ambry.s3.send("DELETE", "shared", "/a").expect()
+        ambry.s3.send("GET", "shared", "a").expect(200)
+
 
 @check
 def a_bucket_on_the_drives_drops_slashes_before_and_after_its_copy():

@@ -164,7 +164,10 @@ internal sealed class BucketSetup(ImportServices services, ImportDefinition impo
 
         var kind = isMinio || BucketSource.MayBeMinio(here) ? BucketSource.Minio : BucketSource.Other;
         await SetAsync(name, BucketSettingNames.ImportSource, kind, token);
-        if (isMinio)
+
+        // An application that stores such keys here would begin to overwrite and delete the short ones.
+        var slashed = VersionWalk.All with { Prefix = "/"u8.ToArray(), MaxItems = 1 };
+        if (isMinio && !await services.Metadata.WalkVersionsAsync(here, slashed, token).AnyAsync(token))
         {
             await SetAsync(name, BucketSettingNames.DropSlashes, "1"u8.ToArray(), token);
         }
