@@ -53,7 +53,7 @@ public sealed class InventoryTests : AccessTest
     [InlineData("CSV", "Parquet", "501 NotImplemented")]
     [InlineData("Daily", "Hourly", "400 MalformedXML")]
     [InlineData("<Id>1", "<Id>2", "400 IdMismatch")]
-    [InlineData("arn:aws:s3:::", "", "InvalidS3DestinationBucket")]
+    [InlineData("arn:aws:s3:::", "", "400 InvalidS3DestinationBucket")]
     [InlineData("reports", "missing", Invalid)]
     [InlineData("reports", "foreign", Invalid)]
     [InlineData("<Format>", "<Prefix>a&#10;b</Prefix><Format>", Invalid)]
