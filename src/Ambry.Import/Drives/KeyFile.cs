@@ -57,16 +57,19 @@ internal sealed class KeyFile
     public Stream OpenPart(XlVersion version, long number, long length)
     {
         string path = PathOf(version, number);
-        bool isInline = version.System.ContainsKey(XlVersion.Internal + "inline-data");
+
+        // A copy inherits this mark from its source, also if MinIO stores the copy in a file of its own.
+        bool isInline = version.System.ContainsKey(XlVersion.Internal + "inline-data") && FindInline().Length > 0;
         long? size = isInline ? null : Files.Find(path)?.SizeBytes;
-        var (offset, stored) = size is { } bytes ? (0, bytes)
-            : version.Parts.Count == 1 ? _inline.Value.GetValueOrDefault(version.Entry.Id ?? "null")
-            : default;
+        var (offset, stored) = size is { } bytes ? (0, bytes) : FindInline();
         Stream file = stored == length
             ? Files.OpenRead(size is null ? MetaPath : path)
             : throw new EndOfStreamException();
         file.Position = offset;
         return file;
+
+        (long Offset, long Length) FindInline() =>
+            version.Parts.Count == 1 ? _inline.Value.GetValueOrDefault(version.Entry.Id ?? "null") : default;
     }
 
     /// <summary>

@@ -105,6 +105,21 @@ public sealed class DriveSourceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_copy_that_is_wrongly_marked_as_inline_is_read_from_its_files()
+    {
+        string folder = $"media/k/{new Guid("0123456789abcdef"u8, bigEndian: true)}";
+        for (int drive = 0; drive < 4; drive++)
+        {
+            byte[] file = FileOf(SectionOf(drive, 1), drive);
+            int inlineOffset = file.AsSpan().LastIndexOf(Pack("null")) - 2;
+            Write(drive, "media/k/xl.meta", file[..inlineOffset]);
+            Write(drive, $"{folder}/part.1", Convert.FromHexString(Fragments[drive]));
+        }
+
+        (await ReadAsync(Open())).ShouldBe("1 hello\n");
+    }
+
+    [Fact]
     public async Task Drives_that_vanish_make_no_key_absent()
     {
         Put("k");
@@ -227,7 +242,7 @@ public sealed class DriveSourceTests : IDisposable
         string body = $$$"""
             {"V2Obj":{"DDir":"0123456789abcdef","EcAlgo":1,"CSumAlgo":1,"EcM":2,"EcBSize":1048576,
             "EcIndex":{{{drive + 1}}},"EcDist":[{{{order}}}],"PartNums":[1],"PartSizes":[6],
-            "MetaUsr":{"etag":"{{{etag}}}"},"Size":6}}
+            "MetaSys":{"x-minio-internal-inline-data":"true"},"MetaUsr":{"etag":"{{{etag}}}"},"Size":6}}
             """;
         object[] header = [new byte[16], milliseconds * 1_000_000, new byte[4], 1, 6];
         return [3, 3, 1, .. Pack(Pack(header)), .. Pack(MessagePackSerializer.ConvertFromJson(body))];
