@@ -16,7 +16,7 @@ lint        1     1     shared  anything: the formatter, linters, alert rules an
 sites       1     1     shared  sites, the change feed: two single servers
 disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
-drives      1     15    shared  the start on MinIO's drives, imports
+drives      1.5   25    shared  the start on MinIO's drives, imports
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
@@ -195,6 +195,7 @@ run_drives() {
   local -x AMBRY_RELEASE_4=$releases/$RELEASE_4
   if is_long; then parts+=" unreadable volume fill"; fi
   COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import
+  COMPAT_PARTS=aged COMPAT_SUITE_SECONDS=2400 suites "drives that have aged" --suite import
 }
 
 run_big_import() { COMPAT_PARTS="speed memory" COMPAT_SUITE_SECONDS=7200 suites big_import --suite import; }

@@ -5,6 +5,8 @@ import json
 import re
 from dataclasses import replace
 from email.header import decode_header, make_header
+from http.client import IncompleteRead
+from itertools import filterfalse
 
 from client import in_parallel, milliseconds
 from seed import BULK
@@ -50,6 +52,19 @@ def object_differences(source, target, buckets=None, read_bulk=True):
     return differences
 
 
+def range_differences(source, target):
+    """The same for a range in the middle of each version. No digest protects a range."""
+    def read(server, bucket, entry):
+        span = f"bytes={entry.size // 3}-{min(entry.size // 3 + 100_000, entry.size - 2)}"
+        response = server.s3.send("GET", bucket, entry.key, {"versionId": entry.version}, headers={"range": span})
+        return response.status, response.body
+
+    versions = [(bucket, entry) for bucket, entries in inventory(source).items() for entry in entries if entry.size > 2]
+    equal = in_parallel(lambda one: read(source, *one) == read(target, *one), versions)
+    return {f"{bucket}/{entry.key}": f"a range of version {entry.version} differs"
+            for (bucket, entry), is_equal in zip(versions, equal, strict=True) if not is_equal}
+
+
 def hidden_differences(source, target, bucket, versions):
     """The same for pairs of a key and a version that the source does not list."""
     pairs = {one: [_read(server.s3, bucket, *one) for server in (source, target)] for one in versions}
@@ -91,10 +106,15 @@ def _read_difference(source, target, bucket, entries):
         old = _read(source.s3, bucket, key, entry.version if source.lists_versions else None)
         assert old["status"] == 200, f"the source answers {old['status']} for {bucket}/{key}"
         new = _read(target.s3, bucket, key, entry.version)
+        if new["status"] != 200:
+            return f"the answer for version {entry.version} is {new['status']}"
         # SeaweedFS lists other ETags than it sends with the content, so the source's listing is not the measure.
         if entry.etag != old["etag"]:
             return f"version {entry.version} is listed with the ETag {entry.etag}, not {old['etag']}"
         _allow_more_checksums(old, new)
+        if any(map(_is_lock, old.items())) and not _setting(source.s3, bucket, "object-lock"):
+            # MinIO shows the lock of a copy's source even in a bucket that can have no locks.
+            old, new = (DEFAULTS | dict(filterfalse(_is_lock, seen.items())) for seen in (old, new))
         if "parts" not in old and not source.serves_parts_with_gaps:
             new.pop("parts", None)
         if old != new:
@@ -107,13 +127,20 @@ def _read_difference(source, target, bucket, entries):
     return None
 
 
+def _is_lock(header):
+    return header[0].startswith("x-amz-object-lock-") and header not in DEFAULTS.items()
+
+
 def _current(s3, bucket, key):
     response = s3.send("HEAD", bucket, key)
     return response.version if response.ok else response.status
 
 
 def _read(s3, bucket, key, version):
-    response = s3.send("GET", bucket, key, {"versionId": version}, headers={"x-amz-checksum-mode": "ENABLED"})
+    try:
+        response = s3.send("GET", bucket, key, {"versionId": version}, headers={"x-amz-checksum-mode": "ENABLED"})
+    except (IncompleteRead, ConnectionResetError):
+        return {"status": "broken off"}
     if not response.ok:
         return {"status": response.status}
     seen = DEFAULTS | {name: _plain(name, value) for name, value in response.headers.items() if name.startswith(HEADERS)}

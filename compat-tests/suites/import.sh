@@ -19,6 +19,9 @@ run_part() (
       need_conda minio minio-server
       [ -x "${AMBRY_RELEASE_4:-}/ambry" ] || { echo "skip misread: AMBRY_RELEASE_4 must name the programs of release 0.4.0"; exit 0; }
       ;;
+    aged)
+      need_conda minio minio-server; need_conda mc minio-client; need rclone "apt-get install rclone"; need aws "apt-get install awscli"
+      need minio-2023.08.23 ".ci/install DIR" ;;
     peers) need_conda weed seaweedfs; need_conda garage garage ;;
     plan | layouts | fill) need_conda minio minio-server; need_conda mc minio-client ;;
     fallback | slashes | volume) need_conda minio minio-server ;;
