@@ -17,7 +17,7 @@ internal static class CopyRules
         listed.Count > KeyGroups.VersionsMax ? $"{key}: it has more than {KeyGroups.VersionsMax} versions" : null;
 
     /// <summary>Only MinIO's drives show a version's attributes and files without a request. Blocks for them.</summary>
-    public static string? FindRefusal(SourceVersion version, bool canLock)
+    public static string? FindRefusal(SourceBucket bucket, SourceVersion version, bool canLock)
     {
         try
         {
@@ -29,7 +29,7 @@ internal static class CopyRules
 
             if (version is { IsMarker: false, Stored: { } stored })
             {
-                ToRequest("", stored.Record.ToObject(Stream.Null), NoContent, canLock);
+                ToRequest("", stored.Record.ToObject(bucket, Stream.Null), NoContent, canLock);
                 using var reader = new FragmentReader(stored, offset: 0);
                 reader.RequireFiles();
             }

@@ -55,6 +55,8 @@ internal sealed class DriveBuckets(DriveLayout layout)
             {
                 HasVersions = Has(BucketDocumentKind.Versioning),
                 HasLock = Has(BucketDocumentKind.ObjectLock),
+                IsKnownUnlocked = !Has(BucketDocumentKind.ObjectLock)
+                    && !settings.Unknown.Contains(BucketDocumentKind.ObjectLock) && FieldsOf(bucket).Count > 0,
                 HasDefaultEncryption = Has(BucketDocumentKind.Encryption),
                 IsReplicated = takesRules && rules.Contains(BucketSettingNames.Replication),
             },

@@ -82,7 +82,7 @@ internal sealed class DriveSource : IImportSource
         SourceBucket bucket, SourceVersion version, bool withContent, CancellationToken token)
     {
         StoredVersion stored = await FindReadableAsync(bucket, version, token);
-        return stored.Record.ToObject(withContent ? new FragmentReader(stored, offset: 0) : Stream.Null) with
+        return stored.Record.ToObject(bucket, withContent ? new FragmentReader(stored, offset: 0) : Stream.Null) with
         {
             OnContradicted = () => Contradicted.Add(ContentOf(stored)),
         };
@@ -91,8 +91,8 @@ internal sealed class DriveSource : IImportSource
     public async Task<SourceLabels> ReadLabelsAsync(
         SourceBucket bucket, SourceVersion version, CancellationToken token) =>
         version.Stored?.Record is { Obstacle: not null } opaque
-            ? opaque.ToLabels()
-            : (await FindReadableAsync(bucket, version, token)).Record.ToLabels();
+            ? opaque.ToLabels(bucket)
+            : (await FindReadableAsync(bucket, version, token)).Record.ToLabels(bucket);
 
     public async Task<Stream> OpenRangeAsync(
         SourceBucket bucket, SourceVersion version, long offset, long length, CancellationToken token)

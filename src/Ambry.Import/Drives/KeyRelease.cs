@@ -100,7 +100,8 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
         }
 
         return version.IsMarker ? null
-            : !HasLabels(version.Stored!.Record.ToLabels(), state.Find(version)!, receipt) ? "its tags or lock differ"
+            : !HasLabels(version.Stored!.Record.ToLabels(Pair.There), state.Find(version)!, receipt)
+                ? "its tags or lock differ"
             : await CompareContentAsync(version, state.Find(version)!, token);
     }
 

@@ -12,19 +12,20 @@ internal static class XlAttributes
     private const int ListsParts = 0x80;
     private const int OfWholeObject = 0x200;
 
-    public static SourceLabels ToLabels(this XlVersion version) => new(
+    /// <summary>MinIO gives a copy the lock of its source, even in a bucket that can have no locks.</summary>
+    public static SourceLabels ToLabels(this XlVersion version, SourceBucket bucket) => new(
         MinioFiles.TagsOf(version.Headers),
-        S3Objects.ToLock(
+        bucket.IsKnownUnlocked ? default : S3Objects.ToLock(
             version.Headers.GetValueOrDefault("x-amz-object-lock-mode"),
             version.Headers.GetValueOrDefault("x-amz-object-lock-retain-until-date"),
             version.Headers.GetValueOrDefault("x-amz-object-lock-legal-hold")));
 
-    public static SourceObject ToObject(this XlVersion version, Stream content)
+    public static SourceObject ToObject(this XlVersion version, SourceBucket bucket, Stream content)
     {
         var (checksums, ofParts) = ReadChecksum(version.System.GetValueOrDefault(XlVersion.Internal + "crc").Bytes);
         var parts = version.Parts.Select(
             (part, at) => new PartSummary(at + 1, part.Bytes, ofParts.ElementAtOrDefault(at)));
-        return new SourceObject(version.Headers, version.ToLabels(), content)
+        return new SourceObject(version.Headers, version.ToLabels(bucket), content)
         {
             Checksums = checksums,
             IsDecoded = true,

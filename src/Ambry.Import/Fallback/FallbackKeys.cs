@@ -154,7 +154,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
     /// <summary>A response that has begun can no longer name the cause of its failure.</summary>
     private static async Task RequireReadableAsync(BucketPair pair, SourceVersion version, CancellationToken token)
     {
-        if (await Task.Run(() => CopyRules.FindRefusal(version, pair.CanLock), token) is { } cause
+        if (await Task.Run(() => CopyRules.FindRefusal(pair.There, version, pair.CanLock), token) is { } cause
             && version.SizeBytes <= VersionCopier.SizeBytesMax)
         {
             throw SourceException.Shown(SourceFault.Refused, cause);

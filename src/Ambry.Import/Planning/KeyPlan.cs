@@ -44,7 +44,7 @@ internal sealed class KeyPlan(IReadOnlyList<SourceVersion> versions)
                 continue;
             }
 
-            if (CopyRules.FindRefusal(version, canLock) is { } cause)
+            if (CopyRules.FindRefusal(bucket, version, canLock) is { } cause)
             {
                 plan.Refusals.Add($"{version}: {cause}");
             }

@@ -39,6 +39,9 @@ internal sealed record SourceBucket(string Name, bool HasVersions, bool HasLock,
     /// <summary>Whether the source is SeaweedFS; see <see cref="SeaweedVersions"/>.</summary>
     public bool IsSeaweed { get; init; }
 
+    /// <summary>Whether its settings on MinIO's drives could be read, and have no object lock.</summary>
+    public bool IsKnownUnlocked { get; init; }
+
     /// <summary>Whether the source is known to count an object's tags in the response to a GET.</summary>
     public bool CountsTags { get; init; }
 

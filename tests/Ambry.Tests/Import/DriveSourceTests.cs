@@ -120,6 +120,18 @@ public sealed class DriveSourceTests : IDisposable
     }
 
     [Fact]
+    public async Task An_inherited_lock_is_dropped_only_if_the_bucket_is_known_to_have_no_object_lock()
+    {
+        Put("k");
+        SourceVersion version = await Open().ListAsync(Bucket, new(), default).SingleAsync();
+        version.Stored!.Record.Headers["x-amz-object-lock-legal-hold"] = "ON";
+        SourceBucket withoutRecord = (await Open().ReadSettingsAsync(Bucket.Name, default)).Bucket;
+
+        CopyRules.FindRefusal(withoutRecord, version, canLock: false).ShouldNotBeNull().ShouldContain("it is locked");
+        CopyRules.FindRefusal(Bucket with { IsKnownUnlocked = true }, version, canLock: false).ShouldBeNull();
+    }
+
+    [Fact]
     public async Task Drives_that_vanish_make_no_key_absent()
     {
         Put("k");
