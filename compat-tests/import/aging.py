@@ -4,6 +4,7 @@ import json
 import random
 import shutil
 
+from client import NO_ANSWER
 from drives import Owner
 from history import History
 from processes import until
@@ -77,10 +78,16 @@ class Aging:
             self._heal()
 
     def _delete_lost_versions(self):
-        """MinIO may remove content that another version shares. The part `unreadable` covers such damage."""
+        """With suspended versioning, MinIO may remove the files of other versions. The part `unreadable` covers such damage."""
+        def is_served(entry):
+            try:
+                return s3.send("GET", "changing", entry.key, {"versionId": entry.version}).ok
+            except NO_ANSWER:
+                return False
+
         s3 = self.minio.s3
         for entry in list(s3.listing("changing")):
-            if entry.size and not s3.send("GET", "changing", entry.key, {"versionId": entry.version}, headers={"range": "bytes=0-0"}).ok:
+            if entry.size and not is_served(entry):
                 print(f"# MinIO has lost a version of changing/{entry.key}", flush=True)
                 delete(s3, "changing", entry.key, entry.version)
 
