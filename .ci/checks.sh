@@ -191,7 +191,7 @@ run_disks() {
 run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 
 run_drives() {
-  local parts="drives plan layouts misread"
+  local parts="drives plan layouts misread settings"
   local -x AMBRY_RELEASE_4=$releases/$RELEASE_4
   if is_long; then parts+=" unreadable volume fill"; fi
   COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import slapd
 from checks import check, long_check
 from client import tagging
-from drives import OWN, Owner, Successor
+from drives import NO_ROOM, OWN, Owner, Successor
 from neighbours import Neighbour, session_of
 from ports import hold_port
 from processes import until
@@ -103,7 +103,7 @@ def settings_rules_and_keys_go_on_and_deletions_wait_for_the_confirmation():
         minio.retire()
         ambry = Successor("on-busy", minio)
         plan = ambry.prints(0, "--check")
-        assert "5 go on, 1 stop" in plan and "problems: 0" in plan and "oidc.providers = (set)" in plan, plan[:3000]
+        assert "5 go on, 1 stop" in plan and "problems: 0" in plan and "oidc.providers = (set)" in plan, plan[-3000:]
         assert not any(secret in plan for secret in ("hook-secret", "oidc-secret", replica.s3.keys[1]))
         with ambry:
             put(ambry.s3, "shop", "in/first", b"at once")
@@ -164,7 +164,7 @@ def the_defaults_of_no_release_count_as_a_setting():
         with minio:
             mc(minio, "admin config set s3 scanner speed=slow")
         minio.retire()
-        assert "0 go on, 0 stop" in (plan := Successor(f"on-{program.name}", minio).prints(0, "--check")), plan[:1000]
+        assert "0 go on, 0 stop" in (plan := Successor(f"on-{program.name}", minio).prints(0, "--check")), plan[-1000:]
 
 
 @long_check
@@ -195,6 +195,9 @@ def keys_of_oidc_users_have_the_rights_of_the_last_sign_in_or_of_the_role():
         assert (rights := rights_of(minio, keys)) == [[200, 403], [403, 200]], rights
     minio.retire()
     ambry = Successor("on-people", minio)
+    ambry.variables["MINIO_IDENTITY_OPENID_ENABLE_in"] = "off"
+    assert "problems: 1" in (plan := ambry.prints(0, "--check")) and keys[1][0] in plan, plan[-2000:]
+    del ambry.variables["MINIO_IDENTITY_OPENID_ENABLE_in"]
     with ambry:
         assert not ambry.settle() and rights_of(ambry, keys) == rights
     with minio:
@@ -266,6 +269,74 @@ def only_the_versions_that_minio_owed_are_sent_and_no_replica_goes_back():
             confirm(ambry)
             put(ambry.s3, "both", "theirs", b"3")
             await_history(peer, "both", history(ambry, "both"))
+
+
+@long_check
+def keys_that_have_not_arrived_have_their_events_and_replicas():
+    with Owner("mirror", "data") as replica:
+        with Owner("waiting", "data") as minio:
+            configure(minio, f"notify_webhook:gone endpoint={NEIGHBOUR.url}/gone")
+            replicate(minio, replica, "kept")
+            mc(minio, "ilm rule add s3/kept --expire-days 900 --expire-all-object-versions")
+            make_bucket(minio.s3, "plain")
+            mc(minio, "event add s3/plain arn:minio:sqs::gone:webhook --event delete")
+            put(minio.s3, "plain", "1", b"1")
+            ids = {key: put(minio.s3, "kept", key, b"1") for key in "123"}
+            await_sent(minio, "kept", *ids)
+        minio.retire()
+        with Successor("on-waiting", minio, reserve=NO_ROOM) as ambry:
+            until(ambry.hindrance, "the copy pauses")
+            unconfirmed(ambry, "holds its deletions", "ExpiredObjectAllVersions")
+            delete(ambry.s3, "plain", "1")
+            await_events("plain", ("/gone", None, "plain/1"))
+            put(ambry.s3, "kept", "1", b"2")
+            delete(ambry.s3, "kept", "2")
+            delete(ambry.s3, "kept", "3", ids["3"])
+            until(lambda: "ambry-dead-letters" in ambry.s3.buckets() and ambry.s3.listing("ambry-dead-letters"), "the deletion is held")
+            replica.kill()
+            ambry.ctl("import", "confirm", "--yes", "--json").fails_with("kept/3")
+            replica.start()
+            confirm(ambry)
+            await_history(replica, "kept", history(ambry, "kept"))
+
+
+@long_check
+def filters_a_region_and_a_deny_of_an_older_minio_keep_their_meaning():
+    deny = {"Effect": "Deny", "Principal": "*", "Action": ["s3:GetObject", "s3:PutObject"], "Resource": ["arn:aws:s3:::some/*"]}
+    minio = Owner("filtered", "data")
+    minio.command[0] = shutil.which("minio-2023.08.23") or "minio"
+    with Owner("chosen", "data") as replica:
+        with minio:
+            configure(minio, "site region=us-east-1", f"notify_webhook endpoint={NEIGHBOUR.url}/some")
+            replicate(minio, replica, "some", "--tags a=b --replicate delete")
+            mc(minio, "event add s3/some arn:minio:sqs:us-east-1:_:webhook --event put,replica --suffix .jpg")
+            minio.s3.put_document("some", "policy", json.dumps({"Version": "2012-10-17", "Statement": [deny]})).expect()
+            put(minio.s3, "some", "1", b"1", {"x-amz-tagging": "a=b"})
+            await_sent(minio, "some", "1")
+        minio.retire()
+        with Successor("on-filtered", minio) as ambry:
+            assert not ambry.settle()
+            unconfirmed(ambry, "holds its deletions", "with its tag filter", "no events s3:Replication")
+            put(ambry.s3, "some", "3.jpg", b"3")
+            put(ambry.s3, "some", "2", b"2", {"x-amz-tagging": "a=b"})
+            await_history(replica, "some", history(ambry, "some")[:2])
+            await_events("some", ("/some", None, "some/3.jpg"))
+            mc(ambry, "replicate status s3/some")
+            mc(ambry, "replicate rm --all --force s3/some")
+            unconfirmed(ambry, "with its tag filter", "no events s3:Replication")
+
+
+@long_check
+def encrypted_settings_and_targets_are_named():
+    minio = Owner("sealed", "data")
+    minio.variables |= minio.kms
+    with Owner("open", "data") as replica, minio:
+        replicate(minio, replica, "vault")
+    minio.retire()
+    ambry = Successor("on-sealed", minio)
+    plan = ambry.prints(0, "--check")
+    with ambry:
+        assert all(line in plan for line in unconfirmed(ambry, "MinIO has encrypted them", "remote target is encrypted"))
 
 
 def a_store_that_release_4_has_moved_is_told_and_not_changed():

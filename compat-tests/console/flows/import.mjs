@@ -171,4 +171,15 @@ export default {
         const other = await signIn(await createUser("import-outsider", allow("s3:*")));
         assert.equal(await other.getByRole("link", { name: "Import", exact: true }).count(), 0);
     },
+
+    async "the differences from MinIO stay text, and the move is confirmed"(page) {
+        const isList = (url) => url.pathname.endsWith("/imports");
+        await page.route(isList, (route) => route.fulfill({ json: { imports: [], unconfirmed: [HOSTILE] } }));
+        await visit(page, "import");
+        await see(card(page, "Differences from MinIO"), HOSTILE);
+        await inspect(page, "import-differences");
+        await click(page, "Confirm the move");
+        await runJob(page, () => submit(page, "Confirm", { "Type confirm to confirm": "confirm" }), "done");
+        await page.unroute(isList);
+    },
 };

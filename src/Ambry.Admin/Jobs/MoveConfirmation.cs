@@ -5,6 +5,7 @@ using Ambry.Feed.Failures;
 using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Import;
+using Ambry.Objects;
 
 namespace Ambry.Admin.Jobs;
 
@@ -35,7 +36,9 @@ internal sealed class MoveConfirmation(ImportServices services, TargetHost host)
         string[] buckets =
         [
             .. (await ListTargetsAsync(token)).Where(one => one.Minio!.HoldsDeletions == true)
-                .Select(one => host.Feed.FindBucket(new(one.Minio!.Source!.Value))?.Name).OfType<string>().Distinct(),
+                .Select(one => host.Feed.FindBucket(new(one.Minio!.Source!.Value)))
+                .Where(one => one?.HasSetting(BucketSettingNames.Replication) == true)
+                .Select(one => one!.Name).Distinct(),
         ];
         string[] held = buckets is []
             ? []

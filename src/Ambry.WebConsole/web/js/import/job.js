@@ -8,7 +8,7 @@ import { note, report } from "../kit/feedback.js";
 import { bytes, count, duration, number, time } from "../kit/format.js";
 import { card, empty, facts, meter } from "../kit/layout.js";
 
-const KINDS = ["import", "import plan", "import finish", "import free"];
+const KINDS = ["import", "import plan", "import finish", "import free", "import confirm"];
 const PROBLEM = "problem: ";
 
 /** Returns the job with this id, or else the newest running one, or else the last one. */
@@ -34,7 +34,7 @@ function summary(job) {
     return [
         job.kind === "import" && counters.fallback === 1 && note("success", "Clients can switch to this store now."),
         isRunning &&
-            !["import plan", "import free"].includes(job.kind) &&
+            !["import plan", "import free", "import confirm"].includes(job.kind) &&
             h(".mb-3", meter("Progress", fractionOf(job))),
         facts([
             ["Kind", job.kind],
