@@ -43,7 +43,8 @@ class Aging:
         # A heal leaves the tags and locks of a returned drive outdated, and MinIO may answer with those.
         if self._outdated and not self._absent:
             self._upgrade(RELEASES[-1], has_outage=True)
-        self._delete_lost_versions()
+        for bucket in BUCKETS:
+            self._delete_lost_versions(bucket)
 
     def retire(self):
         """An absent drive returns with its outdated files."""
@@ -77,19 +78,19 @@ class Aging:
         if event and not has_outage:
             self._heal()
 
-    def _delete_lost_versions(self):
-        """With suspended versioning, MinIO may remove the files of other versions. The part `unreadable` covers such damage."""
+    def _delete_lost_versions(self, bucket):
+        """MinIO loses the files of some versions that it still lists. The part `unreadable` covers such damage."""
         def is_served(entry):
             try:
-                return s3.send("GET", "changing", entry.key, {"versionId": entry.version}).ok
+                return s3.send("GET", bucket, entry.key, {"versionId": entry.version}).ok
             except NO_ANSWER:
                 return False
 
         s3 = self.minio.s3
-        for entry in list(s3.listing("changing")):
+        for entry in list(s3.listing(bucket)):
             if entry.size and not is_served(entry):
-                print(f"# MinIO has lost a version of changing/{entry.key}", flush=True)
-                delete(s3, "changing", entry.key, entry.version)
+                print(f"# MinIO has lost a version of {bucket}/{entry.key}", flush=True)
+                delete(s3, bucket, entry.key, entry.version)
 
     def _return_drive(self):
         drive, self._absent = self._absent, None
@@ -101,7 +102,7 @@ class Aging:
         def ask(query, body=b""):
             return json.loads(self.minio.s3.send("POST", "minio", "admin/v3/heal/", query, body).expect().body)
 
-        token = ask({}, json.dumps({"recursive": True, "remove": True, "scanMode": 1}).encode())["clientToken"]
+        token = ask({}, json.dumps({"recursive": True, "scanMode": 1}).encode())["clientToken"]
         until(lambda: ask({"clientToken": token})["Summary"] == "finished", "MinIO has healed its drive")
 
     def _receive_replicas(self, release):
