@@ -113,8 +113,9 @@ def a_freeing_that_cannot_end_removes_nothing_and_coding_lets_it_end():
                 put(ambry.s3, "media", f"new/{number}", content(number, MIB))
         ambry.command += ["--router-code-from", "16KiB"]
         with ambry:
-            ambry.free().succeeds()
-            assert not minio.object_folders() and not ambry.settle()
+            ambry.free("--detach").exits(0)
+            until(lambda: not any(minio.folder.glob("d*/media/*")), "all files are freed", 900, pause=1)
+            assert not ambry.settle()
 
 
 @check
