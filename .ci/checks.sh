@@ -9,6 +9,7 @@ system      5     90    alone   start and stop, disks, backups, clusters, Raft m
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
+behaviour   0.5   10    shared  guards, refusals, rights, exit codes, defaults
 console     2     10    shared  the console, admin operations
 samples     3     8     shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
@@ -127,6 +128,14 @@ run_site_group() { suites site_group --suite sites; }
 
 run_clients() { suites clients; }
 
+run_behaviour() {
+  has_commit $RELEASE_1 || { skip behaviour "this copy of the repository has no history"; return; }
+  local -x AMBRY_RELEASE_3=$releases/$RELEASE_3 AMBRY_RELEASE_4=$releases/$RELEASE_4
+  suites "behaviour of everyday jobs" --suite everyday
+  is_long || return 0
+  COMPAT_SUITE_SECONDS=3600 suites "behaviour in earlier suites and pages" --suite earlier
+}
+
 run_console() {
   # The flows behind nginx are in the long form, whose installation has it.
   if is_long; then local -x PATH=$PATH:$programs/proxies/bin; fi
@@ -149,10 +158,10 @@ run_samples() {
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/suites/{published,ldap,release4}.sh compat-tests/lib/releases.sh \
+    compat-tests/suites/{earlier,everyday,published,ldap,release4}.sh compat-tests/lib/releases.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
-      compat-tests/{differential,disks,import,feed,mixed,pages,sites,releases} compat-tests/packages/{compose,maintenance}.py \
+      compat-tests/{behaviour,differential,disks,import,feed,mixed,pages,sites,releases} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap}_suite.py compat-tests/lib
 }
 

@@ -37,7 +37,8 @@ build_release() {
 prepare() {
   {
     check "install" install_programs
-    [ -z "${forms[upgrade]:-}" ] || check "build of the last release" build_release "$RELEASE_LAST"
+    [ -z "${forms[upgrade]:-}${forms[behaviour]:-}" ] || check "build of the last release" build_release "$RELEASE_LAST"
+    [ "${forms[behaviour]:-}" != long ] || check "build of release 0.3.0" build_release "$RELEASE_3"
     [ -z "${forms[drives]:-}" ] || check "build of release 0.4.0" build_release "$RELEASE_4"
   } &
   check "build with analysers" dotnet build Ambry.S3.sln -c Release -v q -clp:NoSummary

@@ -16,6 +16,9 @@ from scale import patience_seconds
 
 
 class Ambry(Server):
+    # The program of another build.
+    ambryctl = None
+
     def __init__(self, *flags, name="ambry"):
         super().__init__(name)
         keys = ("new-root", "the-new-root-password")
@@ -38,7 +41,7 @@ class Ambry(Server):
             return None
 
     def ctl(self, *words):
-        return Command(os.environ["AMBRYCTL"], *words, "--admin", self.admin, "--token", f"@{self.folder}/admin-token")
+        return Command(self.ambryctl or os.environ["AMBRYCTL"], *words, "--admin", self.admin, "--token", f"@{self.folder}/admin-token")
 
     def start_import(self, source, *flags):
         """`source` is a server or a folder."""
