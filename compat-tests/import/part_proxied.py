@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import re
 from collections import Counter
 from contextlib import suppress
 from pathlib import Path
@@ -131,3 +132,22 @@ def keys_that_may_only_list_and_read_bring_the_objects_and_name_the_rest():
         assert command.succeeds()["waived"] and "everything has arrived" not in command.output(), command
         assert new.send("GET", bucket, "key/hidden").body == b"below"
         ambry.ctl("import", "finish", bucket).exits(0)
+
+
+@check
+def minio_can_grant_the_right_that_a_denied_search_names():
+    def grant(action):
+        statements = [accounts.statement("Allow", "s3:*", "*"), {"Effect": "Allow", "Action": ["admin:GetBucketQuota", action]}]
+        Path("search.json").write_text(json.dumps({"Version": "2012-10-17", "Statement": statements}))
+        mc(minio, "admin policy create s3 search search.json")
+
+    grant("admin:ExportIAM")
+    for line in ("user add s3 searcher secret-of-searcher", "policy attach s3 search --user searcher"):
+        mc(minio, f"admin {line}")
+    source = SimpleNamespace(name="searcher", url=minio.url, s3=old.with_keys(("searcher", "secret-of-searcher")))
+    make_bucket(old, "searched")
+    put(old, "searched", "key", b"text")
+    output = ambry.import_bucket(source, "searched").exits(1).output()
+    assert "could not be checked" in output, output
+    grant(re.search(r"the search needs ([^,]+),", output)[1])
+    ambry.import_bucket(source, "searched").succeeds()

@@ -98,7 +98,8 @@ internal sealed class S3Rights(S3Calls calls, SourceSettings found)
         }
         catch (S3ClientException refusal)
         {
-            cause = $"the search needs admin:InspectData, and {S3Calls.Describe(refusal)}";
+            // MinIO checks admin:InspectData, but refuses a policy that names it.
+            cause = $"the search needs admin:*, and {S3Calls.Describe(refusal)}";
         }
         catch (SourceException fault) when (fault.Fault != SourceFault.Unavailable)
         {
