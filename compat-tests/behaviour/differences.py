@@ -1,7 +1,8 @@
 """Judges what differs from an earlier release by the list in differences.toml."""
 
-import tomllib
 from pathlib import Path
+
+import tomllib
 
 LIST = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
 
