@@ -62,6 +62,7 @@ internal sealed class MinioSetup(
         ReadBrowser();
         await OpenIdReader.ReadVariablesAsync(settings, variables, token);
         ReadEncryption();
+        MinioUploadExpiry.Read(settings, variables);
         await ReadConsoleAsync(token);
         var targets = new MinioTargets(settings.Get(ModeSettings.TargetTypes)!);
         var defined = targets.Read(variables, settings.Warnings);

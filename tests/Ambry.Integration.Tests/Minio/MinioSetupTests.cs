@@ -175,6 +175,7 @@ public sealed class MinioSetupTests : IDisposable
     [InlineData("MINIO_DEFAULT_BUCKETS", "one:open", "not 'open'")]
     [InlineData("MINIO_DEFAULT_BUCKETS", "one,one:public", "two kinds of access")]
     [InlineData("MINIO_DOMAIN", "https://s3.example.com", "not a host name")]
+    [InlineData("MINIO_API_STALE_UPLOADS_EXPIRY", "-1h", "must be like 24h")]
     [InlineData("MINIO_REGION", "eu/west", "only letters")]
     [InlineData("MINIO_PROMETHEUS_AUTH_TYPE", "none", "jwt or public")]
     [InlineData("MINIO_CONFIG_ENV_FILE", "missing-file", "missing-file is missing")]
@@ -214,6 +215,18 @@ public sealed class MinioSetupTests : IDisposable
 
         _warnings.ShouldHaveSingleItem().ShouldContain(warning);
         _warnings[0].ShouldNotContain(value);
+    }
+
+    [Theory]
+    [InlineData("24h", 1_440)]
+    [InlineData("1h30m0s", 90)]
+    [InlineData("1.5h", 90)]
+    public async Task Stale_uploads_expire_after_minios_time(string value, int minutes)
+    {
+        _environment["MINIO_API_STALE_UPLOADS_EXPIRY"] = value;
+
+        (await ReadAsync(_folder)).S3!.AbandonedUploadsAfter.ShouldBe(TimeSpan.FromMinutes(minutes));
+        _warnings.ShouldBeEmpty();
     }
 
     [Fact]
