@@ -55,4 +55,7 @@ internal static partial class Log
 
     [LoggerMessage(8702, LogLevel.Warning, "Telemetry was not exported ({Cause}); check the OTLP endpoint.")]
     public static partial void TelemetryNotSent(ILogger logger, string? cause);
+
+    [LoggerMessage(8703, LogLevel.Warning, "An S3 request arrived at port {Port}. {Advice}")]
+    public static partial void WrongPort(ILogger logger, int port, string advice);
 }

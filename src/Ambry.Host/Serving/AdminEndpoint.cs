@@ -29,8 +29,12 @@ internal static class AdminEndpoint
     /// </summary>
     /// <param name="certificate">Null for a listener without TLS.</param>
     public static WebApplication Create(
-        ListenAddress address, LogLevel level, ListenerCertificate? certificate = null) =>
-        HttpServers.Create(address, Limit, level, certificate, Places, hasRouting: true);
+        ListenAddress address, LogLevel level, ListenerCertificate? certificate = null)
+    {
+        WebApplication app = HttpServers.Create(address, Limit, level, certificate, Places, hasRouting: true);
+        app.Use(new WrongPort(app.Services.GetRequiredService<ILogger<WrongPort>>()).InvokeAsync);
+        return app;
+    }
 
     public static void Serve(WebApplication app, AdminDispatcher dispatcher, AdminAccess access)
     {
