@@ -131,6 +131,7 @@ internal static class S3Settings
         Signatures = new SignatureOptions
         {
             OldUrlLifeMax = settings.Get(OldUrlLifeMax),
+            IsLenient = settings.Mode == ServerMode.Minio,
             AcceptsAnyRegion = settings.Mode == ServerMode.Minio && !settings.IsGiven(Region.Name),
         },
     };

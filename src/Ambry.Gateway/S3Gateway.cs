@@ -282,10 +282,13 @@ public sealed class S3Gateway : IDisposable
     {
         var received = RequestReader.Read(call.Http, _options.HeaderBytesMax);
         _shares.CloseIfLong(call.Http, received);
-        call.Target = S3Target.Parse(received, _options.Domains);
+        call.Target = _options.IsLenient
+            ? LooseSpellings.ParseTarget(received, _options.Domains)
+            : S3Target.Parse(received, _options.Domains);
         call.CorsRules = await _cors.FindRulesAsync(call.Target.Bucket, call);
         Cors.Apply(call);
         call.Request = EffectiveHeaders.Apply(received, call.Target.Query);
+        MinioRequests.CorrectSpellings(call);
         call.Operation = Resolve(call);
         if (MinioReplicas.IsProbe(call))
         {

@@ -3,6 +3,7 @@ using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Replication;
 using Ambry.S3.Errors;
 using Ambry.S3.Forms;
+using Ambry.S3.Requests;
 
 namespace Ambry.Gateway.Minio;
 
@@ -34,6 +35,16 @@ internal static class MinioRequests
         "x-minio-tagging-proxied", "x-minio-source-replication-tagging-timestamp",
         "x-minio-source-replication-retention-timestamp", "x-minio-source-replication-legalhold-timestamp",
     };
+
+    /// <summary>Runs before authorization. The signature is still checked against the request as received.</summary>
+    public static void CorrectSpellings(S3Call call)
+    {
+        if (call.Permissions.IsLenient)
+        {
+            call.Request = LooseSpellings.CorrectHeaders(call.Request);
+            call.Target = call.Request.Method == "DELETE" ? call.Target : LooseSpellings.CorrectQuery(call.Target);
+        }
+    }
 
     /// <exception cref="S3Exception">NotImplemented, with the name.</exception>
     public static void Check(OperationCall call)

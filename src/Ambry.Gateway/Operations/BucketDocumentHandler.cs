@@ -10,7 +10,8 @@ namespace Ambry.Gateway.Operations;
 internal sealed class BucketDocumentHandler(S3Operation operation, BucketDocument document, GatewayOptions options)
     : IOperationHandler
 {
-    private readonly BodyRules _rules = BodyRules.Document with { RequiresIntegrityHeader = document.NeedsDigest };
+    private readonly BodyRules _rules =
+        BodyRules.Document with { RequiresIntegrityHeader = document.NeedsDigest && !options.IsLenient };
 
     public S3OperationKind Kind => operation.Kind;
 

@@ -34,7 +34,11 @@ internal static class RequestBody
         }
 
         await using var body = Open(call, rules);
-        return await S3SmallBody.ReadAsync(body, bytesMax, call.Aborted);
+        ReadOnlyMemory<byte> bytes = await S3SmallBody.ReadAsync(body, bytesMax, call.Aborted);
+
+        // MinIO takes white space before an XML declaration, as a script's multi-line string has it.
+        var trimmed = bytes.TrimStart(" \t\r\n"u8);
+        return call.Permissions.IsLenient && trimmed.Span.StartsWith("<?xml"u8) ? trimmed : bytes;
     }
 
     /// <summary>Checks that the bucket exists, then reads the document.</summary>

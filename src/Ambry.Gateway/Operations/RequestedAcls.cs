@@ -14,12 +14,23 @@ internal static class RequestedAcls
 {
     /// <summary>Returns null if no header names an ACL, or if a lenient gateway ignores it.</summary>
     /// <param name="owner">The owner of the bucket or object that gets the ACL.</param>
-    public static Acl? FromHeaders(OperationCall call, in AccessTarget target, string owner) =>
-        AclHeaders.Parse(call.Request.Headers, call.Target.Query, owner, target.Bucket?.Owner ?? owner) is { } acl
-        && !(call.Permissions.IsLenient && !target.Access.HasAcls && call.Operation.Selector != "acl"
-            && !acl.IsPrivateTo(target.Bucket?.Owner ?? call.Owner))
-            ? Check(call, target, acl)
-            : null;
+    public static Acl? FromHeaders(OperationCall call, in AccessTarget target, string owner)
+    {
+        var mayIgnore = call.Permissions.IsLenient && !target.Access.HasAcls && call.Operation.Selector != "acl";
+        Acl? acl;
+        try
+        {
+            acl = AclHeaders.Parse(call.Request.Headers, call.Target.Query, owner, target.Bucket?.Owner ?? owner);
+        }
+        catch (S3Exception fault) when (mayIgnore && fault.Error == S3Errors.InvalidArgument)
+        {
+            return null;
+        }
+
+        return acl is null || (mayIgnore && !acl.IsPrivateTo(target.Bucket?.Owner ?? call.Owner))
+            ? null
+            : Check(call, target, acl);
+    }
 
     /// <summary>Reads the argument of PutBucketAcl or PutObjectAcl, which is either headers or a document.</summary>
     public static async Task<Acl> ReadAsync(OperationCall call, string owner, GatewayOptions options)

@@ -58,7 +58,9 @@ internal sealed class RefusedProofs : IDisposable
         }
 
         var from = address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
-        var refusal = new Refusal(ClaimedKey.ToLogText(accessKey, fault), from?.ToString() ?? "-", error.Code);
+        var cause = fault.Extras.FirstOrDefault(extra => extra.Key == ProxyChanges.CauseElement).Value;
+        var reason = cause is null ? error.Code : $"{error.Code} ({cause})";
+        var refusal = new Refusal(ClaimedKey.ToLogText(accessKey, fault), from?.ToString() ?? "-", reason);
         lock (_gate)
         {
             if (!_isTimed)

@@ -8,17 +8,21 @@ internal static class AuthorizationHeader
     public const string Algorithm = "AWS4-HMAC-SHA256";
     public const string AsymmetricAlgorithm = "AWS4-ECDSA-P256-SHA256";
 
+    private const string HashOfNothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
     /// <param name="bodyHash">Null for S3, whose requests state the hash in a header.</param>
-    public static SignedRequest Read(S3Request request, string authorization, string? bodyHash = null)
+    public static SignedRequest Read(
+        S3Request request, string authorization, string? bodyHash = null, bool isLenient = false)
     {
         var (credential, signedHeaders, signature) = ReadParts(authorization);
-        if (!CredentialScope.TryParse(credential.Span, out var scope, mayLackRegion: bodyHash is not null))
+        if (!CredentialScope.TryParse(credential.Span, out var scope, mayLackRegion: isLenient || bodyHash is not null))
         {
             throw AuthErrors.Malformed(false, $"the Credential is mal-formed; {AuthErrors.CredentialForm}");
         }
 
         var (time, timestamp) = ReadTime(request.Headers);
-        var payloadHash = bodyHash ?? request.Headers["x-amz-content-sha256"]?.Trim();
+        var payloadHash = bodyHash ?? request.Headers["x-amz-content-sha256"]?.Trim()
+            ?? (isLenient ? HashOfNothing : null);
         if (string.IsNullOrEmpty(payloadHash))
         {
             throw AuthErrors.MissingContentHash();

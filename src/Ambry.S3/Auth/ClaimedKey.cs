@@ -72,7 +72,9 @@ public static class ClaimedKey
     }
 
     private static string OfScope(string? credential) => Cut(
-        credential is not null && CredentialScope.TryParse(credential, out var scope) ? scope.AccessKey : credential);
+        credential is not null && CredentialScope.TryParse(credential, out var scope, mayLackRegion: true)
+            ? scope.AccessKey
+            : credential);
 
     private static string Cut(string? key) =>
         string.IsNullOrEmpty(key) ? Unreadable : key.Length > LengthMax ? key[..LengthMax] : key;

@@ -8,13 +8,13 @@ internal readonly record struct CredentialScope(
     public const string Aws4Request = "aws4_request";
 
     /// <summary>Parses from the right, because an access key may contain slashes.</summary>
-    /// <param name="mayLackRegion">MinIO's admin clients sign for S3 with an empty region.</param>
+    /// <param name="mayLackRegion">MinIO's clients sign with an empty region unless they are given one.</param>
     public static bool TryParse(ReadOnlySpan<char> credential, out CredentialScope scope, bool mayLackRegion = false)
     {
         scope = default;
         var rest = credential;
         if (!TryTakeLast(ref rest, out var terminator) || !TryTakeLast(ref rest, out var service)
-            || !(TryTakeLast(ref rest, out var region) || (mayLackRegion && service is S3Service))
+            || !(TryTakeLast(ref rest, out var region) || mayLackRegion)
             || !TryTakeLast(ref rest, out var date) || rest.IsEmpty)
         {
             return false;

@@ -10,7 +10,7 @@ internal static class PresignedQuery
     private const string Unsigned = "UNSIGNED-PAYLOAD";
 
     public static (SignedRequest Signed, TimeSpan Life) Read(
-        S3Request request, AuthParameters parameters, TimeSpan lifeMax)
+        S3Request request, AuthParameters parameters, SignatureOptions options)
     {
         if (parameters.RepeatedName is not null)
         {
@@ -22,8 +22,8 @@ internal static class PresignedQuery
         var signature = Required(parameters, PresignedNames.Signature);
         var date = Required(parameters, PresignedNames.Date);
         var signedHeaders = Required(parameters, PresignedNames.SignedHeaders);
-        var life = ReadLife(Required(parameters, PresignedNames.Expires), lifeMax);
-        if (!CredentialScope.TryParse(credential, out var scope))
+        var life = ReadLife(Required(parameters, PresignedNames.Expires), options.PresignedLifeMax);
+        if (!CredentialScope.TryParse(credential, out var scope, options.IsLenient))
         {
             throw Fault(
                 "Error parsing the X-Amz-Credential parameter; the Credential is mal-formed; "

@@ -21,6 +21,9 @@ public sealed record SignatureOptions
     /// <summary>Whether a signature may name any region, as at a MinIO server that has none configured.</summary>
     public bool AcceptsAnyRegion { get; init; }
 
+    /// <summary>Whether the region may be empty, the content hash missing and an unused header unsigned.</summary>
+    public bool IsLenient { get; init; }
+
     /// <summary>The number of cached signing keys; an access key needs one per day.</summary>
     public int SigningKeyCacheSize { get; init; } = 4_096;
 }

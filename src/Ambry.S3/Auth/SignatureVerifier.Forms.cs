@@ -58,7 +58,7 @@ public sealed partial class SignatureVerifier
 
     private CredentialScope ReadFormScope(string text)
     {
-        if (!CredentialScope.TryParse(text, out var scope))
+        if (!CredentialScope.TryParse(text, out var scope, _options.IsLenient))
         {
             throw FormErrors.BadField(
                 CredentialField, text, $"the Credential is mal-formed; {AuthErrors.CredentialForm}");

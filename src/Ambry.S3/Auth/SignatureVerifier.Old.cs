@@ -77,10 +77,21 @@ public sealed partial class SignatureVerifier
             && !(virtualHostBucket is null && OldSignature.IsBareBucket(request)
                 && IsSignature(OldSignature.StringToSign(request, time, null, closesBucket: true))))
         {
-            throw AuthErrors.SignatureMismatch(credential.AccessKey, provided, stringToSign);
+            throw OldMismatch(request, credential, time, provided, virtualHostBucket);
         }
 
         bool IsSignature(string text) => SigningKeys.AreEqual(OldSignature.Sign(credential, text), provided);
+    }
+
+    private static Errors.S3Exception OldMismatch(
+        S3Request request, S3Credential credential, string time, string provided, string? virtualHostBucket)
+    {
+        return ProxyChanges.Explain(
+            AuthErrors.SignatureMismatch(credential.AccessKey, provided, TextOf(request)),
+            request,
+            original => SigningKeys.AreEqual(OldSignature.Sign(credential, TextOf(original)), provided));
+
+        string TextOf(S3Request one) => OldSignature.StringToSign(one, time, virtualHostBucket);
     }
 
     private static S3Authentication AcceptOld(S3Credential credential, string? contentHash, bool isPresigned)

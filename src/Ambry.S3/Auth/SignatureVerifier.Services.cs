@@ -15,7 +15,9 @@ public sealed partial class SignatureVerifier
         var credential = request.Headers["Authorization"] is { } authorization
             ? ClaimedKey.CredentialOf(authorization)
             : new AuthParameters(request)[CredentialField];
-        return credential is not null && CredentialScope.TryParse(credential, out var scope) ? scope.Service : null;
+        return credential is not null && CredentialScope.TryParse(credential, out var scope, mayLackRegion: true)
+            ? scope.Service
+            : null;
     }
 
     /// <summary>Verifies a version 4 signature in the Authorization header or the URL.</summary>
@@ -36,12 +38,12 @@ public sealed partial class SignatureVerifier
         var key = SigningKeys.Derive(credential.Secret, signed.Scope.Date, signed.Scope.Region, service);
         try
         {
-            CheckSignature(request, signed, key);
+            RequestSignature.Check(request, signed, key);
         }
         catch (Errors.S3Exception) when (signed.Scope.Region.Length == 0)
         {
             // MinIO's admin client leaves the values of a repeated parameter unsorted.
-            CheckSignature(request, signed with { KeepsQueryOrder = true }, key);
+            RequestSignature.Check(request, signed with { KeepsQueryOrder = true }, key);
         }
 
         CheckSession(signed.SessionToken, credential);
@@ -65,7 +67,7 @@ public sealed partial class SignatureVerifier
             return null;
         }
 
-        var (presigned, life) = PresignedQuery.Read(request, parameters, _options.PresignedLifeMax);
+        var (presigned, life) = PresignedQuery.Read(request, parameters, _options);
         CheckLife(presigned, life);
         return presigned with { PayloadHash = bodyHash };
     }

@@ -51,14 +51,14 @@ public sealed partial class SignatureVerifier
 
         if (authorization is not null)
         {
-            var signed = AuthorizationHeader.Read(request, authorization);
+            var signed = AuthorizationHeader.Read(request, authorization, isLenient: _options.IsLenient);
             CheckSkew(signed.Time, signed.Timestamp);
             return VerifyAsync(request, query, signed, token);
         }
 
         if (parameters.IsPresigned)
         {
-            var (signed, life) = PresignedQuery.Read(request, parameters, _options.PresignedLifeMax);
+            var (signed, life) = PresignedQuery.Read(request, parameters, _options);
             CheckLife(signed, life);
             return VerifyAsync(request, query, signed, token);
         }
@@ -121,9 +121,13 @@ public sealed partial class SignatureVerifier
         // The AWS SDK for JavaScript 2 lists a header as signed and puts its value into the query. Only a value that
         // operations will see may stand in for the header.
         var listsHeaders = signed.IsPresigned && signed.SignedHeaders.Length > 1;
-        CheckSignature(listsHeaders ? EffectiveHeaders.Apply(request, query) : request, signed, key);
+        RequestSignature.Check(listsHeaders ? EffectiveHeaders.Apply(request, query) : request, signed, key);
         CheckSession(signed.SessionToken, credential);
-        return new S3Authentication(credential, signed, kind, key);
+
+        // Older versions of curl state no hash, and sign that of an empty body whichever file they send.
+        return _options.IsLenient && !signed.IsPresigned && request.Headers[ContentHash] is null
+            ? new(credential, signed with { PayloadHash = "UNSIGNED-PAYLOAD" }, PayloadKind.Unsigned, key)
+            : new S3Authentication(credential, signed, kind, key);
     }
 
     private void CheckSkew(DateTimeOffset time, string timestamp)
@@ -207,7 +211,7 @@ public sealed partial class SignatureVerifier
 
     // An unsigned x-amz header would let the bearer of a URL add an ACL, tags or different encryption. The CDN's
     // request id is added after signing and is ignored. The payload hash is the last line of the canonical request.
-    private static void CheckSignedHeaders(S3Request request, SignedRequest signed)
+    private void CheckSignedHeaders(S3Request request, SignedRequest signed)
     {
         List<string>? missing = null;
         if (!IsSigned(signed, "host"))
@@ -219,7 +223,8 @@ public sealed partial class SignatureVerifier
         {
             if (field.Key.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase) && !IsSigned(signed, field.Key)
                 && !string.Equals(field.Key, "x-amz-cf-id", StringComparison.OrdinalIgnoreCase)
-                && !string.Equals(field.Key, ContentHash, StringComparison.OrdinalIgnoreCase))
+                && !string.Equals(field.Key, ContentHash, StringComparison.OrdinalIgnoreCase)
+                && !(_options.IsLenient && IsUnused(field.Key.ToLowerInvariant(), request.Method)))
             {
                 (missing ??= []).Add(field.Key.ToLowerInvariant());
             }
@@ -231,61 +236,10 @@ public sealed partial class SignatureVerifier
         }
     }
 
+    private static bool IsUnused(string header, string method) => header == "x-amz-user-agent"
+        || (method is "GET" or "HEAD" && header.StartsWith("x-amz-meta-", StringComparison.Ordinal));
+
     private static bool IsSigned(SignedRequest signed, string name) => signed.Covers(name);
-
-    private static void CheckSignature(S3Request request, SignedRequest signed, byte[] key)
-    {
-        try
-        {
-            CheckSignature(request, signed, key, FoldedSpaces.BlanksAndTabs);
-        }
-        catch (S3Exception) when (HasOtherSpaces(request.Headers))
-        {
-            try
-            {
-                CheckSignature(request, signed, key, FoldedSpaces.All);
-            }
-            catch (S3Exception)
-            {
-                CheckSignature(request, signed, key, FoldedSpaces.Blanks);
-            }
-        }
-        catch (S3Exception) when (request.Target.Contains("&events=", StringComparison.Ordinal))
-        {
-            // MinIO's clients leave the names of the events that they listen for unsorted.
-            CheckSignature(request, signed with { KeepsQueryOrder = true }, key, FoldedSpaces.BlanksAndTabs);
-        }
-    }
-
-    private static bool HasOtherSpaces(S3Headers headers)
-    {
-        foreach (var field in headers.AsSpan())
-        {
-            if (field.Value.Any(c => c != ' ' && char.IsWhiteSpace(c)))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static void CheckSignature(S3Request request, SignedRequest signed, byte[] key, FoldedSpaces folded)
-    {
-        using var canonical = new CanonicalRequest(request, signed, folded);
-        using var stringToSign = new PooledText(256);
-        stringToSign.Write(AuthorizationHeader.Algorithm);
-        stringToSign.Write("\n"u8);
-        stringToSign.Write(signed.Timestamp);
-        stringToSign.Write("\n"u8);
-        signed.Scope.Write(stringToSign);
-        stringToSign.Write("\n"u8);
-        canonical.WriteHash(stringToSign);
-        if (!SigningKeys.IsSignature(key, stringToSign.Written, signed.Signature))
-        {
-            throw AuthErrors.SignatureMismatch(signed, stringToSign.ToString(), canonical.ToString());
-        }
-    }
 
     /// <summary>Runs after the signature check, so the comparison of long tokens need not take constant time.</summary>
     private void CheckSession(string? token, S3Credential credential)

@@ -15,4 +15,17 @@ public sealed record S3Request(string Method, string Target, string Host, S3Head
             return pathAndQuery;
         }
     }
+
+    /// <summary>A copy in which the header has only this value.</summary>
+    internal S3Request WithHeader(string name, string value)
+    {
+        var headers = new S3Headers(Headers.Fields.Count + 1);
+        foreach (var other in Headers.Fields.Where(one => !one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        {
+            headers.Add(other.Key, other.Value);
+        }
+
+        headers.Add(name, value);
+        return this with { Headers = headers };
+    }
 }

@@ -112,6 +112,8 @@ public sealed class S3Target
     /// <summary>Returns the target of an S3 Control request, whose host and path name no bucket and no key.</summary>
     public S3Target WithoutBucket() => new(RawPath, bucket: null, key: default, Query, isVirtualHost: false);
 
+    internal S3Target WithQuery(S3Query query) => new(RawPath, Bucket, Key, query, IsVirtualHost);
+
     private static (string Target, string Host) SplitAbsoluteForm(S3Request request)
     {
         if (!AbsoluteForm.TrySplit(request.Target, out var authority, out var pathAndQuery))
