@@ -227,7 +227,7 @@ run_events() {
 
 run_minio() {
   if is_long; then
-    COMPAT_SUITE_SECONDS=3600 suites minio --suite mc --suite miniogo --suite differential
+    PATH=$PATH:$programs/proxies/bin COMPAT_SUITE_SECONDS=3600 suites minio --suite mc --suite miniogo --suite differential
   else
     suites minio --suite mc
   fi

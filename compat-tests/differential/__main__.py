@@ -13,6 +13,7 @@ import tempfile
 import traceback
 from concurrent.futures import ThreadPoolExecutor
 
+import variations
 from manual import DIFFERENCES, EXTENSIONS
 from steps import Step, cases
 from stores import Program
@@ -21,7 +22,7 @@ MODULES = ["service", "service@cluster"]
 MODULES += ["verbs", "documents", "admin", "client", "sessions", "anonymous", "browser", "starts"]
 MODULES += ["events", "events@cluster"]
 MODULES += ["metrics", "openid"]
-MODULES += ["directory"]
+MODULES += ["directory", "variations", "proxied"]
 MODULES += ["flags", "options", "extensions", "extensions@cluster"]
 MODULES += ["replicate", "replicate@cluster"]
 
@@ -67,6 +68,9 @@ def compare(choice, word, programs, rows, used):
     for program in programs:
         program.machines = {"": 1, "cluster": 4}[shape]
     importlib.import_module(module)
+    if module == "variations":
+        summary, faults = variations.compare(programs, rows, used)
+        report(f"{choice}: {summary}", faults)
     # Starts share the default ports. In the other modules each program keeps one server.
     with ThreadPoolExecutor(1 if module == "starts" else 2) as pool:
         for name, case in cases(module):

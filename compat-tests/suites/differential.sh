@@ -2,6 +2,8 @@
 # shellcheck shell=bash source=compat-tests/lib/check.sh
 . "$COMPAT_HERE/lib/check.sh"
 need minio "micromamba create -p DIR -c conda-forge minio-server minio-client"
+need nginx "apt-get install nginx"
+need rclone "micromamba create -p DIR -c conda-forge rclone"
 need_boto3
 need_node
 [ -x "$COMPAT_HERE/../tools/mc/bin/Release/net10.0/mc" ] || dotnet build "$COMPAT_HERE/../tools/mc" -c Release -v q >&2 || exit
