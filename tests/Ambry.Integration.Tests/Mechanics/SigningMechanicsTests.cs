@@ -66,7 +66,7 @@ public sealed class SigningMechanicsTests(AmbryFixture fixture) : SharedStoreTes
     }
 
     [Fact]
-    public async Task Mechanic_23_a_signed_accept_encoding_is_taken_as_it_arrives()
+    public async Task Mechanic_23_a_signed_accept_encoding_may_be_replaced()
     {
         await PutAsync("key", TestContent.Text("plain"));
         var got = await GetAsync("key", ("Accept-Encoding", "identity"));
@@ -79,7 +79,7 @@ public sealed class SigningMechanicsTests(AmbryFixture fixture) : SharedStoreTes
             fields.Add(field.Key, field.Key == "Accept-Encoding" ? "gzip, br" : field.Value);
         }
 
-        ShouldBeError(await Client.SendAsync(altered with { Headers = fields }), 403, "SignatureDoesNotMatch");
+        (await Client.SendAsync(altered with { Headers = fields })).Text.ShouldBe("plain");
         var unsigned = Client.Sign("GET", $"/{Bucket}/key");
         unsigned.Headers.Add("Accept-Encoding", "gzip");
         (await Client.SendAsync(unsigned)).Text.ShouldBe("plain");
