@@ -12,6 +12,9 @@ ELSEWHERE = [
     ("install", "dotnet tool install", f"{PACKAGES}/programs.sh", "dotnet tool install Ambry.S3.Tool"),
     ("install", "helm template", f"{PACKAGES}/containers.sh", "helm template"),
     ("install", "tar -xzf", f"{PACKAGES}/programs.sh", "tar -xzf"),
+    ("minio", "bucket slashes media$", "compat-tests/import/part_slashes.py", '"slashes", BUCKET, "--json"'),
+    ("minio", "bucket slashes media drop", "compat-tests/import/part_slashes.py", '"slashes", "own", "drop"'),
+    ("minio", "curl --aws-sigv4", f"{DIFFERENTIAL}/proxied.py", "--aws-sigv4"),
     ("minio", "mc --help", f"{DIFFERENTIAL}/verbs.py", "--help"),
     ("minio", "mc admin replicate", f"{DIFFERENTIAL}/verbs.py", "admin replicate"),
     ("minio", "mc cors", "compat-tests/suites/mc.sh", "cors "),
@@ -21,6 +24,7 @@ ELSEWHERE = [
     ("minio-drives", "--name drives", "compat-tests/import/part_unreadable.py", '"--name", "drives"'),
     ("minio-drives", "finish drives$", "compat-tests/import/part_unreadable.py", '"finish", "drives")'),
     ("minio-drives", "finish drives --force", "compat-tests/import/part_unreadable.py", '"finish", "drives", "--force"'),
+    ("minio-settings", "import confirm --yes", "compat-tests/import/part_settings.py", '"confirm", "--yes"'),
     ("monitoring", "promtool test", ".ci/checks.sh", "promtool test rules tools/monitoring/alerts.test.yml"),
     ("own-map", "cluster give-up", f"{CONTROL}/ControlGapTests.cs", "cluster give-up"),
     ("own-map", "start-node", "tests/Ambry.System.Tests/Cluster/ClusterFixture.cs", "start-node"),
@@ -28,6 +32,7 @@ ELSEWHERE = [
     ("sessions", "--oidc-private-origin", "compat-tests/suites/sts.sh", "--oidc-private-origin"),
     ("sessions", "revoke 'URL'", "tests/Ambry.Integration.Tests/WebConsole/LockoutTests.cs", "session revoke {links"),
     ("troubleshooting", "cancel-moves", f"{CONTROL}/ControlClusterTests.cs", "cluster cancel-moves"),
+    ("upgrade", "mc mirror --preserve", "compat-tests/behaviour/client_jobs.py", "mc mirror -a s3/writer"),
 ]
 
 NO_ENGINE = "The tests have no container engine; the suite packages runs the image with runc."
@@ -49,6 +54,9 @@ CANNOT = [
     ("install", "ctr -n", NO_ENGINE),
     ("install", "kubectl exec", NO_KUBELET),
     ("install", "systemctl edit", "It opens an editor."),
+    ("jobs", "import repair", "It is the name of a worker."),
     ("ldap", "sAMAccountName", NO_DIRECTORY),
     ("ldap", "member:1.2.840", NO_DIRECTORY),
+    ("minio-repair", "aws s3 mv", "The page only names it as a maker of copies in parts."),
+    ("minio-settings", "mc admin config export", "It is for a MinIO with KES, which the tests lack."),
 ]
