@@ -13,7 +13,8 @@ def report(name, faults):
 
 def judge(suite, release, part, found):
     """Returns the faults. `found` has each difference of this part as a line, with details for the reader."""
-    listed = {line for entry in LIST.get(suite, []) if release in entry["releases"] and entry["part"] == part for line in entry["lines"]}
+    entries = [entry for entry in LIST.get(suite, []) if release in entry["releases"] and entry["part"] == part]
+    listed = {line for entry in entries for line in entry["lines"] if line in found or not entry.get("sometimes")}
     return ([f"not listed: {line}\n{details}" for line, details in found.items() if line not in listed]
             + [f"listed, but not found: {line}" for line in sorted(listed - found.keys())])
 

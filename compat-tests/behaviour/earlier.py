@@ -80,7 +80,7 @@ def compare(release, tree, part):
         print(f"skip {part} of {release}: {line}")
     checks = int(counts[1]) + int(counts[2]) if counts else 0
     if checks:
-        report(f"{part} of {release}: {checks} checks", faults)
+        report(f"{part} of {release}: {checks} checks, {counts[2]} differ", faults)
     elif not (counts and skips):
         report(f"{part} of {release} runs", [f"it ended with:\n{output[-1500:]}"])
 
