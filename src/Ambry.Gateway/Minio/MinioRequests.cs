@@ -22,7 +22,7 @@ internal static class MinioRequests
     /// <summary>The first words after the prefix that MinIO and its clients use. Others are a caller's own.</summary>
     private static readonly string[] Families =
     [
-        "check", "config", "extract", "fanout", "force", "from", "healing", "internal", "lifecycle", "meta",
+        "check", "config", "extract", "fanout", "force", "internal", "lifecycle", "meta",
         "multipart", "replication", "source", "tagging", "tier",
     ];
 

@@ -87,9 +87,8 @@ internal static class HeaderTable
         ["They are MinIO's, and a parameter of such a name is refused."] =
         [
             "x-minio-force-delete", "x-minio-force-create", "x-minio-extract", "x-minio-check-replication-ready",
-            "x-minio-tagging-proxied", "x-minio-source-replication-tagging-timestamp", "x-minio-deployment-id",
+            "x-minio-tagging-proxied", "x-minio-source-replication-tagging-timestamp",
             "x-minio-source-replication-retention-timestamp", "x-minio-source-replication-legalhold-timestamp",
-            "x-minio-transition",
         ],
         ["They unpack an archive, which a presigned URL cannot."] =
             ["x-amz-meta-snowball-auto-extract", "x-amz-meta-minio-snowball-prefix"],

@@ -41,6 +41,7 @@ public sealed partial class HeaderTableTests
             [
                 "ClientOrigin", "ConnectionHeader", "Cors", "FormAuthentication", "LocalCaller", "RequestReader",
                 "RequestSpans", "S3Call", "S3Gateway", "ServerTiming", "ServiceRequest", "UnreadBody",
+                "ForwardingHeaders",
             ]);
 
     private static bool NamesHeader(CodeUse use) => use.Text is { } text && (use.Called is { } called
