@@ -25,7 +25,7 @@ internal sealed partial record ConfigLine(TargetType Type, string? Id, string Re
 
     public static ConfigLine[] ParseAll(string text, IEnumerable<TargetType> types) =>
     [
-        .. text.Split('\n', StringSplitOptions.TrimEntries).Where(line => line is not ("" or ['#', ..]))
+        .. text.Split(['\n', '\r'], StringSplitOptions.TrimEntries).Where(line => line is not ("" or ['#', ..]))
             .Select(line => Parse(line, types)),
     ];
 

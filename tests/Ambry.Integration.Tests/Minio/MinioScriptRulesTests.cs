@@ -38,6 +38,13 @@ public sealed class MinioScriptRulesTests
         ConfigLine.Parse(line, TargetTypes.All).ReadValues()[key].ShouldBe(value);
 
     [Theory]
+    [InlineData("\r")]
+    [InlineData("\r\n")]
+    public void Every_kind_of_line_end_separates_targets(string end) =>
+        ConfigLine.ParseAll($"notify_webhook:a endpoint=a{end}notify_webhook:b endpoint=b{end}", TargetTypes.All)
+            .Select(line => line.Id).ShouldBe(["a", "b"]);
+
+    [Theory]
     [InlineData("notify_nats subject=s streaming=on", "streaming")]
     [InlineData("notify_webhook endpoint=e auth_tokn=hidden", "auth_tokn")]
     [InlineData("notify_mysql dsn_string=hidden", "notify_mysql")]
