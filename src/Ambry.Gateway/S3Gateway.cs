@@ -297,7 +297,7 @@ public sealed class S3Gateway : IDisposable
 
         if (call.Operation.ControlPath is not null)
         {
-            call.Target = call.Target.WithoutBucket();
+            call.Target = call.Target.ForControl(S3ControlRows.BucketOf(call.Target));
         }
 
         if (call.Operation.Kind != S3OperationKind.CorsPreflight)

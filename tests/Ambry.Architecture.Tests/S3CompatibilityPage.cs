@@ -59,9 +59,9 @@ internal static class S3CompatibilityPage
 
     private static string Request(S3Operation row)
     {
-        var path = row.Level switch
+        var path = row.ControlPath ?? row.Level switch
         {
-            S3Level.Service => row.ControlPath ?? "/",
+            S3Level.Service => "/",
             S3Level.Bucket => "/{bucket}",
             _ => "/{bucket}/{key}",
         };

@@ -4,6 +4,7 @@ using Ambry.Gateway.Operations;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Conditions;
 using Ambry.S3.Locks;
+using Ambry.S3.Tags;
 using Ambry.S3.Xml;
 using static Ambry.S3.Operations.S3OperationKind;
 
@@ -21,6 +22,9 @@ internal sealed class OperationKeys(OperationCall call, TimeProvider time)
 
     private CreateBucketConfiguration? Configuration => field ??=
         call.Operation.Kind == CreateBucket && !Document.IsEmpty ? CreateBucketConfiguration.Parse(Document) : null;
+
+    private IReadOnlyList<KeyValuePair<string, string>>? BucketTags => field ??=
+        call.Operation.Kind == TagResource ? ResourceTags.ParseAdded(Document) : Configuration?.Tags;
 
     private IReadOnlyList<KeyValuePair<string, string>> Tags => field ??= call.Operation.Kind switch
     {
@@ -44,7 +48,7 @@ internal sealed class OperationKeys(OperationCall call, TimeProvider time)
     /// </summary>
     public static bool NeedsDocument(OperationCall call) => call.Operation.Kind
         is CreateBucket or PutObjectTagging or PutObjectRetention or PutObjectLegalHold or PutObjectAcl or PutBucketAcl
-        or PutBucketInventoryConfiguration;
+        or PutBucketInventoryConfiguration or TagResource;
 
     public ConditionValue Find(ConditionKey key) => (key.Name, call.Operation.Kind) switch
     {
@@ -61,8 +65,9 @@ internal sealed class OperationKeys(OperationCall call, TimeProvider time)
         ("s3:x-amz-metadata-directive", CopyObject) => Header(key),
         ("s3:x-amz-object-ownership" or "s3:x-amz-bucket-namespace", CreateBucket) => Header(key),
         ("s3:locationconstraint", CreateBucket) => Configuration?.LocationConstraint,
-        ("aws:requesttag/", CreateBucket) => key.FindTag(Configuration?.Tags),
-        ("aws:tagkeys", CreateBucket) => Configuration?.Tags.Select(tag => tag.Key).ToArray(),
+        ("aws:requesttag/", _) => key.FindTag(BucketTags),
+        ("aws:tagkeys", UntagResource) => ResourceTags.ParseRemoved(call.Target.Query),
+        ("aws:tagkeys", _) => BucketTags?.Select(tag => tag.Key).ToArray(),
         ("s3:inventoryaccessibleoptionalfields", PutBucketInventoryConfiguration) =>
             InventoryConfiguration.Parse(Document).Fields.ToArray(),
         _ => FindAttribute(key),

@@ -13,10 +13,13 @@ internal sealed class TaggingDocument(IBucketStore store)
 
     public override bool ConfirmsWithNoContent => true;
 
-    protected override ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body)
+    /// <summary>Checks a whole set, and returns the value of the setting.</summary>
+    public static ReadOnlyMemory<byte>? ToStored(IReadOnlyList<KeyValuePair<string, string>> tags)
     {
-        var tagging = Tagging.Parse(body);
-        TagRules.Check(tagging.Tags, TagOwner.Bucket);
-        return new(tagging.Tags.Count == 0 ? default(ReadOnlyMemory<byte>?) : ToBytes(tagging));
+        TagRules.Check(tags, TagOwner.Bucket);
+        return tags.Count == 0 ? default(ReadOnlyMemory<byte>?) : ToBytes(new Tagging(tags));
     }
+
+    protected override ValueTask<ReadOnlyMemory<byte>?> AcceptAsync(OperationCall call, ReadOnlyMemory<byte> body) =>
+        new(ToStored(Tagging.Parse(body).Tags));
 }

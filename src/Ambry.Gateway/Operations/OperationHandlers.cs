@@ -53,6 +53,7 @@ internal sealed class OperationHandlers
             new HeadObjectHandler(store, time, encryption, veeam),
             new ListBucketsHandler(store, options),
             new ListMultipartUploadsHandler(store),
+            .. ResourceTagsHandler.CreateAll(store, options),
             new ListObjectVersionsHandler(store),
             new ListObjectsHandler(store),
             new ListObjectsV2Handler(store),

@@ -125,6 +125,7 @@ internal static class S3Asks
         [S3OperationKind.ListObjects] = [new("s3:ListBucket")],
         [S3OperationKind.ListObjectsV2] = [new("s3:ListBucket")],
         [S3OperationKind.ListParts] = [new("s3:ListMultipartUploadParts")],
+        [S3OperationKind.ListTagsForResource] = [new("s3:ListTagsForResource")],
         [S3OperationKind.ListenBucketNotification] = [new("s3:ListenBucketNotification")],
         [S3OperationKind.ListDeletedObjects] = [new("undo:List")],
         [S3OperationKind.RestoreDeletedObjects] = [new("undo:Restore")],
@@ -163,6 +164,8 @@ internal static class S3Asks
         [S3OperationKind.PutPublicAccessBlock] = [new("s3:PutBucketPublicAccessBlock")],
         [S3OperationKind.RenameObject] = Put,
         [S3OperationKind.RestoreObject] = [new("s3:RestoreObject")],
+        [S3OperationKind.TagResource] = [new("s3:TagResource")],
+        [S3OperationKind.UntagResource] = [new("s3:UntagResource")],
         [S3OperationKind.SelectObjectContent] = [Read],
         [S3OperationKind.UpdateBucketMetadataAnnotationTableConfiguration] =
             [new("s3:UpdateBucketMetadataAnnotationTableConfiguration")],

@@ -32,6 +32,8 @@ public enum S3OperationState
 /// <param name="Selector">The query parameter that selects a sub-resource; null for the resource itself.</param>
 public sealed record S3Operation(S3OperationKind Kind, string Method, S3Level Level, string? Selector)
 {
+    internal const string BucketPlace = "{bucket}";
+
     public string Name { get; } = Kind.ToString();
 
     /// <summary>The required permissions; the first applies to the resource itself.</summary>
@@ -43,12 +45,13 @@ public sealed record S3Operation(S3OperationKind Kind, string Method, S3Level Le
     /// <summary>A header that must be present, even if empty.</summary>
     public string? Header { get; init; }
 
-    /// <summary>The fixed path of an operation of the S3 Control API; null for all others.</summary>
+    /// <summary>The path of an operation of the S3 Control API; null for all others.</summary>
     public string? ControlPath { get; init; }
 
     /// <summary>Whether the operation changes the access settings of a bucket or an account.</summary>
     public bool ChangesAccess => (Level != S3Level.Object || Selector == "acl") && Method != "GET"
-        && (ControlPath is not null || Selector is "policy" or "acl" or "publicAccessBlock" or "ownershipControls");
+        && ((ControlPath is not null && Level == S3Level.Service)
+            || Selector is "policy" or "acl" or "publicAccessBlock" or "ownershipControls");
 
     public S3OperationState State { get; init; }
 
@@ -63,4 +66,8 @@ public sealed record S3Operation(S3OperationKind Kind, string Method, S3Level Le
 
     /// <summary>The test class that covers an implemented operation.</summary>
     public string? ProvenBy { get; init; }
+
+    /// <summary>The <see cref="ControlPath"/> of a request for a bucket.</summary>
+    public string? ControlPathOf(string? bucket) =>
+        ControlPath?.Replace(BucketPlace, bucket ?? BucketPlace, StringComparison.Ordinal);
 }

@@ -109,8 +109,17 @@ public sealed class S3Target
     /// <exception cref="S3Exception">KeyTooLongError.</exception>
     public S3Target WithKey(byte[] key) => new(RawPath, Bucket, CheckKey(key), Query, IsVirtualHost);
 
-    /// <summary>Returns the target of an S3 Control request, whose host and path name no bucket and no key.</summary>
-    public S3Target WithoutBucket() => new(RawPath, bucket: null, key: default, Query, isVirtualHost: false);
+    /// <summary>Returns the target of an S3 Control request, which names a bucket only by its ARN.</summary>
+    /// <exception cref="S3Exception">InvalidBucketName.</exception>
+    public S3Target ForControl(string? bucket)
+    {
+        if (bucket is not null)
+        {
+            CheckBucket(bucket);
+        }
+
+        return new(RawPath, bucket, key: default, Query, isVirtualHost: false);
+    }
 
     internal S3Target WithQuery(S3Query query) => new(RawPath, Bucket, Key, query, IsVirtualHost);
 

@@ -35,8 +35,14 @@ public sealed record Tagging(IReadOnlyList<KeyValuePair<string, string>> Tags) :
     public void WriteTo(XmlOutput output)
     {
         output.OpenDocument(Root);
-        output.Open("TagSet");
-        foreach (var (key, value) in Tags)
+        WriteSet(output, "TagSet", Tags);
+        output.Close(Root);
+    }
+
+    internal static void WriteSet(XmlOutput output, string name, IReadOnlyList<KeyValuePair<string, string>> tags)
+    {
+        output.Open(name);
+        foreach (var (key, value) in tags)
         {
             output.Open("Tag");
             output.Element("Key", key);
@@ -44,8 +50,7 @@ public sealed record Tagging(IReadOnlyList<KeyValuePair<string, string>> Tags) :
             output.Close("Tag");
         }
 
-        output.Close("TagSet");
-        output.Close(Root);
+        output.Close(name);
     }
 
     /// <summary>Reads the Tag children of the current element.</summary>

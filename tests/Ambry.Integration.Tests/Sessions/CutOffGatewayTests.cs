@@ -177,7 +177,7 @@ public sealed class CutOffGatewayTests : WebIdentityWorld
 
     private static string RequestOf(S3Operation operation)
     {
-        string path = operation.ControlPath
+        string path = operation.ControlPathOf("bucket")
             ?? operation.Level switch { S3Level.Service => "/", S3Level.Bucket => "/bucket", _ => "/bucket/x" };
         string?[] query = [operation.Selector, .. operation.Refinements.Select(n => n.Contains('=') ? n : $"{n}=1")];
         string value = operation.ControlPath is null ? "/bucket/x" : Number;

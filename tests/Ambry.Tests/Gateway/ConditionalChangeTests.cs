@@ -166,7 +166,7 @@ public sealed class ConditionalChangeTests : GatewayTest
     private Task<Answer> SendAsync(
         S3Operation operation, ErrorRow row, string upload, (string, string) condition, bool isInQuery)
     {
-        var path = operation.ControlPath ?? (operation.Level == S3Level.Bucket ? "/bucket" : Key);
+        var path = operation.ControlPathOf("bucket") ?? (operation.Level == S3Level.Bucket ? "/bucket" : Key);
         List<(string, string)> query = [.. operation.Refinements.Select(name => (name, "1"))];
         if (operation.Selector is { } selector)
         {

@@ -83,6 +83,17 @@ internal static class ErrorTable
     [
         new(S3OperationKind.ListBuckets) { Malformed = BadQuery("max-buckets") },
 
+        // The tags of a bucket, through S3 Control.
+        new(S3OperationKind.ListTagsForResource) { Headers = Account },
+        new(S3OperationKind.UntagResource) { Headers = Account, Query = [("tagKeys", "a")] },
+        new(S3OperationKind.TagResource)
+        {
+            Headers = Account,
+            Body = "<TagResourceRequest><Tags/></TagResourceRequest>",
+            Malformed = BadXml,
+            Allowed = "204",
+        },
+
         // Policies and public access blocks.
         new(S3OperationKind.DeleteAccountPublicAccessBlock) { Headers = Account },
         new(S3OperationKind.GetAccountPublicAccessBlock) { Headers = Account, Allowed = NoBlock },

@@ -148,9 +148,9 @@ public sealed class ErrorTableTests : GatewayTest
         var own = operation.Name.ToLowerInvariant();
         var bucket = fault == RequestFault.MissingBucket ? $"no-{own}"[..Math.Min(own.Length + 3, 63)] : "bucket";
         var key = fault == RequestFault.MalformedInput ? "source" : own;
-        var path = operation.Level switch
+        var path = operation.ControlPathOf(bucket) ?? operation.Level switch
         {
-            S3Level.Service => operation.ControlPath ?? "/",
+            S3Level.Service => "/",
             S3Level.Bucket => $"/{bucket}",
             _ => $"/{bucket}/{key}",
         };

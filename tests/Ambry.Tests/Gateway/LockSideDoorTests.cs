@@ -122,7 +122,8 @@ public sealed class LockSideDoorTests : LockedBucketTest
             await PutAsync($"{bucket}/other");
         }
 
-        var path = operation.Level == S3Level.Service ? operation.ControlPath ?? "/"
+        var path = operation.ControlPathOf("bucket") is { } control ? control
+            : operation.Level == S3Level.Service ? "/"
             : operation.Level == S3Level.Bucket ? bucket
             : $"{bucket}/{door.Key}";
         return await World.SendAsync(operation.Method, path, [.. query, .. row.Query], headers, body);

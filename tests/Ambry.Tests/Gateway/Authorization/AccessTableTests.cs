@@ -139,7 +139,7 @@ public sealed partial class AccessTableTests : AccessTest
 
     private Task<Answer> SendAsync(string caller, S3Operation operation, ErrorRow row)
     {
-        var path = operation.ControlPath
+        var path = operation.ControlPathOf("bucket")
             ?? operation.Level switch { S3Level.Service => "/", S3Level.Bucket => "/bucket", _ => "/bucket/x" };
         string?[] query =
         [
