@@ -9,6 +9,7 @@ import {
 import { Upload } from "@aws-sdk/lib-storage";
 import { getSignedUrl } from "@aws-sdk/s3-request-presigner";
 import { content, credentials, endpoint, md5, MIB, read, region, run, uniqueBucket } from "./checks.mjs";
+import { newOperationsAreRefused, tableHasEveryOperation } from "./operations.mjs";
 
 const Bucket = uniqueBucket("aws-js");
 const s3 = new S3Client({ endpoint: endpoint.href, region, credentials, forcePathStyle: true, maxAttempts: 2 });
@@ -131,6 +132,8 @@ async function versionsAndTags() {
 
 await run([
   ["make a bucket", makeBucket],
+  ["the table has every operation of the SDK", tableHasEveryOperation],
+  ["a newer operation gets no other one's answer", () => newOperationsAreRefused(s3, Bucket)],
   ["every checksum algorithm, verified on the way back", everyChecksum],
   ["a stream with its checksum in a trailer", streamWithTrailer],
   ["upload of unknown length in parts", uploadOfUnknownLength],

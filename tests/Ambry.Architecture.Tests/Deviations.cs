@@ -207,6 +207,10 @@ internal static class Deviations
             + "of a malformed version id.",
         "A bucket with object lock and no default retention may replicate into one without object lock. The log and "
             + "`ambryctl target test` warn that its locked versions will fail.",
+        "An unknown parameter without a value may name a newer operation. It answers NotImplemented in a write, in a "
+            + "request of an AWS SDK, and alone in a signed request for a bucket. Links may carry any word.",
+        "TagResource and UntagResource rewrite a bucket's whole set of tags. Of two changes that reach two gateways "
+            + "at the same moment, one can replace the other.",
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
         "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
             + "lock modes and encryption algorithms in another case are refused.",

@@ -26,6 +26,7 @@ internal static class S3Actions
         BucketObjectLockConfiguration BucketOwnershipControls BucketPolicy BucketPublicAccessBlock BucketRequestPayment
         BucketTagging BucketVersioning BucketWebsite EncryptionConfiguration IntelligentTieringConfiguration
         InventoryConfiguration LifecycleConfiguration MetricsConfiguration ReplicationConfiguration
+        BucketDefaultStorageClass
         """;
 
     private const string OfBucket = """
@@ -45,6 +46,7 @@ internal static class S3Actions
         InitiateReplication ListMultipartUploadParts ListObjectAnnotations ObjectOwnerOverrideToBucketOwner PutObject
         PutObjectAcl PutObjectAnnotation PutObjectLegalHold PutObjectRetention PutObjectTagging PutObjectVersionAcl
         PutObjectVersionTagging ReplicateDelete ReplicateObject ReplicateTags RestoreObject UpdateObjectEncryption
+        GetIncompleteUpload
         """;
 
     public static readonly IReadOnlyList<S3Action> All = Number(

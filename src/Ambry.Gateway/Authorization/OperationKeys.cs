@@ -35,8 +35,9 @@ internal sealed class OperationKeys(OperationCall call, TimeProvider time)
         _ => [],
     };
 
-    private IReadOnlyDictionary<string, string> LockFields => field ??=
-        FlatDocument.Parse(Document, call.Operation.Kind == PutObjectRetention ? "Retention" : "LegalHold");
+    private IReadOnlyDictionary<string, string> LockFields => field ??= call.Operation.Kind == PutObjectRetention
+        ? EventHolds.ParseRetention(Document)
+        : FlatDocument.Parse(Document, "LegalHold");
 
     /// <summary>Whether the request sets the attributes of a new object.</summary>
     public static bool IsUpload(OperationCall call) =>

@@ -4,7 +4,6 @@ using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Locks;
 using Ambry.S3.Operations;
-using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Operations;
 
@@ -17,12 +16,7 @@ internal sealed class PutObjectRetentionHandler(IObjectStore store, GatewayOptio
     public async Task HandleAsync(S3Call call)
     {
         var body = await RequestBody.ReadSmallDocumentAsync(store, call, options);
-        var fields = FlatDocument.Parse(body, "Retention");
-        if (fields.GetValueOrDefault("EventHold") is not (null or "" or "OFF"))
-        {
-            throw new S3Exception(S3Errors.NotImplemented, "Event holds are not supported.");
-        }
-
+        var fields = EventHolds.ParseRetention(body);
         var mode = LockValues.ParseMode(fields.GetValueOrDefault("Mode"));
         Retention? retention = (mode, LockValues.ParseDate(fields.GetValueOrDefault("RetainUntilDate"))) switch
         {

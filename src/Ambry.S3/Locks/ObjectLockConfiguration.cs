@@ -19,7 +19,8 @@ public sealed record ObjectLockConfiguration(bool IsCompliance = false, int Days
             throw XmlInput.Malformed();
         }
 
-        if (root["Rule"]?.Require("DefaultRetention").WithOnly("Mode", "Days", "Years") is not { } rule)
+        var rule = root["Rule"]?.Require("DefaultRetention").WithoutEventHold().WithOnly("Mode", "Days", "Years");
+        if (rule is null)
         {
             return new ObjectLockConfiguration();
         }

@@ -67,6 +67,7 @@ internal static class S3ObjectRows
             ProvenBy = "GetObjectTaggingTests",
         },
         new(S3OperationKind.GetObjectTorrent, "GET", S3Level.Object, "torrent"),
+        new(S3OperationKind.GetPart, "GET", S3Level.Object, "uploadId") { Refinements = ["part", "partNumber"] },
         new(S3OperationKind.HeadObject, "HEAD", S3Level.Object, null)
         {
             State = S3OperationState.Implemented,

@@ -133,6 +133,7 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "GetBucketCorsTests",
         },
+        new(S3OperationKind.GetBucketDefaultStorageClass, "GET", S3Level.Bucket, "default-storage-class"),
         new(S3OperationKind.GetBucketEncryption, "GET", S3Level.Bucket, "encryption")
         {
             State = S3OperationState.Implemented,
@@ -272,6 +273,7 @@ internal static class S3OperationRows
             State = S3OperationState.Implemented,
             ProvenBy = "PutBucketCorsTests",
         },
+        new(S3OperationKind.PutBucketDefaultStorageClass, "PUT", S3Level.Bucket, "default-storage-class"),
         new(S3OperationKind.PutBucketEncryption, "PUT", S3Level.Bucket, "encryption")
         {
             State = S3OperationState.Implemented,

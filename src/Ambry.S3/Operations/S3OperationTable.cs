@@ -82,7 +82,31 @@ public static class S3OperationTable
             };
         }
 
+        if (best is { Method: "GET" or "HEAD", Selector: not (SubResources.Events or SubResources.Undo) })
+        {
+            RefuseNewerRead(best, request, target.Query);
+        }
+
         return best ?? throw NoOperation(request.Method, level, selector);
+    }
+
+    /// <summary>
+    /// A link may carry any word, as in "a.png?download". But an SDK sends only those of its operation, and so does a
+    /// signed request for a bucket that has no other parameter.
+    /// </summary>
+    private static void RefuseNewerRead(S3Operation known, S3Request request, S3Query query)
+    {
+        foreach (var parameter in query.AsSpan())
+        {
+            if (SubResources.MayBeNewer(parameter) && !Selectors.Contains(parameter.Name)
+                && !known.Refinements.Contains(parameter.Name)
+                && (request.Headers["amz-sdk-invocation-id"] is not null
+                    || (known.Kind == S3OperationKind.ListObjects && query.AsSpan().Length == 1
+                        && parameter.Name != SubResources.Events && request.Headers["Authorization"] is not null)))
+            {
+                throw new S3Exception(S3Errors.NotImplemented) { Extras = [new("ResourceType", parameter.Name)] };
+            }
+        }
     }
 
     /// <summary>A part without its upload must not become an object, nor the other way round.</summary>
@@ -134,7 +158,7 @@ public static class S3OperationTable
     }
 
     /// <summary>
-    /// Reads ignore unknown parameters, as at AWS. Listings also ignore those of other stores, such as "metadata".
+    /// For reads it passes over unknown parameters. Listings also ignore those of other stores, such as "metadata".
     /// </summary>
     private static string? SelectorOf(S3Query query, string method, S3Level level)
     {

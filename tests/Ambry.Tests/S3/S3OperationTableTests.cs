@@ -86,6 +86,20 @@ public sealed class S3OperationTableTests
     }
 
     [Theory]
+    [InlineData("/b?of-tomorrow", "Authorization")]
+    [InlineData("/b/k?of-tomorrow&uploadId=1", "amz-sdk-invocation-id")]
+    public void A_newer_read_gets_no_other_operations_answer(string target, string header) =>
+        Should.Throw<S3Exception>(() => Resolve(S3Requests.Head("GET", target, (header, "x"))))
+            .Error.ShouldBe(S3Errors.NotImplemented);
+
+    [Theory]
+    [InlineData("/b/a.png?1700000")]
+    [InlineData("/b/a.png?download")]
+    [InlineData("/b/a.png?part")]
+    public void A_link_that_a_cdn_has_signed_may_carry_any_word(string target) =>
+        Resolve(S3Requests.Head("GET", target, ("Authorization", "x"))).Kind.ShouldBe(S3OperationKind.GetObject);
+
+    [Theory]
     [InlineData("GET", "/", S3OperationKind.ListBuckets)]
     [InlineData("GET", "/?x-id=ListBuckets", S3OperationKind.ListBuckets)]
     [InlineData("GET", "/b", S3OperationKind.ListObjects)]

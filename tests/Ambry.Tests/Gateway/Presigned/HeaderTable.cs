@@ -60,6 +60,7 @@ internal static class HeaderTable
             ["X-Real-IP", "X-Client-IP", "X-Original-URL", "X-Envoy-Internal", "X-Varnish", "Via", "Forwarded"],
         ["They are in a scanner's answer, not in a request."] =
             ["X-Virus-ID", "X-Infection-Found", "X-Blocked-Reason", "X-Violations-Found"],
+        ["It only shows that an SDK sent the request."] = ["amz-sdk-invocation-id"],
         ["They belong to the signature."] =
         [
             "Authorization", "Date", "x-amz-algorithm", "x-amz-credential", "x-amz-date", "x-amz-expires",
