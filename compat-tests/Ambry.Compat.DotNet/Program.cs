@@ -1,10 +1,11 @@
 using Ambry.Compat.DotNet;
 
 // Prints one "ok" or "not ok" line a check; the runner counts them.
-var checks = new SdkChecks(
-    Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? "http://127.0.0.1:9000",
-    Environment.GetEnvironmentVariable("AWS_REGION") ?? "us-east-1");
-foreach (var (name, check) in checks.All())
+string endpoint = Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? "http://127.0.0.1:9000";
+var checks = args is ["minio"]
+    ? new MinioChecks(endpoint).All()
+    : new SdkChecks(endpoint, Environment.GetEnvironmentVariable("AWS_REGION") ?? "us-east-1").All();
+foreach (var (name, check) in checks)
 {
     try
     {

@@ -214,6 +214,14 @@ restart() {
   mc rb --force local/media
 }
 
+archives() {
+  python3 -m zipfile -c archive.zip password
+  for kind in iam bucket; do
+    refuses "ambryctl mapping backup" mc admin cluster $kind export local
+    refuses "ambryctl import start" mc admin cluster $kind import local archive.zip
+  done
+}
+
 check "alias set, ready, ping" ready
 check "default buckets, mb, rb" buckets
 check "cp, mv, put, get, cat, head, pipe, stat, od" copies
@@ -227,4 +235,5 @@ check "ilm, cors, encrypt" settings
 check "the token of admin prometheus generate" metrics
 check "admin trace" trace
 check "admin and watch name what is missing" missing
+check "admin cluster export and import are refused in words" archives
 check "a restart with TLS and a region leaves existing buckets alone" restart

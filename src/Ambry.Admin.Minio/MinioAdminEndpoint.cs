@@ -30,7 +30,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         ["replication-metrics", "replication-reset", "replication-reset-status"];
 
     private static readonly FrozenDictionary<string, MinioOperation> Operations = MinioUsers.Operations
-        .Append(MinioOpenId.Operation)
+        .Append(MinioOpenId.Operation).Append(MinioAccount.Operation)
         .Concat(MinioGroups.Operations).Concat(MinioPolicies.Operations).Concat(MinioAttachments.Operations)
         .Concat(MinioServiceAccounts.Operations).Concat(MinioServer.Operations).Append(MinioTrace.Operation)
         .Concat(MinioQuotas.Operations).Concat(MinioConfig.Operations).Append(MinioService.Operation)
@@ -107,7 +107,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         HttpResponse response = exchange.Http.Response;
         response.Headers.CacheControl = "no-store";
         response.Headers["x-amz-request-id"] = exchange.Request.Id;
-        if (exchange.Answer.Length > 0)
+        if (exchange.Answer.Length > 0 && !await MinioExports.TryWriteAsync(exchange.Http, exchange.Answer))
         {
             bool isXml = response.StatusCode >= 400 && FindSubResource(exchange.Http.Request) is not null;
             response.ContentType = isXml ? "application/xml" : "application/json";
@@ -139,6 +139,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
 
         MinioOperation operation = Operations.GetValueOrDefault($"{request.Method} {path[Prefix.Length..]}")
             ?? throw MinioErrors.Of("NotImplemented", 501, MinioOpenId.FindAdvice(path[Prefix.Length..].Split('/'))
+                ?? MinioExports.FindAdvice(path[Prefix.Length..])
                 ?? "Ambry.S3 does not have this call of MinIO's admin API; see ambryctl --help.");
         (exchange.Operation, exchange.Request.Operation) = (operation, $"MinioAdmin{operation.Action}");
         exchange.Request.IsChange = operation.IsChange;
@@ -147,7 +148,7 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         await exchange.Request.AdmitBodyAsync(QueryEndpoint.BodyBytesMax);
         exchange.Body = await QueryEndpoint.ReadBodyAsync(exchange.Http);
         S3Credential credential = await AuthenticateAsync(exchange);
-        if (!operation.IsChange)
+        if (!operation.IsChange && !exchange.NeedsArgon2)
         {
             await RunAsync(exchange, operation, credential);
             return;
@@ -184,6 +185,11 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
     private async Task RunAsync(Exchange exchange, MinioOperation operation, S3Credential credential)
     {
         MinioCall call = exchange.Call = Begin(exchange, operation, credential);
+        if (exchange.NeedsArgon2 && !call.HasRoomToDerive())
+        {
+            throw MinioErrors.Of("SlowDown", 503, "The server lacks the memory to encrypt its answer now; try again.");
+        }
+
         object? result = await operation.Run(call);
         if (!call.IsChecked)
         {
@@ -201,7 +207,9 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         }
 
         byte[] json = result is null ? [] : result as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(result);
-        exchange.Answer = operation.IsSealed && !call.IsFromConsole ? MinioPayload.Seal(credential, json) : json;
+        exchange.Answer = !operation.IsSealed || call.IsFromConsole ? json
+            : exchange.NeedsArgon2 ? await MinioPayload.SealWithArgon2Async(credential, json)
+            : MinioPayload.Seal(credential, json);
         exchange.Http.Response.StatusCode = operation.Status;
     }
 
@@ -211,6 +219,10 @@ internal sealed class MinioAdminEndpoint(ProcessView process, AdminDispatcher di
         public required S3Gateway Gateway { get; init; }
 
         public MinioOperation? Operation { get; set; }
+
+        /// <summary>MinIO's SDKs for Python and Java open no other answer.</summary>
+        public bool NeedsArgon2 => Operation is { IsSealed: true } && !MinioCall.IsOfGoClient(Http.Request)
+            && $"{Http.Request.Headers.UserAgent}".StartsWith("MinIO ", StringComparison.Ordinal);
 
         public MinioCall? Call { get; set; }
 

@@ -81,6 +81,10 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
     /// <summary>Empty if the query lacks the parameter.</summary>
     public string this[string name] => http.Request.Query[name].FirstOrDefault() ?? "";
 
+    /// <summary>Whether `mc`, or another program with MinIO's admin client for Go, has sent a request.</summary>
+    public static bool IsOfGoClient(HttpRequest request) =>
+        $"{request.Headers.UserAgent}".Contains("madmin-go", StringComparison.Ordinal);
+
     public string[] All(string name) => [.. http.Request.Query[name].OfType<string>()];
 
     public bool IsAllowed(string? action = null) =>
@@ -149,16 +153,16 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     public async Task<T> OpenAsync<T>() => Parse<T>(await OpenAsync());
 
-    public async Task<byte[]> OpenAsync() => IsFromConsole ? body : !HasRoomToOpen()
+    public async Task<byte[]> OpenAsync() => IsFromConsole ? body : MinioPayload.NeedsArgon2(body) && !HasRoomToDerive()
         ? throw MinioErrors.Of("SlowDown", 503, "The server lacks the memory to decrypt this call now; try again.")
         : await MinioPayload.TryOpenAsync(credential, body)
             ?? throw MinioErrors.BadBody("The body is not encrypted with the caller's secret key.");
 
     /// <summary>Argon2 takes a third of the smallest heap. Running out would fail other callers' requests.</summary>
-    private bool HasRoomToOpen()
+    public bool HasRoomToDerive()
     {
         long usedMax = MemoryBudget.OfProcess.HeapBytes - MinioPayload.Argon2Bytes - SpareBytes;
-        return CallerId.Of(Caller).IsRoot || !MinioPayload.NeedsArgon2(body)
+        return CallerId.Of(Caller).IsRoot
             || GC.GetTotalMemory(forceFullCollection: false) < usedMax
             || GC.GetTotalMemory(forceFullCollection: true) < usedMax;
     }

@@ -219,7 +219,7 @@ internal static class MinioServiceAccounts
         parentUser = NameOf(call, account, key.IamUserId),
         accountStatus = call.Iam.StateOf(key) == KeyState.Enabled ? "on" : "off",
         impliedPolicy = key.Service!.Policy is null,
-        policy = key.IsAbridged ? LeftOut : key.Service.Policy ?? (isListed ? "{}" : ParentPolicyOf(account, key)),
+        policy = key.IsAbridged ? LeftOut : key.Service.Policy ?? (isListed ? "{}" : PolicyOf(account, key.IamUserId)),
         name = key.Service.Name,
         description = key.Note,
         expiration = isListed ? ExpiryOf(key.Service) : key.Service.ExpiresAt?.UtcDateTime,
@@ -233,11 +233,11 @@ internal static class MinioServiceAccounts
     };
 
     /// <summary>The statements of the user and of its enabled groups.</summary>
-    private static string ParentPolicyOf(IamAccount account, CredentialRecord key)
+    public static string PolicyOf(IamAccount account, string? userId)
     {
-        IEnumerable<string> documents = key.IamUserId is null
+        IEnumerable<string> documents = userId is null
             ? [BuiltInPolicies.Find("consoleAdmin")!.Document!.Text]
-            : account.FindUser(key.IamUserId) is { } user
+            : account.FindUser(userId) is { } user
                 ? account.PrincipalOf(user).Policies.Select(named => named.Policy.Text).Distinct()
                 : [];
         var statements = documents.SelectMany(text => JsonElement.Parse(text).EnumerateObject()).Where(HasStatements)
@@ -274,7 +274,7 @@ internal static class MinioServiceAccounts
         return exists;
     }
 
-    private static string NameOf(MinioCall call, IamAccount account, string? userId) =>
+    public static string NameOf(MinioCall call, IamAccount account, string? userId) =>
         userId is null ? call.RootUser : account.FindUser(userId) switch
         {
             ExternalUser { Identity: var identity } => identity.IsLdap ? identity.Subject : identity.FullName,

@@ -29,14 +29,29 @@ public static class MinioPayload
         Pbkdf2AesGcm,
     }
 
-    /// <summary>Uses PBKDF2, which every client and server reads and which needs no memory.</summary>
+    /// <summary>Uses PBKDF2, which needs no memory. Of MinIO's own programs, only those in Go read it.</summary>
     public static byte[] Seal(S3Credential credential, ReadOnlySpan<byte> plain)
+    {
+        byte[] header = CreateHeader(Algorithm.Pbkdf2AesGcm);
+        return Seal(header, DeriveWithPbkdf2(credential, header), plain);
+    }
+
+    /// <summary>Takes 64 MiB.</summary>
+    public static async Task<byte[]> SealWithArgon2Async(S3Credential credential, byte[] plain)
+    {
+        byte[] header = CreateHeader(Algorithm.Argon2AesGcm);
+        return Seal(header, await DeriveWithArgon2Async(credential, header), plain);
+    }
+
+    private static byte[] CreateHeader(Algorithm algorithm) =>
+        [.. RandomNumberGenerator.GetBytes(SaltBytes), (byte)algorithm, .. RandomNumberGenerator.GetBytes(NonceBytes)];
+
+    private static byte[] Seal(byte[] header, byte[] key, ReadOnlySpan<byte> plain)
     {
         int chunks = Math.Max(1, (plain.Length + ChunkBytes - 1) / ChunkBytes);
         byte[] box = new byte[HeaderBytes + plain.Length + (chunks * TagBytes)];
-        RandomNumberGenerator.Fill(box.AsSpan(0, HeaderBytes));
-        box[SaltBytes] = (byte)Algorithm.Pbkdf2AesGcm;
-        using var cipher = new Cipher(box, DeriveWithPbkdf2(credential, box));
+        header.CopyTo(box, 0);
+        using var cipher = new Cipher(header, key);
         for (int i = 0; i < chunks; i++)
         {
             ReadOnlySpan<byte> chunk = plain[(i * ChunkBytes)..Math.Min(plain.Length, (i + 1) * ChunkBytes)];
