@@ -19,7 +19,7 @@ internal static class MinioAccount
         foreach (BucketRecord bucket in await call.Process.Store.ListBucketsAsync(call.Token))
         {
             // Another account's public bucket is not this user's to discover.
-            bool isOwn = bucket.Owner == account.Id || call.CallerUserId is null;
+            bool isOwn = bucket.Owner == account.Owner.Id || call.CallerUserId is null;
             bool read = isOwn && await MayAsync(call, "s3:ListBucket", bucket.Name);
             bool write = isOwn && await MayAsync(call, "s3:PutObject", $"{bucket.Name}/*");
             if (read || write)
