@@ -14,7 +14,7 @@ from client import tagging
 from drives import NO_ROOM, OWN, Owner, Successor
 from neighbours import Neighbour, session_of
 from ports import hold_port
-from processes import until
+from processes import run, until
 from sources import mc
 from target import Ambry
 from uploads import delete, make_bucket, put
@@ -269,6 +269,30 @@ def only_the_versions_that_minio_owed_are_sent_and_no_replica_goes_back():
             confirm(ambry)
             put(ambry.s3, "both", "theirs", b"3")
             await_history(peer, "both", history(ambry, "both"))
+
+
+@long_check
+def each_bucket_of_a_site_replication_holds_its_deletions_and_is_named():
+    with Owner("other-site", "data") as peer:
+        with Owner("site", "data") as minio:
+            run("mc", "admin", "replicate", "add", "a", "b", variables={
+                f"MC_HOST_{name}": one.url.replace("//", f"//{':'.join(one.s3.keys)}@") for name, one in (("a", minio), ("b", peer))})
+            ids = {}
+            for bucket in ("first", "second"):
+                make_bucket(minio.s3, bucket)
+                ids[bucket] = put(minio.s3, bucket, "old", b"1")
+                await_sent(minio, bucket, "old")
+        minio.retire()
+        with Successor("on-site", minio) as ambry:
+            ambry.settle()
+            unconfirmed(ambry, "buckets first, second came from MinIO", "of first to", "of second to")
+            for bucket, version in ids.items():
+                delete(ambry.s3, bucket, "old", version)
+                put(ambry.s3, bucket, "old", b"2")
+                await_sent(ambry, bucket, "old")
+                assert len(history(peer, bucket)) == 2
+            assert confirm(ambry)["deletions sent"] == 2
+            assert all(history(peer, bucket) == history(ambry, bucket) for bucket in ids)
 
 
 @long_check

@@ -5,7 +5,7 @@ using Ambry.Feed.Failures;
 using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Import;
-using Ambry.Objects;
+using Ambry.Metadata;
 
 namespace Ambry.Admin.Jobs;
 
@@ -33,17 +33,28 @@ internal sealed class MoveConfirmation(ImportServices services, TargetHost host)
     /// <summary>The sentences that the job would settle.</summary>
     public async Task<string[]> ListOpenAsync(CancellationToken token)
     {
-        string[] buckets =
-        [
-            .. (await ListTargetsAsync(token)).Where(one => one.Minio!.HoldsDeletions == true)
-                .Select(one => host.Feed.FindBucket(new(one.Minio!.Source!.Value)))
-                .Where(one => one?.HasSetting(BucketSettingNames.Replication) == true)
-                .Select(one => one!.Name).Distinct(),
-        ];
+        List<string> buckets = await ListHoldingAsync(token);
         string[] held = buckets is []
             ? []
             : [$"The replication of the {Findings.Name("bucket", buckets)} came from MinIO, and holds its deletions"];
         return [.. held, .. (await services.Leftovers.ListOpenAsync(token)).Select(one => one.Line)];
+    }
+
+    /// <summary>All buckets of a site replication share one target, so the rules decide.</summary>
+    private async Task<List<string>> ListHoldingAsync(CancellationToken token)
+    {
+        var holding = (await ListTargetsAsync(token)).Where(one => one.Minio!.HoldsDeletions == true).ToList();
+        List<string> names = [];
+        foreach (BucketRecord bucket in holding is [] ? [] : await services.Metadata.ListBucketsAsync(token))
+        {
+            if (await ReplicatedBucket.FindAsync(services.Metadata, bucket, token) is { } source
+                && holding.Exists(target => source.Names(target.Name)))
+            {
+                names.Add(bucket.Name);
+            }
+        }
+
+        return names;
     }
 
     private async Task<IEnumerable<TargetDefinition>> ListTargetsAsync(CancellationToken token) => !host.Feed.IsOn
