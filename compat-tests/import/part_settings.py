@@ -168,6 +168,23 @@ def the_defaults_of_no_release_count_as_a_setting():
 
 
 @long_check
+def a_service_that_variables_had_set_up_stands_in_the_status():
+    variables = {"MINIO_AUDIT_WEBHOOK_ENABLE_log": "on", "MINIO_AUDIT_WEBHOOK_ENDPOINT_log": f"{NEIGHBOUR.url}/audit",
+                 "MINIO_COMPRESSION_ENABLE": "off", "MINIO_SCANNER_SPEED": "slow"}
+    minio = Owner("audited", "data")
+    minio.variables |= variables
+    minio.start().retire()
+    ambry = Successor("on-audited", minio)
+    ambry.variables |= variables
+    assert "0 go on, 1 stop" in (plan := ambry.prints(0, "--check")), plan[-1000:]
+    with ambry:
+        unconfirmed(ambry, "MINIO_AUDIT_WEBHOOK_ENABLE_log")
+        confirm(ambry)
+    with ambry:
+        unconfirmed(ambry)
+
+
+@long_check
 def a_stored_directory_admits_its_people():
     with slapd.Slapd("directory", hold_port()) as directory:
         with Owner("ldap", "data") as minio:

@@ -9,6 +9,13 @@ namespace Ambry.Configuration;
 /// <param name="applies">False for a store that an earlier release has moved, which only names them.</param>
 internal sealed class StoredSettings(StoredSettings.Copy content, bool applies)
 {
+    /// <summary>With these variables MinIO logged, checked or limited something. Most others only tune it.</summary>
+    private static readonly string[] Services =
+    [
+        "MINIO_API_OBJECT_MAX_VERSIONS", "MINIO_API_REQUESTS_MAX", "MINIO_AUDIT_", "MINIO_COMPRESSION_", "MINIO_ETCD_",
+        "MINIO_IDENTITY_", "MINIO_LAMBDA_", "MINIO_LOGGER_", "MINIO_POLICY_",
+    ];
+
     private readonly List<StoredSetting> _active = [];
     private readonly HashSet<string> _supplied = [];
 
@@ -60,7 +67,10 @@ internal sealed class StoredSettings(StoredSettings.Copy content, bool applies)
         return [.. all.Except(Targets)];
     }
 
-    /// <summary>Takes over the warnings about variables that no operator has set. Call it after all readers.</summary>
+    /// <summary>
+    /// Takes over the warnings about variables that no operator has set, and repeats those about a service that ends.
+    /// Call it after all readers.
+    /// </summary>
     public void Judge(List<string> warnings)
     {
         if (content.Fault is { } fault)
@@ -85,15 +95,22 @@ internal sealed class StoredSettings(StoredSettings.Copy content, bool applies)
             }
             else
             {
-                var causes = found.DistinctBy(line => line.Split(':', 2)[^1]);
-                Stopped.Add((setting.Name, $"{subject} is not fully in force: {string.Join(' ', causes)}"));
+                Stopped.Add((setting.Name, $"{subject} is not fully in force: {JoinCauses(found)}"));
             }
         }
 
         warnings.RemoveAll(line => Names(line, _supplied));
+        Stopped.AddRange(
+            from prefix in applies ? Services : []
+            let found = warnings.FindAll(line => line.Contains(prefix, StringComparison.Ordinal))
+            where found is not []
+            select (prefix, $"MinIO's variables are not fully in force: {JoinCauses(found)}"));
 
         static bool Names(string line, IEnumerable<string> names) =>
             line.Split(' ', ':', '=', ',', '.', '(', ')').Intersect(names).Any();
+
+        static string JoinCauses(List<string> lines) =>
+            string.Join(' ', lines.DistinctBy(line => line.Split(':', 2)[^1]));
     }
 
     /// <summary>The form that the store keeps.</summary>
