@@ -168,6 +168,22 @@ def the_defaults_of_no_release_count_as_a_setting():
 
 
 @long_check
+def a_store_that_is_copied_away_from_the_drives_keeps_the_settings():
+    with Owner("left", "data") as minio:
+        configure(minio, "api cors_allow_origin=https://app.example",
+                  f"identity_openid config_url={NEIGHBOUR.discovery} client_id=store client_secret=secret")
+        make_bucket(minio.s3, "home")
+        keys = [key_of(minio, NEIGHBOUR.sign_in(minio, "1", "store", policy="readwrite"))]
+    minio.retire()
+    with Successor("on-left", minio) as ambry:
+        assert not ambry.settle()
+    ambry.command[2] = ambry.folder = shutil.copytree(ambry.folder, Path("elsewhere").resolve())
+    with ambry:
+        headers = ambry.s3.send("GET", "home", headers={"origin": "https://other.example"}).headers
+        assert (seen := (rights_of(ambry, keys), headers.get("access-control-allow-origin"))) == ([[200, 200]], None), seen
+
+
+@long_check
 def a_service_that_variables_had_set_up_stands_in_the_status():
     variables = {"MINIO_AUDIT_WEBHOOK_ENABLE_log": "on", "MINIO_AUDIT_WEBHOOK_ENDPOINT_log": f"{NEIGHBOUR.url}/audit",
                  "MINIO_COMPRESSION_ENABLE": "off", "MINIO_SCANNER_SPEED": "slow"}

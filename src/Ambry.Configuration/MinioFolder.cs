@@ -47,6 +47,10 @@ internal static class MinioFolder
         ? Path.GetDirectoryName(ToFullPath(folder))
         : null;
 
+    /// <summary>Passes over a disk that hangs.</summary>
+    public static async Task<bool> AnyHasAsync(IReadOnlyList<string> folders, string name) =>
+        (await LookAsync(folders, folder => Has(folder, name))).Contains(true);
+
     /// <exception cref="StartupException">A folder is not usable, or overlaps with another.</exception>
     public static async Task CheckAsync(IReadOnlyList<string> folders)
     {

@@ -105,10 +105,10 @@ internal sealed class MinioSetup(
 
         string[] folders = await MinioFolder.ChooseAsync(AddFast(drives));
         settings.Set(ServerSettings.DataDir, folders[0], origin);
-        if (settings.OriginOf(ServerSettings.DataDir.Name) == origin
-            && folders.Any(folder => MinioFolder.DriveOf(folder) is not null))
+        if (settings.OriginOf(ServerSettings.DataDir.Name) == origin)
         {
-            _kmsSecret = await variables.FindKmsSecretAsync(token);
+            bool isNested = folders.Any(folder => MinioFolder.DriveOf(folder) is not null);
+            _kmsSecret = isNested ? await variables.FindKmsSecretAsync(token) : null;
             _stored = await ReadStoredAsync(folders, _kmsSecret);
         }
 

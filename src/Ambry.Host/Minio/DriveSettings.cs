@@ -26,11 +26,12 @@ internal static class DriveSettings
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>Returns null if the folders lie on no drives of MinIO, or nothing is known of its settings.</summary>
+    /// <summary>Returns null if none are known. A store that is copied away from the drives keeps them.</summary>
     /// <exception cref="StartupException">The store's copy is unreadable.</exception>
     public static async Task<StoredSettings?> ReadAsync(string[] folders, string? kmsSecret, CancellationToken token)
     {
-        if (folders.Select(MinioFolder.DriveOf).OfType<string>().ToArray() is not [_, ..] drives)
+        string[] drives = [.. folders.Select(MinioFolder.DriveOf).OfType<string>()];
+        if (drives is [] && !await MinioFolder.AnyHasAsync(folders, DriveMarks.Settings))
         {
             return null;
         }
@@ -45,7 +46,7 @@ internal static class DriveSettings
                 $"{damaged.File} cannot be read. Mend it, or remove it and set MinIO's stored settings as variables.");
         }
 
-        var reading = Task.Run(() => ReadDrives(drives, new DriveMarks(folders), kmsSecret), token);
+        var reading = Task.Run(() => drives is [] ? null : ReadDrives(drives, new(folders), kmsSecret), token);
         await ((Task)reading).WaitAsync(hasServed ? LookLimit : Timeout.InfiniteTimeSpan, TimeProvider.System, token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         StoredSettings.Copy? there = reading.IsCompleted ? await reading : null;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Minio;
 
-/// <summary>The steps of a start on MinIO's drives. They do nothing for any other server. Stateless.</summary>
+/// <summary>The steps of a start on MinIO's drives. They do nothing for a store that began elsewhere.</summary>
 internal static class DriveStart
 {
     private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
@@ -59,7 +59,7 @@ internal static class DriveStart
     public static async Task<BackgroundLoop?> MoveAsync(
         ServerOptions options, ServerNode node, ILogger logger, CancellationToken token)
     {
-        if (options.MinioDrives is [])
+        if (options.MinioDrives is [] && options.Minio?.Stored is null)
         {
             return null;
         }
@@ -74,6 +74,11 @@ internal static class DriveStart
         try
         {
             await DriveSettings.KeepAsync(options, token);
+            if (options.MinioDrives is [])
+            {
+                return null;
+            }
+
             await move.PrepareAsync(token);
             if (options.Minio!.Stored is { } stored)
             {
