@@ -329,6 +329,26 @@ def each_bucket_of_a_site_replication_holds_its_deletions_and_is_named():
 
 
 @long_check
+def the_deletions_of_a_trial_and_an_imported_target_can_be_dropped():
+    with Owner("spared", "data") as replica:
+        with Owner("trial", "data") as minio:
+            configure(minio, f"notify_webhook:ended endpoint={NEIGHBOUR.url}/ended")
+            replicate(minio, replica, "tried")
+            version = put(minio.s3, "tried", "1", b"1")
+            await_sent(minio, "tried", "1")
+        minio.retire()
+        with Successor("on-trial", minio) as ambry:
+            assert not ambry.settle()
+            mc(ambry, "admin config reset s3 notify_webhook:ended")
+            delete(ambry.s3, "tried", "1", version)
+            until(lambda: "ambry-dead-letters" in ambry.s3.buckets() and ambry.s3.listing("ambry-dead-letters"), "the deletion is held")
+        with ambry:
+            [target] = ambry.ask("/targets")["targets"]
+            ambry.ctl("target", "skip", target["name"], "--all").exits(0)
+            assert confirm(ambry)["deletions sent"] == 0 and len(history(replica, "tried")) == 1
+
+
+@long_check
 def keys_that_have_not_arrived_have_their_events_and_replicas():
     with Owner("mirror", "data") as replica:
         with Owner("waiting", "data") as minio:

@@ -25,6 +25,8 @@ ELSEWHERE = [
     ("minio-drives", "finish drives$", "compat-tests/import/part_unreadable.py", '"finish", "drives")'),
     ("minio-drives", "finish drives --force", "compat-tests/import/part_unreadable.py", '"finish", "drives", "--force"'),
     ("minio-settings", "import confirm --yes", "compat-tests/import/part_settings.py", '"confirm", "--yes"'),
+    ("minio-settings", "config reset", "compat-tests/import/part_settings.py", "admin config reset s3 notify_webhook"),
+    ("minio-settings", "target skip", "compat-tests/import/part_settings.py", '"skip", target["name"], "--all"'),
     ("monitoring", "promtool test", ".ci/checks.sh", "promtool test rules tools/monitoring/alerts.test.yml"),
     ("own-map", "cluster give-up", f"{CONTROL}/ControlGapTests.cs", "cluster give-up"),
     ("own-map", "start-node", "tests/Ambry.System.Tests/Cluster/ClusterFixture.cs", "start-node"),
