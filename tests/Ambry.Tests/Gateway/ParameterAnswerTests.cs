@@ -37,13 +37,14 @@ public sealed class ParameterAnswerTests : UploadTest
     }
 
     [Fact]
-    public async Task Reads_ignore_an_unknown_word_and_writes_refuse_it()
+    public async Task An_unknown_word_is_refused_only_where_it_may_name_an_operation()
     {
         await World.PutAsync("/bucket/key", "kept");
         (await World.SendAsync("PUT", "/bucket/key", [("something", "")], body: [1])).Status.ShouldBe(501);
         (await World.SendAsync("DELETE", "/bucket/key", [("something", "")])).Status.ShouldBe(501);
         (await World.QueryAsync("/bucket/key", ("something", ""))).Text.ShouldBe("kept");
-        (await World.QueryAsync("/bucket", ("something", ""))).Value("Key").ShouldBe("key");
+        (await World.QueryAsync("/bucket", ("something", ""))).Code.ShouldBe("NotImplemented");
+        (await World.QueryAsync("/bucket", ("something", ""), ("prefix", "k"))).Value("Key").ShouldBe("key");
         (await World.QueryAsync("/bucket", ("list-type", "2"), ("metadata", ""))).Value("Key").ShouldBe("key");
     }
 
