@@ -2,18 +2,20 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Access;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Primitives;
 
 namespace Ambry.Gateway.Pipeline;
 
 /// <summary>
-/// The last line of each header in which a private or loopback peer names its client, unparsed. All three count,
-/// because a proxy that writes one of them passes the client's own text on in the others.
+/// The headers in which a private or loopback peer names its client, unparsed. All three count, because a proxy that
+/// writes one of them passes the client's own text on in the others.
 /// </summary>
 public readonly record struct ForwardingHeaders(string? ForwardedFor, string? RealIp, string? Forwarded)
 {
     /// <summary>Room for two addresses and a host name.</summary>
     private const int EntryLengthMax = 512;
+
+    /// <summary>Each address costs a decision. A longer chain of inner addresses is unreadable.</summary>
+    private const int HopsMax = 8;
 
     /// <summary>Loopback, private, shared (RFC 6598, as in overlay networks) and link-local addresses.</summary>
     private static readonly IPNetwork[] InnerNetworks = Array.ConvertAll(
@@ -29,7 +31,7 @@ public readonly record struct ForwardingHeaders(string? ForwardedFor, string? Re
     public static ForwardingHeaders Of(HttpContext http, IReadOnlyList<IPNetwork> trustedProxies)
     {
         var headers = http.Request.Headers;
-        var sent = new ForwardingHeaders(Last(headers[Names[0]]), Last(headers[Names[1]]), Last(headers[Names[2]]));
+        var sent = new ForwardingHeaders(headers[Names[0]], headers[Names[1]], headers[Names[2]]);
         if (sent == default || http.Connection.RemoteIpAddress is not { } peer)
         {
             return sent;
@@ -47,27 +49,45 @@ public readonly record struct ForwardingHeaders(string? ForwardedFor, string? Re
             return null;
         }
 
-        string?[] clients = [LastEntry(ForwardedFor), LastEntry(RealIp), ClientOf(LastEntry(Forwarded))];
-        return new([.. clients.OfType<string>().Select(AddressOf).Distinct()], options.AllPoliciesCheckForwarded);
+        IEnumerable<string>[] lists = [FromLast(ForwardedFor), FromLast(RealIp), FromLast(Forwarded).Select(ClientOf)];
+        return new([.. lists.SelectMany(FollowHops).Distinct()], options.AllPoliciesCheckForwarded);
     }
 
-    private static string? Last(StringValues lines) => lines.Count == 0 ? null : lines[^1];
+    /// <summary>An inner address may be another proxy, so the entry before it counts too.</summary>
+    private static IEnumerable<string> FollowHops(IEnumerable<string> entries)
+    {
+        foreach (var (hops, entry) in entries.Index())
+        {
+            var address = hops < HopsMax ? AddressOf(entry) : null;
+            yield return address?.ToString() ?? Forwarding.Unreadable;
+            if (!ClientOrigin.IsIn(address, InnerNetworks))
+            {
+                yield break;
+            }
+        }
+    }
 
-    private static string? LastEntry(string? line) => line is null ? null
-        : line.AsSpan(line.LastIndexOf(',') + 1) is { Length: <= EntryLengthMax } entry ? entry.Trim().ToString()
-        : "";
+    private static IEnumerable<string> FromLast(string? list)
+    {
+        for (var end = list?.Length ?? -1; end >= 0;)
+        {
+            var start = list.AsSpan(0, end).LastIndexOf(',') + 1;
+            yield return end - start <= EntryLengthMax ? list![start..end].Trim() : "";
+            end = start - 1;
+        }
+    }
 
     /// <summary>RFC 7239. An odd quote or a second "for" may come from a Host that the client chose.</summary>
-    private static string? ClientOf(string? element) => element is null ? null
-        : element.AsSpan().Count('"') % 2 == 0 && Array.FindAll(
+    private static string ClientOf(string element) =>
+        element.AsSpan().Count('"') % 2 == 0 && Array.FindAll(
             element.Split(';', StringSplitOptions.TrimEntries),
             pair => pair.StartsWith("for=", StringComparison.OrdinalIgnoreCase)) is [var only]
             ? only["for=".Length..].Trim('"')
-        : "";
+            : "";
 
     /// <summary>The parser also takes "10.1" and octal numbers, which no proxy writes.</summary>
-    private static string AddressOf(string text) => IPEndPoint.TryParse(text, out var client)
+    private static IPAddress? AddressOf(string text) => IPEndPoint.TryParse(text, out var client)
         && (client.AddressFamily != AddressFamily.InterNetwork || text.Split(':')[0] == client.Address.ToString())
-            ? AddressRanges.Unmap(client.Address).ToString()
-            : Forwarding.Unreadable;
+            ? AddressRanges.Unmap(client.Address)
+            : null;
 }

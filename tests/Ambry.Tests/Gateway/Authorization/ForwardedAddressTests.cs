@@ -21,9 +21,13 @@ public sealed class ForwardedAddressTests : GatewayTest
 
     [Theory]
     [InlineData("Accept: */*", 200)]
-    [InlineData("X-Forwarded-For: 203.0.113.9, 10.0.0.1:80", 200)]
+    [InlineData("X-Forwarded-For: 10.0.0.2, 10.0.0.1:80", 200)]
+    [InlineData("X-Forwarded-For: 203.0.113.9, 10.0.0.1:80", 403)]
+    [InlineData(Outsider + "\r\nX-Forwarded-For: 10.0.0.1", 403)]
+    [InlineData("X-Forwarded-For: fd00::1,fd00::1,fd00::1,fd00::1,fd00::1,fd00::1,fd00::1,fd00::1,fd00::1", 403)]
     [InlineData("X-Real-IP: ::ffff:10.0.0.1", 200)]
-    [InlineData("Forwarded: for=203.0.113.9, proto=http;For=\"[fd00::1]:80\"", 200)]
+    [InlineData("Forwarded: for=10.0.0.2, proto=http;For=\"[fd00::1]:80\"", 200)]
+    [InlineData("Forwarded: for=203.0.113.9, for=10.0.0.1", 403)]
     [InlineData("X-Forwarded-For: 10.0.0.1, 203.0.113.9", 403)]
     [InlineData("X-Forwarded-For: 10.0.0.1\r\n" + Outsider, 403)]
     [InlineData("X-Forwarded-For: 10.0.0.1\r\nX-Real-IP: 203.0.113.9", 403)]
@@ -32,7 +36,7 @@ public sealed class ForwardedAddressTests : GatewayTest
     [InlineData("Forwarded: for=_hidden", 403)]
     [InlineData("X-Forwarded-For: 10.1", 403)]
     [InlineData("X-Forwarded-For:", 403)]
-    public async Task An_imported_policy_checks_the_last_address_of_each_header(string headers, int status)
+    public async Task An_imported_policy_checks_each_header_up_to_its_first_outside_address(string headers, int status)
     {
         await SetPolicyAsync(AllowInner);
         (await VisitAsync(headers)).ShouldBe(200);
