@@ -4,6 +4,7 @@ using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Operations;
+using Ambry.Gateway.Scanning;
 using Ambry.Objects;
 using Ambry.S3.Errors;
 using Ambry.S3.Operations;
@@ -61,6 +62,6 @@ public sealed class RootBuckets
         }
 
         var request = new CreateBucketRequest(call.BucketName, call.Owner, _options.Region) { Settings = settings };
-        return (await _store.CreateBucketAsync(request, call.Aborted)).Error;
+        return (await FormerChecks.CreateBucketAsync(_store, request, call.Aborted)).Error;
     }
 }

@@ -24,14 +24,12 @@ public static class FormerChecks
     internal static async ValueTask<Outcome<BucketRecord>> CreateBucketAsync(
         IBucketStore store, CreateBucketRequest request, CancellationToken token)
     {
-        // A bucket that is deleted between the next two calls must not return without its check.
-        if ((await store.FindBucketAsync(request.Name, token)).Value is { } present
-            && present.HasSetting(BucketSettingNames.Scan))
-        {
-            return new(ObjectError.BucketExists, present);
-        }
-
-        if (await store.FindAccountSettingAsync(request.Name, Name, token) is { } rule)
+        // A bucket that is deleted during these calls must not return without its check. Its record may come from a
+        // cache, so only the creation can decide that it still exists.
+        var own = (await store.FindBucketAsync(request.Name, token)).Value is { } present
+            ? await store.FindBucketSettingAsync(present, BucketSettingNames.Scan, token)
+            : null;
+        if ((own ?? await store.FindAccountSettingAsync(request.Name, Name, token)) is { } rule)
         {
             request = request with { Settings = [.. request.Settings, new(BucketSettingNames.Scan, rule)] };
         }

@@ -69,6 +69,35 @@ public sealed class UploadCheckTests : GatewayTest
     }
 
     [Fact]
+    public async Task A_bucket_that_a_start_or_an_import_creates_has_the_check_of_its_name()
+    {
+        await World.SendAsync("DELETE", "/bucket");
+        await World.SendAsync("PUT", "/bucket", accessKey: GatewayWorld.StrangerKey);
+        await SetAsync(new("clamd"));
+        (await World.SendAsync("DELETE", "/bucket", accessKey: GatewayWorld.StrangerKey)).Status.ShouldBe(204);
+
+        (await World.Gateway.RootBuckets.EnsureAsync("bucket", policy: null, default)).ShouldBeNull();
+
+        (await World.PutAsync("/bucket/key", "marked")).Code.ShouldBe("ContentRejected");
+    }
+
+    [Fact]
+    public async Task A_bucket_that_another_gateway_has_just_deleted_is_created_with_its_check()
+    {
+        await SetAsync(new("clamd"));
+        var store = World.Store.Objects;
+        var former = (await store.FindBucketAsync("bucket", default)).Value!;
+        await FormerChecks.KeepAsync(store, former, default);
+        World.Store.AfterFindBucket = () =>
+            World.Store.Metadata.DeleteBucketAsync(former, default).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
+
+        var created = await FormerChecks.CreateBucketAsync(store, new("bucket", former.Owner, former.Region), default);
+
+        created.Error.ShouldBe(ObjectError.None);
+        created.Value!.HasSetting(BucketSettingNames.Scan).ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Each_file_of_a_tar_upload_is_checked()
     {
         await SetAsync(new("clamd"));
