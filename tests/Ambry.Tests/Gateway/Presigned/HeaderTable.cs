@@ -58,6 +58,8 @@ internal static class HeaderTable
             ["User-Agent", "Origin", "X-Forwarded-For", "X-Forwarded-Proto"],
         ["They only show that a proxy sent the request."] =
             ["X-Real-IP", "X-Client-IP", "X-Original-URL", "X-Envoy-Internal", "X-Varnish", "Via", "Forwarded"],
+        ["Only the check of a signature reads them."] =
+            ["Accept-Encoding", "x-amz-user-agent", "X-Forwarded-Host", "X-Forwarded-Port", "X-Forwarded-Prefix"],
         ["They are in a scanner's answer, not in a request."] =
             ["X-Virus-ID", "X-Infection-Found", "X-Blocked-Reason", "X-Violations-Found"],
         ["It only shows that an SDK sent the request."] = ["amz-sdk-invocation-id"],
