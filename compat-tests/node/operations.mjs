@@ -25,6 +25,7 @@ export async function newOperationsAreRefused(s3, Bucket) {
   const ofTomorrow = command => {
     command.middlewareStack.add(next => call => {
       call.request.query["of-tomorrow"] = "";
+      delete call.request.query["x-id"];
       return next(call);
     }, { step: "build" });
     return command;

@@ -208,7 +208,8 @@ internal static class Deviations
         "A bucket with object lock and no default retention may replicate into one without object lock. The log and "
             + "`ambryctl target test` warn that its locked versions will fail.",
         "An unknown parameter without a value may name a newer operation. It answers NotImplemented in a write, in a "
-            + "request of an AWS SDK, and alone in a signed request for a bucket. Links may carry any word.",
+            + "request of an AWS SDK, and alone in a signed request for a bucket. Links may carry any word, and "
+            + "any read may carry names that begin with `x-`.",
         "TagResource and UntagResource rewrite a bucket's whole set of tags. Of two changes that reach two gateways "
             + "at the same moment, one can replace the other.",
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",

@@ -92,14 +92,16 @@ public static class S3OperationTable
 
     /// <summary>
     /// A link may carry any word, as in "a.png?download". But an SDK sends only those of its operation, and so does a
-    /// signed request for a bucket that has no other parameter.
+    /// signed request for a bucket that has no other parameter. An SDK that names the known operation in "x-id" means
+    /// no other one, and AWS leaves the names that begin with "x-" to callers.
     /// </summary>
     private static void RefuseNewerRead(S3Operation known, S3Request request, S3Query query)
     {
         foreach (var parameter in query.AsSpan())
         {
             if (SubResources.MayBeNewer(parameter) && !Selectors.Contains(parameter.Name)
-                && !known.Refinements.Contains(parameter.Name)
+                && !known.Refinements.Contains(parameter.Name) && query["x-id"] != known.Name
+                && !parameter.Name.StartsWith("x-", StringComparison.Ordinal)
                 && (request.Headers["amz-sdk-invocation-id"] is not null
                     || (known.Kind == S3OperationKind.ListObjects && query.AsSpan().Length == 1
                         && parameter.Name != SubResources.Events && request.Headers["Authorization"] is not null)))

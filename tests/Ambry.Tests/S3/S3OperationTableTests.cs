@@ -93,6 +93,15 @@ public sealed class S3OperationTableTests
             .Error.ShouldBe(S3Errors.NotImplemented);
 
     [Theory]
+    [InlineData("/b?list-type=2&prefix=&delimiter=&start-after=", S3OperationKind.ListObjectsV2)]
+    [InlineData("/b?x-user=", S3OperationKind.ListObjects)]
+    [InlineData("/b/k?x-user=", S3OperationKind.GetObject)]
+    [InlineData("/b/k?nocache=&x-id=GetObject", S3OperationKind.GetObject)]
+    public void An_sdk_may_send_empty_options_and_a_callers_own_parameter(string target, S3OperationKind kind) =>
+        Resolve(S3Requests.Head("GET", target, ("Authorization", "x"), ("amz-sdk-invocation-id", "x")))
+            .Kind.ShouldBe(kind);
+
+    [Theory]
     [InlineData("/b/a.png?1700000")]
     [InlineData("/b/a.png?download")]
     [InlineData("/b/a.png?part")]
