@@ -13,6 +13,7 @@ public static class ProxyChanges
     public const string CauseElement = "Cause";
 
     private const string AcceptEncoding = "Accept-Encoding";
+    private const string Expect = "Expect";
     private const string LostPort = "A proxy has removed the port from the Host header. " + KeepHost;
     private const string OtherHost = "A proxy has replaced the Host header. " + KeepHost;
     private const string KeepHost = "Pass it on unchanged; in nginx, use proxy_set_header Host $http_host.";
@@ -25,11 +26,19 @@ public static class ProxyChanges
 
     private static readonly string[] ProxyHeaders = ["X-Forwarded-For", "X-Forwarded-Proto", "X-Real-IP", "Forwarded"];
 
-    /// <summary>Tries the values that Go's clients sign. No operation or policy depends on that header.</summary>
-    internal static bool MatchesOtherEncoding(S3Request request, SignedRequest signed, Func<S3Request, bool> matches) =>
-        signed.Covers(AcceptEncoding)
-        && (matches(request.WithHeader(AcceptEncoding, "identity"))
-            || matches(request.WithHeader(AcceptEncoding, "gzip")));
+    /// <summary>
+    /// Tries the encodings that Go's clients sign, and the expectation that a proxy has answered itself. No operation
+    /// or policy depends on these headers.
+    /// </summary>
+    internal static bool MatchesRestored(S3Request request, SignedRequest signed, Func<S3Request, bool> matches)
+    {
+        var hasLostExpect = signed.Covers(Expect) && request.Headers[Expect] is null;
+        request = hasLostExpect ? request.WithHeader(Expect, "100-continue") : request;
+        return (hasLostExpect && matches(request))
+            || (signed.Covers(AcceptEncoding)
+                && (matches(request.WithHeader(AcceptEncoding, "identity"))
+                    || matches(request.WithHeader(AcceptEncoding, "gzip"))));
+    }
 
     /// <summary>Adds the cause to the error. The request stays refused: it was signed for another target.</summary>
     internal static S3Exception Explain(S3Exception mismatch, S3Request request, Func<S3Request, bool> matches)

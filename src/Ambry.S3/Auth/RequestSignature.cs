@@ -17,7 +17,7 @@ internal static class RequestSignature
     /// <summary>A method of its own, so that a matching request allocates no closure.</summary>
     private static void CheckChanged(S3Request request, SignedRequest signed, byte[] key)
     {
-        if (ProxyChanges.MatchesOtherEncoding(request, signed, other => MatchesAnyForm(other, signed, key)))
+        if (ProxyChanges.MatchesRestored(request, signed, other => MatchesAnyForm(other, signed, key)))
         {
             return;
         }
@@ -26,7 +26,7 @@ internal static class RequestSignature
         using var stringToSign = StringToSign(canonical, signed);
         var mismatch = AuthErrors.SignatureMismatch(signed, stringToSign.ToString(), canonical.ToString());
         throw ProxyChanges.Explain(mismatch, request, original =>
-            IsSigned(original) || ProxyChanges.MatchesOtherEncoding(original, signed, IsSigned));
+            IsSigned(original) || ProxyChanges.MatchesRestored(original, signed, IsSigned));
 
         bool IsSigned(S3Request other) => Matches(other, signed, key, FoldedSpaces.BlanksAndTabs);
     }

@@ -25,6 +25,19 @@ public class ChangedRequestTests
     }
 
     [Theory]
+    [InlineData("identity")]
+    [InlineData("gzip, br")]
+    public void A_proxy_may_answer_a_signed_expectation_itself(string encodings)
+    {
+        var request = _world.Signer.SignHeader(
+            "PUT", "/key", headers: [("accept-encoding", "identity"), ("expect", "100-continue")]);
+        request = AuthWorld.With(AuthWorld.With(request, "Expect", null), "Accept-Encoding", encodings);
+
+        _world.Verifier.Authenticate(request).Credential.ShouldNotBeNull();
+        _world.Refuse(request with { Target = "/other" }, "SignatureDoesNotMatch", 403);
+    }
+
+    [Theory]
     [InlineData("HEAD", "store", "/key", "signed as HEAD")]
     [InlineData("GET", "store:9000", "/key", "removed the port")]
     [InlineData("GET", "store", "/s3/key", "removed a prefix")]
