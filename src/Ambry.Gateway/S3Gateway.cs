@@ -285,6 +285,7 @@ public sealed class S3Gateway : IDisposable
         call.Target = _options.IsLenient
             ? LooseSpellings.ParseTarget(received, _options.Domains)
             : S3Target.Parse(received, _options.Domains);
+        received = _options.IsLenient ? LooseSpellings.DropForeignLogin(received, call.Target.Query) : received;
         call.CorsRules = await _cors.FindRulesAsync(call.Target.Bucket, call);
         Cors.Apply(call);
         call.Request = EffectiveHeaders.Apply(received, call.Target.Query);

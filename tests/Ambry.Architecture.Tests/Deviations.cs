@@ -214,7 +214,8 @@ internal static class Deviations
             + "at the same moment, one can replace the other.",
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
         "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
-            + "lock modes and encryption algorithms in another case are refused.",
+            + "lock modes and encryption algorithms in another case are refused, except as "
+            + "[in MinIO's place](minio.md#requests-that-only-minio-takes).",
         "[Notifications](notifications.md) and [replication](bucket-replication.md) go to targets that an operator "
             + "defines. A replica has a version id and a time of its own.",
         "Unfinished multipart uploads stay unless `s3.abandonedUploadsAfter` is set.",

@@ -16,8 +16,8 @@ public sealed record S3Request(string Method, string Target, string Host, S3Head
         }
     }
 
-    /// <summary>A copy in which the header has only this value.</summary>
-    internal S3Request WithHeader(string name, string value)
+    /// <summary>A copy in which the header has only this value; null removes the header.</summary>
+    internal S3Request WithHeader(string name, string? value)
     {
         var headers = new S3Headers(Headers.Fields.Count + 1);
         foreach (var other in Headers.Fields.Where(one => !one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)))
@@ -25,7 +25,11 @@ public sealed record S3Request(string Method, string Target, string Host, S3Head
             headers.Add(other.Key, other.Value);
         }
 
-        headers.Add(name, value);
+        if (value is not null)
+        {
+            headers.Add(name, value);
+        }
+
         return this with { Headers = headers };
     }
 }
