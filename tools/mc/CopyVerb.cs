@@ -9,7 +9,8 @@ namespace Ambry.Mc;
 /// </summary>
 internal static class CopyVerb
 {
-    public static readonly Verb[] All = [new("cp", "SOURCE... TARGET", RunAsync) { Flags = "recursive|r" }];
+    public static readonly Verb[] All =
+        [new("cp", "SOURCE... TARGET", RunAsync) { Flags = "recursive|r" }, new("pipe", "TARGET", PipeAsync)];
 
     private static readonly FileExtensionContentTypeProvider Types = new();
 
@@ -42,6 +43,20 @@ internal static class CopyVerb
 
         tally.Finish();
     }
+
+    private static async Task PipeAsync(Invocation run)
+    {
+        if (run.Bucket(run.Arguments[0]) is not { Key: not ("" or [.., '/']) } target)
+        {
+            throw new CommandException($"'{run.Arguments[0]}' names no object.");
+        }
+
+        await UploadAsync(target, run.Output.Terminal.Content, length: 0, [TypeOf(target.Key)]);
+        run.Report(new { target = $"{target}" }, $"-> `{target}`");
+    }
+
+    private static (string, string) TypeOf(string name) =>
+        ("content-type", Types.TryGetContentType(name, out string? known) ? known : "application/octet-stream");
 
     /// <summary>Each file or object of a source, with its name below the target; null for the source itself.</summary>
     private static async IAsyncEnumerable<(string From, string? Below)> ExpandAsync(Invocation run, string source)
@@ -83,8 +98,7 @@ internal static class CopyVerb
         if (run.FindTarget(from) is not { } source)
         {
             await using FileStream file = File.OpenRead(from);
-            string type = Types.TryGetContentType(from, out string? known) ? known : "application/octet-stream";
-            await UploadAsync(run.Bucket(to), file, file.CanSeek ? file.Length : 0, [("content-type", type)]);
+            await UploadAsync(run.Bucket(to), file, file.CanSeek ? file.Length : 0, [TypeOf(from)]);
             return file.CanSeek ? file.Length : 0;
         }
 

@@ -10,7 +10,7 @@ internal static class ObjectVerbs
     public static readonly Verb[] All =
     [
         new("ls", "TARGET...", ListAsync) { Flags = "recursive|r" },
-        new("rm", "TARGET...", RemoveAsync) { Flags = "recursive|r force" },
+        new("rm", "TARGET...", RemoveAsync) { Flags = "recursive|r force older-than=" },
     ];
 
     /// <summary>The target's key as a folder: empty, or with a slash at its end.</summary>
@@ -98,6 +98,7 @@ internal static class ObjectVerbs
 
     private static async Task RemoveAsync(Invocation run)
     {
+        DateTimeOffset? before = FindAgeLimit(run);
         foreach (Target target in run.Arguments.Select(run.Bucket))
         {
             if (run.Has("recursive") ? !run.Has("force") : target.Key.Length == 0)
@@ -117,12 +118,17 @@ internal static class ObjectVerbs
                 continue;
             }
 
-            await foreach (ListedEntry entry in ListBelowAsync(target))
+            await foreach (ListedEntry entry in ListBelowAsync(target).Where(e => before is null || e.Time < before))
             {
                 await RemoveAsync(run, target with { Key = entry.Name });
             }
         }
     }
+
+    /// <summary>An empty or misspelt age is an error, because it must not select every object.</summary>
+    private static DateTimeOffset? FindAgeLimit(Invocation run) => run.Value("older-than") is not { } text ? null
+        : run.Has("recursive") && Durations.Parse(text, "wdhms") is { } age ? TimeProvider.System.GetUtcNow() - age
+        : throw new CommandException("--older-than needs --recursive, and an age like 7d10h.");
 
     /// <summary>Returns the id of the object's version, if it has one.</summary>
     public static async Task<string?> RequireAsync(Target target, string? version = null)

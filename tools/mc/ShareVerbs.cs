@@ -1,12 +1,10 @@
-using System.Globalization;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Ambry.S3.Client;
 
 namespace Ambry.Mc;
 
 /// <summary>Prints presigned links for downloads, and curl commands for uploads.</summary>
-internal static partial class ShareVerbs
+internal static class ShareVerbs
 {
     public static readonly Verb[] All =
     [
@@ -112,15 +110,10 @@ internal static partial class ShareVerbs
         }
     }
 
-    private static TimeSpan ParseLife(string text)
-    {
-        MatchCollection parts = Duration().Matches(text);
-        double seconds = parts.Sum(part => double.Parse(part.ValueSpan[..^1], CultureInfo.InvariantCulture)
-            * part.Value[^1] switch { 'h' => 3600, 'm' => 60, _ => 1 });
-        return parts.Sum(part => part.Length) == text.Length && seconds >= 1 && seconds <= LifeMax.TotalSeconds
-            ? TimeSpan.FromSeconds((long)seconds)
+    private static TimeSpan ParseLife(string text) =>
+        Durations.Parse(text, "hms") is { TotalSeconds: >= 1 } life && life <= LifeMax
+            ? life
             : throw new CommandException("--expire must be like 1h30m, from 1s to 168h.");
-    }
 
     private static void Print(Invocation run, Target target, Grant grant, string share)
     {
@@ -131,9 +124,6 @@ internal static partial class ShareVerbs
             $"Expire: {life.Days} days {life.Hours} hours {life.Minutes} minutes {life.Seconds} seconds",
             $"Share: {share}");
     }
-
-    [GeneratedRegex(@"[0-9]+(\.[0-9]+)?[hms]")]
-    private static partial Regex Duration();
 
     private sealed record Grant(S3Keys Keys, string Region, DateTimeOffset Now, TimeSpan Life)
     {

@@ -19,6 +19,9 @@ internal sealed record Verb(string Names, string Usage, Func<Invocation, Task> R
 internal sealed record Terminal(TextWriter Output, TextWriter Error, Func<string, string?> Variable)
 {
     public TextReader Input { get; init; } = TextReader.Null;
+
+    /// <summary>The same input as bytes. A verb reads only one of the two.</summary>
+    public Stream Content { get; init; } = Stream.Null;
 }
 
 /// <summary>Ends the command with this message and the exit code 1.</summary>

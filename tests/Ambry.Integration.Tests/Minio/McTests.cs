@@ -13,7 +13,13 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
     [InlineData("share download --expire 8d s3/any/key", "--expire must be")]
     [InlineData("--json ls s3/none", "\"Code\":\"NoSuchBucket\"")]
     [InlineData("admin user sts info s3 key", "'mc admin user sts' is missing")]
-    [InlineData("rm --older-than 1d -r --force s3/any", "The flag --older-than is missing")]
+    [InlineData("find s3/any --older-than 1d", "'mc find' is missing")]
+    [InlineData("du s3/any", "'mc du' is missing")]
+    [InlineData("mirror --preserve ~ s3/any", "The flag --preserve is missing")]
+    [InlineData("rm --older-than= -r --force s3/any", "an age like 7d10h")]
+    [InlineData("rm --older-than 7 -r --force s3/any", "an age like 7d10h")]
+    [InlineData("rm --older-than 7d --force s3/any/key", "--older-than needs --recursive")]
+    [InlineData("pipe s3/any/", "names no object")]
     [InlineData("mb", "Usage: mc mb TARGET")]
     [InlineData("mb typo/bucket", "There is no alias 'typo'")]
     [InlineData("cp -r s3/any/ typo/any/", "There is no alias 'typo'")]
@@ -55,6 +61,17 @@ public sealed class McTests(MinioStore store) : IClassFixture<MinioStore>
         await store.SucceedAsync("mb -p s3/files", "cp ~/file s3/files/ü+%/", "cp s3/files/ü+%/file ~/back");
 
         (await File.ReadAllBytesAsync(store.PathOf("back"))).AsSpan().SequenceEqual(content).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task A_backup_script_pipes_a_dump_and_removes_only_older_ones()
+    {
+        store.Content = [0xff, 0, 13, 10];
+        await store.SucceedAsync("mb s3/dumps", "pipe s3/dumps/new", "rm -r --force --older-than 1h s3/dumps");
+
+        await store.SucceedAsync("cp s3/dumps/new ~/dump");
+        (await File.ReadAllBytesAsync(store.PathOf("dump"))).ShouldBe(store.Content);
+        (await store.SucceedAsync("rm -r --force --older-than 0d s3/dumps", "ls s3/dumps")).ShouldBeEmpty();
     }
 
     [Fact]

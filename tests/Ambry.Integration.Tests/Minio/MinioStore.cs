@@ -13,6 +13,9 @@ public sealed class MinioStore : IAsyncLifetime
     /// <summary>The home of `mc`, and the place for its files.</summary>
     public string Folder { get; } = Directory.CreateTempSubdirectory("ambry-mc-").FullName;
 
+    /// <summary>The standard input of each line.</summary>
+    public byte[] Content { get; set; } = [];
+
     public async Task InitializeAsync()
     {
         await File.WriteAllTextAsync(PathOf("access.yaml"), """
@@ -74,7 +77,8 @@ public sealed class MinioStore : IAsyncLifetime
     {
         await using var output = new StringWriter();
         string[] words = [.. line.Split(' ').Select(word => word.Replace("~", Folder, StringComparison.Ordinal))];
-        int code = await Mc.CommandLine.RunAsync(words, new Terminal(output, output, _variables.GetValueOrDefault));
+        var terminal = new Terminal(output, output, _variables.GetValueOrDefault);
+        int code = await Mc.CommandLine.RunAsync(words, terminal with { Content = new MemoryStream(Content) });
         return (code, output.ToString());
     }
 }
