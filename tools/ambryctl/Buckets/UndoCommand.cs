@@ -57,7 +57,7 @@ internal static class UndoCommand
 
     public static IEnumerable<string> Describe(SpaceReport space)
     {
-        yield return $"Without redundancy, about {Formats.Bytes(space.LiveBytes)} are live, "
+        yield return $"Without redundancy, about {Formats.Bytes(space.LiveBytes)} are live or overhead, "
             + $"{Formats.Bytes(space.KeptBytes)} are kept for undo, and {Formats.Bytes(space.CompactableBytes)} wait "
             + "for compaction. A disk that was refilled or away skews these until its next compaction.";
         yield return space switch
