@@ -12,6 +12,9 @@ OLD, NEW = "/varied/dir/old", "/written/NEW"
 PAST, FUTURE = "Mon, 01 Jan 2001 00:00:00 GMT", "Sun, 01 Jan 2068 00:00:00 GMT"
 GET, PUT = Request("GET", OLD), Request("PUT", NEW, body=CONTENT)
 COPY = Request("PUT", NEW, headers={"x-amz-copy-source": OLD})
+LOCK = replace(PUT, path="/locked/NEW", has_md5=True, headers={
+    "x-amz-object-lock-mode": "GOVERNANCE", "x-amz-object-lock-retain-until-date": "2068-01-01T00:00:00Z",
+    "x-amz-object-lock-legal-hold": "ON"})
 FORM = Request("POST", "/written", headers={"key": "NEW", "Content-Type": "a/b"}, body=CONTENT, signature="V4 form")
 
 DATES = {"basic": BASIC, "HTTP": HTTP_DATE, "date -R": "%a, %d %b %Y %H:%M:%S +0000", "UTC": "%a, %d %b %Y %H:%M:%S UTC",
@@ -25,6 +28,7 @@ HEADERS = {
                   "Content-Language": "de", "Content-MD5": "eB5eJF1ptWaXm4bijSPyxw==", "x-amz-acl": "private", "x-amz-meta-a": "Text",
                   "x-amz-storage-class": "STANDARD", "x-amz-tagging": "a=b", "x-amz-server-side-encryption": "AES256",
                   "If-None-Match": "*", "x-amz-checksum-crc32": "poTHxg==", "x-amz-website-redirect-location": "/a"}),
+    "lock": (LOCK, LOCK.headers),
     "copy": (COPY, {"x-amz-metadata-directive": "COPY", "x-amz-tagging-directive": "COPY", "x-amz-copy-source-if-match": ETAG}),
     "form": (FORM, {"acl": "private", "success_action_status": "201", "Content-Type": "text/plain", "x-amz-meta-a": "Text"}),
 }
@@ -39,6 +43,8 @@ PARAMETERS = {
 ADDED = {"Accept-Encoding": "gzip, br", "Origin": "null", "Cookie": "a=b", "Via": "1.1 proxy", "X-Forwarded-For": "unknown",
          "Connection": "upgrade", "X-Amzn-Trace-Id": "Root=1", "x-amz-user-agent": "page", "x-amz-acl": "private",
          "x-amz-tagging": "a=b", "x-amz-meta-a": "b", "x-amz-storage-class": "STANDARD"}
+UPLOAD_EXTRAS = {"If-Match": "*", "If-Modified-Since": PAST, "If-Unmodified-Since": FUTURE, "x-amz-meta-a": "ä", "x-amz-meta-": "a",
+                 "x-amz-expected-bucket-owner": "123456789012", "x-amz-sdk-checksum-algorithm": "CRC32"}
 EDITS = {"HTTP/1.0": ("HTTP/1.1", "HTTP/1.0"), "no blank after commas": (", S", ",S"), "two blanks": (" Cred", "  Cred"),
          "unescaped slashes": ("%2F", "/"), "lower-case escapes": ("%2F", "%2f"), "doubled ampersands": ("&", "&&"),
          "unescaped equals": ("%3D", "="), "line feeds": ("\r\n", "\n")}
@@ -74,6 +80,10 @@ def of_signatures(name, valid):
         yield f"{name}: {edit}", replace(valid, edit=pair)
     for header, value in ADDED.items():
         yield f"{name}: unsigned {header}", replace(valid, unsigned={header: value})
+    for login in ["Basic YTpi", "", "undefined"] if "URL" in valid.signature else []:
+        yield f"{name}: Authorization '{login}'", replace(valid, unsigned={"Authorization": login})
+    for header, value in {"Expect": "100-continue", "Content-Type": ""}.items() if "V4" in valid.signature else []:
+        yield f"{name}: lost {header}", replace(valid, headers={header: value}, edit=(f"{header}: {value}\r\n", ""))
     for header in ["Date", "x-amz-date"] if "URL" not in valid.signature else []:
         for date, form in DATES.items():
             yield f"{name}: {header} {date}", replace(valid, date=(header, form))
@@ -93,6 +103,14 @@ def of_values():
                     yield f"{name}: {field} {spelling}", replace(valid, **{part: getattr(valid, part) | {field: text}})
     for text in ["bytes=2-", "bytes=-3", "bytes=2-99", "bytes=0-1,4-5", "2-4"]:
         yield f"get: Range {text}", replace(GET, headers={"Range": text})
+    for text in ["a", "a=b&", "a=b c", "a=b+c"]:
+        yield f"put: tags {text}", replace(PUT, headers={"x-amz-tagging": text})
+    for header, value in UPLOAD_EXTRAS.items():
+        yield f"put: added {header}", replace(PUT, headers={header: value})
+    for name, valid in {"get": GET, "put": PUT, "list": Request("GET", "/varied")}.items():
+        for word in ["word", "x-user", "metadata"]:
+            yield f"{name}: bare {word}", replace(valid, query={word: ""})
+            yield f"{name}: an SDK's bare {word}", replace(valid, query={word: ""}, headers={"amz-sdk-invocation-id": "1"})
     for text in [OLD[1:], OLD.replace("/", "%2F"), f"{OLD}?versionId=null"]:
         yield f"copy: source {text}", replace(COPY, headers={"x-amz-copy-source": text})
 

@@ -18,6 +18,12 @@ LISTED = [
     ("Conditions", "If-Modified-Since HTTP", "200 0123456789"),
     ("Conditions", "Range upper case", "206 234"),
     ("Conditions", "put: If-None-Match undefined", "refused 501"),
+    ("Conditions", "put: added If-Match", "refused 404"),
+    ("Conditions", "put: added If-(Un)?[Mm]odified-Since", "refused 501"),
+    ("Headers that MinIO ignores", "added x-amz-(expected-bucket-owner|sdk-checksum-algorithm|meta-$)", "refused 40"),
+    ("Headers that MinIO ignores", "legal-hold (quoted|undefined)", "refused 400"),
+    ("Unknown parameters", "bare (word|metadata)|^put: .*bare x-user", "refused 501"),
+    ("Responses", "put: added x-amz-meta-a", "200 [], then 200"),
     ("Keys", "path /varied//dir/old", "refused 404"),
     ("Empty version id", "remove: added versionId=", "refused 400 InvalidArgument, then 200"),
     ("Encrypted parts", "^(part|complete): an upload's x-amz-server-side-encryption", "refused 400"),
@@ -59,6 +65,7 @@ def observe(port, key, request):
 def outcomes_of(program):
     for bucket in ["/varied", "/written", "/settings"]:
         assert program.send("PUT", bucket)[0] == 200
+    assert Request("PUT", "/locked", headers={"x-amz-bucket-object-lock-enabled": "true"}).send(program.port)[0] == 200
     for path in [OLD, "/settings/tagged"]:
         assert replace(PUT, path=path).send(program.port)[0] == 200
     return {name: observe(program.port, f"k{number}", request) for number, (name, request) in enumerate(generate())}
