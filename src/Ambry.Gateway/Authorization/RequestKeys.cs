@@ -26,9 +26,7 @@ internal sealed class RequestKeys(OperationCall call, GatewayOptions options, Ti
     public bool DependsOnVisitor =>
         _found?.Keys.Any(name => name is "aws:sourceip" or "aws:referer" or "aws:useragent") == true;
 
-    /// <summary>Read for each decision, so it avoids the origin, which parses a listed proxy's whole header.</summary>
-    public Forwarding? Forwarding =>
-        (call is S3Call sent ? ForwardingHeaders.Of(sent.Http, options.TrustedProxies) : Origin.Claimed).Parse(options);
+    public Forwarding? Forwarding => call.FindClaims(options).Parse(options);
 
     private OperationKeys Operation => field ??= new OperationKeys(call, time);
 

@@ -183,6 +183,9 @@ internal abstract class OperationCall(RequestIds ids, Owners owners, Permissions
 
     public abstract ClientOrigin FindOrigin(GatewayOptions options);
 
+    /// <summary>Each decision reads them. Unlike the origin, they need no parsing of a listed proxy's header.</summary>
+    public virtual ForwardingHeaders FindClaims(GatewayOptions options) => FindOrigin(options).Claimed;
+
     /// <summary>The value of aws:referer, aws:useragent or s3:tlsversion; null if the transport has none.</summary>
     public abstract string? FindTransportKey(string name);
 

@@ -91,6 +91,9 @@ internal sealed class S3Call(HttpContext http, RequestIds ids, Owners owners, Pe
 
     public override ClientOrigin FindOrigin(GatewayOptions options) => ClientOrigin.Of(Http, options.TrustedProxies);
 
+    public override ForwardingHeaders FindClaims(GatewayOptions options) =>
+        ForwardingHeaders.Of(Http, options.TrustedProxies);
+
     public override string? FindTransportKey(string name) => name switch
     {
         "aws:referer" => (string?)Http.Request.Headers.Referer,
