@@ -103,6 +103,9 @@ public sealed record GatewayOptions
     /// <summary>The objects without an import's fall-back; null if the gateway's store has none.</summary>
     public IObjectStore? LocalObjects { get; init; }
 
+    /// <summary>Makes the lease of a name among all gateways; null if no other one uses the store.</summary>
+    public Func<string, WorkLease>? Leases { get; init; }
+
     /// <summary>Null for a store that keeps no deleted objects.</summary>
     public ObjectUndo? Undo { get; init; }
 

@@ -210,8 +210,8 @@ internal static class Deviations
         "An unknown parameter without a value may name a newer operation. It answers NotImplemented in a write, in a "
             + "request of an AWS SDK, and alone in a signed request for a bucket. Links may carry any word, and "
             + "any read may carry names that begin with `x-`.",
-        "TagResource and UntagResource rewrite a bucket's whole set of tags. Of two changes that reach two gateways "
-            + "at the same moment, one can replace the other.",
+        "TagResource and UntagResource answer SlowDown while another gateway changes tags. In a group of sites, send "
+            + "them to one site, because each rewrites the set that its site knows.",
         "Version 2 refuses a signed value that could be read as two parameters, such as `a&versionId=b`.",
         "Checksum algorithms, types and modes may have any letter case. Storage classes, canned ACLs, directives, "
             + "lock modes and encryption algorithms in another case are refused, except as "

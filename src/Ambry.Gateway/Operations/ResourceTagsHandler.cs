@@ -1,6 +1,7 @@
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.Pipeline;
 using Ambry.Objects;
+using Ambry.S3.Errors;
 using Ambry.S3.Operations;
 using Ambry.S3.Payload;
 using Ambry.S3.Tags;
@@ -13,6 +14,9 @@ namespace Ambry.Gateway.Operations;
 internal sealed class ResourceTagsHandler(
     S3OperationKind kind, IBucketStore store, GatewayOptions options, SemaphoreSlim turn) : IOperationHandler
 {
+    /// <summary>A lease stays as a setting, so buckets share a few.</summary>
+    private const uint LeaseCount = 64;
+
     public S3OperationKind Kind => kind;
 
     public static IEnumerable<IOperationHandler> CreateAll(IBucketStore store, GatewayOptions options)
@@ -61,16 +65,29 @@ internal sealed class ResourceTagsHandler(
 
     private async Task ChangeAsync(S3Call call, IEnumerable<string> removed, List<KeyValuePair<string, string>> added)
     {
+        var bucket = (await store.FindBucketAsync(call.Bucket, call.Aborted)).Require(call);
         await turn.WaitAsync(call.Aborted);
         try
         {
-            var value = TaggingDocument.ToStored([.. (await ReadAsync(call)).ExceptBy(removed, t => t.Key), .. added]);
-            (await store.SetBucketSettingAsync(call.Bucket, BucketSettingNames.Tagging, value, call.Aborted))
-                .Require(call);
+            // The change is not cancelled: a client that leaves must not keep the lease from its release.
+            if (options.Leases?.Invoke($"mapping/tags/{bucket.Id.Value % LeaseCount}/lease") is not { } lease)
+            {
+                await WriteAsync(CancellationToken.None);
+            }
+            else if (!await lease.TryRunAsync(WriteAsync, CancellationToken.None))
+            {
+                throw new S3Exception(S3Errors.SlowDown, "Another gateway is changing tags. Please try again.");
+            }
         }
         finally
         {
             turn.Release();
+        }
+
+        async ValueTask WriteAsync(CancellationToken token)
+        {
+            var value = TaggingDocument.ToStored([.. (await ReadAsync(call)).ExceptBy(removed, t => t.Key), .. added]);
+            (await store.SetBucketSettingAsync(call.Bucket, BucketSettingNames.Tagging, value, token)).Require(call);
         }
     }
 }

@@ -76,6 +76,7 @@ internal static class S3Component
         SiteNode sites = SiteComponent.Open(parts, setup, metadataStore, objects);
         setup.Kms!.DeleteOnlyIf(sites.MayExpireAsync);
         GatewayOptions options = setup.Options with { Targets = targets, Sites = sites.Reads };
+        options = options with { Leases = LeasesOf(node, metadataStore) };
         options = options with { Undo = objects.OpenUndo(metadataStore), LocalObjects = objects };
         options = options with { Replicas = new ReplicaWrites(metadataStore, imports.Objects) };
         options = options with { WriteParquet = InventoryComponent.FindParquet() };
@@ -130,6 +131,11 @@ internal static class S3Component
         parts.Drive("discard", deleter.RunOnceAsync, QueueInterval, time, logger, () => deleter.Count);
         parts.Drive("writes", router.WatchWritesAsync, QueueInterval, time, logger);
     }
+
+    private static Func<string, WorkLease>? LeasesOf(NodeContext node, ShardedMetadataStore store) =>
+        node.Options.SharesMetadata
+            ? name => new WorkLease(store.Settings, name, node.Ids.NextId(), node.Time, isShared: true)
+            : null;
 }
 
 /// <summary>The dependencies of a process's S3 gateway. Immutable.</summary>

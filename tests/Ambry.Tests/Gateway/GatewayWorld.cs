@@ -6,6 +6,7 @@ using Ambry.Gateway;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Auth;
 using Ambry.Testing;
@@ -47,6 +48,7 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
         KeyStore = new KmsKeyStore(Store.Metadata.Settings, Seal, Time);
         Kms = new KeyAdministration(KeyStore, Store.Metadata, null, Time);
         options = options with { Keys = new KeyService(KeyStore, null, Time), Undo = Store.Undo };
+        options = options with { Leases = LeaseOf };
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Debug);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
@@ -91,6 +93,8 @@ internal sealed class GatewayWorld : ICredentialStore, IAsyncDisposable
     public RecordingLogger Logger { get; } = new() { LevelMin = LogLevel.Debug };
 
     public IPEndPoint Address { get; private set; } = new(IPAddress.Loopback, 0);
+
+    public WorkLease LeaseOf(string name) => new(Store.Metadata.Settings, name, Guid.NewGuid(), Time, isShared: true);
 
     public static async Task<GatewayWorld> StartAsync(
         GatewayOptions? options = null, HttpProtocols protocols = HttpProtocols.Http1, IMetadataStore? shards = null)

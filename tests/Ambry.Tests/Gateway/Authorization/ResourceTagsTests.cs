@@ -26,6 +26,18 @@ public sealed class ResourceTagsTests : AccessTest
     }
 
     [Fact]
+    public async Task A_change_does_not_run_beside_that_of_another_gateway()
+    {
+        var bucket = (await World.Store.Objects.FindBucketAsync("bucket", default)).Value!;
+        var other = World.LeaseOf($"mapping/tags/{bucket.Id.Value}/lease");
+
+        (await other.TryRunAsync(_ => new(TagAsync("503 SlowDown", Owner, "a", "1")), default)).ShouldBeTrue();
+
+        await TagAsync("204", Owner, "b", "2");
+        (await ExpectAsync("200", Owner, $"GET {Path}{Account}")).Values("Key").ShouldBe(["b"]);
+    }
+
+    [Fact]
     public async Task A_condition_sees_the_keys_that_are_added_or_removed()
     {
         const string OnlyTeam = "'ForAllValues:StringEquals':{'aws:TagKeys':'team'}";
