@@ -117,7 +117,9 @@ def repair(moved, frees):
         moved.await_repair()
         if not frees:
             assert not (problems := ambry.settle()), problems
-            ambry.free().succeeds()
+            # A copy in parts or an append may have spread the wrong bytes of a version that is gone.
+            ambry.free().fails_with("release 0.4.0 served wrong bytes of it")
+            assert (kept := {folder.split("/")[2] for folder in moved.minio.object_folders()}) == set(wrong[:4]), (kept, wrong)
         ambry.ctl("mapping", "verify").exits(0)
         assert not moved.wrong()
 

@@ -8,7 +8,7 @@ namespace Ambry.Import.Drives;
 
 /// <summary>
 /// Decides whether MinIO's files of a key may go. Each version must be here with equal bytes, tags and locks, or a
-/// client must have changed or deleted it here. Thread safe.
+/// client must have changed or deleted a right copy of it here. Thread safe.
 /// </summary>
 /// <param name="copies">Whether the bucket's import is open, so that missing versions are copied first.</param>
 internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool copies)
@@ -94,9 +94,13 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
         Receipt? receipt = await copier.Receipts.FindAsync(version.Key, version.Id, token);
         if (!state.HasArrived(version))
         {
-            return receipt?.Version == Receipt.OfVersion(version)
-                ? null
-                : "it has no copy here, as after a conflict with a change here or after a lifecycle rule";
+            // No check recognises the wrong bytes in a copy in parts, which is how clients move a large object.
+            return receipt?.Version != Receipt.OfVersion(version)
+                    ? "it has no copy here, as after a conflict with a change here or after a lifecycle rule"
+                : receipt is { Check: ContentCheck.WrongETag, IsFromServer: false } && IsRenumbered(version)
+                    ? "release 0.4.0 served wrong bytes of it until it was moved, changed or deleted here; "
+                        + "see docs/operations/minio-repair.md"
+                : null;
         }
 
         return version.IsMarker ? null
