@@ -24,17 +24,19 @@ internal sealed class ShiftSearch(
 
     /// <summary>Returns the shift and the lost bytes; null if no order fits.</summary>
     /// <param name="path">The bucket and key at MinIO, whose checksum chooses the first drive's fragment.</param>
-    /// <param name="widthMax">The number of MinIO's drives, if it is known.</param>
+    /// <param name="widthMax">The size of MinIO's erasure sets, if it is known.</param>
     public async Task<(FragmentShift Shift, int Guess)?> FindAsync(string path, int widthMax, CancellationToken token)
     {
-        long hash = Crc32.HashToUInt32(Encoding.UTF8.GetBytes(path));
+        // Early releases of MinIO left the bucket out.
         var shifts =
+            from name in (string[])[path, path[(path.IndexOf('/') + 1)..]]
+            let hash = (long)Crc32.HashToUInt32(Encoding.UTF8.GetBytes(name))
             from blockBytes in BlockSizes.Take(parts.Max() > BlockSizes[0] ? BlockSizes.Length : 1)
             from width in Enumerable.Range(1, Math.Min(widthMax, WidthMax))
             from parity in Enumerable.Range(0, (width / 2) + 1)
-            orderby blockBytes, parity != UsualParityOf(width), width != widthMax
+            orderby name != path, blockBytes, parity != UsualParityOf(width), width != widthMax
             select new FragmentShift(width, width - parity, blockBytes, (int)((hash + 1) % width));
-        foreach (FragmentShift shift in shifts.Where(one => one is { First: > 0, DataCount: > 1 }))
+        foreach (FragmentShift shift in shifts.Distinct().Where(one => one is { First: > 0, DataCount: > 1 }))
         {
             if (CountGuesses(shift) is > 0 and var guesses && await TryAsync(shift, guesses, token) is { } guess)
             {

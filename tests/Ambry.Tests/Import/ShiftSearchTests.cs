@@ -41,7 +41,16 @@ public sealed class ShiftSearchTests
         (await RepairAsync(content, new FragmentShift(width, data, MiB, first))).ShouldBeNull();
     }
 
-    private static async Task<byte[]?> RepairAsync(byte[] content, FragmentShift shift)
+    [Fact]
+    public async Task The_order_of_an_early_MinIO_follows_from_the_key_without_its_bucket()
+    {
+        byte[] content = new byte[1000];
+        new Random(1).NextBytes(content);
+
+        (await RepairAsync(content, new FragmentShift(16, 8, MiB, 13), unhashed: "early/")).ShouldBe(content);
+    }
+
+    private static async Task<byte[]?> RepairAsync(byte[] content, FragmentShift shift, string unhashed = "")
     {
         byte[] misread = [.. content.Chunk(MiB).SelectMany(block => Misread(block, shift))];
         string path = Enumerable.Range(0, 1000).Select(number => $"media/{number}")
@@ -50,7 +59,7 @@ public sealed class ShiftSearchTests
             Convert.ToHexStringLower(MD5.HashData(content)),
             [content.Length],
             _ => Task.FromResult<Stream>(new MemoryStream(misread)));
-        if (await search.FindAsync(path, shift.Width, default) is not var (found, guess))
+        if (await search.FindAsync(unhashed + path, shift.Width, default) is not var (found, guess))
         {
             return null;
         }
