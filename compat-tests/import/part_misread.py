@@ -1,6 +1,7 @@
 """Release 0.4.0 moves keys that MinIO has copied onto themselves, and stores wrong bytes. Today's server takes over."""
 
 import contextlib
+import hashlib
 import os
 import shutil
 
@@ -21,10 +22,18 @@ def copy(s3, bucket, key, source, headers=None):
     return s3.send("PUT", bucket, key, headers=headers)
 
 
+def put_as_one_piece(s3, bucket, key, parts):
+    """So did the replication of older MinIOs. The ETag covers parts that the object no longer has."""
+    etag = hashlib.md5(b"".join(hashlib.md5(part).digest() for part in parts)).hexdigest() + f"-{len(parts)}"
+    put(s3, bucket, key, b"".join(parts), {"x-minio-source-replication-request": "true", "x-minio-source-etag": etag})
+    assert etag in s3.send("HEAD", bucket, key).headers["etag"]
+    return b"".join(parts)
+
+
 class Moved:
     """`sent` has what each key must hold."""
 
-    def __init__(self, name, pattern, is_foreign=False):
+    def __init__(self, name, pattern, is_foreign=False, has_replica=True):
         self.minio, self.sent = Owner(name, pattern).start(), {}
         s3 = self.minio.s3
         make_bucket(s3, "plain")
@@ -37,6 +46,8 @@ class Moved:
             parts = {1: content(key, 5 * MIB + 24), 3: content(key, 77)}
             put_parts(s3, "plain", key, parts)
             self.sent["plain", key] = b"".join(parts.values())
+        if has_replica:
+            self.sent["plain", "one-piece"] = put_as_one_piece(s3, "plain", "one-piece", [content(1, 5 * MIB), content(2, 77)])
         for bucket, key in self.sent:
             version = bucket == "locked" and s3.send("HEAD", bucket, key).version
             copy(s3, bucket, key, f"{bucket}/{key}?versionId={version}" if version else f"{bucket}/{key}", version and HELD).expect()
@@ -136,7 +147,7 @@ def originals_repair_what_no_order_can():
 
 @long_check
 def the_rest_is_refused_and_named_until_it_is_replaced():
-    moved = Moved("lost", "d{1...6}")
+    moved = Moved("lost", "d{1...6}", has_replica=False)
     with moved.misread(frees=True) as wrong:
         pass
     with moved.run(os.environ["AMBRY"]) as ambry:

@@ -47,14 +47,7 @@ internal sealed partial class ContentDigests : IDisposable
         _etag = version.ETag.Length > 0 ? version.ETag : opened.ETag ?? "";
         _isMd5 = Md5Form().IsMatch(_etag)
             && opened.Headers.GetValueOrDefault(S3Objects.EncryptionHeader) is null or "AES256";
-        int count = PartCountOf(_etag);
-
-        // A replica that arrived in one piece keeps the ETag of its source's parts.
-        bool showsParts = opened.Parts.Count > (count > 1 ? 1 : 0);
-        _arePartsGuessed = !showsParts && count > 1;
-        _parts = showsParts
-            ? [.. opened.Parts.Select(part => part.SizeBytes)]
-            : GuessParts(version.SizeBytes, count);
+        (_parts, _arePartsGuessed) = FindParts(_etag, version.SizeBytes, opened.Parts);
         _left = _parts[0];
         foreach (ObjectChecksum checksum in opened.Checksums)
         {
@@ -71,6 +64,17 @@ internal sealed partial class ContentDigests : IDisposable
     /// <summary>The ETag and the checksum to store.</summary>
     public ContentDigest Stored => new(
         _etag.Length > 0 ? _etag : Computed, [.. _checksums.Select(one => one.Sum.Fit(one.Wanted) ?? one.Wanted)]);
+
+    /// <summary>The sizes of the parts that an ETag covers.</summary>
+    public static (long[] Sizes, bool AreGuessed) FindParts(
+        string etag, long sizeBytes, IReadOnlyList<PartSummary> shown)
+    {
+        // A replica that arrived in one piece keeps the ETag of its source's parts.
+        int count = PartCountOf(etag);
+        return shown.Count > (count > 1 ? 1 : 0)
+            ? ([.. shown.Select(part => part.SizeBytes)], false)
+            : (GuessParts(sizeBytes, count), count > 1);
+    }
 
     private static int PartCountOf(string etag) =>
         etag.Split('-') is [_, var suffix] && int.TryParse(suffix, out int count) && count is > 0 and <= 10_000

@@ -48,7 +48,7 @@ internal sealed class MisreadCheck(ImportServices services)
 
         BucketRecord bucket = (await services.Store.FindBucketAsync(found.Path.Bucket, token)).Require();
         var stored = new StoredContent(services, bucket, new ObjectKey(found.Path.Key), found.Version);
-        if (await IsSuspectAsync(scope, stored, isRemoved: false, token) && await IsWrongAsync(stored, token))
+        if (await IsSuspectAsync(scope, stored, isRemoved: false, token) && await IsWrongAsync(scope, stored, token))
         {
             throw SourceException.Shown(
                 SourceFault.Damaged,
@@ -108,7 +108,7 @@ internal sealed class MisreadCheck(ImportServices services)
     }
 
     /// <summary>Compares the bytes with the ETag. A copy's checksum may have been computed from wrong bytes.</summary>
-    public async Task<bool> IsWrongAsync(StoredContent stored, CancellationToken token)
+    public async Task<bool> IsWrongAsync(MisreadScope scope, StoredContent stored, CancellationToken token)
     {
         BlobId blob = stored.Version.Blob.Id;
         if (_wrong.Contains(blob))
@@ -120,7 +120,11 @@ internal sealed class MisreadCheck(ImportServices services)
         await using var content = new CheckedContent(
             stored.Listed, stored.ToSource(bytes), (_, _) => true, throttle: null, services.Metrics);
         await content.CopyToAsync(Stream.Null, token);
-        bool isWrong = content.Check == ContentCheck.WrongETag;
+
+        // Bytes that do not fit guessed parts may still be right, so other bytes must prove them wrong.
+        bool isWrong = content.Check == ContentCheck.UnknownParts
+            ? await new RightContent(services, scope, stored).DiffersAsync(token)
+            : content.Check == ContentCheck.WrongETag;
         (isWrong ? _wrong : _right).Add(blob);
         return isWrong;
     }

@@ -55,7 +55,7 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
         {
             // The replacement fails if a client changes the version's key or encryption first.
             while (await Check.IsSuspectAsync(scope, listed, isRemoved: false, token)
-                && await listed.ReloadAsync(token) is { } stored && await Check.IsWrongAsync(stored, token))
+                && await listed.ReloadAsync(token) is { } stored && await Check.IsWrongAsync(scope, stored, token))
             {
                 if (await services.Metadata.Settings.FindAsync(SharedNames.Group, token) is not null)
                 {
@@ -119,7 +119,7 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
                 var stored = new StoredContent(services, bucket, row.Key, row.Version);
                 if (MisreadCheck.MayBeImported(row.Version)
                     && await Check.IsSuspectAsync(scope, stored, isRemoved: true, token)
-                    && await Check.IsWrongAsync(stored, token))
+                    && await Check.IsWrongAsync(scope, stored, token))
                 {
                     return true;
                 }

@@ -1,5 +1,4 @@
 using Ambry.Import.Copying;
-using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Protocol;
 
@@ -12,21 +11,19 @@ namespace Ambry.Import.Repair;
 /// <param name="unordered">The blobs for which no order fits, so that later passes do not search again.</param>
 internal sealed class VersionRepair(ImportServices services, MisreadScope scope, BoundedSet<BlobId> unordered)
 {
-    private readonly string[] _drives =
-        [.. scope.Origins.Select(origin => MisreadScope.DrivesOf(origin, services.Sources.Own)!)];
-
     /// <summary>Returns false if the version has changed meanwhile.</summary>
     /// <exception cref="IOException">It stays wrong.</exception>
     public async Task<bool> RunAsync(StoredContent wrong, CancellationToken token)
     {
         string cause = "MinIO's files of it are gone";
-        foreach (string drives in _drives)
+        var right = new RightContent(services, scope, wrong);
+        foreach (string drives in right.Drives)
         {
             try
             {
-                if (await CopyOriginalAsync(drives, wrong, token) is { } isReplaced)
+                if (await right.OpenOriginalAsync(drives, token) is { } original)
                 {
-                    return isReplaced;
+                    return await ReplaceAsync(wrong, original, token);
                 }
             }
             catch (SourceException fault)
@@ -35,38 +32,21 @@ internal sealed class VersionRepair(ImportServices services, MisreadScope scope,
             }
         }
 
-        return await ReorderAsync(wrong, token)
+        return await ReorderAsync(wrong, right, token)
             ?? throw SourceException.Refused($"no order of its fragments fits its ETag, and {cause}");
     }
 
-    private async Task<bool?> CopyOriginalAsync(string drives, StoredContent wrong, CancellationToken token)
+    private async Task<bool?> ReorderAsync(StoredContent wrong, RightContent right, CancellationToken token)
     {
-        using IImportSource source = services.Sources.Open(new(OwnDrives.Name, drives), keys: null, isPatient: false);
-        var bucket = new SourceBucket(wrong.First.Bucket.Name, HasVersions: true, false, false);
-        SourceVersion? original = (await source.ListKeyAsync(bucket, wrong.First.Key, token)).FirstOrDefault(
-            one => one.Obstacle is null && (one.ETag, one.SizeBytes) == (wrong.Version.ETag, wrong.Version.SizeBytes));
-        return original is null
-            ? null
-            : await ReplaceAsync(wrong, await source.OpenAsync(bucket, original, withContent: true, token), token);
-    }
-
-    private async Task<bool?> ReorderAsync(StoredContent wrong, CancellationToken token)
-    {
-        long[] parts = [.. wrong.Version.Parts.Select(part => part.SizeBytes).DefaultIfEmpty(wrong.Version.SizeBytes)];
-        int widthMax = _drives is [OwnDrives.Name] && services.Sources.Own is { } own
-            ? own.Paths.Count
-            : ShiftSearch.WidthMax;
-        var search = new ShiftSearch(wrong.Version.ETag, parts, wrong.OpenAsync);
-        string path = $"{wrong.First.Bucket.Name}/{wrong.First.Key}";
-        if (unordered.Contains(wrong.Version.Blob.Id)
-            || await search.FindAsync(path, widthMax, token) is not var (shift, guess))
+        if (unordered.Contains(wrong.Version.Blob.Id) || await right.FindOrderAsync(token) is not var (shift, guess))
         {
             unordered.Add(wrong.Version.Blob.Id);
             return null;
         }
 
         await using Stream misread = await wrong.OpenAsync(token);
-        return await ReplaceAsync(wrong, wrong.ToSource(new ReorderedContent(misread, parts, shift, guess)), token);
+        var reordered = new ReorderedContent(misread, right.Parts, shift, guess);
+        return await ReplaceAsync(wrong, wrong.ToSource(reordered), token);
     }
 
     private async Task<bool> ReplaceAsync(StoredContent wrong, SourceObject right, CancellationToken token)
