@@ -146,6 +146,14 @@ def originals_repair_what_no_order_can():
 
 
 @long_check
+def the_order_is_found_in_a_store_that_started_without_one_of_the_drives():
+    moved = Moved("dead", "d{1...4}", has_replica=False)
+    shutil.rmtree(moved.minio.folder / "d4")
+    moved.ambry.command[2] = str(moved.minio.folder / "d{1...3}")
+    repair(moved, frees=True)
+
+
+@long_check
 def the_rest_is_refused_and_named_until_it_is_replaced():
     moved = Moved("lost", "d{1...6}", has_replica=False)
     with moved.misread(frees=True) as wrong:

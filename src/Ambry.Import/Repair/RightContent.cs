@@ -18,8 +18,9 @@ internal sealed class RightContent(ImportServices services, MisreadScope scope, 
     public long[] Parts { get; } =
         ContentDigests.FindParts(stored.Version.ETag, stored.Version.SizeBytes, stored.Version.Parts).Sizes;
 
+    /// <summary>The store may have started without some of MinIO's drives. Blocks.</summary>
     private int WidthMax => Drives is [OwnDrives.Name] && services.Sources.Own is { } own
-        ? own.Paths.Count
+        ? own.Paths.Max(path => Drive.TryOpen(path, out _)?.Sets[0].Length ?? own.Paths.Count)
         : ShiftSearch.WidthMax;
 
     /// <summary>Returns null if these drives do not have it.</summary>
