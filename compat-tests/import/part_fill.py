@@ -119,6 +119,17 @@ def a_freeing_that_cannot_end_removes_nothing_and_coding_lets_it_end():
 
 
 @check
+def a_freeing_without_room_for_its_first_copy_does_not_begin():
+    with filled("stuck", 4, (MIB, 2 * MIB), 0.6, size="400M") as (minio, ambry, _):
+        ambry.command += ["--parity", "1"]
+        free = shutil.disk_usage(minio.drives()[0]).free
+        ambry.command[ambry.command.index("--import-reserve") + 1] = f"{3 * free // MIB}MiB"
+        assert "would not suffice" in until(ambry.start().hindrance, "the copy waits"), ambry.hindrance()
+        ambry.free().fails_with("the freeing cannot end")
+        assert not (ambry.folder / ".minio-freed").exists()
+
+
+@check
 def a_copy_that_cannot_end_takes_no_space_and_begins_once_there_is_room():
     with filled("half", 1, (MIB, 6 * MIB), 0.3) as (minio, ambry, fill):
         ballast = minio.drives()[0] / ".ballast"

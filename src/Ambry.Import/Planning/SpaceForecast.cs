@@ -22,6 +22,9 @@ internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
     private readonly Dictionary<string, (int BlockBytes, int FolderBytes)> _allocations = [];
     private (long Bytes, long Freed) _largest;
 
+    /// <summary>The files of the keys that need no copy, on all drives.</summary>
+    private long _readyBytes;
+
     /// <summary>On all disks together.</summary>
     public long NeededBytes => _atEnd.Bytes - (shape.Exists ? _now.Bytes : 0);
 
@@ -36,6 +39,7 @@ internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
         long bytes = key.Pending.Sum(version => Add(_atEnd, version));
         long freed = key.Refusals is [] ? AddFiles(key.Versions) : 0;
         _largest = bytes > _largest.Bytes ? (bytes, freed) : _largest;
+        _readyBytes += key.Pending is [] ? freed : 0;
     }
 
     /// <summary>Judges by the present free space. Blocks.</summary>
@@ -61,6 +65,9 @@ internal sealed class SpaceForecast(StoreShape shape, DriveRoom room)
 
             // The largest key lies twice on the disk for a moment. The freeing may take it first or last.
             long lowest = (long)Math.Max(disk.FreeBytes - (_largest.Bytes * share), freed - (_largest.Freed * share));
+
+            // Only the keys that need no copy, and a compaction, make room for the first one.
+            lowest = Math.Min(lowest, disk.FreeBytes + (long)((_readyBytes + _now.UnusedBytes) * share));
             verdict = verdict with
             {
                 Copy = Worse(verdict.Copy, copied, Math.Max(disk.ReserveBytes, headroom) - copied),
