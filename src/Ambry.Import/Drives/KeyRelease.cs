@@ -97,8 +97,12 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
             // No check recognises the wrong bytes in a copy in parts, which is how clients move a large object.
             return receipt?.Version != Receipt.OfVersion(version)
                     ? "it has no copy here, as after a conflict with a change here or after a lifecycle rule"
-                : receipt is { Check: ContentCheck.WrongETag, IsFromServer: false } && IsRenumbered(version)
+                : receipt.IsFromServer || !IsRenumbered(version) ? null
+                : receipt.Check == ContentCheck.WrongETag
                     ? "release 0.4.0 served wrong bytes of it until it was moved, changed or deleted here; "
+                        + "see docs/operations/minio-repair.md"
+                : receipt.Check == ContentCheck.Unknown
+                    ? "no check confirmed its copy before that was moved, changed or deleted here; "
                         + "see docs/operations/minio-repair.md"
                 : null;
         }
