@@ -85,6 +85,26 @@ def in_another_store_too_a_problem_holds_only_its_bucket():
             assert held(ambry) == ["bad"]
 
 
+@long_check
+def the_freeing_ends_although_clients_replaced_renumbered_keys_before_their_copy():
+    keys = [f"key-{number}" for number in range(6)]
+    with Owner("replaced", "d{1...4}") as minio:
+        make_bucket(minio.s3, "media")
+        for key in keys:
+            put(minio.s3, "media", key, BODY)
+            headers = {"x-amz-copy-source": f"media/{key}", "x-amz-metadata-directive": "REPLACE"}
+            minio.s3.send("PUT", "media", key, headers=headers).expect()
+    minio.retire()
+    with Successor("before-room", minio, NO_ROOM) as ambry:
+        for deleted, overwritten in zip(keys[:3], keys[3:], strict=True):
+            delete(ambry.s3, "media", deleted)
+            put(ambry.s3, "media", overwritten, b"new")
+    with Successor("on-replaced", minio) as ambry:
+        assert not (problems := ambry.settle()), problems
+        ambry.free().succeeds()
+        assert not minio.object_folders()
+
+
 @check
 def clients_change_keys_that_have_not_arrived_while_the_copy_waits():
     with Owner("waiting", "data") as minio:

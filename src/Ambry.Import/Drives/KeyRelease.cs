@@ -1,4 +1,5 @@
 using Ambry.Import.Copying;
+using Ambry.Import.Repair;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
@@ -101,7 +102,7 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
                 : receipt.Check == ContentCheck.WrongETag
                     ? "release 0.4.0 served wrong bytes of it until it was moved, changed or deleted here; "
                         + "see docs/operations/minio-repair.md"
-                : receipt.Check == ContentCheck.Unknown
+                : receipt.Check == ContentCheck.Unknown && await IsOfEarlierMoveAsync(receipt, token)
                     ? "no check confirmed its copy before that was moved, changed or deleted here; "
                         + "see docs/operations/minio-repair.md"
                 : null;
@@ -112,6 +113,10 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
                 ? "its tags or lock differ"
             : await CompareContentAsync(version, state.Find(version)!, token);
     }
+
+    /// <summary>A version that a client replaced before its copy has the same receipt as an unchecked copy.</summary>
+    private async Task<bool> IsOfEarlierMoveAsync(Receipt receipt, CancellationToken token) =>
+        (await MisreadScope.FindAsync(services, token))?.HasIssued(receipt) == true;
 
     /// <summary>Both sides came from one decoder, so a digest or MinIO's second record must confirm it.</summary>
     private async Task<string?> CompareContentAsync(SourceVersion version, ObjectVersion local, CancellationToken token)
