@@ -19,14 +19,14 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     private readonly ObjectStore _store;
     private readonly ShardedMetadataStore _metadata;
     private readonly FallbackSources _sources;
-    private readonly Pulls _pulls = new();
+    private readonly Pulls _pulls;
     private readonly FallbackKeys _keys;
 
     public FallbackStore(ImportServices services)
     {
         _misreads = services.Misreads;
         (_services, _store, _metadata) = (services, services.Store, services.Metadata);
-        _sources = new FallbackSources(services);
+        (_sources, _pulls) = (new FallbackSources(services), new Pulls(services.Time));
         _keys = new FallbackKeys(services, _pulls);
     }
 

@@ -3,6 +3,7 @@ using Ambry.Import.Drives;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Polly;
 
 namespace Ambry.Import.Fallback;
 
@@ -10,7 +11,7 @@ namespace Ambry.Import.Fallback;
 /// Copies the versions that clients ask for. A copy goes on when its client gives up, so that a retry joins it. Thread
 /// safe, under <c>_gate</c>. Dispose stops the copies and waits for them.
 /// </summary>
-internal sealed class Pulls : IAsyncDisposable
+internal sealed class Pulls(TimeProvider time) : IAsyncDisposable
 {
     /// <summary>More than the requests that one gateway works on at once; further ones get 503.</summary>
     private const int RunningMax = 1024;
@@ -23,6 +24,10 @@ internal sealed class Pulls : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<(BucketId, ObjectKey, string?), Task<KeyOutcome>> _running = [];
     private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>An election interrupts a write, and a read must not fail for a copy that it did not ask for.</summary>
+    private readonly ResiliencePipeline _retries =
+        Retries.Create(Retries.Some, fault => fault is StoreException { Error: ObjectError.Unavailable }, time).Build();
 
     /// <summary>Returns once the versions are here, or a client has changed the key.</summary>
     /// <param name="only">Null for all versions.</param>
@@ -82,7 +87,8 @@ internal sealed class Pulls : IAsyncDisposable
             {
                 // A marked key is not looked at again, so it needs the locks that were set since an earlier run.
                 var work = new KeyWork { Only = id, Refreshes = id is null };
-                return await copier.CopyAsync(key, listed, work, _stop.Token);
+                return await _retries.ExecuteAsync(
+                    async stop => await copier.CopyAsync(key, listed, work, stop), _stop.Token);
             }
             finally
             {
