@@ -113,10 +113,13 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
             return 0;
         }
 
-        Report(_drives.Hindrance is var (problem, remedy) ? $"{problem}. {remedy}"
-            : last is { Kind: not ImportJobs.FreeKind, End: { Outcome: JobOutcome.Found } } && last != _earlier
+        (string Problem, string Remedy)? hindrance = _drives.Hindrance;
+        Report(
+            hindrance?.Problem
+            ?? (last is { Kind: not ImportJobs.FreeKind, End: { Outcome: JobOutcome.Found } } && last != _earlier
                 ? $"Not everything on MinIO's drives has arrived; see 'ambryctl mapping job {last.Id}'."
-                : null);
+                : null),
+            hindrance?.Remedy);
         if (last != _warnedOfUsers && ImportJobs.DescribeMissingUsers(last) is { } missing)
         {
             _warnedOfUsers = last;
@@ -240,11 +243,12 @@ internal sealed class DriveMove(ImportServices services, INodeComponents node, I
         await DriveState.ChangeAsync(services, old => old with { IsSetUp = true }, token);
     }
 
-    private void Report(string? line)
+    /// <param name="remedy">Its figures follow the free space, so only a new problem is logged.</param>
+    private void Report(string? line, string? remedy = null)
     {
         if (line is not null && line != _logged)
         {
-            Log.DrivesNeedAttention(logger, line);
+            Log.DrivesNeedAttention(logger, remedy is null ? line : $"{line}. {remedy}");
         }
 
         _logged = line;
