@@ -88,7 +88,7 @@ def python_manages_service_accounts():
 
 @check
 def python_assumes_a_role_without_a_region():
-    assert may_read(AssumeRoleProvider(ENDPOINT, *ANN))
+    assert may_read(AssumeRoleProvider(sts_endpoint=ENDPOINT, access_key=ANN[0], secret_key=ANN[1]))
 
 
 @check
