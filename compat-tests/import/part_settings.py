@@ -9,6 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import slapd
+from aging import RELEASES
 from checks import check, long_check
 from client import tagging
 from drives import NO_ROOM, OWN, Owner, Successor
@@ -158,7 +159,7 @@ def a_disabled_root_stops_the_start_until_a_variable_enables_it():
 
 @long_check
 def the_defaults_of_no_release_count_as_a_setting():
-    for program in Path(shutil.which("minio")).parent.glob("minio*"):
+    for program in (Path(shutil.which(name)) for name in RELEASES):
         minio = Owner(program.name, "data")
         minio.command[0] = program
         with minio:
