@@ -129,7 +129,8 @@ def repair(moved, frees):
         if not frees:
             assert not (problems := ambry.settle()), problems
             # A copy in parts or an append may have spread the wrong bytes of a version that is gone.
-            ambry.free().fails_with("release 0.4.0 served wrong bytes of it")
+            # Its receipt says that it was wrong, or has no check if the old release's job found the copy first.
+            ambry.free().fails_with("was moved, changed or deleted here; see docs/operations/minio-repair.md")
             assert (kept := {folder.split("/")[2] for folder in moved.minio.object_folders()}) == set(wrong[:4]), (kept, wrong)
         ambry.ctl("mapping", "verify").exits(0)
         assert not moved.wrong()
