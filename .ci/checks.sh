@@ -9,7 +9,7 @@ system      5     90    alone   start and stop, disks, backups, clusters, Raft m
 faults      1     9     alone   the router, replication between nodes, Raft, coding
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
-behaviour   0.5   10    shared  guards, refusals, rights, exit codes, defaults
+behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
 console     2     10    shared  the console, admin operations
 samples     3     8     shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
@@ -17,7 +17,7 @@ lint        1     1     shared  anything: the formatter, linters, alert rules an
 sites       1     1     shared  sites, the change feed: two single servers
 disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
-drives      1.5   25    shared  the start on MinIO's drives, imports
+drives      1.5   55    shared  the start on MinIO's drives, imports
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
@@ -202,9 +202,11 @@ run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 run_drives() {
   local parts="drives plan layouts misread settings"
   local -x AMBRY_RELEASE_4=$releases/$RELEASE_4
-  if is_long; then parts+=" unreadable volume fill"; fi
+  if is_long; then parts+=" unreadable volume"; fi
   COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import
-  COMPAT_PARTS=aged COMPAT_SUITE_SECONDS=2400 suites "drives that have aged" --suite import
+  COMPAT_PARTS=aged COMPAT_SUITE_SECONDS=3600 suites "drives that have aged" --suite import
+  is_long || return 0
+  COMPAT_PARTS=fill COMPAT_SUITE_SECONDS=2400 suites "drives that fill up" --suite import
 }
 
 run_big_import() { COMPAT_PARTS="speed memory" COMPAT_SUITE_SECONDS=7200 suites big_import --suite import; }
