@@ -23,6 +23,7 @@ internal sealed class MisreadWorker(ImportServices services, bool isShared)
         services.Metadata.Settings, $"{MisreadState.Name}/lease", services.Ids.NextId(), services.Time, isShared);
 
     private (long Since, TimeSpan Length) _pause;
+    private bool _hasPassed;
 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
@@ -34,10 +35,11 @@ internal sealed class MisreadWorker(ImportServices services, bool isShared)
         }
 
         var pass = new MisreadPass(services, scope, last, new VersionRepair(services, scope, _unordered));
-        await _lease.TryRunAsync(pass.RunAsync, token);
+        bool isRepeated = _hasPassed;
+        _hasPassed |= await _lease.TryRunAsync(pass.RunAsync, token);
 
-        // A pass that repaired something says little about the cost of the next one.
-        if ((await FindWorkAsync(token))?.State.Repaired == last.Repaired)
+        // A pass that repaired something, or that filled the caches, says little about the cost of the next one.
+        if ((await FindWorkAsync(token))?.State.Repaired == last.Repaired && isRepeated)
         {
             TimeSpan pause = PauseFactor * services.Time.GetElapsedTime(start);
             _pause = (services.Time.GetTimestamp(), pause < PauseMax ? pause : PauseMax);
