@@ -79,7 +79,8 @@ def listings_show_what_the_caller_may_read(s3):
         yield details(s3, f"/shown?{query}").gives("X-Amz-Meta-Job-Id")
         yield details(s3, f"/shown?{query}", keys=lister).gives("('a', None, [])")
     cleaner = user(s3, "cleaner", allow("s3:ListBucket s3:GetBucketLocation s3:GetObject s3:DeleteObject", "shown", "shown/*"))
-    yield s3.mc("find s3/shown --tags k=", keys=cleaner).differs("Listings with metadata", "fails")
+    # Versioning can bring a deletion back, so the search gets MinIO's answer, but without the locks that it may not read.
+    yield s3.mc("find s3/shown --tags k=", keys=cleaner).differs("Listings with metadata", '"key": "s3/shown/a"')
 
 
 @covers("Listings with metadata")
@@ -95,7 +96,7 @@ def a_mirror_copies_what_its_user_may_read(s3):
         return Step(f"the mirror of {name}", str([path.name for path in (s3.folder / name).iterdir()]))
 
     yield mirror("fetcher").gives("['open']")
-    yield mirror("mover", allow("s3:DeleteObject", "partly/open")).differs("Listings with metadata", "[]")
+    yield mirror("mover", allow("s3:DeleteObject", "partly/open")).gives("['open']")
     yield mirror("tagmover", allow("s3:DeleteObject s3:GetObjectTagging", "partly/open")).gives("['open']")
 
 
