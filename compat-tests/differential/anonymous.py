@@ -1,8 +1,9 @@
 """What an unsigned caller can do at each level of `mc anonymous set`."""
+import json
 import re
 
 from steps import Step, case
-from stores import outcome_of
+from stores import allow, outcome_of, policy
 
 
 def unsigned_use(s3, bucket):
@@ -25,6 +26,16 @@ def unsigned_use(s3, bucket):
         body = f"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{tag}</ETag></Part></CompleteMultipartUpload>"
         yield Step("its end", s3.request("POST", path, None, body=body).outcome).gives("ok")
         yield Step("its content", s3.send("GET", f"/{bucket}/dir/large")[2]).gives("part")
+
+
+@case
+def a_forwarding_header_gives_no_right(s3):
+    s3.prepare("mb s3/office")
+    s3.send("PUT", "/office/key", body="text")
+    rule = allow("s3:GetObject", "office/*", Principal="*", Condition={"IpAddress": {"aws:SourceIp": "203.0.113.9/32"}})
+    yield s3.request("PUT", "/office?policy=", body=json.dumps(policy(rule))).gives("ok")
+    yield s3.request("GET", "/office/key", None).gives("403")
+    yield s3.request("GET", "/office/key", None, headers={"x-forwarded-for": "203.0.113.9"}).differs("Proxies", "403")
 
 
 def add(level, prefix):
