@@ -100,11 +100,11 @@ internal static class StoreStatusCommand
 
         foreach (StatusFinding finding in summary.Findings)
         {
-            await output.WriteLineAsync($"{finding.Severity}: {finding.Node ?? "store"}: {finding.Problem}");
+            await output.WriteLineAsync($"{finding.Severity}: {SubjectOf(finding, summary)}: {finding.Problem}");
             await output.WriteLineAsync($"  {finding.Remedy}\n  See docs/{finding.Page}\n");
         }
 
-        var table = new TextTable("NODE", "STATE", "ROLES", "VERSION", "REPLICAS", "STORED");
+        var table = new TextTable("NODE", "STATE", "ROLES", "VERSION", "REPLICAS", "STORED", "FREE", "FOLDER");
         foreach (NodeSummary node in summary.Nodes)
         {
             ReplicaTotals? replicas = node.Report?.Replicas is { Count: > 0 } totals ? totals : null;
@@ -114,7 +114,9 @@ internal static class StoreStatusCommand
                 string.Join(",", node.Report?.Roles ?? ["-"]),
                 node.Report?.Version ?? "-",
                 replicas is null ? "-" : $"{replicas.Count - replicas.NotServing.Count} of {replicas.Count}",
-                replicas is null ? "-" : Formats.Bytes(replicas.UsedBytes));
+                replicas is null ? "-" : Formats.Bytes(replicas.UsedBytes),
+                node.Report?.Disks is [_, ..] disks ? Formats.Bytes(disks.Sum(disk => disk.FreeBytes)) : "-",
+                node.Folder ?? (node.Report?.Disks is [var only] ? only.MountPath : "-"));
         }
 
         await table.PrintAsync(output);
@@ -126,6 +128,13 @@ internal static class StoreStatusCommand
             await output.WriteLineAsync(note);
         }
     }
+
+    /// <summary>A process reports on all its folders under the name of its first disk, which may be healthy.</summary>
+    private static string SubjectOf(StatusFinding finding, StatusSummary summary) =>
+        summary.Nodes.FirstOrDefault(node => node.Name == finding.Node) is { Machine: { } machine }
+        && finding.Kind is "diskSet" or "sharedDevice"
+            ? machine
+            : finding.Node ?? "store";
 
     private static async Task PrintNodeAsync(ProcessReport report, TextWriter output)
     {

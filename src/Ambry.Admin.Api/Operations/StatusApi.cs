@@ -90,6 +90,9 @@ public sealed record NodeSummary(
 
     /// <summary>Null if the cluster map names none.</summary>
     public string? Machine { get; init; }
+
+    /// <summary>The folder of a set's disk, also of a missing one if it was seen before; otherwise null.</summary>
+    public string? Folder { get; init; }
 }
 
 /// <summary>A process's report about itself. Peers of different releases exchange it.</summary>

@@ -12,6 +12,12 @@ internal static class ClusterRules
     private const double WritableShareMin = 0.15;
     public const int EntriesBehindMax = 10_000;
 
+    public static readonly StatusFinding MetadataUnknown = Attention(
+        "metadataUnknown",
+        "The metadata replicas did not report their state in time",
+        "Run `ambryctl mapping status` against one of them.",
+        "metadata.md#status");
+
     /// <summary>Returns the findings, the worst first.</summary>
     /// <param name="nodes">This process comes first.</param>
     /// <param name="layout">Null for a process without peers, whose readiness covers its partitions.</param>

@@ -29,6 +29,8 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
 
     private static readonly TimeSpan ProofPause = TimeSpan.FromMilliseconds(300);
 
+    private static readonly StatusFinding[] None = [];
+
     /// <summary>A silent node keeps its last figures, so that an outage does not look like deleted data.</summary>
     private readonly ConcurrentDictionary<DataNodeId, StoreCapacity> _capacities = new();
 
@@ -69,12 +71,10 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
     {
         ClusterLayout layout = view.Node.Maps.Live.Current.Layout;
         Task<NodeSummary[]> asking = AskProbedAsync(token);
-        Task<StatusFinding[]> ofSite = SiteRules.AskAsync(view, AnswerLimit, token);
-        Task<StatusFinding[]?> ofTargets = TryInTimeAsync(limit => TargetRules.AskAsync(view, limit), token);
-        Task<StatusFinding[]?> ofImports = TryInTimeAsync(limit => ImportRules.AskAsync(view, limit), token);
-        Task<SpaceReport?> space = TryInTimeAsync<SpaceReport>(limit => SpaceReports.AskAsync(view, limit)!, token);
-        Task<string[]?> plain = TryInTimeAsync(limit => IdentityRules.FindPlainSecretsAsync(view.Node, limit), token);
-        Task<string[]?> proxied = TryInTimeAsync(limit => ProxyAdvice.FindAsync(view, limit), token);
+        using CheckRunner checks = new(view.Time), advice = new(view.Time);
+        Task<StatusFinding[]> asked = checks.RunAsync(StatusChecks.All, view, token);
+        Task<string[]> advised = advice.RunAsync(StatusChecks.Advice, view, token);
+        Task<SpaceReport?> space = advice.RunAsync("undo's space", limit => SpaceReports.AskAsync(view, limit), token);
         MetadataReport? metadata = await TryAskMetadataAsync(token);
         NodeSummary[] members = await AskAllAsync(MembersOf(metadata).Except(DataNodes()), token);
         NodeSummary[] others = await asking;
@@ -87,25 +87,26 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         LayoutStep? shards = ShardProgress.Of(layout, condition, groups, view.Node.MetadataStore.Placement);
         LayoutProgress? progress = LayoutProgress.Of(layout, condition, groups, shards);
         NodeSummary[] nodes = [.. answers.DistinctBy(node => node.Name).Select(ShareOf).Select(Locate)];
+        nodes = Layout?.HardwareLayout.DiskSet is null ? nodes : Array.ConvertAll(nodes, WithFolder);
         List<StatusFinding> findings =
-            [.. ClusterRules.Check(nodes, Layout, metadata), .. ClusterRules.CheckLayout(layout, tolerance, progress)];
-        foreach (StatusFinding finding in (await ofSite).Concat(await ofTargets ?? []))
+        [
+            .. CheckRunner.Run("the nodes", () => ClusterRules.Check(nodes, Layout, metadata)),
+            .. CheckRunner.Run("the layout", () => ClusterRules.CheckLayout(layout, tolerance, progress)),
+            .. CheckRunner.Run("the tiers", () => TierRules.Check(_tiers)),
+            .. CheckRunner.Run("the identities", () => IdentityRules.Check(view.Node.Iam?.Keys.Iam)),
+            .. metadata is null && view.Node.MetadataStore.Store is not null ? [ClusterRules.MetadataUnknown] : None,
+        ];
+
+        // These findings name the reason why checks cannot end.
+        bool hasOutage = findings.Any(finding => finding.Kind is "noLeader" or "metadataUnknown");
+        if (hasOutage)
         {
-            findings.Insert(finding.Severity == StatusSummary.Failing ? 0 : findings.Count, finding);
+            checks.Hurry();
+            advice.Hurry();
         }
 
-        findings.AddRange(TierRules.Check(_tiers));
-        findings.AddRange([.. await ofImports ?? [], .. IdentityRules.Check(view.Node.Iam?.Keys.Iam)]);
+        findings.AddRange([.. await asked, .. hasOutage ? None : checks.Unknown]);
         findings = [.. findings.OrderBy(finding => finding.Severity != StatusSummary.Failing)];
-        if (metadata is null && view.Node.MetadataStore.Store is not null)
-        {
-            findings.Add(Findings.Attention(
-                "metadataUnknown",
-                "The metadata replicas did not report their state in time",
-                "Run `ambryctl mapping status` against one of them.",
-                "metadata.md#status"));
-        }
-
         if (findings is [] && tolerance.State is FaultTolerance.Degraded or FaultTolerance.Unavailable)
         {
             findings.Add(Findings.Attention(
@@ -115,7 +116,8 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
                 "status.md#fault-tolerance"));
         }
 
-        string?[] notes = [.. NotesOn(metadata), .. await plain ?? [], .. await proxied ?? []];
+        SpaceReport? kept = await space;
+        string?[] notes = [.. NotesOn(metadata), .. await advised, .. advice.Unknown.Select(one => one.Problem)];
         notes = [.. notes.Union(answers.SelectMany(node => node.Report?.Notes ?? [])).Take(Findings.CountMax)];
         string verdict = findings is [var worst, ..] ? worst.Severity : StatusSummary.Well;
         return new(
@@ -124,7 +126,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             Tolerance = tolerance,
             Progress = progress,
             Tiers = _tiers,
-            Space = await space,
+            Space = kept,
         };
     }
 
@@ -244,9 +246,16 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
         };
     }
 
+    private NodeSummary WithFolder(NodeSummary node) => node with
+    {
+        Folder = view.Node.Folders.FirstOrDefault(folder => $"{folder.Node}" == node.Name)?.Folder
+            ?? (node.Report?.Disks is [var disk] ? disk.MountPath : _paths.GetValueOrDefault(node.Name)),
+    };
+
     private string?[] NotesOn(MetadataReport? metadata) =>
     [
         network is null ? null : "Gateways without disks or metadata are checked only when you ask them directly.",
+        view.Node.ServesS3 ? null : "Sites, targets, imports and inventories are checked only when you ask a gateway.",
         metadata is null ? "The metadata store is not checked, because this process has no answer from it." : null,
     ];
 

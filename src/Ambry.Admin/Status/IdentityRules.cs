@@ -36,19 +36,9 @@ internal static class IdentityRules
             "status.md#the-verdict");
 
     /// <summary>Returns a note if secrets are stored in plain text, and otherwise none.</summary>
-    public static async ValueTask<string[]> FindPlainSecretsAsync(INodeComponents node, CancellationToken token)
-    {
-        try
-        {
-            return node is { Seal.IsAlone: false, Local.Set: null, Iam: { } iam }
-                && await SealingRecord.FindAsync(iam.Settings, token) is null
-                ? ["Secrets are stored in plain text, also in backups. Set keyRing and run `ambryctl credential seal`."]
-                : [];
-        }
-        catch (IOException)
-        {
-            // An outage of the metadata store has its own findings.
-            return [];
-        }
-    }
+    public static async ValueTask<string[]> FindPlainSecretsAsync(ProcessView view, CancellationToken token) =>
+        view.Node is { Seal.IsAlone: false, Local.Set: null, Iam: { } iam }
+        && await SealingRecord.FindAsync(iam.Settings, token) is null
+            ? ["Secrets are stored in plain text, also in backups. Set keyRing and run `ambryctl credential seal`."]
+            : [];
 }

@@ -74,7 +74,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
                 : null,
             [.. nodes.SelectMany(node => node.Status.Disks)],
             TotalsOf(replicas),
-            [.. ProcessRules.Check(facts).Concat(findings).Take(Findings.CountMax)],
+            CheckRunner.Run("this process", () => ProcessRules.Check(facts).Concat(findings)
+                .OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(Findings.CountMax)),
             ReadBackupAge(),
             hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null)
         {

@@ -67,7 +67,7 @@ internal static class ProcessRules
     public static IEnumerable<StatusFinding> CheckNode(NodeStatus status) =>
     [
         .. status.Disks.Select(CheckDisk).OfType<StatusFinding>(),
-        .. CheckReplicas(status.Replicas),
+        .. CheckReplicas(status.Replicas, [.. status.Disks.Where(disk => disk.State == "full")]),
         .. CheckPeers(status.Replicas),
     ];
 
@@ -87,7 +87,7 @@ internal static class ProcessRules
         _ => null,
     };
 
-    private static IEnumerable<StatusFinding> CheckReplicas(IReadOnlyList<ReplicaStatus> replicas)
+    private static IEnumerable<StatusFinding> CheckReplicas(IReadOnlyList<ReplicaStatus> replicas, DiskStatus[] full)
     {
         ILookup<string, ReplicaStatus> byState = replicas.ToLookup(StateOf);
         if (byState[Down].FirstOrDefault() is { } down)
@@ -99,7 +99,15 @@ internal static class ProcessRules
                 "troubleshooting.md#the-server-is-not-ready");
         }
 
-        if (byState.Contains(CatchingUp))
+        if (full.FirstOrDefault(disk => byState[CatchingUp].Any(one => one.MountPath == disk.MountPath)) is { } small)
+        {
+            yield return Attention(
+                "replicaCatchingUp",
+                $"The disk {small.MountPath} is too small to finish copying {PartitionsOf(byState[CatchingUp])}",
+                "Waiting does not help. Replace it with a larger one, add disks, or delete objects.",
+                "disk-sets.md#replace-a-disk");
+        }
+        else if (byState.Contains(CatchingUp))
         {
             yield return Attention(
                 "replicaCatchingUp",

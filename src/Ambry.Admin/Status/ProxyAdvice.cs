@@ -33,25 +33,17 @@ internal static class ProxyAdvice
     private static async Task<List<string>> FindBucketsAsync(ProcessView view, CancellationToken token)
     {
         List<string> names = [];
-        try
+        foreach (BucketRecord bucket in await view.Store.ListBucketsAsync(token))
         {
-            foreach (BucketRecord bucket in await view.Store.ListBucketsAsync(token))
+            if (!BucketSource.MayBeMinio(bucket)
+                && await view.Store.FindBucketSettingAsync(bucket, BucketSettingNames.Policy, token) is { } text
+                && Policy.NamesAddress(Encoding.UTF8.GetString(text.Span)))
             {
-                if (!BucketSource.MayBeMinio(bucket)
-                    && await view.Store.FindBucketSettingAsync(bucket, BucketSettingNames.Policy, token) is { } text
-                    && Policy.NamesAddress(Encoding.UTF8.GetString(text.Span)))
-                {
-                    names.Add(bucket.Name);
-                }
+                names.Add(bucket.Name);
             }
+        }
 
-            return names;
-        }
-        catch (IOException)
-        {
-            // An outage of the metadata store has its own findings.
-            return names;
-        }
+        return names;
     }
 
     private static IEnumerable<string> FindEntities(IamAccount account)

@@ -4,7 +4,7 @@ using Ambry.Objects;
 
 namespace Ambry.Admin.Status;
 
-/// <summary>Finds the scanners that this gateway lacks, and broken ones. It connects to none. Stateless.</summary>
+/// <summary>Finds the scanners that this gateway lacks or cannot reach, and broken ones. Stateless.</summary>
 internal static class ScannerRules
 {
     public static IEnumerable<StatusFinding> FindBroken(Scanners? scanners) => (scanners?.Defects ?? [])
@@ -15,6 +15,20 @@ internal static class ScannerRules
             "Check its engine, signatures and limits, then run `ambryctl scan status`.",
             "upload-checks.md#tests"));
 
+    /// <exception cref="IOException">The metadata store does not answer.</exception>
+    public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token) =>
+        view.Node.Scanners is not { } scanners ? [] :
+        [
+            .. await CheckAsync(view, token),
+            .. (await scanners.ListOutagesAsync(token)).Select(outage => new StatusFinding(
+                StatusSummary.Attention,
+                "scannerUnavailable",
+                Findings.Clip($"The scanner {outage.Scanner} is unavailable: {outage.Fault}."),
+                "Start it, or check its address. Until then, its buckets refuse uploads or accept them unchecked.",
+                "upload-checks.md#tests")),
+        ];
+
+    /// <summary>Finds the missing scanners.</summary>
     /// <exception cref="IOException">The metadata store does not answer.</exception>
     public static async Task<StatusFinding[]> CheckAsync(ProcessView view, CancellationToken token)
     {

@@ -12,28 +12,11 @@ internal static class SiteRules
 
     private static readonly TimeSpan AtRiskAgeMax = TimeSpan.FromMinutes(15);
 
-    /// <summary>Adds those of scanners. Returns none without the metadata store, which has its own findings.</summary>
-    public static async Task<StatusFinding[]> AskAsync(ProcessView view, TimeSpan limit, CancellationToken token)
-    {
-        using var timer = new CancellationTokenSource(limit, view.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, token);
-        try
-        {
-            if (view.Node.Sites is not { } sites)
-            {
-                return [];
-            }
-
-            StatusFinding[] ofScanners = await ScannerRules.CheckAsync(view, either.Token);
-            return await sites.ReadReportAsync(either.Token) is { } report
-                ? [.. Check(report, view.Time.GetUtcNow()), .. ofScanners]
-                : ofScanners;
-        }
-        catch (Exception fault) when (fault is IOException or OperationCanceledException)
-        {
-            return [];
-        }
-    }
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token) =>
+        view.Node.Sites is { } sites && await sites.ReadReportAsync(token) is { } report
+            ? [.. Check(report, view.Time.GetUtcNow())]
+            : [];
 
     public static IEnumerable<StatusFinding> Check(SiteReport report, DateTimeOffset now)
     {

@@ -11,25 +11,16 @@ internal static class TargetRules
 {
     private const int DoubtsMax = 20;
 
-    /// <summary>Returns none without the metadata store, which has its own findings.</summary>
-    public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token)
-    {
-        try
-        {
-            return view.Node.Targets is not { Feed.IsOn: true } host ? [] :
-            [
-                .. (await FeedSurvey.TakeAsync(host.Services, token)).Readers.SelectMany(Check),
-                .. (await host.Rules.ListAsync(token)).Take(DoubtsMax).Select(Describe),
-                .. (await TargetReports.ListEventRulesAsync(host.Services.Metadata, token))
-                    .Where(one => one.Rule.Events.All(EventNames.IsUnreported)).Take(DoubtsMax)
-                    .Select(one => DescribeSilent(one.Bucket, one.Rule)),
-            ];
-        }
-        catch (IOException)
-        {
-            return [];
-        }
-    }
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public static async ValueTask<StatusFinding[]> AskAsync(ProcessView view, CancellationToken token) =>
+        view.Node.Targets is not { Feed.IsOn: true } host ? [] :
+        [
+            .. (await FeedSurvey.TakeAsync(host.Services, token)).Readers.SelectMany(Check),
+            .. (await host.Rules.ListAsync(token)).Take(DoubtsMax).Select(Describe),
+            .. (await TargetReports.ListEventRulesAsync(host.Services.Metadata, token))
+                .Where(one => one.Rule.Events.All(EventNames.IsUnreported)).Take(DoubtsMax)
+                .Select(one => DescribeSilent(one.Bucket, one.Rule)),
+        ];
 
     private static StatusFinding Describe(RuleDoubt doubt) => Findings.Attention(
         "replicationRights",

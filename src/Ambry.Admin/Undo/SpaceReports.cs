@@ -10,6 +10,7 @@ namespace Ambry.Admin.Undo;
 internal static class SpaceReports
 {
     /// <summary>Returns null unless this process reaches every shard.</summary>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
     public static async ValueTask<SpaceReport?> AskAsync(ProcessView view, CancellationToken token)
     {
         if (view.Node.MetadataStore.Store is not { } store
@@ -18,17 +19,9 @@ internal static class SpaceReports
             return null;
         }
 
-        try
-        {
-            await store.Trash.RefreshAsync(token);
-            var answers = await view.Monitor.Disks.AskAsync(new(), token);
-            return await OfAsync(store, tallies, answers.Processes, view.Time.GetUtcNow(), token);
-        }
-        catch (IOException)
-        {
-            // The metadata store has its own findings.
-            return null;
-        }
+        await store.Trash.RefreshAsync(token);
+        var answers = await view.Monitor.Disks.AskAsync(new(), token);
+        return await OfAsync(store, tallies, answers.Processes, view.Time.GetUtcNow(), token);
     }
 
     public static async Task<SpaceReport> OfAsync(

@@ -25,6 +25,7 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
     private volatile bool _mustFind = services.Options.EicarRequired.Contains(address.Name);
     private volatile bool _isRecalled;
     private volatile bool _isRecorded;
+    private volatile bool _hasFailed;
 
     private enum State
     {
@@ -51,7 +52,15 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
         _ => null,
     };
 
-    public void NoteFault() => Interlocked.CompareExchange(ref _state, State.Unknown, State.Finds);
+    public void NoteFault()
+    {
+        _hasFailed = true;
+        Interlocked.CompareExchange(ref _state, State.Unknown, State.Finds);
+    }
+
+    /// <summary>Tests the scanner again if it has failed since its last test. Returns null if it answers.</summary>
+    public async Task<string?> FindOutageAsync(CancellationToken token) =>
+        _hasFailed && await RunSmallAsync().WaitAsync(token) is var fault && _hasFailed ? fault : null;
 
     /// <summary>Returns null if a clean verdict of the scanner counts, and else the reason.</summary>
     public async ValueTask<string?> FindDoubtAsync(CancellationToken token)
@@ -131,10 +140,12 @@ internal sealed class ScannerTest(Scanner scanner, ScannerAddress address, ScanS
         if (!harmless.IsApproval || _isExempt)
         {
             NoteFault();
-            return harmless.Outcome == ScanOutcome.Clean ? null : harmless.Detail;
+            _hasFailed = harmless.Outcome != ScanOutcome.Clean;
+            return _hasFailed ? harmless.Detail : null;
         }
 
         ScanVerdict marked = await scanner.ProbeAsync([TestFiles.Eicar]);
+        _hasFailed = false;
         switch (marked)
         {
             case { Outcome: ScanOutcome.Rejected }:

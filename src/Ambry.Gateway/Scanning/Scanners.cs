@@ -50,6 +50,14 @@ public sealed class Scanners : IDisposable
     public async Task<string?> ProbeAsync(string name, CancellationToken token) =>
         Find(name).Test is { } test ? await test.RunAsync(isThorough: true, token) : Scanner.Unlisted;
 
+    /// <summary>Tests only the scanners whose last test or scan failed, and returns those that still fail.</summary>
+    public async Task<(string Scanner, string Fault)[]> ListOutagesAsync(CancellationToken token)
+    {
+        var faults = await Task.WhenAll(Options.Scanners.Select(one => Find(one.Name).Test!.FindOutageAsync(token)));
+        return [.. Options.Scanners.Zip(faults).Where(one => one.Second is not null)
+            .Select(one => (one.First.Name, one.Second!))];
+    }
+
     /// <summary>Tests all scanners. Call it every <see cref="ScanOptions.TestInterval"/>.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {

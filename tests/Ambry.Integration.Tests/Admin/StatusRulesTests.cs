@@ -33,6 +33,12 @@ public sealed class StatusRulesTests
     }
 
     [Fact]
+    public void A_refill_that_has_filled_its_disk_is_not_worth_waiting_for() =>
+        ProcessRules.CheckNode(
+                new("n:1", 1, [Disk with { State = "full" }], [Replica with { State = ReplicaState.Bootstrap }]))
+            .Single(finding => finding.Kind == "replicaCatchingUp").Problem.ShouldContain("/d is too small");
+
+    [Fact]
     public void Certificates_workers_and_counters_have_findings()
     {
         Check(Well with { CertificateEnds = [End(15), End(13), End(-1)] })

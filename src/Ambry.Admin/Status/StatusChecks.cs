@@ -1,0 +1,26 @@
+using Ambry.Admin.Api;
+
+namespace Ambry.Admin.Status;
+
+/// <summary>The checks that read the metadata store or ask other programs. They catch nothing. Immutable.</summary>
+internal static class StatusChecks
+{
+    public static readonly IReadOnlyList<StatusCheck<StatusFinding>> All =
+    [
+        new("the site", SiteRules.AskAsync),
+        new("the scanners", ScannerRules.AskAsync),
+        new("the targets", TargetRules.AskAsync),
+        new("the imports", ImportRules.AskAsync),
+        new("the inventories", InventoryRules.AskAsync),
+    ];
+
+    /// <summary>Their notes change no verdict.</summary>
+    public static readonly IReadOnlyList<StatusCheck<string>> Advice =
+    [
+        new("the sealing of secrets", IdentityRules.FindPlainSecretsAsync),
+        new("the addresses in policies", ProxyAdvice.FindAsync),
+    ];
+}
+
+/// <param name="Subject">Completes the phrase "the check of".</param>
+internal sealed record StatusCheck<T>(string Subject, Func<ProcessView, CancellationToken, ValueTask<T[]>> AskAsync);
