@@ -188,7 +188,8 @@ run_disks() {
     COMPAT_PARTS=overwrites COMPAT_SUITE_SECONDS=2400 suites "disks under overwrites" --suite disks
     COMPAT_PARTS=undo suites "disks with deleted objects" --suite disks
     COMPAT_PARTS=small suites "disks that are small" --suite disks
-    COMPAT_PARTS=tiers COMPAT_SUITE_SECONDS=2400 suites "disks that are fast" --suite disks
+    check "disks: the last release is built" build_release $RELEASE_4
+    AMBRY_RELEASE_4=$releases/$RELEASE_4 COMPAT_PARTS=tiers COMPAT_SUITE_SECONDS=2400 suites "disks that are fast" --suite disks
     COMPAT_PARTS="fast-set fast-cluster" suites "disks that are fast, added to 0.3.0" --suite release3
     COMPAT_PARTS=idle suites "disks of an idle set" --suite disks
     COMPAT_PARTS=alerts suites "disks under MinIO's alert rules" --suite disks

@@ -20,9 +20,9 @@ def until(condition, what, seconds=240, pause=0.5):
 class Server:
     """Starts at once. `host` is the start of a command line that runs on the server's machine."""
 
-    def __init__(self, name, arguments, host=(), admin="127.0.0.1:9001"):
+    def __init__(self, name, arguments, host=(), admin="127.0.0.1:9001", program=AMBRY):
         self.log = Path(f"{name}.log")
-        self._arguments, self._host, self._admin = arguments, list(host), admin
+        self._arguments, self._host, self._admin, self._program = arguments, list(host), admin, program
         self._status = None
         self.start()
 
@@ -35,7 +35,7 @@ class Server:
     def start(self):
         with self.log.open("a") as log:
             self._log_start = log.tell()
-            self._process = subprocess.Popen([*self._host, AMBRY, "server", *self._arguments], stdout=log, stderr=log)
+            self._process = subprocess.Popen([*self._host, self._program, "server", *self._arguments], stdout=log, stderr=log)
 
     def kill(self):
         self._process.kill()

@@ -6,18 +6,18 @@ from pathlib import Path
 
 from hardware import run
 from load import connect
-from server import Server
+from server import AMBRY, Server
 
 
 class Store:
     """The disks are numbered from 1, machine after machine. All machines listen on the loopback."""
 
-    def __init__(self, name, sizes, machines=1, variables=(), fast=(), flags=("--segment-size", "8MiB")):
+    def __init__(self, name, sizes, machines=1, variables=(), fast=(), flags=("--segment-size", "8MiB"), program=AMBRY):
         self.root = Path(name).absolute()
         self.disks, self.servers = {}, []
         self._machines, self._variables = machines, variables
         self._dead, self._ports = set(), []
-        self.fast, self._flags = fast, flags
+        self.fast, self._flags, self.program = fast, flags, program
         self.add(sizes)
 
     def __enter__(self):
@@ -43,7 +43,8 @@ class Store:
         line += [ "--metadata-shards", "2", "--log-level", "information"]
         self._ports = sorted({port for disk, port in ports.items() if disk not in self._dead})
         self.servers = [
-            Server(f"{self.root}-{port}", [*line, "--address", f"127.0.0.1:{port}"], ["env", *self._variables], f"127.0.0.1:{port + 1}")
+            Server(f"{self.root}-{port}", [*line, "--address", f"127.0.0.1:{port}"], ["env", *self._variables], f"127.0.0.1:{port + 1}",
+                   self.program)
             for port in self._ports]
 
     def start(self):

@@ -2,11 +2,13 @@
 
 import itertools
 import json
+import os
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from checks import IS_SHORT, MIB, check, content
 from contents import Contents
-from server import until
+from server import AMBRY, until
 from store import Store
 
 FAST_MIB = 512
@@ -58,6 +60,11 @@ def classes_and_buckets_choose_the_tier_and_a_flush_codes_large_objects():
         server.ctl("tier", "flush")
         assert stored_mib(store) == (0, 16) and mib_on_fast_disks(store) == 0
         assert all(s3.get_object(Bucket="media", Key=key)["Body"].read() == body for key in ("new", "rare", "copy", "shared", "slow"))
+        s3.create_bucket(Bucket="lists")
+        until(lambda: tiers(store)["takesLarge"], "the fast disks take large objects again")
+        before = stored_mib(store), tiers(store)["slow"]["storedBytes"]
+        s3.put_object(Bucket="lists", Key="two chunks", Body=content(4 * MIB + 1, 2))
+        assert stored_mib(store)[0] == before[0][0] + 12 and tiers(store)["slow"]["storedBytes"] > before[1], "the list is slow"
         until(lambda: has_fast_leaders(store), "the leaders are on fast disks")
 
 
@@ -105,7 +112,48 @@ def wipe_while_cooling(name, slow, fast, machines=1):
         contents.verify(store.endpoints())
 
 
+def lose_the_fast_disks_after_an_overflow(name, program):
+    """Other files fill the fast disks to 72 %, where they take only small blobs. So all chunks end on the slow disks."""
+    with tiered(name, 4, 3, program=program) as store:
+        s3, server = store.client(), store.servers[0]
+        s3.create_bucket(Bucket="media")
+        for disk in store.fast:
+            store.fill(disk, int(0.28 * FAST_MIB) * MIB)
+        objects = {}
+        while len(objects) < 60 or tiers(store)["takesLarge"]:
+            size = (9 * MIB, 8 * MIB + 1000)[len(objects) % 2 if program == AMBRY else 0]
+            objects[f"{len(objects)}"] = size
+            s3.put_object(Bucket="media", Key=f"{len(objects) - 1}", Body=content(size, size))
+        if program == AMBRY:
+            upload = {"Bucket": "media", "Key": "parts", "UploadId": s3.create_multipart_upload(Bucket="media", Key="parts")["UploadId"]}
+            body, objects["parts"] = content(5 * MIB + 9, 5 * MIB + 9), 5 * MIB + 9
+            parts = [{"PartNumber": number, "ETag": s3.upload_part(**upload, PartNumber=number, Body=part)["ETag"]}
+                     for number, part in enumerate((body[:-9], body[-9:]), 1)]
+            s3.complete_multipart_upload(**upload, MultipartUpload={"Parts": parts})
+        else:
+            store.kill()
+            store.program = AMBRY
+            store.start()
+            server = store.servers[0]
+        until(lambda: tiers(store).get("coolingPartitions") == 0 and tiers(store)["fast"]["storedBytes"] < 1024 * len(store.fast),
+              lambda: f"all has cooled: {tiers(store)}", 300)
+        server.wait_in_sync()
+        store.empty(store.fast)
+        subprocess.run([AMBRY, "restore", *(f"--data={folder}" for folder in store.disks.values())], check=True, capture_output=True)
+        store.start()
+        for key, size in objects.items():
+            assert s3.get_object(Bucket="media", Key=key)["Body"].read() == content(size, size), key
+
+
 if not IS_SHORT:
+    @check
+    def objects_that_have_cooled_need_no_fast_disk():
+        lose_the_fast_disks_after_an_overflow("lists", AMBRY)
+
+    @check
+    def neither_do_those_that_release_0_4_0_has_cooled():
+        lose_the_fast_disks_after_an_overflow("old-lists", os.environ["AMBRY_RELEASE_4"] + "/ambry")
+
     @check
     def ten_times_the_size_of_a_fast_disk_fails_no_request():
         overflow()

@@ -66,6 +66,7 @@ internal sealed class MultipartUploads(
         var write = new PartWrite(begun, partNumber, content, clock.Now);
         var tier = ObjectPlacement.Of(located.Bucket, upload.Headers);
         var options = PendingBlobs.ToOptions(write.BlobMetadata, content.LengthBytes, write.Describe, tier);
+        options = options with { IsLaterPart = partNumber > 1 };
         var claim = new QuotaClaim(located.Bucket, upload.Key, new PartName(upload.Id, partNumber));
         var (refusal, put) = await _content.PutAsync(claim, content, options, token);
         if (refusal != ObjectError.None)

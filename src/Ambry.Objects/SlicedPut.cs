@@ -41,7 +41,8 @@ internal sealed class SlicedPut(
             var part = described.ForChunk() with { IsChunk = false, PartNumber = _slices.Count + 1 };
             long bytes = Math.Min(sliceBytes, length - done);
             await using var slice = new Slice(content, bytes);
-            var put = await router.PutAsync(PendingBlobs.ToOptions(part, bytes, () => part, tier), slice, token);
+            var later = PendingBlobs.ToOptions(part, bytes, () => part, tier) with { IsLaterPart = true };
+            var put = await router.PutAsync(later, slice, token);
             if (put.Error != RouterError.None)
             {
                 return put;

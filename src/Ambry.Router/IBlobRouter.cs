@@ -92,6 +92,9 @@ public sealed record PutBlobOptions(
 {
     public BlobPlacement Placement { get; init; }
 
+    /// <summary>Whether it follows a large part of the same object. It is then placed like one at any size.</summary>
+    public bool IsLaterPart { get; init; }
+
     /// <summary>Supplies the metadata of every chunk. Called once, and only if the content has several.</summary>
     public Func<ReadOnlyMemory<byte>>? DescribeChunks { get; init; }
 

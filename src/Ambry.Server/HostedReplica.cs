@@ -279,6 +279,7 @@ internal sealed class HostedReplica(
             Incarnation = store?.IncarnationId,
             LastLsn = store?.LastLsn ?? 0,
             IsEmpty = IsRunning && store is { IsEmpty: true },
+            HasLists = store is { HasLists: true },
             SegmentBytes = store?.SegmentBytes,
             Disabled = [.. Enum.GetValues<PeerOperation>().Where(IsDisabled)],
         };

@@ -59,6 +59,9 @@ public sealed record ReplicaStatus(
     /// <summary>Whether the store is known to have no blob that is live or retained.</summary>
     public bool IsEmpty { get; init; }
 
+    /// <summary>Whether its last scan found a live list of chunks.</summary>
+    public bool HasLists { get; init; }
+
     /// <summary>Null without a store.</summary>
     public long? SegmentBytes { get; init; }
 

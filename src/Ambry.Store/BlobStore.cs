@@ -112,6 +112,9 @@ public sealed class BlobStore : IAsyncDisposable
     /// <summary>Whether it has no record, or the statistics since its last one found no blob to keep.</summary>
     public bool IsEmpty => _statistics.EmptyAtLsn == LastLsn;
 
+    /// <inheritdoc cref="StatisticsScanner.HasLists"/>
+    public bool HasLists => _statistics.HasLists;
+
     /// <summary>The free disk space below which puts are refused; null if the store's space is reserved.</summary>
     public long? FreeBytesMin =>
         _services.Options.ReserveSpace ? null : _services.Options.HeadroomBytes + _services.Options.SegmentBytes;

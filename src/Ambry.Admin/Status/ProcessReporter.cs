@@ -124,7 +124,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         return node with
         {
             Replicas = [.. node.Replicas.Select(replica => stores.TryGetValue(replica.Partition, out var store)
-                ? replica with { Empty = store.IsEmpty, SegmentBytes = store.SegmentBytes }
+                ? replica with { Empty = store.IsEmpty, HasLists = store.HasLists, SegmentBytes = store.SegmentBytes }
                 : replica)],
         };
     }

@@ -107,6 +107,10 @@ public sealed record ReplicaCondition(uint Partition, bool InSync, bool Drained,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Empty { get; init; }
 
+    /// <summary>Whether it is known to have a live list of chunks. Only a set with tiers reports it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLists { get; init; }
+
     /// <summary>The size of its log segments. Only a set with tiers reports it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? SegmentBytes { get; init; }

@@ -158,7 +158,7 @@ internal sealed class FastPartitions
     /// <summary>Open partitions stay, or other files on a fast disk would cause a stream of tiny ones.</summary>
     private LayoutStep? Queue()
     {
-        HashSet<uint> due = [.. _fast.Where(IsMisplaced).Select(partition => partition.Id)];
+        HashSet<uint> due = [.. _fast.Where(IsMisplaced).Concat(FindStrandedLists()).Select(partition => partition.Id)];
         foreach (DiskSpace disk in _space.Fast.Where(disk => disk is { Answers: true, Fill: >= CoolFrom }))
         {
             ILookup<bool, PartitionEntry> byQueued =
@@ -173,6 +173,17 @@ internal sealed class FastPartitions
         }
 
         return SetTiers.Change(_layout, p => !p.Cools && due.Contains(p.Id), p => p.QueueCooling(), "queued");
+    }
+
+    /// <summary>
+    /// The partitions with lists whose chunks may lie on the slow disks. Earlier releases wrote every list to a fast
+    /// disk, and a router still does while the slow disks fail.
+    /// </summary>
+    private IEnumerable<PartitionEntry> FindStrandedLists()
+    {
+        bool hasSlowChunks = _layout.PartitionLayout.Partitions.Any(p => p.Cools || p.Tier == PartitionTier.Cooled
+            || (p.Coding is not null && p.Replicas.Any(one => _condition.Find(p, one) is { LastLsn: > 0 })));
+        return _fast.Where(p => hasSlowChunks && p.Replicas.Any(one => _condition.Find(p, one) is { HasLists: true }));
     }
 
     /// <summary>After fast disks came or went, or an operator's conversion.</summary>

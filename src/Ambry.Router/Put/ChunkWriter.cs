@@ -34,13 +34,19 @@ internal sealed class ChunkWriter(
         try
         {
             ClusterView view = services.Map.Current;
-            PartitionTier tier = view.Layout.Tiers is null ? default : TierOf(options.Placement, kind, buffer.Length);
+            var (tier, spare) = view.Layout.Tiers is null ? default : TiersOf(options, kind, buffer.Length);
             for (int slips = 0; slips <= services.Options.SlippedPutAttempts && error != RouterError.BadRequest;)
             {
                 // After a missed quorum a replicated partition is the better chance, because it needs fewer nodes.
                 bool prefersCoded = slips == 0 && buffer.Length >= services.Options.CodeFromBytes;
                 using PartitionChoice choice =
                     chooser.OfThread.Pick(view, tried, buffer.Length <= SyncGroup.BlobBytesMax, prefersCoded, tier);
+                if (choice.Partition is null && spare != default)
+                {
+                    (tier, spare) = (spare, default);
+                    continue;
+                }
+
                 if (choice.Partition is not { } partition)
                 {
                     if (tried.Length == 0)
@@ -73,9 +79,9 @@ internal sealed class ChunkWriter(
 
                 // Fast partitions open and close all the time. If one fails, the blob begins anew on slow disks.
                 slips += partition.Tier != default || (isSealed && tried.Length <= MaxSealedTries) ? 0 : 1;
-                if (partition.Tier != default && !isSealed)
+                if (!isSealed && (partition.Tier != default || spare != default))
                 {
-                    tier = default;
+                    (tier, spare) = (spare, default);
                 }
             }
 
@@ -100,14 +106,21 @@ internal sealed class ChunkWriter(
         }
     }
 
-    /// <summary>A list is never staged, because a repeated delete needs it after a conversion too.</summary>
-    private PartitionTier TierOf(BlobPlacement placement, BlobKind kind, int bytes) => placement switch
-    {
-        BlobPlacement.Slow => PartitionTier.Default,
-        BlobPlacement.Fast => PartitionTier.Resident,
-        _ when bytes < services.Options.CodeFromBytes || kind == BlobKind.Composite => PartitionTier.Resident,
-        _ => placement == BlobPlacement.Auto ? PartitionTier.Staging : PartitionTier.Default,
-    };
+    /// <summary>
+    /// No piece of a large blob may stay on the fast disks after the others have cooled. So its short end is placed
+    /// like them, and its list goes to the slow disks. The spare tier takes a list only if those fail.
+    /// </summary>
+    private (PartitionTier First, PartitionTier Spare) TiersOf(PutBlobOptions options, BlobKind kind, int bytes) =>
+        options.Placement switch
+        {
+            BlobPlacement.Slow => default,
+            _ when kind is BlobKind.Composite or BlobKind.Loan => (default, PartitionTier.Resident),
+            BlobPlacement.Fast => (PartitionTier.Resident, default),
+            _ when bytes < services.Options.CodeFromBytes && kind == BlobKind.Simple && !options.IsLaterPart =>
+                (PartitionTier.Resident, default),
+            BlobPlacement.Auto => (PartitionTier.Staging, default),
+            _ => default,
+        };
 
     /// <summary>
     /// A full replica never catches up, so in a disk set its refusal outweighs the quorum. A refusal needs no sync and

@@ -19,6 +19,8 @@ internal sealed class StatisticsCollector(IReadOnlyList<LogSegmentState> segment
     /// <summary>The content of deleted blobs, retained or not.</summary>
     public long DeletedBytes { get; set; }
 
+    public bool HasLists { get; set; }
+
     /// <summary>Adds a record, unless its segment was created after the collection began.</summary>
     /// <param name="bytes">The record's size in its segment.</param>
     /// <param name="garbageAtMillis">When a valid record becomes garbage without any further change.</param>

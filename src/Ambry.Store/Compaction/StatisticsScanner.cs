@@ -17,9 +17,13 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
 
     private long _validBytes;
     private long _emptyAtLsn;
+    private volatile bool _hasLists;
 
     /// <summary>The newest record before the last pass that found no valid blob.</summary>
     public long EmptyAtLsn => Volatile.Read(ref _emptyAtLsn);
+
+    /// <summary>Whether the last pass found a list of chunks that is not deleted.</summary>
+    public bool HasLists => _hasLists;
 
     public long ValidBytes
     {
@@ -61,6 +65,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
             rules.ReferenceMillis, services.Options.CapacityBytes, services.Options.SegmentBytes, data.UsedBytes);
         statistics = statistics with { TargetsAreWhole = services.Options.ReserveSpace };
         ValidBytes = statistics.Segments.Sum(s => s.ValidBytes);
+        _hasLists = collector.HasLists;
         services.Deleted.OnScanned(deleted, collector.DeletedBytes);
         services.Deleted.SlackBytes = statistics.Segments.Where(s => s.CanBeCompacted)
             .Select(s => s.SizeBytes - s.UsedBytes).Where(slack => slack >= statistics.SegmentBytes / 8).Sum();
@@ -135,6 +140,7 @@ internal sealed class StatisticsScanner(StoreServices services, IndexedLog data,
         }
 
         collector.DeletedBytes += records[0].Kind == StoreRecordKind.Delete ? entry.SizeBytes : 0;
+        collector.HasLists |= entry.Id.IsList && records[0].Kind != StoreRecordKind.Delete;
         bool isValid = CompactionFilter.Decide(entry, records, rules) == CompactionDecision.Keep;
         long bytes = next is { } position && position.Segment == entry.Position.Segment
             ? position.Offset - entry.Position.Offset

@@ -19,6 +19,8 @@ internal sealed class FilledSet(ClusterLayout first)
 
     public DataNodeId[] Silent { get; set; } = [];
 
+    public uint[] WithLists { get; set; } = [];
+
     public IReadOnlyList<PartitionEntry> Partitions => Layout.PartitionLayout.Partitions;
 
     public DataNodeId[] Nodes => [.. Layout.HardwareLayout.Datacenters[0].DataNodes.Select(ClusterPlanner.IdOf)];
@@ -26,7 +28,8 @@ internal sealed class FilledSet(ClusterLayout first)
     public ClusterCondition Condition => new(Reports(Layout, Silent).Select(node => node with
     {
         Replicas = [.. node.Replicas.Select(r => r with { UsedBytes = BytesOf(r.Partition), Sealed = IsSealed(r) })
-            .Select(r => r with { LastLsn = r.UsedBytes, Empty = r.UsedBytes == 0 })],
+            .Select(r => r with { LastLsn = r.UsedBytes, Empty = r.UsedBytes == 0 })
+            .Select(r => r with { HasLists = WithLists.Contains(r.Partition) })],
         FreeBytes = node.FreeBytes
             - node.Replicas.Sum(r => BytesOf(r.Partition) + (2 * DiskSetLayout.SegmentBytesFor(node.FreeBytes!.Value))),
     }));

@@ -53,6 +53,29 @@ public sealed class TierPlannerTests
         StatusOf(set).Fast.FillMax.ShouldBeInRange(0.4, 0.6);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lists_leave_the_fast_disks_once_chunks_have_cooled_or_overflowed(bool hasOverflowed)
+    {
+        FilledSet set = Tiered("6", "3");
+        PartitionEntry[] small = [.. set.Partitions.Where(p => p.Tier == PartitionTier.Resident)];
+        Array.ForEach(small, partition => set.Store(partition, 1));
+        set.WithLists = [small[0].Id];
+        set.Settle();
+        StatusOf(set).CooledPartitions.ShouldBe(0);
+
+        set.Store(set.Partitions.First(p => p.Coding is not null), hasOverflowed ? 1 : 0);
+        set.Settle();
+        while (StatusOf(set).CooledPartitions == 0 && !hasOverflowed)
+        {
+            FillOne(set, PartitionTier.Staging);
+        }
+
+        set.Partitions.IntersectBy(small.Select(p => p.Id), p => p.Id).Select(p => p.Tier)
+            .ShouldBe([PartitionTier.Cooled, PartitionTier.Resident]);
+    }
+
     [Fact]
     public void A_dead_slow_disk_makes_cooling_wait_instead_of_narrowing_the_code()
     {
