@@ -5,6 +5,7 @@ PACKAGES, DIFFERENTIAL, CONTROL = "compat-tests/packages", "compat-tests/differe
 # The test that runs the command with arguments of its own, and a text by which account.py sees that it still does.
 ELSEWHERE = [
     ("backup", "restore --config", "tests/Ambry.System.Tests/Cluster/MetadataLossTests.cs", '"restore", "--config"'),
+    ("backup", "--settings-only", "tests/Ambry.Integration.Tests/Losses/SettingsOnlyRestoreTests.cs", '"--settings-only"'),
     ("bucket-replication", "resync start", f"{DIFFERENTIAL}/replicate.py", "resync start"),
     ("embedded", "Ambry.S3.Aspire", "compat-tests/embedded/aspire", "pack tools/Ambry.S3.Aspire"),
     ("install", "chown", f"{PACKAGES}/compose.py", "chown"),

@@ -11,6 +11,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Log;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Restore;
@@ -63,6 +64,12 @@ internal static class RestoreCommand
         Description = "Restore exactly the backup: use no surviving replica, and add no later object from the disks.",
     };
 
+    private static readonly Option<bool> SettingsOnly = new(ContentlessRestore.SettingsOnlyFlag)
+    {
+        Description = "With --file, when the data disks are lost: restore the users, buckets and settings, and no "
+            + "keys, so that a sync from a copy uploads every object.",
+    };
+
     private static readonly Option<bool> List = new("--list")
     {
         Description = "Print the backups on the data disks, newest first, and restore nothing.",
@@ -85,7 +92,7 @@ internal static class RestoreCommand
         var command = new Command(
             "restore", "Restore the metadata store of a stopped process from surviving replicas or from a backup.")
         {
-            Data, Config, BackupFile, Backup, Replica, BackupOnly, List, Keys, WithoutKeys,
+            Data, Config, BackupFile, Backup, Replica, BackupOnly, SettingsOnly, List, Keys, WithoutKeys,
         };
         command.Validators.Add(RequireOneForm);
         command.SetAction(RunAsync);
@@ -119,7 +126,11 @@ internal static class RestoreCommand
         string[] replicas = [.. (parsed.GetValue(Replica) ?? []).Select(RequireFolder)];
         string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
             folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
-        ServerOptions options = await ReadOptionsAsync(parsed, await MinioFolder.NestAsync(folders), token);
+        folders = await MinioFolder.NestAsync(folders);
+
+        // New disks get a single store, which their first start grows into a set.
+        bool areNew = file is not null && !parsed.GetValue(BackupOnly) && folders.All(IsBlank);
+        ServerOptions options = await ReadOptionsAsync(parsed, areNew ? [.. folders.Take(1)] : folders, token);
         string data = options.DataFolder;
         bool isEmpty = options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data);
         if (file is null && isEmpty)
@@ -146,22 +157,40 @@ internal static class RestoreCommand
         using var disk = new FileDisk(data);
         string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
         KeyRing? ring = await ReadRingAsync(options, blobs.Local.Secrets, keys, token);
+        bool omitsObjects = parsed.GetValue(SettingsOnly);
         var sources = new RestoreSources(file, parsed.GetValue(Backup), replicas, parsed.GetValue(BackupOnly));
         RestoreSummary done = await new StoreRestore(blobs, disk, sources, ProcessLife.PrintErrorAsync)
         {
             BlobFault = isEmpty ? $"{data} holds no content." : null,
+            IsEmpty = isEmpty,
+            OmitsObjects = omitsObjects,
             CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
         }.RunAsync(token);
-        if (keys is not null && !disk.FileExists(KeyRingFile.FileName))
+        if (keys is not null)
         {
-            await disk.WriteSecretAsync(KeyRingFile.FileName, await File.ReadAllBytesAsync(keys, token), token);
+            await KeyRingFile.AddAsync(blobs.Local.Secrets, await File.ReadAllBytesAsync(keys, token), token);
+        }
+
+        if (isEmpty && (omitsObjects || folders.Length > 1))
+        {
+            // Without its map, a start with several folders would take it for the remains of a disk.
+            DevFolder.Prepare(disk, options);
+            await DevLayout.LoadAsync(disk, token);
         }
 
         IEnumerable<string> lines = blobs.Local.Set is null ? [] : await SetRestore.CommitAsync(blobs.Local, token);
-        return string.Join('\n', lines.Append(
-            FormattableString.Invariant($"{data}: {done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}")
-            + ". Let no clients in before 'ambryctl mapping verify' has ended."));
+        return string.Join('\n', lines.Append($"{data}: {Describe(done, omitsObjects, isEmpty)}"));
     }
+
+    private static string Describe(RestoreSummary done, bool omitsObjects, bool isEmpty) => omitsObjects
+        ? FormattableString.Invariant($"the users, buckets and settings as of {done.CreatedAt:u}, and no objects. ")
+            + "Start the server with all its folders, and upload the objects again."
+        : FormattableString.Invariant($"{done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
+            + (isEmpty ? "The folder has no content, so no restored object can be read yet. " : "")
+            + "Let no clients in before 'ambryctl mapping verify' has ended.";
+
+    private static bool IsBlank(string folder) =>
+        !DevFolder.HoldsStore(folder) && !File.Exists(Path.Join(folder, DiskLabel.FileName));
 
     private static string RequireFolder(string path) => Directory.Exists(path)
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
@@ -217,6 +246,10 @@ internal static class RestoreCommand
         else if (CountGiven(Replica, BackupOnly) > 1)
         {
             result.AddError($"{Replica.Name} and {BackupOnly.Name} exclude each other.");
+        }
+        else if (CountGiven(SettingsOnly) > 0 && (CountGiven(BackupFile) == 0 || CountGiven(BackupOnly) > 0))
+        {
+            result.AddError($"{SettingsOnly.Name} needs {BackupFile.Name}, and excludes {BackupOnly.Name}.");
         }
 
         int CountGiven(params Option[] all) => all.Count(option => result.GetResult(option) is { Implicit: false });

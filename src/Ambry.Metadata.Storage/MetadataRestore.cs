@@ -16,6 +16,9 @@ public sealed record MetadataRestoreOptions
     /// <summary>Bytes of one segment of the node log.</summary>
     public int LogSegmentBytes { get; init; } = new MetadataOptions().LogSegmentBytes;
 
+    /// <summary>Leaves out versions, uploads, references and all that undo keeps.</summary>
+    public bool OmitsObjects { get; init; }
+
     /// <summary>Called for each setting before it can be used. An exception aborts the restore.</summary>
     public Action<Setting>? CheckSetting { get; init; }
 

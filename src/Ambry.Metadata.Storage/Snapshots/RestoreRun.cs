@@ -192,6 +192,7 @@ internal sealed class RestoreRun(
         _garbage.UnionWith(items.Select(FindDeletion).OfType<BlobId>());
         _deletionsDropped += items.RemoveAll(item => FindDeletion(item) is not null);
         items.RemoveAll(IsClosedMark);
+        items = options.OmitsObjects ? ObjectRows.Without(items) : items;
         try
         {
             // The store lacks keys written since the backup, so it must not garbage-collect their blobs.
@@ -233,7 +234,7 @@ internal sealed class RestoreRun(
         var (shard, items) = BackupReader.DecodeReferences(payload);
         Require(shard < shardCount, "has references of a shard that it should not have");
         var restored = await OpenRestoredAsync(shardCount, token).ConfigureAwait(false);
-        await restored.ReferenceIds.AddAsync(shard, items, token).ConfigureAwait(false);
+        await restored.ReferenceIds.AddAsync(shard, options.OmitsObjects ? [] : items, token).ConfigureAwait(false);
     }
 
     private async ValueTask<RestoredShards> OpenRestoredAsync(int shardCount, CancellationToken token)

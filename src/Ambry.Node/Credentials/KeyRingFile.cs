@@ -58,6 +58,25 @@ internal sealed class KeyRingFile(ISecretFolder disk, string? configured, Func<s
         return KeyRing.Parse(text);
     }
 
+    /// <summary>Appends a valid ring to that of the folder, whose own keys may have sealed something.</summary>
+    /// <exception cref="StartupException">The two have too many keys together.</exception>
+    public static async Task AddAsync(ISecretFolder folder, byte[] given, CancellationToken token)
+    {
+        string origin = $"{folder.Name}/{FileName}";
+        if (await folder.TryReadSecretAsync(FileName, FileBytesMax, token) is not { } kept)
+        {
+            await folder.WriteSecretAsync(FileName, given, token);
+            return;
+        }
+
+        string both = $"{TextFile.Decode(kept).TrimEnd()}\n{TextFile.Decode(given)}";
+        if (Parse(TextFile.Decode(given), origin).Ids.Except(Parse(TextFile.Decode(kept), origin).Ids).Any())
+        {
+            Parse(both, origin);
+            await folder.WriteSecretAsync(FileName, Encoding.UTF8.GetBytes(both), token);
+        }
+    }
+
     private static KeyRing Parse(string text, string origin)
     {
         try

@@ -12,6 +12,9 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
 
     private long _printedAt = time.GetTimestamp();
 
+    /// <summary>Whether a source is refused if the disks have none of its content.</summary>
+    public bool NeedsContent { get; init; }
+
     public async Task RunAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
     {
         // These writes were acknowledged, perhaps under a higher limit, so no quota may refuse them now.
@@ -20,6 +23,11 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         await SetQuotasAsync(store, limited.Select(line => line with { Quota = default }), token);
         LaterObjectsReport report = await new LaterObjects(blobs, blobs.Router, store, time, ProgressAsync)
             .RunAsync(point, token);
+        if (NeedsContent)
+        {
+            await ContentlessRestore.RefuseAsync(store, report, token);
+        }
+
         await SetQuotasAsync(store, limited, token);
         foreach ((_, string line) in Describe(report).Where(one => one.Count > 0))
         {

@@ -33,6 +33,12 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
     /// <summary>Why the blobs cannot be searched; null if they can.</summary>
     public string? BlobFault { get; set; }
 
+    /// <summary>Whether the data folder holds no store.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <inheritdoc cref="MetadataRestoreOptions.OmitsObjects"/>
+    public bool OmitsObjects { get; init; }
+
     /// <inheritdoc cref="MetadataRestoreOptions.CheckSetting"/>
     public Action<Setting>? CheckSetting { get; init; }
 
@@ -81,7 +87,7 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         }
 
         await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
-        if (_hasUndo)
+        if (_hasUndo && !OmitsObjects)
         {
             await print(UndoWarning);
         }
@@ -104,7 +110,7 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         bool isOptional = blobs.Local.Set is null && (sources.File is not null || sources.Replicas.Count > 0);
         try
         {
-            if (!isOptional || (BlobFault is null && !sources.IsBackupOnly))
+            if (!isOptional || (BlobFault is null && !sources.IsBackupOnly && !OmitsObjects))
             {
                 await blobs.OpenAsync(token);
             }
@@ -128,18 +134,36 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
                 _hasUndo |= setting.Name == UndoPolicy.SettingName;
             },
             Store = Process.Options.MetadataStore.ToOptions(),
-            Amend = sources.IsBackupOnly ? null : (store, point) => AddLaterObjectsAsync(store, point, token),
+            OmitsObjects = OmitsObjects,
+            Amend = OmitsObjects ? (store, _) => ForgetContentAsync(store, token)
+                : sources.IsBackupOnly ? null
+                : (store, point) => AddLaterObjectsAsync(store, point, token),
         };
     }
 
-    private Task AddLaterObjectsAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
+    /// <summary>The other sites would take a site without keys for one that is merely behind.</summary>
+    private Task ForgetContentAsync(ShardedMetadataStore store, CancellationToken token) => _access.IsSite
+        ? throw new MetadataRestoreException(
+            "The backup is that of a site. Let an empty store join its group, which has the users, settings and "
+            + "objects. If no other site is left, restore with --backup-only. Nothing was restored.")
+        : ContentlessRestore.ForgetContentAsync(store, token);
+
+    private async Task AddLaterObjectsAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
     {
+        // A site can fetch its content from the others.
+        if (IsEmpty && !_access.IsSite)
+        {
+            await ContentlessRestore.RefuseAsync(store, report: null, token);
+        }
+
         // A blob lacks its version's number, so the other sites would receive the version a second time.
         if ((_access.IsSite ? "a site gets them from the other sites." : BlobFault) is { } cause)
         {
-            return print($"warning: later objects were not searched: {cause}");
+            await print($"warning: later objects were not searched: {cause}");
+            return;
         }
 
-        return new LaterObjectsRestore(blobs, Process.Time, print).RunAsync(store, point, token);
+        await new LaterObjectsRestore(blobs, Process.Time, print) { NeedsContent = sources.File is not null }
+            .RunAsync(store, point, token);
     }
 }

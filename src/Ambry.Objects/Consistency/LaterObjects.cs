@@ -110,6 +110,7 @@ public sealed class LaterObjects(
             bool?[] outcomes = await Task.WhenAll(some.Select(item => RemoveIfDeletedAsync(bucket, item, token)));
             _report.Removed += outcomes.Count(isRemoved => isRemoved == true);
             _report.WithoutContent += outcomes.Count(isRemoved => isRemoved == false);
+            _report.Checked += some.Length;
             done += some.Length;
             await progress($"checked {done} versions in {bucket.Name}");
         }
@@ -119,8 +120,15 @@ public sealed class LaterObjects(
     private async Task<bool?> RemoveIfDeletedAsync(BucketRecord bucket, VersionListItem item, CancellationToken token)
     {
         var blob = item.Version!.Blob.Id;
-        if (_report.Unlisted.Contains(blob.Partition)
-            || (await router.GetPropertiesAsync(blob, token)).Error != RouterError.NotFound)
+        RouterError error = _report.Unlisted.Contains(blob.Partition)
+            ? RouterError.Unavailable
+            : (await router.GetPropertiesAsync(blob, token)).Error;
+        if (error == RouterError.None)
+        {
+            _report.HasFoundAny = true;
+        }
+
+        if (error != RouterError.NotFound)
         {
             return null;
         }
@@ -131,6 +139,7 @@ public sealed class LaterObjects(
             return false;
         }
 
+        _report.HasFoundAny = true;
         LockCheck? check = BucketLock.Of(bucket) is null ? null : new(time.GetUtcNow(), BypassesGovernance: true);
         var result = await metadata.DeleteVersionAsync(
             bucket, new ObjectKey(item.Key), VersionRef.Of(item.Version), default, check, token);

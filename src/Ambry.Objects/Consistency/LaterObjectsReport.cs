@@ -14,6 +14,15 @@ public sealed class LaterObjectsReport
     /// <summary>The versions that stay although their blobs are not found, or deleted under a lock.</summary>
     public long WithoutContent { get; internal set; }
 
+    /// <summary>The versions of the source, without delete markers.</summary>
+    public long Checked { get; internal set; }
+
+    /// <summary>Whether the blob of any of them was read, be it live or deleted.</summary>
+    public bool HasFoundAny { get; internal set; }
+
+    /// <summary>Whether the source has objects, and the disks all answer and have no blob of its store.</summary>
+    public bool HasNoContent => Checked > 0 && !HasFoundAny && Added == 0 && Unlisted.Count == 0;
+
     /// <summary>The later blobs that could not be read.</summary>
     public long Unreadable { get; internal set; }
 
