@@ -17,7 +17,7 @@ class Store:
         self.disks, self.servers = {}, []
         self._machines, self._variables = machines, variables
         self._dead, self._ports = set(), []
-        self.fast, self._flags, self.program = fast, flags, program
+        self.fast, self.flags, self.program = fast, flags, program
         self.add(sizes)
 
     def __enter__(self):
@@ -39,7 +39,7 @@ class Store:
         """Starts every machine that has a disk left."""
         ports = {disk: 9000 + 10 * ((disk - 1) * self._machines // len(self.disks)) for disk in self.disks}
         line = [f"http://127.0.0.1:{ports[disk]}{folder}" if self._machines > 1 else folder for disk, folder in self.disks.items()]
-        line += [*self._flags, *(f"--fast={line[disk - 1]}" for disk in self.fast)]
+        line += [*self.flags, *(f"--fast={line[disk - 1]}" for disk in self.fast)]
         line += [ "--metadata-shards", "2", "--log-level", "information"]
         self._ports = sorted({port for disk, port in ports.items() if disk not in self._dead})
         self.servers = [

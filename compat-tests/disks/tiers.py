@@ -140,6 +140,7 @@ def lose_the_fast_disks_after_an_overflow(name, program):
         server.wait_in_sync()
         store.empty(store.fast)
         subprocess.run([AMBRY, "restore", *(f"--data={folder}" for folder in store.disks.values())], check=True, capture_output=True)
+        store.flags = [*store.flags, "--accept-loss", "content"]
         store.start()
         for key, size in objects.items():
             assert s3.get_object(Bucket="media", Key=key)["Body"].read() == content(size, size), key
