@@ -128,6 +128,10 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
     private async ValueTask OpenListedAsync(LogManifest manifest, List<uint> numbers, CancellationToken token)
     {
         _logId = manifest.LogId;
+
+        // In a copy of a running log, a left-over may have the records that a listed segment lacks.
+        bool hasLeftOvers = numbers.Except(manifest.Entries.Select(entry => entry.Number))
+            .Any(number => number < manifest.OrdinaryFrom || number >= LogSegmentState.FirstCompactedNumber);
         foreach (ManifestEntry entry in manifest.Entries)
         {
             string path = PathOf(entry.Number);
@@ -141,7 +145,7 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
             _listed.Add(new LiveSegment(segment, entry.FirstLsn, entry.LastLsn, entry.EndOffset, entry.Records));
             if (segment.FirstLsn > entry.FirstLsn
                 || segment.SizeBytes < entry.EndOffset
-                || (segment.File is not DeferredFile && segment.File.LengthBytes < entry.EndOffset))
+                || ((hasLeftOvers || segment.File is not DeferredFile) && segment.File.LengthBytes < entry.EndOffset))
             {
                 throw segment.Corrupt(entry.EndOffset, "the segment is not the one in the manifest");
             }

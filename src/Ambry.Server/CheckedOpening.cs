@@ -45,6 +45,31 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
         }
     }
 
+    /// <summary>Opens the store. If its loss is accepted, a damaged one keeps its intact records.</summary>
+    public async ValueTask<(BlobStore Store, bool IsSalvaged)> OpenAsync(
+        BlobStoreOptions options, StorageNodeSetup setup, CancellationToken token)
+    {
+        bool salvages = positions is { Salvages: true };
+        try
+        {
+            BlobStore store = await BlobStore.OpenAsync(options, disk, replica.Folder, setup.Time, logger, token);
+            if (!salvages || store.Status.State != StoreState.Quarantined)
+            {
+                return (store, false);
+            }
+
+            await store.DisposeAsync();
+        }
+        catch (StoreFormatException fault) when (salvages && fault.IsDamage)
+        {
+            Log.ReplicaNotOpened(logger, replica.Partition, replica.Host.MountPath, fault);
+        }
+
+        Log.ReplicaSalvaged(logger, replica.Partition, replica.Host.MountPath, ReplicaSalvage.AsideFolder);
+        await new ReplicaSalvage(disk, setup.Ids, setup.Time).RunAsync(replica.Place, replica.HasPeers, token);
+        return (await BlobStore.OpenAsync(options, disk, replica.Folder, setup.Time, logger, token), true);
+    }
+
     /// <summary>Returns whether the store lost records that peers must supply. Closes it on an exception.</summary>
     /// <exception cref="InvalidDataException">The only copy lost records.</exception>
     public async ValueTask<bool> IsRolledBackAsync(BlobStore store, CancellationToken token)

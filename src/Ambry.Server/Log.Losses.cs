@@ -17,6 +17,11 @@ internal static partial class Log
         "The disk at {MountPath} is filling up, so it retains deleted objects for {Retention} instead of {Usual}")]
     public static partial void RetentionShortened(ILogger logger, string mountPath, TimeSpan retention, TimeSpan usual);
 
+    [LoggerMessage(4589, LogLevel.Warning,
+        "The replica of {Partition} on {MountPath} is damaged. Its whole log is read to keep the intact records, and "
+        + "replaced files move to the folder {Folder}")]
+    public static partial void ReplicaSalvaged(ILogger logger, PartitionId partition, string mountPath, string folder);
+
     [LoggerMessage(4590, LogLevel.Warning,
         "The replica of coded partition {Partition} on {MountPath} was rolled back, or is a full copy from before "
         + "a conversion. It keeps its content until enough peers are in sync to rebuild it. If they "

@@ -25,6 +25,9 @@ public sealed class ReplicaPositions(IEnumerable<KeyValuePair<PartitionId, Recor
     /// </summary>
     public bool RefusesLoss { get; init; }
 
+    /// <summary>Whether a damaged replica is salvaged when it opens, because its loss is accepted.</summary>
+    public bool Salvages { get; init; }
+
     public void Forget(PartitionId partition) => _positions.TryRemove(partition, out _);
 
     /// <summary>Whether this node has held data, and only in older partitions.</summary>

@@ -152,8 +152,8 @@ internal sealed class StoreOpener(
 
             bool isOutdated = await HasOutdatedFullCopyAsync(disk.Disk!, replica, token);
             BlobStoreOptions options = OptionsOf(isOutdated ? place with { Fragment = null } : place);
-            BlobStore store = await BlobStore.OpenAsync(
-                options, disk.Disk!, replica.Folder, setup.Time, _logger, token);
+            (BlobStore store, bool isSalvaged) = await check.OpenAsync(options, setup, token);
+            isBehind |= isSalvaged && PeersOf(place.Partition) == ReplicaPeers.Some;
             isBehind |= await check.IsRolledBackAsync(store, token);
             var flags = new ReplicaFlags(disk.Disk!, replica.Folder);
             bool isOutrun = isOutdated || flags.HasRolledBack;
