@@ -54,29 +54,40 @@ internal sealed class DeltaLog(LeafStore store)
     /// <summary>Whether the file has no block, and so has the format that every release reads.</summary>
     public bool IsAbsent => _firstStored == _next;
 
-    /// <summary>Reads the indexes, and gives each leaf its deltas.</summary>
-    public void Load(ReadOnlySpan<byte> root, Dictionary<int, LeafRef> leaves)
+    /// <summary>Returns the deltas that still apply to each leaf.</summary>
+    /// <param name="indexes">The rows of each block's index, oldest block first.</param>
+    public static Dictionary<int, List<LeafDelta>> Collect(IEnumerable<(int Block, ReadOnlyMemory<byte> Rows)> indexes)
     {
-        _firstStored = BinaryPrimitives.ReadInt64LittleEndian(root);
-        _next = First = BinaryPrimitives.ReadInt64LittleEndian(root[8..]);
         var deltas = new Dictionary<int, List<LeafDelta>>();
-        foreach (byte[] payload in store.ReadAll(Indexes))
+        foreach (var (block, rows) in indexes)
         {
-            var rows = SortedBlock.Decode(payload, BlockKind.DeltaIndex, (int)_next).ValueAt(0).Span;
-            for (var row = rows; !row.IsEmpty; row = row[RowBytes..])
+            for (var row = rows.Span; !row.IsEmpty; row = row[RowBytes..])
             {
                 int id = BinaryPrimitives.ReadInt32LittleEndian(row);
                 var list = CollectionsMarshal.GetValueRefOrAddDefault(deltas, id, out _) ??= [];
-                list.Add(new LeafDelta((int)_next, row[4], row[5]));
+                list.Add(new LeafDelta(block, row[4], row[5]));
                 if (list[^1].Entry == Rewritten)
                 {
                     list.Clear();
                 }
             }
-
-            Enqueue(rows.Length);
         }
 
+        return deltas;
+    }
+
+    /// <summary>Reads the indexes, and gives each leaf its deltas.</summary>
+    public void Load(ReadOnlySpan<byte> root, Dictionary<int, LeafRef> leaves)
+    {
+        _firstStored = BinaryPrimitives.ReadInt64LittleEndian(root);
+        _next = First = BinaryPrimitives.ReadInt64LittleEndian(root[8..]);
+        var deltas = Collect(store.ReadAll(Indexes).Select(payload =>
+        {
+            int number = (int)_next;
+            var rows = SortedBlock.Decode(payload, BlockKind.DeltaIndex, number).ValueAt(0);
+            Enqueue(rows.Length);
+            return (number, rows);
+        }));
         LeafStore.Require(_next == BinaryPrimitives.ReadInt64LittleEndian(root[16..]), "A delta index is missing.");
         foreach (var (id, list) in deltas.Where(one => one.Value.Count > 0))
         {

@@ -28,6 +28,9 @@ internal sealed class LitePages(PageFile file, bool mayBlock) : IDisposable
     private const int AddressBytes = 5;
     private const int CollectionsAt = 192;
     private const int IndexesAt = 96;
+    private const int PageTypeAt = 4;
+    private const int HighestSlotAt = 30;
+    private const byte DataPage = 4;
 
     // An index node: slot, levels, the document, the next index's node, two neighbours for each level, and the key.
     private const int NodeDocumentAt = 2;
@@ -73,6 +76,17 @@ internal sealed class LitePages(PageFile file, bool mayBlock) : IDisposable
 
         int start = BsonHeadBytes + (_document[sizeof(int)] == BsonInt32 ? sizeof(int) : sizeof(long));
         return length > start ? _document.AsSpan(start, length - start - 1) : default;
+    }
+
+    /// <summary>The addresses at which documents begin in a page; none unless it is a data page.</summary>
+    public List<LiteAddress> DocumentsOn(uint page)
+    {
+        int slots = TryLoad(page) && _page[PageTypeAt] == DataPage ? _page[HighestSlotAt] + 1 : 0;
+        return
+        [
+            .. Enumerable.Range(0, slots).Select(slot => new LiteAddress(page, (byte)slot))
+                .Where(address => SlotAt(address) is [0, ..]),
+        ];
     }
 
     /// <summary>Visits a collection's documents from the highest id down to a bound. Reads only the index.</summary>

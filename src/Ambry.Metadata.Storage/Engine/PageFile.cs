@@ -75,6 +75,8 @@ internal sealed class PageFile : IDisposable
 
     public long LengthBytes => _pages * PageBytes;
 
+    private bool IsReadOnly { get; init; }
+
     /// <summary>The size of the next commit.</summary>
     public long StagedBytes => (long)_slots.Count * PageBytes;
 
@@ -95,6 +97,8 @@ internal sealed class PageFile : IDisposable
         }
 
         var slots = await DoubleWriteFormat.ReadSealedAsync(journal, token).ConfigureAwait(false);
+        var stamp = await CommitStamp.ReadAsync(data, token).ConfigureAwait(false);
+        await stamp.RequireOneMomentAsync(journal, slots, token).ConfigureAwait(false);
         if (slots is null)
         {
             return new PageFile(data, journal, journalPreallocateBytes, []);
@@ -108,6 +112,47 @@ internal sealed class PageFile : IDisposable
         catch (DiskFullException full) when (!full.IsOfSync)
         {
             return new PageFile(data, journal, journalPreallocateBytes, slots);
+        }
+    }
+
+    /// <summary>Opens copied files to read them. Ignores a journal that is torn or of another moment.</summary>
+    /// <param name="journal">Null if the copy lacks it.</param>
+    /// <returns>The pages, and whether they are those of one commit; null if the file has no stamps.</returns>
+    public static async ValueTask<(PageFile Pages, bool? IsWhole)> OpenToReadAsync(
+        IDiskFile data, IDiskFile? journal, CancellationToken token)
+    {
+        var stamp = await CommitStamp.ReadAsync(data, token).ConfigureAwait(false);
+        bool? isWhole = stamp.HasTrailer ? stamp.IsWhole : null;
+        try
+        {
+            if (journal is not null
+                && await DoubleWriteFormat.ReadSealedAsync(journal, token).ConfigureAwait(false) is { } slots
+                && await CommitStamp.FindAsync(journal, slots, token).ConfigureAwait(false) is var commit
+                && (commit is null || stamp.Admits(commit.Value)))
+            {
+                return (new(data, journal, 0, slots) { IsReadOnly = true }, stamp.Trailer <= commit ? true : null);
+            }
+        }
+        catch (CorruptRecordException)
+        {
+            isWhole ??= false;
+        }
+
+        return (new(data, journal ?? data, 0, []) { IsReadOnly = true }, isWhole);
+    }
+
+    /// <summary>Gives the staged commit its <see cref="CommitStamp"/>. Call it after the last write.</summary>
+    public void Stamp()
+    {
+        var last = BlockingIo.Wait(CommitStamp.ReadAsync(_data, CancellationToken.None));
+
+        // A full disk must not stop the flushes of a file that has no trailer yet.
+        if (_slots.Count > 0 && (last.HasTrailer || TryReserve(_data, LengthBytes + CommitStamp.Bytes)))
+        {
+            byte[] page = new byte[PageBytes];
+            Read(0, page);
+            CommitStamp.Encode((last.Head ?? 0) + 1).CopyTo(page, CommitStamp.HeadOffset);
+            Write(0, page);
         }
     }
 
@@ -169,6 +214,11 @@ internal sealed class PageFile : IDisposable
     public void Write(long page, ReadOnlySpan<byte> content)
     {
         Invariant.Check(content.Length == PageBytes);
+        if (IsReadOnly)
+        {
+            throw new CorruptRecordException("LiteDB wants to repair the file.");
+        }
+
         if (_unappliedSlots.Count > 0)
         {
             // The new pages need the journal's slots.
@@ -305,7 +355,7 @@ internal sealed class PageFile : IDisposable
     {
         if (_pages > _committedPages)
         {
-            _data.Preallocate(LengthBytes);
+            _data.Preallocate(LengthBytes + CommitStamp.Bytes);
             long journalBytes = JournalBytesFor(LengthBytes, _journalReserveMax);
             if (journalBytes > JournalBytesFor(_committedPages * PageBytes, _journalReserveMax))
             {
@@ -321,7 +371,16 @@ internal sealed class PageFile : IDisposable
     private static async ValueTask CopyInPlaceAsync(
         IDiskFile data, IDiskFile journal, List<JournalSlot> slots, CancellationToken token)
     {
-        var order = Enumerable.Range(0, slots.Count).OrderBy(slot => slots[slot].Page).ToArray();
+        // The trailer changes first, and the page with the head last.
+        long? commit = await CommitStamp.FindAsync(journal, slots, token).ConfigureAwait(false);
+        if (commit is { } number)
+        {
+            await CommitStamp.WriteTrailerAsync(data, number, slots.Max(slot => slot.Page) + 1, token)
+                .ConfigureAwait(false);
+        }
+
+        var order = Enumerable.Range(0, slots.Count)
+            .OrderBy(slot => (commit is not null && slots[slot].Page == 0, slots[slot].Page)).ToArray();
         using var owner = MemoryPool<byte>.Shared.Rent(TailPages * PageBytes);
         var buffer = owner.Memory;
         for (var done = 0; done < order.Length;)

@@ -31,6 +31,24 @@ internal sealed class ShardFiles(IDisk disk, string folder, long journalPrealloc
             ? throw new CorruptRecordException($"The shard in {Name} is a half-made import.")
             : OpenFilesAsync(token);
 
+    /// <inheritdoc cref="PageFile.OpenToReadAsync" path="/summary|/returns"/>
+    public async ValueTask<(PageFile Pages, bool? IsWhole)> OpenToReadAsync(CancellationToken token)
+    {
+        var data = disk.Open(_data, create: false);
+        IDiskFile? journal = null;
+        try
+        {
+            journal = disk.FileExists(_journal) ? disk.Open(_journal, create: false) : null;
+            return await PageFile.OpenToReadAsync(data, journal, token).ConfigureAwait(false);
+        }
+        catch
+        {
+            journal?.Dispose();
+            data.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Creates the files of a shard, which is invalid until <see cref="EndImportAsync"/>.</summary>
     public async ValueTask<PageFile> BeginImportAsync(CancellationToken token)
     {

@@ -168,6 +168,7 @@ internal sealed class ShardFlusher(
             }
 
             leaves.Store.Checkpoint();
+            leaves.Pages.Stamp();
         }
 
         StartCommit();
