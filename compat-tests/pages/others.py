@@ -1,11 +1,15 @@
 """The commands that no story runs. Each is named by its page and a part of its text."""
 
 PACKAGES, DIFFERENTIAL, CONTROL = "compat-tests/packages", "compat-tests/differential", "tests/Ambry.Tests/Control"
+RUNNING_COPY = "tests/Ambry.System.Tests/Losses/RunningCopyTests.cs"
 
 # The test that runs the command with arguments of its own, and a text by which account.py sees that it still does.
 ELSEWHERE = [
     ("backup", "restore --config", "tests/Ambry.System.Tests/Cluster/MetadataLossTests.cs", '"restore", "--config"'),
     ("backup", "--settings-only", "tests/Ambry.Integration.Tests/Losses/SettingsOnlyRestoreTests.cs", '"--settings-only"'),
+    ("backup", "subvolume snapshot", RUNNING_COPY, "btrfs subvolume snapshot -r"),
+    ("backup", "tar -C", RUNNING_COPY, "tar -C $1/mnt/snapshot"),
+    ("backup", "subvolume delete", RUNNING_COPY, "btrfs subvolume delete"),
     ("bucket-replication", "resync start", f"{DIFFERENTIAL}/replicate.py", "resync start"),
     ("embedded", "Ambry.S3.Aspire", "compat-tests/embedded/aspire", "pack tools/Ambry.S3.Aspire"),
     ("install", "chown", f"{PACKAGES}/compose.py", "chown"),
@@ -28,6 +32,7 @@ ELSEWHERE = [
     ("minio-settings", "import confirm --yes", "compat-tests/import/part_settings.py", '"confirm", "--yes"'),
     ("minio-settings", "config reset", "compat-tests/import/part_settings.py", "admin config reset s3 notify_webhook"),
     ("minio-settings", "target skip", "compat-tests/import/part_settings.py", '"skip", target["name"], "--all"'),
+    ("missing-parts", "salvage --data", RUNNING_COPY, '"salvage", "--data"'),
     ("monitoring", "promtool test", ".ci/checks.sh", "promtool test rules tools/monitoring/alerts.test.yml"),
     ("own-map", "cluster give-up", f"{CONTROL}/ControlGapTests.cs", "cluster give-up"),
     ("own-map", "start-node", "tests/Ambry.System.Tests/Cluster/ClusterFixture.cs", "start-node"),

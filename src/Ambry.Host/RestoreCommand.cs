@@ -130,7 +130,8 @@ internal static class RestoreCommand
 
         // New disks get a single store, which their first start grows into a set.
         bool areNew = file is not null && !parsed.GetValue(BackupOnly) && folders.All(IsBlank);
-        ServerOptions options = await ReadOptionsAsync(parsed, areNew ? [.. folders.Take(1)] : folders, token);
+        ServerOptions options =
+            await ReadOptionsAsync(parsed.GetValue(Config), areNew ? [.. folders.Take(1)] : folders, token);
         string data = options.DataFolder;
         bool isEmpty = options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data);
         if (file is null && isEmpty)
@@ -205,15 +206,15 @@ internal static class RestoreCommand
         return await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
     }
 
-    private static async Task<ServerOptions> ReadOptionsAsync(
-        ParseResult parsed, string[] folders, CancellationToken token)
+    internal static async Task<ServerOptions> ReadOptionsAsync(
+        string? config, string[] folders, CancellationToken token)
     {
         string? data = folders.FirstOrDefault();
 
         // A restore has no admin listener, so a token for ambryctl need not be valid here.
         SettingsReader settings = await SettingsLayers.ReadAsync(
             data is null ? ServerMode.Cluster : ServerMode.Dev,
-            parsed.GetValue(Config),
+            config,
             name => data is not null && name == AdminToken.Variable ? null : Environment.GetEnvironmentVariable(name),
             token);
         if (data is not null)

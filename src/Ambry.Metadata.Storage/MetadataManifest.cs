@@ -34,11 +34,7 @@ internal static class MetadataManifest
 
         if (!disk.FileExists(path))
         {
-            // Shards without a manifest have lost it. Their keys were placed by their number, not by the option.
-            int found = disk.ListDirectories(folder).Count(name => name.StartsWith("shard-", StringComparison.Ordinal));
-
-            // A Raft member has the members of every shard, also of one that it has no copy of.
-            found = Math.Max(found, disk.ListFiles($"{folder}/raft").Count(name => !Path.HasExtension(name)));
+            int found = CountFolders(disk, folder);
             int count = found > 0 ? found : shardCount;
             await CreateAsync(disk, folder, count, token);
             return count;
@@ -49,6 +45,21 @@ internal static class MetadataManifest
         return level <= CommandLevel.Newest
             ? stored
             : throw new IOException($"The metadata store in {folder} has command level {level}: use a newer release.");
+    }
+
+    /// <summary>Like <see cref="ReadOrCreateAsync"/>, but writes nothing. Returns 0 without shards.</summary>
+    public static async ValueTask<int> FindShardCountAsync(IDisk disk, string folder, CancellationToken token)
+    {
+        try
+        {
+            return disk.FileExists($"{folder}/{FileName}")
+                ? await ReadOrCreateAsync(disk, folder, 0, token)
+                : CountFolders(disk, folder);
+        }
+        catch (CorruptRecordException)
+        {
+            return CountFolders(disk, folder);
+        }
     }
 
     /// <summary>Never lowers the level: a replica's state may be behind its manifest while it catches up.</summary>
@@ -72,6 +83,14 @@ internal static class MetadataManifest
 
     internal static ValueTask CreateAsync(IDisk disk, string folder, int shardCount, CancellationToken token) =>
         WriteAsync(disk, folder, shardCount, CommandLevel.First, token);
+
+    /// <summary>
+    /// Shards without a manifest have lost it. Their keys were placed by their number, not by the option. A Raft member
+    /// has the members of every shard, also of one that it has no copy of.
+    /// </summary>
+    private static int CountFolders(IDisk disk, string folder) => Math.Max(
+        disk.ListDirectories(folder).Count(name => name.StartsWith("shard-", StringComparison.Ordinal)),
+        disk.ListFiles($"{folder}/raft").Count(name => !Path.HasExtension(name)));
 
     private static async ValueTask<(int ShardCount, int Level)> ReadAsync(
         IDisk disk, string path, CancellationToken token)

@@ -67,6 +67,7 @@ internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextW
             Note($"{running}; stop it before the start");
         }
 
+        Note("backups: a copy of the running store by tar or rsync needs 'ambry salvage'; copy a snapshot instead");
         Note($"problems: {CountOf(ImportCounters.Problems)}");
     }
 

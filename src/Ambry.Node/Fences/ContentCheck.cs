@@ -20,6 +20,7 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         entry => !entry.Value.IsOnlyCopy || !options.AcceptedLoss.HasFlag(AcceptedLoss.Content)))
     {
         RefusesLoss = !options.AcceptedLoss.HasFlag(AcceptedLoss.Content),
+        Salvages = options.AcceptedLoss.HasFlag(AcceptedLoss.Content),
     };
 
     /// <summary>Runs before the disks open, because opening creates what is missing.</summary>
@@ -74,8 +75,9 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         if (!options.AcceptedLoss.HasFlag(AcceptedLoss.Content))
         {
             throw new StartupException(
-                $"{loss}. {remedy} Or start once with {AcceptLossFlag.For(AcceptedLoss.Content)}; 'ambryctl mapping "
-                + "verify' then lists the objects that are lost.");
+                $"{loss}. {remedy} {SalvageAdvice.For(options)} Or start once with "
+                + $"{AcceptLossFlag.For(AcceptedLoss.Content)}; 'ambryctl mapping verify' then lists the objects that "
+                + "are lost.");
         }
 
         Log.LossAccepted(logger, loss);

@@ -156,7 +156,7 @@ internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence?
             : "";
         return new StartupException(
             $"the metadata store in {_folder} is incomplete or an older copy: {damage} Put the newest files back. "
-            + remedy + accept);
+            + remedy + accept + (options.Plan.HasPeers ? "" : $" {SalvageAdvice.For(options)}"));
     }
 
     private void AcceptOrThrow(StartupException refusal)

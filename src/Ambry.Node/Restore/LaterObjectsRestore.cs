@@ -15,6 +15,9 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
     /// <summary>Whether a source is refused if the disks have none of its content.</summary>
     public bool NeedsContent { get; init; }
 
+    /// <summary>False in a salvage, which has no exact source to return to, and lists the missing content.</summary>
+    public bool IsOfBackup { get; init; } = true;
+
     public async Task RunAsync(ShardedMetadataStore store, RestorePoint point, CancellationToken token)
     {
         // These writes were acknowledged, perhaps under a higher limit, so no quota may refuse them now.
@@ -71,13 +74,13 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         }
     }
 
-    private static (long Count, string Line)[] Describe(LaterObjectsReport report) =>
+    private (long Count, string Line)[] Describe(LaterObjectsReport report) =>
     [
         (1, $"{report.Added} later object(s) were found on the disks and added. {report.Removed} version(s) were "
             + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "
             + "recent deletes, copies, renames, tags, ACLs, changed locks, users or settings."),
-        (report.Added + report.Removed, "So this is not the state of the backup. To go back to before an accident, "
-            + "restore again with --backup-only, before the server starts."),
+        (IsOfBackup ? report.Added + report.Removed : 0, "So this is not the state of the backup. To go back to before "
+            + "an accident, restore again with --backup-only, before the server starts."),
         (report.CreatedBuckets.Count, "warning: these later buckets have default settings, and belong to the writer "
             + $"of their first object: {string.Join(", ", report.CreatedBuckets)}."),
         (report.ChangedBuckets.Count, "versioning or object lock is enabled, as the later objects show, in: "
@@ -87,7 +90,8 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         (report.Foreign, $"{report.Foreign} blob(s) of deleted buckets or of another store are left out."),
         (report.Unreadable, $"warning: {report.Unreadable} later blob(s) cannot be read or repeat an imported "
             + "version, and are left out."),
-        (report.WithoutContent, $"warning: the content of {report.WithoutContent} restored version(s) is gone. "
+        (IsOfBackup ? report.WithoutContent : 0,
+            $"warning: the content of {report.WithoutContent} restored version(s) is gone. "
             + "'ambryctl mapping verify' lists those that no later object has replaced."),
         (report.Unlisted.Count, $"warning: later objects were not searched on {report.Unlisted.Count} partition(s), "
             + "whose data nodes did not answer."),

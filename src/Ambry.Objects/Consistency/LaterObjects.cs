@@ -270,6 +270,14 @@ public sealed class LaterObjects(
             return false;
         }
 
+        // A copy of a running store may have a list without its chunks, which must not replace a readable object.
+        var unlimited = new RateLimit(time, 0);
+        if (blob.Id.IsList && await new BlobCheck(router, new VerifyOptions(), unlimited, unlimited)
+            .CheckAsync(blob.Id, properties.SizeBytes, token) is { Fault: MetadataFaultKind.PartMissing })
+        {
+            return false;
+        }
+
         if (blob.IsImported)
         {
             return await TryInsertAsync(bucket, blob, version, token);

@@ -1,0 +1,70 @@
+using Ambry.ClusterMap;
+using Ambry.Configuration;
+using Ambry.Disks;
+using Ambry.Node.Fences;
+using Ambry.Node.Local;
+using Ambry.Server;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Ambry.Node.Salvage;
+
+/// <summary>Salvages every replica of a stopped process, and has its fences accept the result. Used once.</summary>
+/// <param name="local">Locked and connected, but not open.</param>
+/// <param name="isAlone">Whether these folders are the whole store.</param>
+internal sealed class ContentSalvage(LocalNodes local, bool isAlone, SalvageOutput output)
+{
+    /// <exception cref="IOException">A disk failed, is full or has no content.</exception>
+    public async Task RunAsync(CancellationToken token)
+    {
+        ServerOptions shared = local.Process.Options;
+        ServerOptions[] nodes = local.Set is not { } set ? [shared] :
+        [
+            .. set.Slots.Where(slot => slot.Entry is not null)
+                .Select(slot => shared with { DataFolder = slot.Folder.Path, Node = slot.Entry!.Node }),
+        ];
+        ClusterView view = local.Maps.Live.Current;
+        await Task.WhenAll(nodes.Where(node => node.Has(NodeRole.Data)).SelectMany(
+            node => view.ReplicasOf(node.Node!.Value).GroupBy(replica => node.FolderOf(replica.MountPath)),
+            (_, disk) => SalvageDiskAsync(disk.Key, [.. disk], token)));
+
+        // With other machines, the fence still tells a replica that it must be refilled.
+        foreach (ServerOptions node in nodes.Where(_ => isAlone))
+        {
+            using var folder = new FileDisk(node.DataFolder);
+            var copies = new FenceCopies(node, folder, NullLogger.Instance);
+            if (await copies.ReadAsync(view, token) is { } fence)
+            {
+                await copies.WriteAsync(
+                    fence with { Sequence = fence.Sequence + 1, Replicas = [] },
+                    view.ReplicasOf(node.Node!.Value).Select(replica => replica.MountPath).Distinct());
+            }
+        }
+    }
+
+    private async Task SalvageDiskAsync(string path, Replica[] replicas, CancellationToken token)
+    {
+        if (!Directory.Exists(Path.Combine(path, FenceCopies.PartitionsFolder)))
+        {
+            string fault = $"{path} has no partitions. Mount the disk, or finish the copy.";
+            await (local.Process.Options.Plan == NodePlan.OneDisk
+                ? throw new IOException(fault)
+                : output.Remark($"warning: {fault}"));
+            return;
+        }
+
+        using var disk = new FileDisk(path);
+        foreach ((int done, Replica replica) in replicas.Index())
+        {
+            var salvage = new ReplicaSalvage(disk, local.Process.Ids, local.Process.Time)
+            {
+                Progress = (read, all) => output.Begin(
+                    $"{path}: reading partition {done + 1} of {replicas.Length}, segment {read + 1} of {all}"),
+            };
+            if (await salvage.RunAsync(replica, catchesUp: !isAlone, token) is { } aside)
+            {
+                await output.Remark(
+                    $"partition {replica.Partition}: its log is mended; the replaced files are in {path}/{aside}.");
+            }
+        }
+    }
+}
