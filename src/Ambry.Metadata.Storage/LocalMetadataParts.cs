@@ -59,7 +59,11 @@ internal sealed class LocalMetadataParts : IAsyncDisposable
         _log = await AppendLog.OpenAsync(disk, $"{folder}/log", logOptions, time, logger, token);
         options.OnLogOpened?.Invoke(_log);
         _logGauge = options.Metrics.Watch(MetadataGauge.LogBytes, () => _log.UsedBytes);
-        _nodeLog = new NodeLog(_log, shardCount);
+        _nodeLog = new NodeLog(_log, shardCount)
+        {
+            // On a filling disk, uploads and deletes need the room more.
+            HistoryBytes = () => disk.FreeBytes / 8 > options.LogHistoryBytes ? options.LogHistoryBytes : 0,
+        };
         WasEmpty = _nodeLog is { FirstIndex: 1, DurableIndex: 0 };
         await _nodeLog.RequireSingleMemberAsync(folder, token);
         var log = new ReplayLog(_log.FirstLsn, _nodeLog.SyncAsync);

@@ -159,6 +159,7 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
         }
 
         await _maintenance.RunOnceAsync(token);
+        await NodeLog.DropHistoryAsync(token);
     }
 
     /// <summary>Runs one iteration of the maintenance loop.</summary>

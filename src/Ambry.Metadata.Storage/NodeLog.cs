@@ -10,7 +10,8 @@ internal readonly record struct NodeLogEntry(int Shard, long Index, ReadOnlyMemo
 
 /// <summary>
 /// The log that all shards of a node share, so that one sync serves them all. An entry's index is its LSN. A segment is
-/// freed when no shard needs it. Thread safe; layout: docs/formats.md, "Metadata: node log entry".
+/// freed when no shard needs it and it is not kept as history. Thread safe; layout: docs/formats.md, "Metadata: node
+/// log entry".
 /// </summary>
 internal sealed class NodeLog(IAppendLog log, int shardCount)
 {
@@ -20,6 +21,9 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
 
     private readonly Lock _gate = new();
     private readonly long[] _neededFrom = new long[shardCount];
+
+    /// <summary>Returns how many bytes of sealed segments to keep although no shard needs them.</summary>
+    public Func<long> HistoryBytes { get; init; } = () => 0;
 
     public long DurableIndex => log.DurableLsn;
 
@@ -32,6 +36,9 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
     /// <summary>Starts a new segment, so that the current one can be freed as a whole.</summary>
     /// <exception cref="LogFullException">There is no room for a segment. The log is unchanged.</exception>
     public ValueTask SealTailAsync(CancellationToken token) => log.SealTailAsync(token);
+
+    /// <summary>Frees every segment that no shard needs, also those kept as history.</summary>
+    public ValueTask DropHistoryAsync(CancellationToken token) => FreeBelowAsync(long.MaxValue, token);
 
     /// <summary>
     /// Refuses a log that Raft groups have written to, because a single process would diverge from the replicated
@@ -97,11 +104,28 @@ internal sealed class NodeLog(IAppendLog log, int shardCount)
 
     private ValueTask TruncateAsync(int shard, long index, CancellationToken token)
     {
-        long needed;
         lock (_gate)
         {
             _neededFrom[shard] = Math.Max(_neededFrom[shard], index);
-            needed = _neededFrom.Min();
+        }
+
+        IReadOnlyList<LogSegmentState> segments = log.Segments;
+        long room = segments.Count > 1 ? HistoryBytes() : 0;
+        int first = segments.Count - 1;
+        while (first > 0 && (room -= segments[first - 1].UsedBytes) >= 0)
+        {
+            first--;
+        }
+
+        return FreeBelowAsync(first < segments.Count - 1 ? segments[first].FirstLsn : long.MaxValue, token);
+    }
+
+    private ValueTask FreeBelowAsync(long keptFrom, CancellationToken token)
+    {
+        long needed;
+        lock (_gate)
+        {
+            needed = Math.Min(_neededFrom.Min(), keptFrom);
         }
 
         return needed > log.FirstLsn ? log.TruncateBelowAsync(needed, token) : ValueTask.CompletedTask;

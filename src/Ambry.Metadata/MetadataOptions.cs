@@ -7,6 +7,9 @@ namespace Ambry.Metadata;
 /// <summary>Options for a node's part of the metadata store. Immutable.</summary>
 public sealed record MetadataOptions
 {
+    /// <summary>About 300,000 writes, which is more than most single stores take between two backups.</summary>
+    public const int LogHistoryBytesMax = 128 * 1024 * 1024;
+
     /// <summary>The node log's first segment. Three quarters of it hold the largest command.</summary>
     public const int FirstLogSegmentBytes = 10 * 1024 * 1024;
 
@@ -28,6 +31,12 @@ public sealed record MetadataOptions
 
     /// <summary>Limits the log that a Raft member retains only so that others catch up without a snapshot.</summary>
     public long LogRetainBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>
+    /// The flushed entries that a single process keeps in its log while the disk has room. With them, a copy of the
+    /// running store can replace a shard's file that is older than the log, or torn.
+    /// </summary>
+    public long LogHistoryBytes { get; init; }
 
     /// <summary>The queue limit of a shard, about a tenth of a second of work. Further commands get Busy.</summary>
     public int QueueMaxCommands { get; init; } = 4096;
@@ -78,6 +87,7 @@ public sealed record MetadataOptions
     {
         LogSegmentBytes = (int)Math.Min(LogSegmentBytes, Math.Max(disk.FreeBytes / LogDivisor, FirstLogSegmentBytes)),
         LogRetainBytesMax = disk.TotalBytes / LogDivisor,
+        LogHistoryBytes = Math.Min(LogHistoryBytesMax, disk.TotalBytes / LogDivisor),
     };
 
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>

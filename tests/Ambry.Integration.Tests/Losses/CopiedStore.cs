@@ -30,6 +30,9 @@ internal sealed class CopiedStore : IAsyncDisposable
         (Original, Copy) = (new TestNode(OptionsOf(From)), new TestNode(OptionsOf(To)));
     }
 
+    /// <summary>Whether steps erase the whole node log, as the sealing of secrets does.</summary>
+    public bool ErasesLog { get; init; }
+
     public string From => $"{_root}/original";
 
     public string To => $"{_root}/copy";
@@ -83,7 +86,8 @@ internal sealed class CopiedStore : IAsyncDisposable
         await (_random.Next(24) switch
         {
             < 6 => ((IMetadataBackup)store).DigestAsync(_random.Next(2), default).AsTask(),
-            < 9 when store is LocalMetadataStore local => local.ForgetAsync(default).AsTask(),
+            < 9 when store is LocalMetadataStore local =>
+                ErasesLog ? local.ForgetAsync(default).AsTask() : RollLogAsync(local),
             9 => Original.Node.Maintenance!.Backups!.TakeAsync(default).AsTask(),
             < 14 when _compacts => CompactAsync(),
             _ => FlushIndexesAsync(),
@@ -125,6 +129,19 @@ internal sealed class CopiedStore : IAsyncDisposable
     /// <summary>New keys fall between the old ones and are long, so that flushes split the leaves of those.</summary>
     private static string KeyOf(int number) =>
         FormattableString.Invariant($"{number % 31:D2}/{number}/").PadRight(500, 'x');
+
+    /// <summary>Ends a segment, flushes every shard, and lets the store free what it no longer keeps.</summary>
+    private static async Task RollLogAsync(LocalMetadataStore store)
+    {
+        await store.NodeLog.SealTailAsync(default);
+        for (int shard = 0; shard < store.ShardCount; shard++)
+        {
+            await store.Shards[shard].WakeAsync();
+            await store.DigestAsync(shard, default);
+        }
+
+        await store.RunMaintenanceOnceAsync(default);
+    }
 
     private async Task CompactAsync()
     {

@@ -14,26 +14,19 @@ public sealed class SalvageTests(ITestOutputHelper output)
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, TestForm.Count(2, inLongForm: 100))];
 
+    public static TheoryData<int> ErasedSeeds => [.. Enumerable.Range(1, TestForm.Count(1, inLongForm: 20))];
+
     public static TheoryData<int> SetSeeds => [.. Enumerable.Range(1, TestForm.Count(1, inLongForm: 10))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task A_slow_copy_opens_and_has_every_unchanged_object_whose_records_it_has(int seed)
-    {
-        bool compacts = seed % 2 == 0;
-        await using var store = new CopiedStore(TestSeed.Value + seed, compacts: compacts);
-        await CopySlowlyAsync(store, seed, chance: 0.3);
-        List<byte[]>? content = compacts ? ReadLogs(store) : null;
+    public Task A_slow_copy_opens_and_has_every_unchanged_object_whose_records_it_has(int seed) =>
+        CopyAndJudgeAsync(seed, erasesLog: false);
 
-        if (await store.Copy.TryStartAsync() is { } refusal)
-        {
-            refusal.ShouldContain(Salvage);
-            await store.SalvageAsync();
-            await store.Copy.StartAsync();
-        }
-
-        await JudgeAsync(store, content);
-    }
+    [Theory]
+    [MemberData(nameof(ErasedSeeds))]
+    public Task A_slow_copy_whose_log_was_erased_meanwhile_warns_of_each_shard_that_lost_keys(int seed) =>
+        CopyAndJudgeAsync(seed, erasesLog: true);
 
     [Theory]
     [MemberData(nameof(SetSeeds))]
@@ -125,7 +118,7 @@ public sealed class SalvageTests(ITestOutputHelper output)
     [Fact]
     public async Task A_shard_whose_file_was_flushed_during_its_copy_stops_the_start_and_keeps_its_keys()
     {
-        await using var store = new CopiedStore(seed: 4);
+        await using var store = new CopiedStore(seed: 4) { ErasesLog = true };
         await store.FillAsync();
         var metadata = (Ambry.Metadata.Storage.LocalMetadataStore)store.Original.Node.MetadataStore.Store!;
         await metadata.ForgetAsync(default);
@@ -162,6 +155,23 @@ public sealed class SalvageTests(ITestOutputHelper output)
     private static List<byte[]> ReadLogs(CopiedStore store) =>
         [.. Directory.GetFiles($"{store.To}/disk0", "*.log", SearchOption.AllDirectories).Select(File.ReadAllBytes)];
 
+    private async Task CopyAndJudgeAsync(int seed, bool erasesLog)
+    {
+        bool compacts = seed % 2 == 0;
+        await using var store = new CopiedStore(TestSeed.Value + seed, compacts: compacts) { ErasesLog = erasesLog };
+        await CopySlowlyAsync(store, seed, chance: 0.3);
+        List<byte[]>? content = compacts ? ReadLogs(store) : null;
+
+        if (await store.Copy.TryStartAsync() is { } refusal)
+        {
+            refusal.ShouldContain(Salvage);
+            await store.SalvageAsync();
+            await store.Copy.StartAsync();
+        }
+
+        await JudgeAsync(store, content);
+    }
+
     /// <param name="content">The copy's segments, if a compaction may have kept records from it.</param>
     /// <param name="areChangesNamed">False in a set, whose replicas may still be catching up.</param>
     private async Task JudgeAsync(CopiedStore store, List<byte[]>? content, bool areChangesNamed = true)
@@ -176,7 +186,7 @@ public sealed class SalvageTests(ITestOutputHelper output)
             failed.ShouldBe(lines.Where(line => line.StartsWith("missing")), ignoreOrder: true);
         }
 
-        bool isTorn = Array.Exists(lines, line => line.StartsWith("warning: shard"));
+        bool isTorn = store.ErasesLog && Array.Exists(lines, line => line.StartsWith("warning: shard"));
         var outcomes = store.Sent.Unchanged.CountBy(sent =>
         {
             if (read.Find(one => ReferenceEquals(one.Sent, sent)) is ({ }, var version, var tag))
