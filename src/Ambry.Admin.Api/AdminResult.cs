@@ -8,6 +8,9 @@ public record AdminResult(AdminStatus Status, object Body)
 
     /// <summary>The version of the resource, without quotes, for operations that take If-Match.</summary>
     public string? ETag { get; init; }
+
+    /// <summary>The value of the header <see cref="ClusterApi.ForkHostsHeader"/>; null for none.</summary>
+    public string? ForkHosts { get; init; }
 }
 
 /// <summary>The outcome of an operation with its type. A response and an error both convert to it.</summary>

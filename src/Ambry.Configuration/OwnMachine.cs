@@ -111,7 +111,7 @@ internal sealed class OwnMachine(
         }
     }
 
-    private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
+    public static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
         || NetworkInterface.GetAllNetworkInterfaces()
             .Any(card => card.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address)));
 }

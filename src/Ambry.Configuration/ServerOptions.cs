@@ -107,6 +107,9 @@ internal sealed record ServerOptions
     /// <summary>Returns the host at which a node was last found, which the map may not have yet; or null.</summary>
     public Func<DataNodeId, string?> FindHost { get; init; } = _ => null;
 
+    /// <summary>Null unless the folders are those of a fork. Known once they are locked.</summary>
+    public StoreFork? Fork { get; init; }
+
     public required IReadOnlyList<PeerRoute> Routes { get; init; }
 
     public required DurabilityMode Durability { get; init; }

@@ -264,7 +264,7 @@ internal static class ServerSettings
     };
 
     /// <summary>Binds an IP address as given. A host name may resolve to any address.</summary>
-    private static ListenAddress ToListen(DataNodeId node) =>
+    public static ListenAddress ToListen(DataNodeId node) =>
         new(IPAddress.TryParse(node.Host, out _) || node.Host == "localhost" ? node.Host : "*", node.Port);
 
     /// <param name="admin">Null if no address needs a token.</param>

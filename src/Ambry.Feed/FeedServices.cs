@@ -29,6 +29,9 @@ internal sealed record FeedServices(
     /// <summary>False if no other process uses the store. A restart then does not wait for leases.</summary>
     public bool IsShared { get; init; } = true;
 
+    /// <summary>Why no target may be called; null if they may.</summary>
+    public string? Refusal { get; init; }
+
     /// <summary>By default the process is never idle.</summary>
     public ProcessActivity Activity { get; init; } = new(Time);
 
@@ -46,6 +49,11 @@ internal sealed record FeedServices(
 
     public Requester Root =>
         Requester.Worker(new Principal(PrincipalKind.Account, GatewayOptions.OwnerId, GatewayOptions.OwnerDisplayName));
+
+    /// <summary>Returns the settings with which a target is called.</summary>
+    /// <exception cref="IOException">They cannot be read, or targets are switched off.</exception>
+    public Task<TargetSettings> PrepareCallAsync(TargetDefinition target, CancellationToken token) =>
+        Refusal is null ? Catalog.OpenAsync(target, token) : throw new IOException(Refusal);
 
     /// <summary>Whether a living process runs a target. It ends a suspended lease, and waits for a new claim.</summary>
     public async Task<bool> IsClaimedAsync(string name, CancellationToken token)

@@ -95,7 +95,7 @@ internal sealed class TargetHost(FeedServices services) : ITargetDirectory, IAsy
     /// <summary>Starts and stops targets as they are defined, and reports those that fail.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        if (!Feed.IsOn)
+        if (!Feed.IsOn || services.Refusal is not null)
         {
             return 0;
         }

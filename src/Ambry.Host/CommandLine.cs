@@ -18,8 +18,8 @@ internal static class CommandLine
     {
         var root = new RootCommand("Ambry.S3: an S3-compatible object store.")
         {
-            DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(),
-            SalvageCommand.Create(),
+            DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(), SalvageCommand.Create(),
+            ForkCommand.Create(),
         };
         args = MinioFlags.Normalize(args, "server");
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));

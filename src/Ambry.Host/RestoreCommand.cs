@@ -124,9 +124,7 @@ internal static class RestoreCommand
         // Check the arguments first: a wrong name must not leave a new folder behind.
         using Stream? file = parsed.GetValue(BackupFile) is { } path ? File.OpenRead(Path.GetFullPath(path)) : null;
         string[] replicas = [.. (parsed.GetValue(Replica) ?? []).Select(RequireFolder)];
-        string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
-            folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
-        folders = await MinioFolder.NestAsync(folders);
+        string[] folders = await StoppedFolders.ExpandAsync(parsed.GetValue(Data) ?? []);
 
         // New disks get a single store, which their first start grows into a set.
         bool areNew = file is not null && !parsed.GetValue(BackupOnly) && folders.All(IsBlank);
@@ -206,32 +204,12 @@ internal static class RestoreCommand
         return await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
     }
 
-    internal static async Task<ServerOptions> ReadOptionsAsync(
+    private static async Task<ServerOptions> ReadOptionsAsync(
         string? config, string[] folders, CancellationToken token)
     {
-        string? data = folders.FirstOrDefault();
-
-        // A restore has no admin listener, so a token for ambryctl need not be valid here.
-        SettingsReader settings = await SettingsLayers.ReadAsync(
-            data is null ? ServerMode.Cluster : ServerMode.Dev,
-            config,
-            name => data is not null && name == AdminToken.Variable ? null : Environment.GetEnvironmentVariable(name),
-            token);
-        if (data is not null)
-        {
-            settings.Read(ServerSettings.DataDir, [data], SettingsOrigin.Flag(Data.Name));
-        }
-
-        // A machine of a cluster may have one folder.
-        if (folders.Length > 1 || (data is not null && File.Exists($"{data}/{SharedFiles.ClusterSecret}")
-            && File.Exists($"{data}/{DiskLabel.FileName}")))
-        {
-            settings.SetDefault(ModeSettings.Folders, [.. folders.Select(MinioFolder.ToFullPath)]);
-        }
-
-        ServerOptions options = ServerOptionsReader.Read(settings).Require();
+        ServerOptions options = await StoppedFolders.ReadOptionsAsync(folders, config, token);
         return options.Has(NodeRole.Metadata) ? options : throw new StartupException(
-            $"{settings.File}: name the configuration of a process with the role \"metadata\".");
+            $"{config}: name the configuration of a process with the role \"metadata\".");
     }
 
     private static void RequireOneForm(CommandResult result)

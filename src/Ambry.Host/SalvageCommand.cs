@@ -48,10 +48,8 @@ internal static class SalvageCommand
     {
         try
         {
-            string[] folders = [.. (parsed.GetValue(Data) ?? []).SelectMany(
-                folder => Directory.Exists(folder) ? [folder] : Ellipsis.Expand(folder))];
-            ServerOptions options = await RestoreCommand.ReadOptionsAsync(
-                parsed.GetValue(Config), await MinioFolder.NestAsync(folders), token);
+            string[] folders = await StoppedFolders.ExpandAsync(parsed.GetValue(Data) ?? []);
+            ServerOptions options = await StoppedFolders.ReadOptionsAsync(folders, parsed.GetValue(Config), token);
             if (!options.Plan.HasSet && !DevFolder.HoldsStore(options.DataFolder))
             {
                 throw new IOException($"{options.DataFolder} holds no store. Name the data folder.");

@@ -7,6 +7,9 @@ namespace Ambry.Metadata;
 /// <param name="ShardTimes">For each shard, a time up to which the source has the writes.</param>
 public sealed record RestorePoint(IReadOnlyList<DateTimeOffset> ShardTimes)
 {
+    /// <summary>The setting in which a restored store keeps its point. A later restore drops it.</summary>
+    public const string SettingName = "mapping/restore-point";
+
     /// <summary>Older blobs are left from a predecessor of the source, and are never later objects.</summary>
     public DateTimeOffset BornAt { get; init; }
 

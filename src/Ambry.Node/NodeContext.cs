@@ -35,6 +35,9 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
 
     public ILogger WorkerLog { get; } = logs.CreateLogger("Ambry.Host.Workers");
 
+    /// <summary>Completes with the reason once the process finds that it runs on a copy. It then stops.</summary>
+    public TaskCompletionSource<string> Refusal { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Returns the same services and lifetime with other options.</summary>
     public NodeContext With(ServerOptions changed)
     {
@@ -49,6 +52,15 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
         NodeContext copy = With(own);
         copy.Lifetime = new(Lifetime.Workers.For(own.DataFolder), Logs.CreateLogger("Ambry.Host.Components"));
         return copy;
+    }
+
+    /// <exception cref="StartupException">The <see cref="Refusal"/>, if there is one.</exception>
+    public async Task ThrowIfRefusedAsync()
+    {
+        if (Refusal.Task.IsCompleted)
+        {
+            throw new StartupException(await Refusal.Task);
+        }
     }
 
     /// <summary>Runs a worker until shutdown.</summary>

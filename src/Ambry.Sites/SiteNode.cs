@@ -50,7 +50,7 @@ public sealed class SiteNode : IAsyncDisposable
             services.Metadata.Settings, "site/lease", services.Ids.NextId(), services.Time, services.Options.IsShared);
         _greetings = new PeerGreetings(services, _stop.Token);
         _clock = new ClockWatch(services);
-        services.Metadata.Control.Use(control);
+        services.Metadata.Control.Use(services.Refusal is null ? control : services.Local);
     }
 
     public SiteJoins Joins { get; }
@@ -117,6 +117,13 @@ public sealed class SiteNode : IAsyncDisposable
     /// <summary>Tries for the lease of the site's work, and reports the faults of that work.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
+        // A fork of a site would wait for its peers after a restore.
+        if (_services is { Refusal: not null, Feed.IsOn: true }
+            && await _services.Sites.FindStateAsync(token) is { RestoredFrom: not null } restored)
+        {
+            await _services.Sites.ResumeAsync(restored, token);
+        }
+
         // A site's feed is on, so any other store needs no look-up.
         if (!_services.Feed.IsOn || await _membership.FindAsync(token) is not { } view)
         {

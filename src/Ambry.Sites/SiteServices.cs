@@ -24,6 +24,9 @@ public sealed record SiteServices(
     /// <summary>Lowers to a stamp all marks by which other features tell new versions from old ones.</summary>
     public Func<ulong, CancellationToken, Task> LowerMarksAsync { get; init; } = (_, _) => Task.CompletedTask;
 
+    /// <summary>Why the store works alone, whatever group it has recorded; null if it does not.</summary>
+    public string? Refusal { get; init; }
+
     internal ChangeFeed Feed => Metadata.Feed;
 
     internal SiteOperations Sites => Metadata.Sites;

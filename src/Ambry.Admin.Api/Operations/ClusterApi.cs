@@ -8,6 +8,9 @@ namespace Ambry.Admin.Api;
 /// <summary>The cluster map, and the state of a node in it.</summary>
 public static class ClusterApi
 {
+    /// <summary>A fork's map names the original's hosts. This header has its own, as OLD=NEW between commas.</summary>
+    public const string ForkHostsHeader = "Ambry-Fork-Hosts";
+
     public static readonly AdminOperation<NoRequest, Download> GetMap = new(
         "GET /cluster/map",
         "ambry:GetClusterMap",

@@ -10,7 +10,13 @@ internal static class ClusterHandlers
     {
         ClusterMapStore maps = call.Process.Node.Maps;
         string version = maps.Live.Current.Layout.Version.ToString(CultureInfo.InvariantCulture);
-        return new AdminResult<Download>(Download.Of(maps.Json)) { ETag = version };
+        return new AdminResult<Download>(Download.Of(maps.Json))
+        {
+            ETag = version,
+            ForkHosts = call.Process.Node.Local.Process.Options is { Plan.HasOwnMap: true, Fork: { } fork }
+                ? string.Join(',', fork.Hosts.Select(host => $"{host.Key}={host.Value}"))
+                : null,
+        };
     });
 
     public static readonly AdminHandler PutMap = AdminHandler.Of(ClusterApi.PutMap, async (call, request) =>

@@ -50,6 +50,7 @@ internal sealed class HttpExchange(HttpContext context, AdminOperation operation
 
     public Task WriteAsync(AdminResult result, CancellationToken token)
     {
+        context.Response.Headers[ClusterApi.ForkHostsHeader] = result.ForkHosts;
         if (result.ETag is { } version)
         {
             context.Response.Headers.ETag = $"\"{version}\"";

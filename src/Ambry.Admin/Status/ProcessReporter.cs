@@ -65,6 +65,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         IEnumerable<StatusFinding> findings = nodes.Where(_ => hasSeveral).SelectMany(
             node => ProcessRules.CheckNode(node.Status), (node, finding) => finding with { Node = node.Status.Node });
         findings = findings.Concat(ScannerRules.FindBroken(view.Node.Scanners));
+        findings = findings.Concat(CopyRules.Check(view.Node.Local));
         return new ProcessReport(
             [.. Enum.GetValues<NodeRole>().Where(options.Has).Select(NameOf)],
             ReadVersion(),
@@ -79,7 +80,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             ReadBackupAge(),
             hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null)
         {
-            Notes = [.. GatewayAdvice.Find(view.Node)],
+            Notes = [.. GatewayAdvice.Find(view.Node), .. CopyRules.FindNotes(view.Node.Local)],
             DataNodes = replicas.Length > ConditionsMax ? null : [.. nodes.Select(node => new DataNodeReport(
                 ConditionOf(node.Storage, node.Status),
                 node.Status.Disks,

@@ -56,7 +56,7 @@ internal sealed class EventConnection(FeedServices services, TargetDefinition de
     {
         using var limit = new CancellationTokenSource(OpenLimit, services.Time);
         TargetType type = services.TypeOf(definition.TypeName);
-        TargetSettings settings = await services.Catalog.OpenAsync(definition, limit.Token);
+        TargetSettings settings = await services.PrepareCallAsync(definition, limit.Token);
         await TargetAddresses.CheckAsync(settings.Check(type), limit.Token);
         return type.CreateCdn is { } create
             ? new CdnTarget(services, definition, settings, create(settings))

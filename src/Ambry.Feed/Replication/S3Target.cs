@@ -164,7 +164,7 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         await _opening.WaitAsync(token);
         try
         {
-            var (_, client, region) = _open ??= Open(await services.Catalog.OpenAsync(definition, token));
+            var (_, client, region) = _open ??= Open(await services.PrepareCallAsync(definition, token));
             string mark = ReplicationLoops.MarkOf(definition.Name, definition.Id, services.Sites?.Place?.Group);
             var headers = request.Headers.Where(header => header.Name != TagsHeader || !OmitsTags(definition))
                 .Append((ChangeOrigins.ReplicaHeader, ShownMark ?? mark));

@@ -54,6 +54,7 @@ internal static class FeedComponent
             node.Logs.CreateLogger(Category))
         {
             IsShared = node.Options.SharesMetadata,
+            Refusal = node.Options.Fork is null ? null : Configuration.StoreFork.Refusal,
             Activity = node.Activity,
             Audit = node.Logs.CreateLogger(AuditLog.Category),
         });

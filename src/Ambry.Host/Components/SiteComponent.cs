@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Ambry.Configuration;
 using Ambry.Feed.Replication;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
@@ -7,6 +8,7 @@ using Ambry.Node;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Sites;
+using Ambry.Sites.Group;
 using Ambry.Sites.Transport;
 
 namespace Ambry.Host.Components;
@@ -41,11 +43,35 @@ internal static class SiteComponent
             node.Time,
             node.Logs.CreateLogger(Category))
         {
+            Refusal = node.Options.Fork is null ? null : StoreFork.Refusal,
             LowerMarksAsync = (limit, token) => RuleStarts.LowerAsync(metadata, limit, token),
         }));
         var work = new SiteWork(site, metadata, seal, node.Time);
         parts.Drive("sites", work.RunOnceAsync, Interval, node.Time, node.WorkerLog);
         return site;
+    }
+
+    /// <summary>Stops the process, and never returns, if the store is a copy of a site that runs.</summary>
+    public static async Task RefuseCopyAsync(
+        NodeContext node, ShardedMetadataStore store, SecretSeal seal, CancellationToken token)
+    {
+        // A site's feed is on, so any other store needs no look-up.
+        if (node.Options.Fork is not null || !store.Feed.IsOn)
+        {
+            return;
+        }
+
+        // A site must also start while its store takes no change.
+        using var link = new SiteLink(new SiteCertificate(new OutboundSecrets(store.Settings, seal)), null);
+        Task<string?> search =
+            OriginalSearch.FindAsync(store, link, node.Options.SharesMetadata, node.Ids, node.Time, token);
+        await ((Task)search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (search.IsCompletedSuccessfully && await search is { } address)
+        {
+            node.Refusal.TrySetResult($"the folders are a copy of the site that runs at {address}. Give them an "
+                + "identity of their own with 'ambry fork', or stop the other process if that one is the copy.");
+            await Task.Delay(Timeout.InfiniteTimeSpan, node.Time, token);
+        }
     }
 
     /// <summary>Whether a store is in a group. False if it does not answer now.</summary>

@@ -71,6 +71,7 @@ internal sealed record ClusterMachine(
     /// <summary>Starts the work of a <see cref="RunningMachine"/>. Dispose it before the node.</summary>
     public BackgroundLoop Run(ServerNode node)
     {
+        Neighbours.FindMap = () => node.Maps.Live.Current.Layout;
         Route.Gate.ListMapped = () => ClusterSeeds.AllNodes(node.Maps.Live.Current.Layout).Select(one => one.MachineId);
         return new(
             node.Workers.Add("machine"),
@@ -91,7 +92,8 @@ internal sealed record ClusterMachine(
 
     private async ValueTask<int> AskAsync(RunningSet set, Action reopen, CancellationToken token)
     {
-        foreach (Neighbour other in await Neighbours.AskUnsettledAsync(set.Roster, token))
+        Neighbour[] others = await Neighbours.AskUnsettledAsync(set.Roster, token);
+        foreach (Neighbour other in others.Where(other => !other.IsTwinOf(set.Roster)))
         {
             if (other.State.Epoch > set.Roster.Epoch
                 || other.SuccessorsOf(set.Roster).Any(disk => set.Find(disk.Node) is not null))

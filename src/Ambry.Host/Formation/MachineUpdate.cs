@@ -4,6 +4,7 @@ using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
+using Ambry.Node.Restore;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Host.Formation;
@@ -51,18 +52,20 @@ internal sealed class MachineUpdate(SetFolders folders, Neighbours neighbours, b
         SetRoster roster = SetPlan.RosterOf(disks, all);
         disks = Array.FindAll(disks, disk => !roster.IsRetired(disk.Label!.Node));
         ClusterLayout? layout = SetPlan.FindMap(disks, roster);
+        SharedFiles files = SharedFiles.None.Update(disks, roster);
+        neighbours.FindMap = () => layout;
+        neighbours.Shun(files.Find(StoreFork.FileName) is { } fork ? [.. StoreFork.Parse(fork).OriginalHosts] : []);
         IEnumerable<string> former = layout is null ? [] : ClusterSeeds.MachinesOf(layout, roster.Nodes);
         Neighbour[] others = await neighbours.AskAllAsync(roster, former, isOutdated || layout is null, token);
-        if (Array.Find(others, other => other.State.Disks?.Any(disk => roster.Nodes.Contains(disk.Node)) == true)
-            is { } twin)
+        if (Array.Find(others, other => other.IsTwinOf(roster)) is { } twin)
         {
             throw new StartupException(
-                $"the folders are a copy of those of {twin.Machine.Name}, which runs. Empty them, or stop it.");
+                $"the folders are a copy of those of {twin.Machine.Name}, which runs. Give them an identity of their "
+                + "own with 'ambry fork', empty them, or stop it.");
         }
 
         Neighbour? newest = others.Where(other => other.State.Epoch >= roster.Epoch)
             .MaxBy(other => (other.State.Epoch, other.State.MapVersion));
-        SharedFiles files = SharedFiles.None.Update(disks, roster);
         string[] doubtful =
         [
             .. roster.Sums.Where(sum => sum.Name is KeyRingFile.FileName or SharedFiles.ClusterSecret
@@ -113,7 +116,9 @@ internal sealed class MachineUpdate(SetFolders folders, Neighbours neighbours, b
         try
         {
             DiskLabel label = disks[0].Label! with { Roster = roster };
-            await SetEpochs.CommitAsync(await LockAsync(disks[0]), label, seed, restored: null);
+            SetFolder folder = await LockAsync(disks[0]);
+            await folder.WriteAsync(Reunion.MarkAsync);
+            await SetEpochs.CommitAsync(folder, label, seed, restored: null);
         }
         catch (IOException) when (disks.Length > 1)
         {

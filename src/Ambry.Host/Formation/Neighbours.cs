@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
@@ -28,8 +29,10 @@ internal sealed class Neighbours
     private readonly ConcurrentDictionary<string, string> _marks = new();
     private readonly ConcurrentDictionary<string, (string Theirs, string Own)> _settled = new();
     private readonly string _run = RandomNumberGenerator.GetHexString(16);
+    private readonly long _startedAt = TimeProvider.System.GetTimestamp();
     private readonly LineOptions _line;
     private readonly RootKeyExchange _exchange;
+    private volatile string[] _shunned = [];
 
     public Neighbours(LineOptions line, RootKeyExchange exchange, MachineFormation formation)
     {
@@ -37,6 +40,16 @@ internal sealed class Neighbours
         line.Line.Machines.ToList().ForEach(machine => _marks[machine.Name] = "");
         formation.Asked += request => _marks[request.Machine] = request.Mark ?? "";
     }
+
+    /// <summary>Returns the newest map, which has the known name of each node's machine; null without one.</summary>
+    public Func<ClusterLayout?> FindMap { get; set; } = () => null;
+
+    /// <summary>Never asks these hosts. The map of a new fork still names those of the original.</summary>
+    /// <exception cref="StartupException">The URLs name one of them.</exception>
+    public void Shun(string[] hosts) =>
+        _shunned = _line.Line.Machines.FirstOrDefault(machine => hosts.Contains(machine.Host)) is { } original
+            ? throw new StartupException($"the folders are a fork, but the URLs name {original.Host} of the original.")
+            : hosts;
 
     /// <inheritdoc cref="ServerOptions.FindHost"/>
     public string? FindHost(DataNodeId node) => _hosts.GetValueOrDefault(node);
@@ -96,15 +109,57 @@ internal sealed class Neighbours
                 return null;
             }
 
-            Note((state.Disks ?? []).Select(disk => disk.Node).Except(roster.Nodes), machine.Host);
-            return new Neighbour(machine, state);
+            DataNodeId[] nodes = [.. (state.Disks ?? []).Select(disk => disk.Node).Except(roster.Nodes)];
+            var neighbour = new Neighbour(machine, state);
+            if (await IsCopyAsync(neighbour, nodes, token))
+            {
+                return null;
+            }
+
+            Note(nodes, machine.Host);
+            return neighbour;
         }
     }
+
+    /// <summary>
+    /// A machine with the nodes of another is that machine under a new name, unless the other still answers, or this
+    /// machine was started after it with URLs that keep the other's name.
+    /// </summary>
+    private async Task<bool> IsCopyAsync(Neighbour other, DataNodeId[] nodes, CancellationToken token)
+    {
+        bool isEarlier = other.State.UptimeMillis > TimeProvider.System.GetElapsedTime(_startedAt).TotalMilliseconds;
+        IEnumerable<string> names = FindMap() is { } layout ? ClusterSeeds.MachinesOf(layout, nodes) : [];
+        foreach (string name in names.Except([other.Machine.Name]))
+        {
+            if (isEarlier && IsListed(name) && !IsListed(other.Machine.Name))
+            {
+                return true;
+            }
+
+            // No machine asks itself, so a request under its own name starts no questions there.
+            FormationReply? reply = await TryAskAsync(
+                LineMachine.FromName(name)!, new(name, WantsSeed: false), StartPatience, token);
+            if (reply is { Formed: { } known } && reply.Machine == name && known.Cluster == other.State.Cluster
+                && known.Disks?.Any(disk => nodes.Contains(disk.Node)) == true)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool IsListed(string name) => _line.Line.Machines.Any(listed => listed.Name == name);
 
     private async Task<FormationReply?> TryAskAsync(
         LineMachine machine, FormationRequest request, TimeSpan patience, CancellationToken token)
     {
-        bool isUnlisted = !_line.Line.Machines.Any(listed => listed.Name == machine.Name);
+        if (_shunned.Contains(machine.Host))
+        {
+            return null;
+        }
+
+        bool isUnlisted = !IsListed(machine.Name);
         using var client = new FormationClient(_line.Line with { Machines = [machine] }, _exchange, isUnlisted);
         using var limit = new CancellationTokenSource(patience, TimeProvider.System);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
@@ -124,6 +179,9 @@ internal sealed class Neighbours
 /// <summary>The answer of a running machine of the same store. Immutable.</summary>
 internal sealed record Neighbour(LineMachine Machine, FormedMachine State)
 {
+    /// <summary>Whether it runs on a copy of the roster's disks, or on their originals.</summary>
+    public bool IsTwinOf(SetRoster roster) => State.Disks?.Any(disk => roster.Nodes.Contains(disk.Node)) == true;
+
     /// <summary>The disks that have served in the place of the roster's disks since.</summary>
     public IEnumerable<KnownDisk> SuccessorsOf(SetRoster roster) => (State.Others ?? [])
         .Where(disk => State.Epoch == roster.Epoch && disk.Generation > roster.Find(disk.Node)?.Generation);

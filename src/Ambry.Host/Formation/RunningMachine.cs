@@ -19,6 +19,7 @@ internal sealed class RunningMachine(
     : IFormedMachine
 {
     private readonly string _name = options.Line!.Self.Name;
+    private readonly long _startedAt = TimeProvider.System.GetTimestamp();
 
     /// <summary>Only nodes that the map lacked at the start, so that a replaced machine stays out.</summary>
     private SetDisk[] _newcomers = Lacking(place.Layout, place.Disks);
@@ -40,6 +41,7 @@ internal sealed class RunningMachine(
             Disks = [.. roster.Disks.Select(disk => new KnownDisk(disk.Node, disk.Generation))],
             Serves = node.S3 is not null && node.MetadataStore.Fault is null,
             Others = roster.Others,
+            UptimeMillis = (long)TimeProvider.System.GetElapsedTime(_startedAt).TotalMilliseconds,
         };
     }
 

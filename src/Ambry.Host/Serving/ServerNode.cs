@@ -257,6 +257,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
                 throw new StartupException(fault);
             }
 
+            await _node.ThrowIfRefusedAsync();
             await Task.Delay(ServingPoll, _node.Time, token);
         }
 
@@ -289,8 +290,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         if ((isSite || (Seal.IsAlone && !Local.AwaitsMark)) && Disks is null && Gateway is { } gateway)
         {
             // A new store turns undo on first. A site applies the access file, which may wait for the primary site.
-            await gateway.Opening.WaitAsync(KeysLimit, _node.Time, token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAny(gateway.Opening.WaitAsync(KeysLimit, _node.Time, token), _node.Refusal.Task);
+            await _node.ThrowIfRefusedAsync();
         }
 
         OpenMaintenance();
@@ -405,6 +406,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         }
 
         await FeedComponent.LearnStateAsync(store.Feed, token);
+        await SiteComponent.RefuseCopyAsync(_node, store, Seal, token);
         _checksForwarded = await ForwardingMark.PrepareAsync(_node, store, token);
         await UndoComponent.PrepareAsync(_node, store.Trash, token);
         return store;

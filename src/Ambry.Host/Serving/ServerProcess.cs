@@ -142,12 +142,13 @@ internal sealed class ServerProcess(ServerOptions options)
             readiness.SetReady();
             await AnnounceAsync(node, TimeProvider.System.GetElapsedTime(started), logger);
             Task stopping = ServiceManager.ReportUntilStopAsync(options.Variables, node.Gateway, logger, stop);
-            await await Task.WhenAny(stopping, _outdated.Task);
+            await await Task.WhenAny(stopping, _outdated.Task, node.Local.Process.Refusal.Task);
             readiness.SetUnready("draining");
             Log.Draining(logger);
             Task<bool> pages = console?.DrainAsync(options.DrainLimit) ?? Task.FromResult(true);
             drained = await listeners.DrainAsync(options.DrainLimit) & await pages;
             await node.DrainPeersAsync();
+            await node.Local.Process.ThrowIfRefusedAsync();
         }
 
         Log.Stopped(logger);

@@ -28,6 +28,9 @@ internal sealed class VaultTransit(Uri engine, OutboundNetwork network) : IDispo
 
     private volatile string _token = "";
 
+    /// <summary>False in a fork, whose keys in Vault are those of its original.</summary>
+    public bool MayRotate { get; init; } = true;
+
     public void UseToken(string token) => _token = token;
 
     /// <summary>Whether Vault can have a key of this name. No such name changes the path of a URL.</summary>
@@ -59,7 +62,9 @@ internal sealed class VaultTransit(Uri engine, OutboundNetwork network) : IDispo
             : throw new InvalidDataException("The encryption envelope of an object fails authentication.");
     }
 
-    public Task RotateAsync(string key, CancellationToken token) => PostAsync($"keys/{key}/rotate", [], token);
+    public Task RotateAsync(string key, CancellationToken token) => MayRotate
+        ? PostAsync($"keys/{key}/rotate", [], token)
+        : throw new IOException("This store is a fork, and changes no key in Vault.");
 
     public void Dispose() => _http.Dispose();
 

@@ -193,6 +193,8 @@ internal sealed class RestoreRun(
         _deletionsDropped += items.RemoveAll(item => FindDeletion(item) is not null);
         items.RemoveAll(IsClosedMark);
         items = options.OmitsObjects ? ObjectRows.Without(items) : items;
+        byte[] formerPoint = StateKeys.Setting(RestorePoint.SettingName);
+        items.RemoveAll(item => item.Key.Span.SequenceEqual(formerPoint));
         try
         {
             // The store lacks keys written since the backup, so it must not garbage-collect their blobs.

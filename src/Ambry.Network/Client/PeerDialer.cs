@@ -20,6 +20,8 @@ internal sealed class PeerDialer
     private readonly TimeSpan _handshakeTimeout;
     private readonly FrozenDictionary<DataNodeId, DataNodeId> _routes;
     private readonly Func<DataNodeId, DataNodeId>? _locate;
+    private readonly Func<DataNodeId, DataNodeId> _redirect;
+    private readonly Func<DataNodeId, ValueTask<bool>>? _mayDial;
     private readonly ConcurrentDictionary<string, HostAddresses> _hosts = new();
     private readonly TlsCredentials? _tls;
     private readonly PeerSecrets? _secrets;
@@ -34,6 +36,8 @@ internal sealed class PeerDialer
         _handshakeTimeout = 2 * _connectTimeout > HandshakeMin ? 2 * _connectTimeout : HandshakeMin;
         _routes = options.Routes.ToFrozenDictionary(route => route.To, route => route.Via);
         _locate = options.Locate;
+        _redirect = options.Redirect ?? (address => address);
+        _mayDial = options.MayDialAsync;
         _tls = options.Tls is null ? null : TlsCredentials.Load(options.Tls, services, reports: true);
         _secrets = options.Secrets;
     }
@@ -63,7 +67,9 @@ internal sealed class PeerDialer
                 : await ProofExchange.OfferAsync(stream, _secrets.Own, node, limit.Token).ConfigureAwait(false);
             return outcome switch
             {
-                ProofOutcome.Proven => null,
+                ProofOutcome.Proven => _mayDial is null || await _mayDial(node).ConfigureAwait(false)
+                    ? null
+                    : new DialFault("does not reach this process under its node's name"),
                 ProofOutcome.Refused => new DialFault("rejects the secret", true),
                 ProofOutcome.NotAsked => new DialFault("has no secret, or another name in the cluster map", true),
                 _ => new DialFault("does not prove that it has the secret", true),
@@ -91,6 +97,11 @@ internal sealed class PeerDialer
     {
         try
         {
+            if (_mayDial is not null && !await _mayDial(node).ConfigureAwait(false))
+            {
+                return null;
+            }
+
             DialledPeer peer = await OpenAsync(node).ConfigureAwait(false);
             if (_secrets is null || await ProveAsync(peer.Stream, node, _secrets).ConfigureAwait(false))
             {
@@ -113,7 +124,7 @@ internal sealed class PeerDialer
     {
         // A route leads to a host under its own name. A located host has a new name, also in its certificate.
         DataNodeId named = _locate is null || _routes.ContainsKey(node) ? node : _locate(node);
-        Socket socket = await ConnectAsync(_routes.GetValueOrDefault(node, named)).ConfigureAwait(false);
+        Socket socket = await ConnectAsync(_redirect(_routes.GetValueOrDefault(node, named))).ConfigureAwait(false);
         try
         {
             Stream stream = new NetworkStream(socket, ownsSocket: true);

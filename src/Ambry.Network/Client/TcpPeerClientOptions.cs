@@ -22,6 +22,12 @@ public sealed record TcpPeerClientOptions
     /// </summary>
     public Func<DataNodeId, DataNodeId>? Locate { get; init; }
 
+    /// <summary>Gives a dialled address its last change, like a route. Certificates keep the former host.</summary>
+    public Func<DataNodeId, DataNodeId>? Redirect { get; init; }
+
+    /// <summary>Called before every dial. If it returns false, the node counts as unreachable.</summary>
+    public Func<DataNodeId, ValueTask<bool>>? MayDialAsync { get; init; }
+
     /// <summary>Connections to a peer for small requests and answers, which large ones must not hold up.</summary>
     public int SmallConnections { get; init; } = 2;
 

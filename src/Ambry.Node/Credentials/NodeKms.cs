@@ -46,7 +46,8 @@ internal sealed class NodeKms
             return null;
         }
 
-        VaultTransit vault = node.Lifetime.Own(new VaultTransit(engine, node.Options.Outbound));
+        VaultTransit vault = node.Lifetime.Own(
+            new VaultTransit(engine, node.Options.Outbound) { MayRotate = node.Options.Fork is null });
         WatchedFile watched = await WatchedFile.OpenAsync(
             file, TokenBytesMax, text => Use(text.Trim()), node.Logs.CreateLogger("Ambry.Host.Kms"), token);
         node.Drive("vault token", watched.RunOnceAsync, LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(5)));

@@ -108,6 +108,7 @@ internal sealed class RunningSet : ISecretFolder
         Node = _roster.Disks[0].Node,
         MetadataStore = options.MetadataStore with { Place = MetadataPlace.Member, Members = _roster.Members },
         ClusterSecret = FindText(SharedFiles.ClusterSecret) is { } text ? new(text, null, IsRequired: true) : null,
+        Fork = FindText(StoreFork.FileName) is { } fork ? StoreFork.Parse(fork) : null,
         DerivesPeerTls = options.Line?.Line.IsSecure ?? _roster.IsSecure,
     };
 

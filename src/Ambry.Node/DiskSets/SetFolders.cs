@@ -25,6 +25,7 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         plan.Files.Find(SharedFiles.ClusterSecret))
     {
         Exists = true,
+        Fork = plan.Files.Find(StoreFork.FileName),
         Epoch = plan.Roster.Epoch,
         Generation = plan.Roster.Others.Select(disk => disk.Generation).DefaultIfEmpty().Max(),
     };

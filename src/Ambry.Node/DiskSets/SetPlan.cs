@@ -85,6 +85,11 @@ internal sealed record SetPlan(
                 .MaxBy(store => store.Count())!,
         ];
         SetRoster roster = SetRoster.Merge(copies);
+        if (Array.Find(labelled, SetRules.IsHalfForked) is { } half)
+        {
+            throw new StartupException($"'ambry fork' was interrupted in {half.Folder}. Run it again.");
+        }
+
         foreach (FolderFacts folder in folders)
         {
             string? fault = folder.Kind switch

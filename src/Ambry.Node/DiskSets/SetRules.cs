@@ -21,6 +21,12 @@ internal static class SetRules
                 + "it again"
         : null;
 
+    /// <summary>Whether the disk has a fork's file, but not yet its label.</summary>
+    public static bool IsHalfForked(FolderFacts disk) => disk.Files.GetValueOrDefault(StoreFork.FileName) is { } copy
+        && SharedFiles.IsValid(StoreFork.FileName, copy.Text)
+        && StoreFork.Parse(copy.Text) is var fork && fork.Origin != Guid.Empty
+        && fork.StoreId != disk.Label!.Roster.StoreId;
+
     /// <summary>Returns the entry that a folder of a running set gets, or why the folder waits.</summary>
     /// <param name="absent">The nodes without a disk.</param>
     /// <param name="others">The other folders without a node.</param>

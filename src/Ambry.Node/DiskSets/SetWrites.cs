@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.Fences;
+using Ambry.Node.Restore;
 
 namespace Ambry.Node.DiskSets;
 
@@ -27,8 +28,14 @@ internal static class SetWrites
         needsLabel: false));
 
     /// <summary>Gives a disk with data the newest label, map and files. A full one may keep its older ones.</summary>
+    /// <param name="wasSearched">Whether the restore that began the label's epoch has read this disk.</param>
     public static async Task RefreshAsync(
-        this SetFolder folder, FolderFacts facts, DiskLabel label, ClusterLayout layout, SharedFiles files)
+        this SetFolder folder,
+        FolderFacts facts,
+        DiskLabel label,
+        ClusterLayout layout,
+        SharedFiles files,
+        bool wasSearched = false)
     {
         if (facts.IsLabelLost)
         {
@@ -41,6 +48,7 @@ internal static class SetWrites
             if (epoch < label.Roster.Epoch)
             {
                 // The new label vouches for these, so they come first, and a full disk is no excuse.
+                await (wasSearched ? Task.CompletedTask : folder.WriteAsync(Reunion.MarkAsync));
                 await folder.WriteAsync(SetEpochs.SetReplicaAsideAsync);
                 await folder.MendAsync(facts with { Files = facts.Files.Remove(SharedFiles.ClusterSecret) }, files);
                 await folder.WriteMapAsync(layout.ToJson());
@@ -120,7 +128,7 @@ internal static class SetWrites
     }
 
     /// <summary>The spare is not renewed with each change, so it has no checksums of other files.</summary>
-    private static Task WriteSpareAsync(this SetFolder folder, DiskLabel label) => folder.WriteAsync(async disk =>
+    public static Task WriteSpareAsync(this SetFolder folder, DiskLabel label) => folder.WriteAsync(async disk =>
     {
         if (disk.ListDirectories("").Contains(DevLayout.MountPath[1..]))
         {

@@ -20,7 +20,7 @@ internal sealed class SharedFiles
     private const int FlippedMax = 4;
 
     public static readonly IReadOnlyList<string> Names =
-        [KeyRingFile.FileName, RootCredentials.FileName, AdminToken, ClusterSecret];
+        [KeyRingFile.FileName, RootCredentials.FileName, AdminToken, ClusterSecret, StoreFork.FileName];
 
     private readonly ImmutableDictionary<string, FileCopy> _files;
 
@@ -33,6 +33,7 @@ internal sealed class SharedFiles
 
     public static SharedFiles Of(StoreSeed seed) => new(
         new[] { (Name: KeyRingFile.FileName, Text: seed.KeyRing), (Name: ClusterSecret, Text: seed.ClusterSecret) }
+            .Append((Name: StoreFork.FileName, Text: seed.Fork))
             .Where(file => file.Text is not null)
             .ToImmutableDictionary(file => file.Name, file => new FileCopy(file.Text!, DateTime.MaxValue)));
 
@@ -126,6 +127,7 @@ internal sealed class SharedFiles
                 RootCredentials.FileName => RootCredentials.Parse("", Encoding.UTF8.GetBytes(text)) is not null,
                 AdminToken => Configuration.AdminToken.FaultOf(text.Trim(), null) is null,
                 ClusterSecret => Protocol.ClusterSecret.Read(text, out string fault).Count > 0 && fault.Length == 0,
+                StoreFork.FileName => StoreFork.Parse(text) is not null,
                 _ => KeyRing.Parse(text) is not null,
             };
         }

@@ -25,6 +25,9 @@ internal sealed record StoreSeed(
     /// <summary>The highest generation of another machine's disk that the seed's source knows.</summary>
     public int Generation { get; init; }
 
+    /// <summary>The text of the file that makes the store a fork; mostly null.</summary>
+    public string? Fork { get; init; }
+
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => $"{nameof(StoreSeed)} {StoreId}";
 }

@@ -57,6 +57,7 @@ internal static class ClusterSeeds
         HasData = seed.Exists,
         Epoch = seed.Epoch,
         Generation = seed.Generation,
+        Fork = seed.Fork,
     };
 
     /// <exception cref="StartupException">The seed is of a newer release.</exception>
@@ -74,6 +75,7 @@ internal static class ClusterSeeds
             Exists = seed.HasData,
             Epoch = seed.Epoch,
             Generation = seed.Generation,
+            Fork = seed.Fork,
         };
 
         static StartupException Unreadable(string cause) =>

@@ -60,6 +60,9 @@ internal sealed record FormedMachine(string Cluster, long MapVersion, bool HasDa
     /// <summary>Whether the metadata store works with these disks, which makes their predecessors outdated.</summary>
     public bool Serves { get; init; }
 
+    /// <summary>How long the machine has had its folders open; 0 from an earlier release.</summary>
+    public long UptimeMillis { get; init; }
+
     /// <inheritdoc cref="SetRoster.Others"/>
     public IReadOnlyList<KnownDisk>? Others { get; init; }
 }
@@ -81,6 +84,9 @@ internal sealed record ClusterSeed(
 
     /// <inheritdoc cref="StoreSeed.Generation"/>
     public int Generation { get; init; }
+
+    /// <inheritdoc cref="StoreSeed.Fork"/>
+    public string? Fork { get; init; }
 
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ClusterSeed);

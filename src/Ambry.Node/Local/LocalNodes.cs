@@ -33,6 +33,7 @@ internal sealed class LocalNodes
     {
         (Layer, Folder, Set) = (layer, folder, set);
         Process = set is null ? process : process.With(set.Complete(process.Options));
+        Reunion = set is null ? null : new Reunion(Process, set);
         ReplicationMetrics = set is not null && process.Meters is { } meters ? new(meters) : null;
     }
 
@@ -47,6 +48,9 @@ internal sealed class LocalNodes
 
     /// <summary>Null in a process with one data folder.</summary>
     public RunningSet? Set { get; }
+
+    /// <summary>Null in a process with one data folder.</summary>
+    public Reunion? Reunion { get; }
 
     public ISecretFolder Secrets => Set ?? (ISecretFolder)Folder!;
 
@@ -112,23 +116,25 @@ internal sealed class LocalNodes
     public static async Task<LocalNodes> LockAsync(NodeContext process, Func<FileDisk, IDisk> layer) =>
         process.Options.Plan.HasSet
             ? new(process, layer, null, await RunningSet.OpenAsync(process))
-            : new(process, layer, LockFolder(process, "another ambry process"), null);
+            : await OfFolderAsync(process, layer, "another ambry process", onlyReads: false);
 
     /// <summary>Locks the folders of a stopped process, and changes nothing in them.</summary>
     /// <inheritdoc cref="LockAsync" path="/exception"/>
-    public static async Task<LocalNodes> LockToReadAsync(NodeContext process)
-    {
-        RunningSet? set = process.Options.Plan.HasSet ? await SetRestore.LockAsync(process) : null;
-        FileDisk? folder = set is null ? LockFolder(process, "an ambry process: stop it first") : null;
-        return new(process, disk => disk, folder, set) { OnlyReads = true };
-    }
+    public static async Task<LocalNodes> LockToReadAsync(NodeContext process) => process.Options.Plan.HasSet
+        ? new(process, disk => disk, null, await SetRestore.LockAsync(process)) { OnlyReads = true }
+        : await OfFolderAsync(process, disk => disk, "an ambry process: stop it first", onlyReads: true);
 
     /// <summary>Reads the cluster map and the credentials for peers.</summary>
     /// <exception cref="StartupException">One of them is unusable.</exception>
     public async Task ConnectAsync(CancellationToken token)
     {
         Maps = Process.Lifetime.Own(await OpenMapsAsync(token));
-        Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, Maps.Live, token) : null;
+        Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, Maps.Live, !OnlyReads, token) : null;
+        if (OnlyReads && Network is not null)
+        {
+            await Network.CallBacks.RequireSilentAsync(Set?.Roster.Nodes ?? (Options.Node is { } own ? [own] : []));
+        }
+
         _setPeers = Set is null ? null : new SetPeers(Set, Network?.Client, Process.Time);
         bool hasS3 = Options.S3 is not null;
         Metadata = new ProcessMetadata(
@@ -179,6 +185,18 @@ internal sealed class LocalNodes
         {
             await Task.Delay(MarkPause, Process.Time, token);
         }
+    }
+
+    private static async Task<LocalNodes> OfFolderAsync(
+        NodeContext process, Func<FileDisk, IDisk> layer, string owner, bool onlyReads)
+    {
+        FileDisk folder = LockFolder(process, owner);
+        if (await folder.TryReadAllAsync(StoreFork.FileName, ClusterMapStore.JsonBytesMax, default) is { } fork)
+        {
+            process = process.With(StoreFork.Parse(TextFile.Decode(fork)).Apply(process.Options));
+        }
+
+        return new(process, layer, folder, null) { OnlyReads = onlyReads };
     }
 
     private static FileDisk LockFolder(NodeContext process, string owner)

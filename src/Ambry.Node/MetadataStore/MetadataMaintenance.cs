@@ -2,6 +2,7 @@ using Ambry.Configuration;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 using Ambry.Node.Local;
+using Ambry.Node.Restore;
 using Ambry.Node.Workers;
 using Ambry.Objects;
 using Ambry.Objects.Backups;
@@ -57,6 +58,14 @@ internal sealed class MetadataMaintenance(
         if (_settings.BackupInterval > TimeSpan.Zero && metadata.Place is MetadataPlace.Local or MetadataPlace.Member)
         {
             node.Drive("backups", BackUpAsync, PollOf(_settings.BackupInterval));
+        }
+
+        if (local.Reunion is { } reunion)
+        {
+            node.Drive(
+                "reunion",
+                async token => await reunion.RunOnceAsync(listing, router, await metadata.StoreAsync(token), token),
+                Reunion.Interval);
         }
 
         if (_settings.ScanInterval > TimeSpan.Zero && node.Options.S3 is not null)

@@ -3,21 +3,26 @@ using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Network;
 using Ambry.Node.Cluster;
+using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Ambry.Server;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Node.Peers;
 
 /// <summary>A node's connections to its peers, and its listener for theirs. Thread safe once it listens.</summary>
 internal sealed class NodeNetwork
 {
+    /// <summary>How soon a process stops after another one has taken over its node's address.</summary>
+    private static readonly LoopInterval CallBackInterval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(30));
+
     private readonly NodeContext _node;
     private readonly PeerIdentity _identity;
     private readonly LiveClusterMap _maps;
     private readonly NetworkServices _services;
     private readonly ConcurrentDictionary<PeerListener, bool> _listeners = new();
 
-    private NodeNetwork(NodeContext node, LiveClusterMap maps, PeerIdentity identity)
+    private NodeNetwork(NodeContext node, LiveClusterMap maps, PeerIdentity identity, bool listens)
     {
         _node = node;
         _identity = identity;
@@ -36,10 +41,25 @@ internal sealed class NodeNetwork
             Locate = id => node.Options.FindHost(id) is { } host
                 ? id with { Host = host }
                 : NodeAddresses.Of(maps.Current.Layout, id),
+            Redirect = node.Options.Fork is { } fork ? fork.Locate : null,
             BulkConnections = node.Memory.BulkConnections,
         };
-        Client = node.Lifetime.Own(new TcpPeerClient(Timeouts.Apply(options), _services));
+        options = Timeouts.Apply(options);
+
+        // The other client logs and counts the peers that are down.
+        var quiet = _services with { Logger = NullLogger.Instance, Metrics = null };
+        CallBacks = new CallBacks(
+            node, node.Lifetime.Own(new TcpPeerClient(options with { SmallConnections = 1 }, quiet)), options.Locate!);
+        if (listens && node.Options.Node is not null && node.Options.Roles is not [NodeRole.Gateway])
+        {
+            options = options with { MayDialAsync = CallBacks.MayDialAsync };
+            node.Drive("node name", CallBacks.RunOnceAsync, CallBackInterval);
+        }
+
+        Client = node.Lifetime.Own(new TcpPeerClient(options, _services));
     }
+
+    public CallBacks CallBacks { get; }
 
     public TcpPeerClient Client { get; }
 
@@ -54,13 +74,15 @@ internal sealed class NodeNetwork
 
     private PeerTimeouts Timeouts => _node.Options.MetadataStore.PeerTimeouts;
 
+    /// <param name="listens">False for a command on stopped folders.</param>
     /// <exception cref="StartupException">A certificate or secret cannot be used.</exception>
     public static async Task<NodeNetwork> OpenAsync(
-        NodeContext node, LiveClusterMap maps, CancellationToken token) => new(
+        NodeContext node, LiveClusterMap maps, bool listens, CancellationToken token) => new(
         node,
         maps,
         await PeerIdentity.OpenAsync(
-            node.Options, node.Lifetime, node.Time, node.Logs.CreateLogger("Ambry.Host.Peers"), token));
+            node.Options, node.Lifetime, node.Time, node.Logs.CreateLogger("Ambry.Host.Peers"), token),
+        listens);
 
     /// <summary>Serves a local node's peers until it closes, if it has an address for them.</summary>
     /// <exception cref="StartupException">The address cannot be used.</exception>
@@ -115,7 +137,8 @@ internal sealed class NodeNetwork
             Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
             Auditor = (json, token) => MapHash.Request.SequenceEqual(json)
                 ? Task.FromResult(new PeerReport(PeerError.None, MapHash.AnswerFor(_maps.Current.Layout)))
-                : Auditor?.Invoke(json, token) ?? Task.FromResult(new PeerReport(PeerError.Busy)),
+                : CallBacks.TryAnswer(json) ?? Auditor?.Invoke(json, token)
+                    ?? Task.FromResult(new PeerReport(PeerError.Busy)),
         });
         PeerListener listener = owner.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
         _listeners[listener] = true;
@@ -131,6 +154,7 @@ internal sealed class NodeNetwork
                 fault);
         }
 
+        CallBacks.Add(owner.Options.Node!.Value, owner.Lifetime.Stopping);
         if (_node.Options.AllowsUnauthenticated && !listen.IsLoopback)
         {
             Log.PeersUnproven(_node.Logs.CreateLogger("Ambry.Host.Peers"), $"{listen.Host}:{listen.Port}");

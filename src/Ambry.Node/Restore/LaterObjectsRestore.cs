@@ -32,6 +32,7 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         }
 
         await SetQuotasAsync(store, limited, token);
+        await FormerWrites.NoteAsync(store.Settings, point, token);
         foreach ((_, string line) in Describe(report).Where(one => one.Count > 0))
         {
             await print(line);

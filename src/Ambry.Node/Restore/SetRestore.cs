@@ -87,7 +87,8 @@ internal static class SetRestore
         {
             if (await slot.Folder.SurveyAsync(readsMap: true) is { Label: { } label } facts)
             {
-                await slot.Folder.RefreshAsync(facts, label with { Roster = committed.Roster }, seed.Layout, files);
+                await slot.Folder.RefreshAsync(
+                    facts, label with { Roster = committed.Roster }, seed.Layout, files, wasSearched: true);
             }
         }
 

@@ -45,6 +45,9 @@ internal sealed class LaterBlobSearch(
     private readonly HashSet<Guid> _own = [.. point.Generations];
     private readonly HashSet<Guid> _suspect = [];
 
+    /// <summary>All blobs since the restore point, also those that the store has or that are outdated.</summary>
+    public IReadOnlyList<LaterBlob> Found => _found;
+
     /// <summary>A bucket's id may change in a restore, but its name and time of creation do not.</summary>
     public static async ValueTask<BucketRecord?> FindBucketAsync(
         IMetadataStore store, ObjectBlobMetadata root, CancellationToken token) =>

@@ -20,7 +20,8 @@ internal sealed class Membership(SiteServices services)
     /// <summary>Null outside a group.</summary>
     public async ValueTask<GroupView?> FindAsync(CancellationToken token)
     {
-        if (await services.FindAsync(SharedNames.Group, SiteJson.Default.SiteGroup, token) is not { } group
+        if (services.Refusal is not null
+            || await services.FindAsync(SharedNames.Group, SiteJson.Default.SiteGroup, token) is not { } group
             || await services.Sites.FindStateAsync(token) is not { } state)
         {
             return null;
@@ -34,7 +35,8 @@ internal sealed class Membership(SiteServices services)
     }
 
     public async ValueTask<GroupView> RequireAsync(CancellationToken token) =>
-        await FindAsync(token) ?? throw new SiteRefusedException("this store belongs to no group of sites");
+        await FindAsync(token)
+        ?? throw new SiteRefusedException(services.Refusal ?? "this store belongs to no group of sites");
 
     public async ValueTask<GroupView> ChangeAsync(Func<SiteGroup, SiteGroup> change, CancellationToken token)
     {

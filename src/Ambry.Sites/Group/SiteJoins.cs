@@ -21,8 +21,9 @@ public sealed class SiteJoins
     internal SiteJoins(SiteServices services, Membership membership) =>
         (_services, _membership) = (services, membership);
 
-    private string Address => _services.Link.Address
-        ?? throw new SiteRefusedException("this process has no site listener: start it with --site-listen HOST:PORT");
+    private string Address => (_services.Refusal is null ? _services.Link.Address : null)
+        ?? throw new SiteRefusedException(
+            _services.Refusal ?? "this process has no site listener: start it with --site-listen HOST:PORT");
 
     /// <summary>
     /// Returns an invitation for one site. The first one founds the group, with this site as its primary.

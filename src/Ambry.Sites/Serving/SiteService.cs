@@ -6,7 +6,8 @@ using Ambry.Sites.Wire;
 namespace Ambry.Sites.Serving;
 
 /// <summary>
-/// Answers the calls of other sites. Only <c>join</c> is open to a caller outside the group. Thread safe.
+/// Answers the calls of other sites. Only <c>join</c> is open to a caller outside the group, and <c>own</c> to the site
+/// itself. Thread safe.
 /// </summary>
 public sealed class SiteService
 {
@@ -58,6 +59,12 @@ public sealed class SiteService
         {
             var reply = await _joins.AdmitAsync(fingerprint, SiteJson.Read(request, SiteCalls.Join.Request), token);
             await output.WriteAsync(SiteJson.Write(reply, SiteCalls.Join.Reply), token);
+            return;
+        }
+
+        if (operation == OriginalSearch.Operation)
+        {
+            await output.WriteAsync(await OriginalSearch.AnswerAsync(_services, fingerprint, request, token), token);
             return;
         }
 

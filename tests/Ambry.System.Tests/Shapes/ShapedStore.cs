@@ -145,13 +145,32 @@ internal sealed class ShapedStore : IAsyncDisposable
         return response.StatusCode;
     }
 
-    public async Task<(int Exit, string Output)> RestoreAsync(StoreMachine machine) => await Programs.AmbryAsync(
-    [
-        "restore",
-        .. _shape == Shape.OwnMap
-            ? await WordsOfAsync(machine)
-            : machine.Folders.SelectMany(folder => new[] { "--data", folder }),
-    ]);
+    public Task<(int Exit, string Output)> RestoreAsync(StoreMachine machine) => RunAsync("restore", machine, []);
+
+    /// <summary>Runs a verb of `ambry` on the folders of a stopped machine.</summary>
+    public async Task<(int Exit, string Output)> RunAsync(string verb, StoreMachine machine, string[] words) =>
+        await Programs.AmbryAsync(
+        [
+            verb,
+            .. _shape == Shape.OwnMap
+                ? await WordsOfAsync(machine)
+                : machine.Folders.SelectMany(folder => new[] { "--data", folder }),
+            .. words,
+        ]);
+
+    /// <summary>Copies the stopped store. The copy's machines have the same ports on another host.</summary>
+    public async Task<ShapedStore> CopyAsync(string host)
+    {
+        var copy = new ShapedStore(_shape, Machines[0].Folders.Count, Machines.Count) { Release = Release };
+        await FolderCopies.CopyAsync(_root, copy._root);
+        _objects.ToList().ForEach(one => copy._objects[one.Key] = one.Value);
+        foreach ((StoreMachine machine, StoreMachine original) in copy.Machines.Zip(Machines))
+        {
+            (machine.Host, machine.Port) = (host, original.Port);
+        }
+
+        return copy;
+    }
 
     /// <summary>Stores a small object, a coded one and one with a list of chunks, all encrypted.</summary>
     public async Task PutAsync(string prefix)
@@ -263,7 +282,7 @@ internal sealed class ShapedStore : IAsyncDisposable
             {
               "roles": ["data", "gateway", "metadata"], "dataCenter": 1, "dataDir": "{{machine.Folders[0]}}",
               "node": {"host": "127.0.0.1", "port": {{machine.Port + NodePorts.Distance}} },
-              "admin": "{{machine.Admin}}", "s3": {"listen": "127.0.0.1:{{machine.Port}}"}, "logLevel": "error",
+              "admin": "{{machine.Admin}}", "s3": {"listen": "{{machine.Host}}:{{machine.Port}}"}, "logLevel": "error",
               "clusterMap": "map.json", "clusterSecret": {"file": "cluster-secret"}, "keyRing": "ring",
               "segmentSize": "8MiB", "metadata": {"shards": {{Shards}}, "members": [{{members}}]}
             }

@@ -201,7 +201,10 @@ internal sealed class AdminClient : IDisposable
             using var request = new HttpRequestMessage(method, UriOf(admin, pathAndQuery));
             prepare(request);
             using HttpResponseMessage answer = await _http.SendAsync(request, timed.Token);
-            return new AdminAnswer(answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(timed.Token), null);
+            return new AdminAnswer(answer.StatusCode, await answer.Content.ReadAsByteArrayAsync(timed.Token), null)
+            {
+                ForkHosts = answer.Headers.TryGetValues(ClusterApi.ForkHostsHeader, out var hosts) ? hosts.First() : "",
+            };
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException or UriFormatException)
         {
@@ -219,6 +222,9 @@ internal sealed class AdminClient : IDisposable
 /// <param name="Status">Null when there was no response; <paramref name="Fault"/> then gives the reason.</param>
 internal readonly record struct AdminAnswer(HttpStatusCode? Status, byte[] Body, string? Fault)
 {
+    /// <summary>See <see cref="ClusterApi.ForkHostsHeader"/>; empty without that header.</summary>
+    public string ForkHosts { get; init; } = "";
+
     public const string WantsToken = "it wants the admin token: --token, or AMBRY_ADMIN_TOKEN";
 
     private const int MaxShownCharacters = 300;

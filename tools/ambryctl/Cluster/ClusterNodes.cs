@@ -24,6 +24,9 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
     /// <summary>Admin listeners of nodes that had an older map when it was last read.</summary>
     private HashSet<DataNodeId> _behind = [];
 
+    /// <summary>A fork's host for each host in its map, which is that of the original.</summary>
+    private ILookup<string, string>? _forkHosts;
+
     public AdminClient Client => client;
 
     ClusterNodes? IMapSource.Nodes => this;
@@ -120,7 +123,9 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
 
     /// <summary>The admin listener that answers for each node. In a disk set the given one answers for all.</summary>
     public Dictionary<DataNodeId, DataNodeId> AdminsOf(ClusterLayout layout) => layout.HardwareLayout.DiskSet is null
-        ? ListenersOf(layout)
+        ? ListenersOf(layout).ToDictionary(
+            node => node.Key,
+            node => node.Value with { Host = _forkHosts?[node.Value.Host].FirstOrDefault() ?? node.Value.Host })
         : layout.HardwareLayout.Datacenters[0].DataNodes.ToDictionary(IdOf, _ => entry);
 
     /// <summary>The address of the admin listener by node, in the order of the layout.</summary>
@@ -156,6 +161,8 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
             throw new IOException($"the cluster map of {entry}: {answer.Problem}");
         }
 
+        _forkHosts = answer.ForkHosts.Split(',').Select(pair => pair.Split('='))
+            .ToLookup(pair => pair[0], pair => pair[^1]);
         ClusterLayoutResult result = ClusterLayout.Parse(answer.Body);
         return result.Layout
             ?? throw new IOException($"what {entry} answers is no cluster map: {Faults.Text(result.Faults)}");

@@ -1,0 +1,166 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Ambry.Metadata;
+using Ambry.Metadata.Sites;
+using Ambry.Router;
+
+namespace Ambry.Objects.Consistency;
+
+/// <summary>
+/// Adds the objects that a former majority took apart from a restored store, while that store serves. It deletes no
+/// blob, and every commit has a condition, so it can be interrupted and repeated. The rules:
+/// docs/adr/0152-a-former-majoritys-writes-return.md. Used once.
+/// </summary>
+public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, ShardedMetadataStore metadata)
+{
+    private const int NamedMax = 1000;
+
+    private readonly VersionRebuilder _versions = new(router, new RebuildOptions().ETagBytesMax);
+    private readonly List<string> _left = [];
+
+    public long Returned { get; private set; }
+
+    public long Left { get; private set; }
+
+    /// <summary>The first writes that stay out, each as its key and the reason.</summary>
+    public IReadOnlyList<string> LeftKeys => _left;
+
+    /// <summary>Records in a restored store from when on its source lacks writes.</summary>
+    /// <exception cref="IOException">The store takes no change.</exception>
+    public static async Task NoteAsync(ISystemSettings settings, RestorePoint point, CancellationToken token)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(
+            new SourceEnd(point.ShardTimes, point.LastBucket.Value), SourceEndJson.Default.SourceEnd);
+        LaterObjects.Require((await settings.PutAsync(RestorePoint.SettingName, json, null, token)).Error);
+    }
+
+    /// <summary>Returns false if some blobs could not be listed or read.</summary>
+    /// <exception cref="IOException">The metadata store is unavailable.</exception>
+    public async Task<bool> RunAsync(CancellationToken token)
+    {
+        var identity = await metadata.GetIdentityAsync(token);
+        bool isSite = await metadata.Settings.FindAsync(SharedNames.Group, token) is not null;
+        var (point, report) = (await ReadPointAsync(identity.BornAt, token), new LaterObjectsReport());
+        var search = new LaterBlobSearch(listing, router, metadata, undo: null, point, report);
+        var newer = (await search.RunAsync(_ => Task.CompletedTask, token)).SelectMany(key => key)
+            .Select(blob => blob.Id).ToHashSet();
+        var keys = search.Found.Where(blob => !blob.MayBeEarlier && !identity.Covers(blob.Root.StoreId))
+            .OrderBy(blob => (blob.CreatedAt, blob.Root.LastModified))
+            .GroupBy(blob => (blob.Root.BucketName, blob.Root.BucketCreatedAt, blob.Key));
+        foreach (var key in keys)
+        {
+            var lastNull = key.LastOrDefault(blob => blob.Root.Mode != VersionMode.On);
+            foreach (var blob in key.Where(blob => blob.Root.Mode == VersionMode.On || blob.Id == lastNull?.Id))
+            {
+                string? obstacle = isSite ? "the other sites may have it"
+                    : blob.IsImported ? "it was imported"
+                    : newer.Contains(blob.Id) ? null
+                    : "the key has a later write";
+                await ReturnAsync(blob, obstacle, token);
+            }
+        }
+
+        return report is { Unlisted.Count: 0, Unreadable: 0 };
+    }
+
+    /// <summary>A restore that added no later objects wants none from before it either.</summary>
+    private async Task<RestorePoint> ReadPointAsync(DateTimeOffset bornAt, CancellationToken token) =>
+        await metadata.Settings.FindAsync(RestorePoint.SettingName, token) is { } stored
+        && JsonSerializer.Deserialize(stored.Value.Span, SourceEndJson.Default.SourceEnd) is { } end
+            ? new RestorePoint(end.ShardTimes) { LastBucket = new(end.LastBucket) }
+            : new RestorePoint([.. Enumerable.Repeat(bornAt, metadata.ShardCount)]);
+
+    private async Task ReturnAsync(LaterBlob blob, string? obstacle, CancellationToken token)
+    {
+        var bucket = await LaterBlobSearch.FindBucketAsync(metadata, blob.Root, token);
+
+        // The current version is read first. If another process then adds this blob, the commit's condition fails.
+        var current = bucket is null ? null : (await metadata.FindObjectAsync(bucket, blob.Key, token)).Version;
+        if (bucket is not null)
+        {
+            var use = await metadata.FindUseAsync(bucket.Id, blob.Key, blob.Id, token);
+            LaterObjects.Require(use.Error);
+            if (use.Kind != BlobUse.Free)
+            {
+                return;
+            }
+        }
+
+        bucket ??= obstacle is null ? await TryCreateAsync(blob.Root, token) : null;
+        obstacle ??= bucket is null
+            ? "another bucket has the name"
+            : await FindObstacleAsync(bucket, blob, current, token) ?? await CommitAsync(bucket, blob, current, token);
+        Returned += obstacle is null ? 1 : 0;
+        if (obstacle is not null && ++Left <= NamedMax)
+        {
+            _left.Add($"{blob.Root.BucketName}/{blob.Key} ({obstacle})");
+        }
+    }
+
+    private async Task<BucketRecord?> TryCreateAsync(ObjectBlobMetadata root, CancellationToken token)
+    {
+        // A garbage scan would look for this bucket's keys under its former id.
+        LaterObjects.Require(await metadata.MarkRebuiltAsync(token));
+        var seed = new BucketSeed(root.BucketName, root.Owner, root.BucketRegion, 0, root.BucketCreatedAt);
+        var created = await metadata.CreateBucketAsync(seed, token);
+        LaterObjects.Require(created.Error == MetadataError.BucketExists ? MetadataError.None : created.Error);
+        return created.Error == MetadataError.None ? created.Bucket : null;
+    }
+
+    private async Task<string?> FindObstacleAsync(
+        BucketRecord bucket, LaterBlob blob, ObjectVersion? current, CancellationToken token)
+    {
+        var removed = current is not null ? null : await metadata.Trash
+            .WalkAsync(new(bucket, blob.Root.Key, IsKey: true), token).FirstOrDefaultAsync(token);
+        return removed?.Removal.At > blob.CreatedAt ? "the key was deleted later"
+            : current?.LastModified > blob.CreatedAt ? "the key has a later write"
+            : blob.Root.IsAppended && current is not null ? "it extends another state of the object"
+            : blob.Root.Fields.Find(VersionFields.Lock) is not null && BucketLock.Of(bucket) is null
+                ? "it is locked, and its bucket has no object lock here"
+            : blob.Root.Mode == VersionMode.On && bucket.Versioning != VersioningMode.Enabled && current is not null
+                ? "it would replace an object, because its bucket has no versioning here"
+            : null;
+    }
+
+    private async Task<string?> CommitAsync(
+        BucketRecord bucket, LaterBlob blob, ObjectVersion? current, CancellationToken token)
+    {
+        var read = await router.GetPropertiesAsync(blob.Id, token);
+        if (read.Properties is not { } properties || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root)
+            || (await _versions.MakeAsync(blob.Id, root!, properties, token)).Version is not { } version)
+        {
+            return "its content cannot be read";
+        }
+
+        // The end of an open upload would delete the object's parts.
+        if (version.UploadId is { } id && await metadata.FindUploadAsync(bucket, blob.Key, id, token) is not null)
+        {
+            return "its upload is still open here";
+        }
+
+        WriteCondition condition = current is { IsDeleteMarker: false }
+            ? new(IfMatch: current.ETag, IfLastModified: current.LastModified)
+            : new(IfNoneMatch: "*");
+        if (condition.Check(version) == MetadataError.None)
+        {
+            return "the key has the same content";
+        }
+
+        await new LaterSharedParts(router, metadata).AddReferencesAsync([blob.Id], token);
+        return (await metadata.CommitObjectAsync(bucket, blob.Key, version, condition, token)).Error switch
+        {
+            MetadataError.None => null,
+            MetadataError.PreconditionFailed or MetadataError.NoSuchKey => "the key has a later write",
+            MetadataError.NoLeader or MetadataError.Unavailable or MetadataError.Busy =>
+                throw new IOException("The metadata store is unavailable."),
+            var error => $"the store refuses it: {error}",
+        };
+    }
+}
+
+/// <summary>The stored part of a <see cref="RestorePoint"/>.</summary>
+internal sealed record SourceEnd(IReadOnlyList<DateTimeOffset> ShardTimes, uint LastBucket);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(SourceEnd))]
+internal sealed partial class SourceEndJson : JsonSerializerContext;
