@@ -60,6 +60,7 @@ internal sealed class DiskWrite(
     {
         try
         {
+            FolderOwner.Confirm(path);
             long bytes = PartReader.BytesOf(parts);
             if (bytes <= JoinedBytesMax)
             {
@@ -137,6 +138,8 @@ internal sealed class DiskSync(SafeFileHandle handle, string path) : DiskCall
             {
                 throw OfSync(DiskErrors.Create(error, "sync", path));
             }
+
+            FolderOwner.Confirm(path);
         }
         else
         {

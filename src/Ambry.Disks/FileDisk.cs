@@ -15,7 +15,7 @@ namespace Ambry.Disks;
 /// Folders that an older version left accessible are restricted on use, which protects everything below them: see
 /// <see cref="DiskPermissions"/>.
 /// </remarks>
-public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
+public sealed class FileDisk : IDisk, ISecretFolder, ISnapshotView, IDisposable
 {
     private readonly string _root;
     private readonly TimeProvider _time;
@@ -32,6 +32,8 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
 
     // Copy-on-write on btrfs needs free space for every overwrite, unless the file is marked NOCOW at creation.
     private readonly bool _copiesOnWrite;
+    private readonly BtrfsMirror? _mirror;
+    private readonly bool _usesBallast;
 
     public FileDisk(string root)
         : this(root, new FileDiskOptions())
@@ -47,6 +49,11 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
         Guard(_root, DiskPermissions.MakeRoot);
         _permissions = DiskPermissions.Of(_root);
         _copiesOnWrite = OperatingSystem.IsLinux() && LibC.IsOnBtrfs(_root);
+        (_mirror, _usesBallast) = (_copiesOnWrite ? BtrfsMirror.Of(_root) : null, options.UsesBallast);
+        Upkeep = _mirror is null ? null : new MirrorUpkeep(_mirror, _root, _permissions);
+        Sharing = OperatingSystem.IsLinux() ? LibC.SharingOf(_root)
+            : OperatingSystem.IsMacOS() ? BlockSharing.Hidden
+            : BlockSharing.None;
         _direct = options.WritesDirectly && LibC.TakesDirectWrites(_root)
             ? new DirectWrites(DirectWrites.PageBytes)
             : null;
@@ -75,9 +82,14 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
     /// </summary>
     public bool ReadsMayBlock => _inline.MayBlock;
 
-    public long FreeBytes => Space(drive => drive.AvailableFreeSpace);
+    /// <summary>Null unless the folder is on a btrfs mirror.</summary>
+    public MirrorUpkeep? Upkeep { get; }
 
-    public long TotalBytes => Space(drive => drive.TotalSize);
+    public BlockSharing Sharing { get; }
+
+    public long FreeBytes => Measure().FreeBytes;
+
+    public long TotalBytes => Measure().TotalBytes;
 
     public int HungCalls => _readers.Hung + _writers.Hung;
 
@@ -95,6 +107,8 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
     public string ReadDeviceState() => DeviceState.Read(_root);
 
     public void RequireFree(long bytes) => this.ThrowIfLessFree(bytes);
+
+    public bool IsShared(string path) => Sharing == BlockSharing.Visible && VolumeCalls.IsShared(Full(path));
 
     public bool FileExists(string path) => File.Exists(Full(path));
 
@@ -115,7 +129,7 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
     {
         string full = Full(path);
         FileHandle? file = null;
-        Guard(full, name => file = FileHandle.Open(_handles, name, create ? _permissions : null));
+        Guard(full, _ => file = _mirror is null ? OpenHandle() : _mirror.Open(OpenHandle));
         if (Path.GetDirectoryName(full) == _root)
         {
             // No folder of the store lies above this file to protect it.
@@ -127,7 +141,13 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
             _files.Add(file!);
         }
 
-        return new FileDiskFile(file!, _inline, _direct, _readers, _writers, _copiesOnWrite, OnClosed);
+        return new FileDiskFile(file!, _inline, _direct, _readers, _writers, _copiesOnWrite, OnClosed)
+        {
+            Mirror = _mirror,
+            UsesBallast = _usesBallast,
+        };
+
+        FileHandle OpenHandle() => FileHandle.Open(_handles, full, create ? _permissions : null);
     }
 
     public void Rename(string from, string to)
@@ -135,7 +155,7 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
         string target = Full(to);
         Keep(Full(from));
         Keep(target);
-        Guard(Full(from), full => Move(full, target));
+        ChangeName(Full(from), full => Move(full, target));
     }
 
     public void Delete(string path)
@@ -144,7 +164,7 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
         if (File.Exists(full))
         {
             Keep(full);
-            Guard(full, File.Delete);
+            ChangeName(full, File.Delete);
         }
     }
 
@@ -215,6 +235,19 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
         }
     }
 
+    /// <summary>
+    /// Locks the whole folder. A share or a FUSE mount may grant a lock twice, so there the file also names its owner,
+    /// and every change below the folder checks that name. After a kill, the call blocks for three seconds there.
+    /// </summary>
+    /// <param name="onLost">Called on any thread when another process has taken the folder. Changes then fail.</param>
+    /// <inheritdoc cref="TryLock" path="/exception"/>
+    public IDisposable? TryOwn(string path, Action onLost) => TryLock(path) switch
+    {
+        SafeFileHandle file when OperatingSystem.IsLinux() && LibC.IsOnShare(_root) =>
+            FolderOwner.TryTake(file, Full(path), onLost),
+        var held => held,
+    };
+
     public ValueTask<byte[]?> TryReadSecretAsync(string path, int maxBytes, CancellationToken token) =>
         this.TryReadAllAsync(path, maxBytes, token);
 
@@ -259,6 +292,7 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
 
     private void OnClosed(FileHandle file)
     {
+        _mirror?.OnClosed(file);
         lock (_gate)
         {
             _files.Remove(file);
@@ -294,11 +328,24 @@ public sealed class FileDisk : IDisk, ISecretFolder, IDisposable
         DiskErrors.ThrowIf(error, $"rename to {to}", from);
     }
 
-    private long Space(Func<DriveInfo, long> ask)
+    private VolumeSpace Measure()
     {
-        long bytes = 0;
-        Guard(_root, root => bytes = ask(new DriveInfo(root)));
-        return bytes;
+        VolumeSpace space = default;
+        Guard(_root, root => space = VolumeSpace.Of(root));
+        return space;
+    }
+
+    private void ChangeName(string full, Action<string> change)
+    {
+        FolderOwner.Confirm(full);
+        if (_mirror is null)
+        {
+            Guard(full, change);
+        }
+        else
+        {
+            _mirror.Share(() => Guard(full, change));
+        }
     }
 
     private void Guard(string full, Action<string> action)

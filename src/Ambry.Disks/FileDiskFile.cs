@@ -23,10 +23,16 @@ internal sealed class FileDiskFile(
     // Whether the file was read since its last append.
     private volatile bool _wasRead;
 
+    /// <summary>Null unless the file is on a btrfs mirror.</summary>
+    public BtrfsMirror? Mirror { get; init; }
+
+    /// <inheritdoc cref="FileDiskOptions.UsesBallast"/>
+    public bool UsesBallast { get; init; }
+
     public bool OverwritesInPlace => !copiesOnWrite || Ask(LibC.OverwritesInPlace);
 
     // The mount option max_inline is 2,048 by default, and less than a block at most.
-    public int InPlaceBytesMin => copiesOnWrite ? 4096 : 0;
+    public int InPlaceBytesMin => Mirror is not null ? IDiskFile.NeverInPlace : copiesOnWrite ? 4096 : 0;
 
     public long LengthBytes => Ask(RandomAccess.GetLength);
 
@@ -88,7 +94,9 @@ internal sealed class FileDiskFile(
         SafeFileHandle handle = file.Enter();
         try
         {
-            await writers.RunToEndAsync(new DiskWrite(handle, file.Path, offset, parts));
+            await writers.RunToEndAsync(Mirror is null
+                ? new DiskWrite(handle, file.Path, offset, parts)
+                : MirroredWrite(handle, offset, parts, syncs: false));
         }
         finally
         {
@@ -156,7 +164,17 @@ internal sealed class FileDiskFile(
     public void Truncate(long bytes)
     {
         _tail?.Forget();
-        Change(handle => RandomAccess.SetLength(handle, bytes));
+        FolderOwner.Confirm(file.Path);
+        if (Mirror is null)
+        {
+            Cut();
+        }
+        else
+        {
+            Mirror.Change(file, bytes, length: null, Cut);
+        }
+
+        void Cut() => Change(handle => RandomAccess.SetLength(handle, bytes));
     }
 
     public void Dispose()
@@ -169,6 +187,11 @@ internal sealed class FileDiskFile(
     private DiskCall CallFor(
         SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, AppendBounds bounds)
     {
+        if (Mirror is not null)
+        {
+            return MirroredWrite(handle, offset, parts, syncs: true);
+        }
+
         if (direct is not null && direct.CountAppend(Interlocked.Exchange(ref _wasRead, false)))
         {
             return new DiskAppend(_tail ??= new FileTail(file, direct), handle, file.Path, offset, parts, bounds);
@@ -178,10 +201,36 @@ internal sealed class FileDiskFile(
         return new DiskWriteAndSync(file, handle, offset, parts, direct);
     }
 
+    private DiskAction MirroredWrite(
+        SafeFileHandle handle, long offset, IReadOnlyList<ReadOnlyMemory<byte>> parts, bool syncs) => new(() =>
+    {
+        while (true)
+        {
+            try
+            {
+                Mirror!.Change(
+                    file, offset, PartReader.BytesOf(parts), () => DiskWrite.Write(handle, file.Path, offset, parts));
+                break;
+            }
+            catch (DiskFullException)
+            {
+                if (!UsesBallast || !Mirror!.TryShrinkBallast())
+                {
+                    throw;
+                }
+            }
+        }
+
+        if (syncs)
+        {
+            DiskSync.Sync(handle, file.Path);
+        }
+    });
+
     private void Preallocate(SafeFileHandle handle, long bytes)
     {
         bool isEmpty = RandomAccess.GetLength(handle) == 0;
-        if (isEmpty && copiesOnWrite)
+        if (isEmpty && copiesOnWrite && Mirror is null)
         {
             LibC.OverwriteInPlace(handle);
         }

@@ -47,6 +47,9 @@ public sealed record FileDiskOptions
     /// <summary>Called before each call of the write threads. It must not block.</summary>
     public Action? OnWrite { get; init; }
 
+    /// <summary>Whether a write to a full btrfs mirror may use its ballast, which is there for deletes.</summary>
+    public bool UsesBallast { get; init; } = true;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     internal void Validate()

@@ -20,7 +20,6 @@ internal sealed class FileHandle : IDisposable
 
     private readonly Lock _gate = new();
     private readonly FileHandles _all;
-    private readonly FileIdentity _identity;
     private SafeFileHandle _handle;
     private int _users;
     private long _writes;
@@ -32,11 +31,14 @@ internal sealed class FileHandle : IDisposable
     private FileHandle(FileHandles all, string path, SafeFileHandle handle)
     {
         (_all, Path, _handle) = (all, path, handle);
-        _identity = LibC.IdentityOf(handle);
+        Identity = LibC.IdentityOf(handle);
         Node = new LinkedListNode<FileHandle>(this);
     }
 
     public string Path { get; }
+
+    /// <summary>Changes only in <see cref="Redirect"/>.</summary>
+    public FileIdentity Identity { get; private set; }
 
     public bool IsDisposed => _isDisposed;
 
@@ -74,7 +76,15 @@ internal sealed class FileHandle : IDisposable
     }
 
     /// <summary>Whether another descriptor certainly refers to this file, which may have been renamed.</summary>
-    public bool IsSameFile(SafeFileHandle other) => _identity != default && LibC.IdentityOf(other) == _identity;
+    public bool IsSameFile(SafeFileHandle other) => Identity != default && LibC.IdentityOf(other) == Identity;
+
+    /// <summary>Continues with a durable copy that has taken the file's name. The caller has entered.</summary>
+    public void Redirect(SafeFileHandle copy)
+    {
+        // Both descriptors are open, so this cannot fail. If it did, later writes would go to a deleted file.
+        Protocol.Invariant.Check(VolumeCalls.Redirect(_handle, copy) == 0);
+        Identity = LibC.IdentityOf(copy);
+    }
 
     public void Exit() => Interlocked.Decrement(ref _users);
 
@@ -189,7 +199,7 @@ internal sealed class FileHandle : IDisposable
             }
 
             SafeFileHandle handle = OpenFile(_all, Path, permissions: null);
-            if (LibC.IdentityOf(handle) != _identity)
+            if (LibC.IdentityOf(handle) != Identity)
             {
                 handle.Dispose();
                 throw new DiskException(

@@ -7,7 +7,19 @@ namespace Ambry.Disks;
 /// <param name="Devices">The disks, pools or servers whose failure takes the folder along.</param>
 public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
 {
+    /// <summary>The <see cref="Doubt"/> of a folder that may lie on any disk of its machine.</summary>
+    public const string Anywhere = "unknown";
+
     private const string Mounts = "/proc/self/mountinfo";
+
+    /// <summary>
+    /// Null if Linux shows the disks. Otherwise <see cref="Anywhere"/>, or the server that hides them. Folders with the
+    /// same value may share a disk.
+    /// </summary>
+    public string? Doubt { get; init; }
+
+    /// <summary>Null except on ZFS, whose datasets share the free space but count only their own data.</summary>
+    public string? Dataset { get; init; }
 
     /// <summary>Whether the kernel calls a disk rotational. Virtual disks often misreport it.</summary>
     public bool? FindRotation()
@@ -43,7 +55,7 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
         }
         catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
         {
-            return new FolderDevice(id, [id]);
+            return new FolderDevice(id, [id]) { Doubt = Anywhere };
         }
     }
 
@@ -52,8 +64,10 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
     /// <param name="system">The root of sysfs.</param>
     public static FolderDevice Of(string folder, string id, IEnumerable<string> mounts, string system)
     {
+        string[] lines = [.. mounts];
+        bool isListed = Array.Exists(lines, line => line.Split(' ')[2] == id);
         string[]? mount = (
-            from line in mounts
+            from line in lines
             let fields = line.Split(' ')
             let point = fields[4].Replace(@"\040", " ", StringComparison.Ordinal).TrimEnd('/')
             where fields[2] == id || $"{folder}/".StartsWith($"{point}/", StringComparison.Ordinal)
@@ -61,9 +75,16 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
             select fields[(Array.IndexOf(fields, "-", 6) + 1)..]).LastOrDefault();
         return mount switch
         {
-            ["zfs", var dataset, ..] when $"pool {dataset.Split('/')[0]}" is var pool => new(pool, [pool]),
-            ["nfs" or "nfs4", var export, ..] => new(id, [$"server {export.Split(":/")[0]}"]),
-            ["btrfs", var source, ..] => new(source, [.. DisksOf($"{system}/class/block/{Path.GetFileName(source)}")]),
+            ["zfs", var dataset, ..] when $"pool {dataset.Split('/')[0]}" is var pool =>
+                new(pool, [pool]) { Dataset = dataset },
+            ["nfs" or "nfs4", var export, ..] when $"server {export.Split(":/")[0]}" is var server =>
+                new(id, [server]) { Doubt = server },
+            ["cifs" or "smb3", var share, ..] => new(id, [id]) { Doubt = $"server {share.Trim('/').Split('/')[0]}" },
+            ["btrfs", var source, ..] => OfBtrfs(source, system),
+
+            // The major number 0 belongs to file systems without a device.
+            [not ("tmpfs" or "ramfs"), ..] when id.StartsWith("0:", StringComparison.Ordinal) && isListed =>
+                new(id, [id]) { Doubt = Anywhere },
             _ => new(id, [.. DisksOf($"{system}/dev/block/{id}")]),
         };
     }
@@ -80,6 +101,25 @@ public sealed record FolderDevice(string Space, IReadOnlyList<string> Devices)
         string[] members = Directory.Exists($"{device}/slaves") ? Directory.GetDirectories($"{device}/slaves") : [];
         return members.SelectMany(DisksOf).DefaultIfEmpty(Path.GetFileName(device));
     }
+
+    /// <summary>The mount table names only one device, and a logical volume by its mapper's name.</summary>
+    private static FolderDevice OfBtrfs(string source, string system)
+    {
+        string name = Path.GetFileName(source);
+        string? device = Directory.Exists($"{system}/class/block/{name}") ? name : FoldersIn($"{system}/class/block")
+            .Where(one => File.Exists($"{one}/dm/name") && File.ReadAllText($"{one}/dm/name").TrimEnd('\n') == name)
+            .Select(Path.GetFileName).FirstOrDefault();
+        if (device is null)
+        {
+            return new FolderDevice(source, [name]) { Doubt = Anywhere };
+        }
+
+        IEnumerable<string> members = FoldersIn($"{system}/fs/btrfs")
+            .Where(one => Directory.Exists($"{one}/devices/{device}")).SelectMany(one => FoldersIn($"{one}/devices"));
+        return new(source, [.. members.DefaultIfEmpty($"{system}/class/block/{device}").SelectMany(DisksOf)]);
+    }
+
+    private static string[] FoldersIn(string path) => Directory.Exists(path) ? Directory.GetDirectories(path) : [];
 
     private static string Resolve(string path) =>
         (Directory.Exists(path) ? Directory.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName : null) ?? path;

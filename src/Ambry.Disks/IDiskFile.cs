@@ -9,6 +9,9 @@ namespace Ambry.Disks;
 /// </summary>
 public interface IDiskFile : IDisposable
 {
+    /// <summary>The <see cref="InPlaceBytesMin"/> of a disk on which every file is copy-on-write.</summary>
+    const int NeverInPlace = int.MaxValue;
+
     /// <summary>The length up to the last byte ever written. It does not reliably mark the end of the data.</summary>
     long LengthBytes { get; }
 

@@ -37,10 +37,16 @@ internal static class LibC
     private const long Btrfs = 0x9123683E;
     private const long Ext4 = 0xEF53;
     private const long Xfs = 0x58465342;
+    private const long Overlay = 0x794C7630;
+    private const long Zfs = 0x2FC12FC1;
     private const int ReadOnlyCloseOnExec = 0x80000;
     private const int WriteOnlyCloseOnExec = 0x80001;
     private const int ExclusiveLock = 2;
     private const int LockWithoutWaiting = 4;
+
+    // FUSE with virtiofs, NFS, three kinds of SMB, 9p, CephFS, and the shared folders of VirtualBox and Parallels.
+    private static readonly long[] Shares =
+        [0x65735546, 0x6969, 0x517B, 0xFF534D42, 0xFE534D42, 0x01021997, 0x00C36400, 0x786F4256, 0x7C7C6673];
 
     // O_DIRECT differs between architectures.
     private static readonly int? Direct = RuntimeInformation.ProcessArchitecture switch
@@ -116,6 +122,23 @@ internal static class LibC
     public static bool IsOnBtrfs(string path) =>
         FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Btrfs;
 
+    /// <summary>Whether another program or machine provides the file system.</summary>
+    public static bool IsOnShare(string path) =>
+        FileSystemStatus(path, out FileSystem system) == 0 && Shares.Contains(system.Type);
+
+    public static BlockSharing SharingOf(string path) =>
+        FileSystemStatus(path, out FileSystem system) != 0 ? BlockSharing.None
+        : system.Type is Btrfs or Xfs or Overlay ? BlockSharing.Visible
+        : system.Type == Zfs || Shares.Contains(system.Type) ? BlockSharing.Hidden
+        : BlockSharing.None;
+
+    /// <summary>Opens a file or folder without .NET's lock. The handle is invalid after an error.</summary>
+    public static SafeFileHandle OpenToRead(string path)
+    {
+        int descriptor = Open(path, ReadOnlyCloseOnExec);
+        return new SafeFileHandle(descriptor, ownsHandle: descriptor >= 0);
+    }
+
     /// <summary>Null for other file systems than ext2, ext3 and ext4.</summary>
     public static int? FindExtBlockBytes(string path) =>
         FileSystemStatus(path, out FileSystem system) == 0 && system.Type == Ext4 ? (int)system.BlockBytes : null;
@@ -153,6 +176,19 @@ internal static class LibC
         if (Control(file, GetFlags, ref flags) == 0 && (flags & NoCopyOnWrite) == 0)
         {
             flags |= NoCopyOnWrite;
+            _ = Control(file, SetFlags, ref flags);
+        }
+    }
+
+    /// <summary>
+    /// Gives an empty btrfs file copy-on-write and checksums, despite its folder or the mount option nodatacow.
+    /// </summary>
+    public static void CopyOnWriteIfEmpty(SafeFileHandle file)
+    {
+        long flags = 0;
+        if (Control(file, GetFlags, ref flags) == 0 && (flags & NoCopyOnWrite) != 0)
+        {
+            flags &= ~NoCopyOnWrite;
             _ = Control(file, SetFlags, ref flags);
         }
     }

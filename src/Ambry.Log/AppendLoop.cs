@@ -170,6 +170,10 @@ internal sealed class AppendLoop
             {
                 Refuse(append, null);
             }
+            else if (FindLackOfRoom(append) is { } full)
+            {
+                Refuse(append, full);
+            }
             else if (_writer.FitsTail(append.SizeBytes) || await RollAsync(append))
             {
                 _writer.Gather(append);
@@ -341,6 +345,24 @@ internal sealed class AppendLoop
         if (_options.HeadroomBytes > 0 && append.Lengths.Part3 > 0)
         {
             _disk.RequireFree(_options.SegmentBytes + _options.HeadroomBytes);
+        }
+    }
+
+    /// <summary>Where even a reserved tail takes new space, content leaves the last of it to deletes.</summary>
+    private DiskFullException? FindLackOfRoom(PendingAppend append)
+    {
+        try
+        {
+            if (_writer.CopiesAlways && _options.HeadroomBytes > 0 && append.Lengths.Part3 > 0)
+            {
+                _disk.RequireFree(_options.HeadroomBytes / 4);
+            }
+
+            return null;
+        }
+        catch (DiskFullException full)
+        {
+            return full;
         }
     }
 

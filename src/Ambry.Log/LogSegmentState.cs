@@ -14,4 +14,7 @@ public readonly record struct LogSegmentState(
     public const uint FirstCompactedNumber = 0x8000_0000;
 
     public bool IsCompacted => Number >= FirstCompactedNumber;
+
+    /// <summary>The name of a segment's file in the log's folder.</summary>
+    public static string FileNameOf(uint number) => LogSegment.FileName(number);
 }

@@ -49,6 +49,9 @@ internal sealed class LogWriter(
 
     public bool HasRecordsInTail => LastLsn >= _tail.FirstLsn;
 
+    /// <summary>Whether every write takes new space, so that zeros ahead and a new tail would gain nothing.</summary>
+    public bool CopiesAlways { get; } = recovered.Tail.File.InPlaceBytesMin == IDiskFile.NeverInPlace;
+
     public int Gathered => _gathered;
 
     /// <summary>Bytes gathered and not yet written.</summary>
@@ -145,7 +148,7 @@ internal sealed class LogWriter(
         long covered = Math.Max(_offset, _refusedTo);
         AddZeros(covered - _offset);
         int least = _pieces.Count;
-        if (sync)
+        if (sync && !CopiesAlways)
         {
             AddZerosAhead(covered);
         }
@@ -255,7 +258,8 @@ internal sealed class LogWriter(
     public async ValueTask PadTailAsync()
     {
         IDiskFile file = _tail.File;
-        if (file.InPlaceBytesMin == 0 || IsReadOnly || file.LengthBytes is var length && length >= file.InPlaceBytesMin)
+        if (file.InPlaceBytesMin == 0 || CopiesAlways || IsReadOnly
+            || file.LengthBytes is var length && length >= file.InPlaceBytesMin)
         {
             return;
         }
@@ -276,7 +280,7 @@ internal sealed class LogWriter(
     /// Whether the tail is copy-on-write, so that every append needs new space, and the capacity allows another
     /// segment.
     /// </summary>
-    public bool IsTailToBeLeft => !_tail.File.OverwritesInPlace
+    public bool IsTailToBeLeft => !CopiesAlways && !_tail.File.OverwritesInPlace
         && _sealedBytes + _tail.SizeBytes + options.SegmentBytes <= options.CapacityBytes;
 
     /// <summary>Recomputes the sealed bytes after segments were removed.</summary>
