@@ -24,6 +24,7 @@ public sealed class CompactionWorker
 
     private readonly HostedDisk _disk;
     private readonly SpacePressure _pressure;
+    private readonly SnapshotGuard _snapshots;
     private readonly MaintenanceOptions _options;
     private readonly CompactionThrottle _throttle;
     private readonly TimeProvider _time;
@@ -49,6 +50,7 @@ public sealed class CompactionWorker
         _disk = disk;
         _options = options;
         disk.Pressure = _pressure = new SpacePressure(disk, options, time);
+        disk.Snapshots = _snapshots = new SnapshotGuard(disk, time);
         _throttle = new CompactionThrottle(options.CompactionRate, disk.Latency, time)
         {
             IsUrgent = () => options.CompactionFollowsWrites && (_pressure.IsShort || HasNoRoom),
@@ -78,7 +80,8 @@ public sealed class CompactionWorker
     public (TimeSpan? Affordable, bool NeedsSpace) NoteKept(double share, bool isGrowing)
     {
         bool matters = _pressure.NoteKept(share, isGrowing) || _pressure.IsShort || HasNoRoom;
-        return AffordableRetention is null ? (null, false) : (ObjectRetention, matters);
+        bool? canFree = AffordableRetention is null ? false : _snapshots.CanFree(share, matters);
+        return canFree == false ? (null, false) : (ObjectRetention, matters && canFree == true);
     }
 
     /// <summary>Seals the tail segments that have enough garbage, so that a round can compact them.</summary>
@@ -100,6 +103,12 @@ public sealed class CompactionWorker
     /// </summary>
     public async ValueTask<int> RunIfFillingAsync(CancellationToken token)
     {
+        await _snapshots.ObserveAsync();
+        if (_snapshots.NeedsRound)
+        {
+            return await RunOnceAsync(token);
+        }
+
         if (AffordableRetention is not { } affordable)
         {
             _filling = null;
@@ -138,7 +147,8 @@ public sealed class CompactionWorker
             _retention = ObjectRetention;
             var done = new List<StoreCompaction>();
             IReadOnlyList<HostedReplica> replicas = _disk.Replicas;
-            foreach (HostedReplica gone in _looks.Keys.Except(replicas).ToList())
+            await _snapshots.ObserveAsync();
+            foreach (HostedReplica gone in _looks.Keys.Except(_snapshots.TakeRelease() ? [] : replicas).ToList())
             {
                 _looks.Remove(gone);
             }
@@ -158,9 +168,15 @@ public sealed class CompactionWorker
 
                 if (all || (IsDue(replica, store) && !IsResting(replica, store)))
                 {
-                    await _disk.Reserve.ReleaseAsync(_logger);
+                    await ReleaseReserveAsync(isForCycle: false);
                     done.Add(await CompactAsync(replica, store, all, token));
                 }
+            }
+
+            if (_snapshots.TakeTrial() is (var tried, var range)
+                && (await CompactRangeAsync(tried, range, default, isRestricted: false, token)).Error != PeerError.None)
+            {
+                _snapshots.OnTrialFailed();
             }
 
             await _disk.Reserve.UpdateAsync(_logger);
@@ -183,6 +199,10 @@ public sealed class CompactionWorker
 
     /// <summary>Null while the disk has room for any retention.</summary>
     private TimeSpan? AffordableRetention => _pressure.IsShort ? TimeSpan.Zero : DiskFill.AffordableRetentionOf(_disk);
+
+    /// <summary>A snapshot may hold the reserve too. It is then given up only for a cycle that does run.</summary>
+    private ValueTask ReleaseReserveAsync(bool isForCycle) =>
+        _snapshots.HoldsSpace == isForCycle ? _disk.Reserve.ReleaseAsync(_logger) : ValueTask.CompletedTask;
 
     private void WarnIfShortened(CompactionRound round)
     {
@@ -271,7 +291,8 @@ public sealed class CompactionWorker
     /// <summary>Only with room for the new tail and for the live records of the old one.</summary>
     private async ValueTask LeaveTailAsync(BlobStore store, CancellationToken token)
     {
-        if (await store.CollectStatisticsAsync(_throttle, token) is { Segments: [.., var tail] } statistics
+        if (!_snapshots.HoldsSpace
+            && await store.CollectStatisticsAsync(_throttle, token) is { Segments: [.., var tail] } statistics
             && (store.FreeBytesMin is null || _disk.Disk!.FreeBytes >= store.SegmentBytes + tail.ValidBytes))
         {
             await store.TrySealTailAsync(statistics, token);
@@ -300,7 +321,7 @@ public sealed class CompactionWorker
             _looks[replica] = new Look(
                 store, lookedAt, statistics.LastLsn, deletes, overdue, statistics.NextGarbageAt, HasNoRoom, _retention);
             int cycles = done.Cycles;
-            done = await CompactChosenAsync(store, policy, statistics, done, token);
+            done = await CompactChosenAsync(replica, store, policy, statistics, done, token);
             if (done.Error != PeerError.None)
             {
                 // The store stays due, so the next round retries.
@@ -325,15 +346,27 @@ public sealed class CompactionWorker
     /// meanwhile.
     /// </summary>
     private async ValueTask<StoreCompaction> CompactChosenAsync(
+        HostedReplica replica,
         BlobStore store,
         ICompactionPolicy policy,
         StoreStatistics statistics,
         StoreCompaction done,
         CancellationToken token)
     {
-        while (done.Error == PeerError.None && policy.Choose(statistics) is { } range)
+        bool isRestricted = false;
+        while (done.Error == PeerError.None)
         {
-            done = await CompactRangeAsync(store, range, done, token);
+            if (!isRestricted && await _snapshots.IsRestrictedAsync())
+            {
+                (isRestricted, statistics) = (true, await _snapshots.ExcludeHeldAsync(replica, statistics, policy));
+            }
+
+            if (policy.Choose(statistics) is not { } range)
+            {
+                break;
+            }
+
+            done = await CompactRangeAsync(store, range, done, isRestricted, token);
             statistics = statistics with
             {
                 UsedBytes = store.UsedBytes,
@@ -347,12 +380,14 @@ public sealed class CompactionWorker
     private static bool IsIn(CompactionRange range, in SegmentUse segment) =>
         segment.FirstLsn <= range.LastLsn && segment.LastLsn >= range.FirstLsn;
 
+    /// <param name="isRestricted">Whether the range was chosen without the segments that snapshots hold.</param>
     private async ValueTask<StoreCompaction> CompactRangeAsync(
-        BlobStore store, CompactionRange range, StoreCompaction done, CancellationToken token)
+        BlobStore store, CompactionRange range, StoreCompaction done, bool isRestricted, CancellationToken token)
     {
+        await ReleaseReserveAsync(isForCycle: true);
         while (true)
         {
-            CompactionResult result = await store.CompactAsync(range, _throttle, token);
+            CompactionResult result = await _snapshots.CountAsync(() => store.CompactAsync(range, _throttle, token));
             if (result.Error != PeerError.None)
             {
                 return done with { Error = result.Error };
@@ -364,7 +399,7 @@ public sealed class CompactionWorker
                 BytesCopied = done.BytesCopied + result.BytesCopied,
                 BytesFreed = done.BytesFreed + result.BytesFreed,
             };
-            if (result.IsRangeDone)
+            if (result.IsRangeDone || (!isRestricted && await _snapshots.IsRestrictedAsync()))
             {
                 return done;
             }

@@ -16,12 +16,15 @@ internal static class DiskFill
     /// <summary>Null while the disk has enough room for any retention.</summary>
     public static TimeSpan? AffordableRetentionOf(HostedDisk disk)
     {
-        double fill = Of(disk);
+        double fill = Of(disk, countsPartitions: true);
         return Steps.Where(step => fill >= step.Fill).Select(step => (TimeSpan?)step.Retention).FirstOrDefault();
     }
 
+    /// <summary>Whether the file system itself, and not only the partitions, has reached the first step.</summary>
+    public static bool IsFileSystemFilling(HostedDisk disk) => Of(disk, countsPartitions: false) >= Steps[^1].Fill;
+
     /// <summary>The used share of the partitions' capacity or of the file system, whichever is larger.</summary>
-    private static double Of(HostedDisk disk)
+    private static double Of(HostedDisk disk, bool countsPartitions)
     {
         BlobStore[] stores = [.. disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>()];
         if (stores.Length == 0)
@@ -29,20 +32,21 @@ internal static class DiskFill
             return 0;
         }
 
-        DiskStatus status = disk.ToStatus();
-        double ofPartitions = stores.Sum(s => (double)s.UsedBytes) / stores.Sum(s => (double)s.CapacityBytes);
-        if (status.State == DiskState.Full)
+        (long totalBytes, long freeBytes) = (disk.TotalBytes, disk.FreeBytes);
+        double ofPartitions =
+            countsPartitions ? stores.Sum(s => (double)s.UsedBytes) / stores.Sum(s => (double)s.CapacityBytes) : 0;
+        if (disk.Health.State == DiskState.Full)
         {
             return 1;
         }
 
-        bool isMeasured = status.FreeBytes != long.MaxValue && status.TotalBytes != long.MaxValue;
+        bool isMeasured = freeBytes != long.MaxValue && totalBytes != long.MaxValue;
         if (!isMeasured || stores.Max(s => s.FreeBytesMin) is not { } reserve)
         {
             return ofPartitions;
         }
 
-        double free = (double)(status.FreeBytes - reserve) / Math.Max(1, status.TotalBytes - reserve);
+        double free = (double)(freeBytes - reserve) / Math.Max(1, totalBytes - reserve);
         return Math.Max(ofPartitions, 1 - free);
     }
 }

@@ -19,6 +19,12 @@ public sealed record DiskStatus(
     int OpenReplicas,
     long AssignedBytes)
 {
+    /// <summary>Whether the disk is filling, and snapshots keep compaction from returning space.</summary>
+    public bool IsHeldBySnapshots { get; init; }
+
+    /// <summary>Whether uploads get no new segment, even if none has been refused since the start.</summary>
+    public bool HasOnlyReserve { get; init; }
+
     /// <summary>Whether the layout assigns more than the file system can hold.</summary>
     public bool IsOvercommitted => AssignedBytes > TotalBytes;
 

@@ -29,6 +29,9 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
     /// <summary>Null until the disk has its compaction worker.</summary>
     public SpacePressure? Pressure { get; set; }
 
+    /// <inheritdoc cref="Pressure"/>
+    public SnapshotGuard? Snapshots { get; set; }
+
     /// <summary>The client latency that throttles this disk's background work.</summary>
     public ForegroundLatency Latency { get; } = new();
 
@@ -48,6 +51,8 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
     public bool IsClosed { get; private set; }
 
     public long FreeBytes => Volatile.Read(ref _freeBytes);
+
+    public long TotalBytes => Volatile.Read(ref _totalBytes);
 
     public long AssignedBytes => _replicas.Sum(r => r.Place.CapacityBytes);
 
@@ -99,12 +104,16 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
         mountPath,
         health.State,
         health.Reason,
-        Volatile.Read(ref _totalBytes),
+        TotalBytes,
         FreeBytes,
         _owned?.HungCalls ?? 0,
         replicas.Count,
         replicas.Count(r => r.Store?.Status.State == StoreState.Running),
-        replicas.Sum(r => r.Place.CapacityBytes));
+        replicas.Sum(r => r.Place.CapacityBytes))
+    {
+        IsHeldBySnapshots = Snapshots?.HoldsSpace ?? false,
+        HasOnlyReserve = FreeBytes < replicas.Min(r => r.Store?.FreeBytesMin),
+    };
 
     /// <summary>Closes every store, then the disk.</summary>
     public async ValueTask CloseAsync(ILogger logger)

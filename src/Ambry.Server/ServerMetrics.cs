@@ -53,6 +53,9 @@ public sealed class ServerMetrics
         meter.CreateObservableGauge(
             "ambry.server.disk.state", DiskStates, null, "1 for the state that a disk is in, 0 for the others");
         meter.CreateObservableGauge(
+            "ambry.server.disk.held", () => OfDisks(d => d.IsHeldBySnapshots ? 1 : 0), null,
+            "1 while snapshots keep compaction from freeing space on a filling disk");
+        meter.CreateObservableGauge(
             "ambry.server.disk.probe.age", ProbeAges, "s", "Time since a write tested the disk's state");
         meter.CreateObservableGauge(
             "ambry.server.disk.retention", Retentions, "s", "How long a disk retains deleted objects at its fill");

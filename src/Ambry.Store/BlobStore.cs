@@ -1,4 +1,5 @@
 using Ambry.Disks;
+using Ambry.Log;
 using Ambry.Protocol;
 using Ambry.Store.Compaction;
 using Ambry.Store.Records;
@@ -108,6 +109,8 @@ public sealed class BlobStore : IAsyncDisposable
     public long CapacityBytes => _services.Options.CapacityBytes;
 
     public long SegmentBytes => _services.Options.SegmentBytes;
+
+    public IReadOnlyList<LogSegmentState> Segments => _data.Log.Segments;
 
     /// <summary>Whether it has no record, or the statistics since its last one found no blob to keep.</summary>
     public bool IsEmpty => _statistics.EmptyAtLsn == LastLsn;

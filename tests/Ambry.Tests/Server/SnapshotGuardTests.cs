@@ -1,0 +1,228 @@
+using Ambry.Disks;
+using Ambry.Protocol;
+using Ambry.Server;
+using Ambry.Store.Compaction;
+using Ambry.Testing;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Server;
+
+/// <summary>A disk of 4 MiB with segments of 64 KiB. 660 blobs fill it to over 90 %.</summary>
+public sealed class SnapshotGuardTests : IAsyncLifetime
+{
+    private const int Blobs = 660;
+    private const long SegmentBytes = 64 << 10;
+    private const long GarbageBytes = Blobs / 3 * 5000;
+
+    private readonly DiskWorld _world = new(disks: 1, partitions: 1, 1 << 30)
+    {
+        Options = new()
+        {
+            SegmentBytesMin = SegmentBytes,
+            SegmentBytesMax = SegmentBytes,
+            Maintenance = new() { ObjectAccount = 1, CompactionRate = ThrottleOptions.Fixed(0) },
+        },
+    };
+
+    private SnapshotDisk _disk = null!;
+
+    private CompactionWorker Worker => _world.Node.Maintenance.Compaction[0];
+
+    private bool IsHeld => _world.StatusOf(0).IsHeldBySnapshots;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
+
+    [Theory]
+    [InlineData(BlockSharing.Visible, 0)]
+    [InlineData(BlockSharing.Hidden, 3)]
+    public async Task Compaction_stops_under_a_snapshot_and_resumes_without_it(BlockSharing sharing, int segmentsLost)
+    {
+        long free = await FillAsync(sharing);
+        _disk.TakeSnapshot();
+        await DeleteEveryThirdAsync();
+
+        await RunAsync(seconds: 600);
+        await Worker.TryRunNowAsync(default);
+
+        (free - _disk.FreeBytes).ShouldBeLessThanOrEqualTo((segmentsLost + 1) * SegmentBytes);
+        IsHeld.ShouldBeTrue();
+        (await _world.PutAsync(0, -1)).ShouldBe(PeerError.None);
+
+        _disk.DeleteSnapshot();
+        await RunAsync(seconds: 30);
+
+        (_disk.FreeBytes - free).ShouldBeGreaterThan(GarbageBytes / 2);
+        IsHeld.ShouldBeFalse();
+        (await _world.GetAsync(0, 1)).ShouldBe(PeerError.None);
+    }
+
+    [Theory]
+    [InlineData(BlockSharing.Visible)]
+    [InlineData(BlockSharing.Hidden)]
+    public async Task Undo_yields_only_once_its_content_is_known_to_be_outside_snapshots(BlockSharing sharing)
+    {
+        await FillAsync(sharing);
+        _disk.TakeSnapshot();
+
+        (await UndoYieldsWithinAsync(seconds: 600)).ShouldBeFalse();
+        IsHeld.ShouldBeTrue();
+
+        _disk.DeleteSnapshot();
+
+        (await UndoYieldsWithinAsync(seconds: 30)).ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(BlockSharing.Visible)]
+    [InlineData(BlockSharing.Hidden)]
+    public async Task A_disk_with_room_is_compacted_under_a_snapshot(BlockSharing sharing)
+    {
+        await FillAsync(sharing);
+        _world.Disks[0].CapacityBytes *= 4;
+        _disk.TakeSnapshot();
+        await DeleteEveryThirdAsync();
+        _world.Time.Advance(TimeSpan.FromDays(8));
+
+        (await Worker.TryRunNowAsync(default))!.BytesFreed.ShouldBeGreaterThan(GarbageBytes / 2);
+        IsHeld.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task A_file_system_that_frees_lazily_is_compacted_and_no_snapshot_is_named()
+    {
+        long free = await FillAsync(BlockSharing.Hidden);
+        await DeleteEveryThirdAsync();
+
+        for (int commit = 0; commit < 20; commit++)
+        {
+            _disk.TakeSnapshot();
+            await RunAsync(seconds: 30);
+            IsHeld.ShouldBeFalse();
+            _disk.DeleteSnapshot();
+        }
+
+        (_disk.FreeBytes - free).ShouldBeGreaterThan(GarbageBytes / 3);
+    }
+
+    [Fact]
+    public async Task Another_writer_stops_compaction_only_for_minutes()
+    {
+        long free = await FillAsync(BlockSharing.Hidden);
+        await DeleteEveryThirdAsync();
+        const long Taken = 4 * SegmentBytes;
+        _disk.OnNextDelete = () => _world.Disks[0].CapacityBytes -= Taken;
+
+        await RunAsync(seconds: 600);
+
+        (_disk.FreeBytes + Taken - free).ShouldBeGreaterThan(GarbageBytes / 2);
+        IsHeld.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task A_disk_with_only_its_reserve_is_reported_before_an_upload_is_refused()
+    {
+        long free = await FillAsync(BlockSharing.None);
+        _world.StatusOf(0).HasOnlyReserve.ShouldBeFalse();
+        await _world.Node.DisposeAsync();
+        _world.Disks[0].CapacityBytes -= free - SegmentBytes;
+
+        await _world.OpenAsync();
+
+        (_world.StatusOf(0).State, _world.StatusOf(0).HasOnlyReserve).ShouldBe((DiskState.Healthy, true));
+    }
+
+    private async Task<long> FillAsync(BlockSharing sharing)
+    {
+        (_world.Disks[0].KeepsReservations, _world.Disks[0].CapacityBytes) = (true, 4 << 20);
+        _world.Replace(0, _disk = new SnapshotDisk(_world.Disks[0], sharing));
+        await _world.OpenAsync();
+        for (int number = 0; number < Blobs; number++)
+        {
+            (await _world.PutAsync(0, number)).ShouldBe(PeerError.None);
+        }
+
+        await RunAsync(seconds: 70);
+        Worker.ObjectRetention.ShouldBe(TimeSpan.FromMinutes(1));
+        return _disk.FreeBytes;
+    }
+
+    private async Task DeleteEveryThirdAsync()
+    {
+        for (int number = 0; number < Blobs; number += 3)
+        {
+            var request = new DeleteBlobRequest(DiskWorld.Blob(0, number), _world.Time.GetUtcNow());
+            (await _world.Node.DeleteAsync(request, default)).ShouldBe(PeerError.None);
+        }
+    }
+
+    private async Task<bool> UndoYieldsWithinAsync(int seconds)
+    {
+        for (int passed = 0; passed < seconds; passed += 5)
+        {
+            await RunAsync(seconds: 5);
+            if (Worker.NoteKept(share: 0.33, isGrowing: false).NeedsSpace)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task RunAsync(int seconds)
+    {
+        for (int passed = 0; passed < seconds; passed += 5)
+        {
+            _world.Time.Advance(TimeSpan.FromSeconds(5));
+            await _world.RunAsync(0);
+            await Worker.RunIfFillingAsync(default);
+        }
+    }
+
+    /// <summary>As on ZFS, the size shrinks by each deleted segment that the snapshot has.</summary>
+    private sealed class SnapshotDisk(SimDisk inner, BlockSharing sharing) : DelayedDisk(inner), IDisk, ISnapshotView
+    {
+        private readonly SimDisk _inner = inner;
+        private HashSet<string> _snapshot = [];
+        private long _heldBytes;
+
+        public BlockSharing Sharing => sharing;
+
+        public Action? OnNextDelete { get; set; }
+
+        public bool IsShared(string path) => sharing == BlockSharing.Visible && _snapshot.Contains(path);
+
+        public void TakeSnapshot() => _snapshot =
+        [
+            .. from partition in ListDirectories("partitions")
+               from name in ListFiles($"partitions/{partition}/log")
+               where name.EndsWith(".log", StringComparison.Ordinal)
+               select $"partitions/{partition}/log/{name}",
+        ];
+
+        public void DeleteSnapshot() =>
+            (_inner.CapacityBytes, _heldBytes, _snapshot) = (_inner.CapacityBytes + _heldBytes, 0, []);
+
+        void IDisk.Delete(string path)
+        {
+            long before = FreeBytes;
+            Delete(path);
+            if (_snapshot.Remove(path))
+            {
+                _heldBytes += FreeBytes - before;
+                _inner.CapacityBytes -= FreeBytes - before;
+            }
+
+            if (path.EndsWith(".log", StringComparison.Ordinal))
+            {
+                OnNextDelete?.Invoke();
+                OnNextDelete = null;
+            }
+        }
+
+        protected override ValueTask WaitAsync() => ValueTask.CompletedTask;
+    }
+}
