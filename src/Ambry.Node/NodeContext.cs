@@ -35,7 +35,7 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
 
     public ILogger WorkerLog { get; } = logs.CreateLogger("Ambry.Host.Workers");
 
-    /// <summary>Completes with the reason once the process finds that it runs on a copy. It then stops.</summary>
+    /// <summary>Completes with the reason if the process runs on a copy or has lost a folder. It then stops.</summary>
     public TaskCompletionSource<string> Refusal { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Returns the same services and lifetime with other options.</summary>

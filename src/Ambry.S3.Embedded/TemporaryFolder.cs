@@ -92,7 +92,7 @@ internal sealed class TemporaryFolder : IDisposable
             // Files in memory count towards a container's limit.
             if (!OperatingSystem.IsLinux()
                 || MemoryBudget.OfProcess.HeapBytes < FreeMemoryBytesMin
-                || new DriveInfo(SharedMemory).AvailableFreeSpace < FreeMemoryBytesMin)
+                || VolumeSpace.Of(SharedMemory).FreeBytes < FreeMemoryBytesMin)
             {
                 return null;
             }

@@ -68,7 +68,11 @@ public sealed record SpaceReport(
     long CompactableBytes,
     long RetentionSeconds,
     DateTimeOffset? ReachesBackTo,
-    long? AffordableSeconds);
+    long? AffordableSeconds)
+{
+    /// <summary>True if snapshots hold the content of a filling disk, so that an erasure returns no space.</summary>
+    public bool? IsHeldBySnapshots { get; init; }
+}
 
 /// <param name="Since">A duration before now, such as 2h, or a time.</param>
 public sealed record ListDeletedRequest(
@@ -146,7 +150,11 @@ public sealed record ProcessSpace(
     TimeSpan? Pressed = null,
     long? MetadataTotalBytes = null,
     long? MetadataFreeBytes = null,
-    CleanupResult? Cleanup = null);
+    CleanupResult? Cleanup = null)
+{
+    /// <inheritdoc cref="SpaceReport.IsHeldBySnapshots"/>
+    public bool? IsHeldBySnapshots { get; init; }
+}
 
 /// <param name="Nodes">The data nodes that it has covered.</param>
 public sealed record CleanupResult(IReadOnlyList<string> Nodes, long FreedBytes, string? Fault = null);

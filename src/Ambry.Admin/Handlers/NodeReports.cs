@@ -57,7 +57,11 @@ internal static class NodeReports
         disk.MountPath,
         JsonNamingPolicy.CamelCase.ConvertName(disk.State.ToString()),
         disk.TotalBytes,
-        disk.FreeBytes);
+        disk.FreeBytes)
+    {
+        IsHeldBySnapshots = disk.IsHeldBySnapshots,
+        HasOnlyReserve = disk.HasOnlyReserve,
+    };
 
     private static ReplicaStatus ToStatus(Server.ReplicaStatus replica, IEnumerable<ReplicaLag> lags) => new(
         replica.Partition.Value,

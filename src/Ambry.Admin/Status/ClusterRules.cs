@@ -103,6 +103,8 @@ internal static class ClusterRules
                 "The node answers without a report, as earlier releases do, so its disks and replicas are not checked",
                 "Finish the upgrade. Until then, use `ambryctl cluster show`.",
                 "upgrade.md"),
+            { Report: { Fault: { } fault, Disks: [{ State: "full", IsHeldBySnapshots: true }] } } => NotReady(
+                $"{fault.TrimEnd('.')}. Its disk is full", VolumeRules.SnapshotRemedy, VolumeRules.SnapshotPage),
             { Report: { Fault: { } fault, Disks: [{ State: "full" }] } } =>
                 NotReady($"{fault.TrimEnd('.')}. Its disk is full", ProcessRules.SpaceRemedy, ProcessRules.SpacePage),
             { Report.Fault: { } fault } => NotReady(fault, Remedy, Page),

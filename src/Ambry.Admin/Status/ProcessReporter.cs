@@ -31,7 +31,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             (sum, disk) => new(sum.TotalBytes + disk.Total, sum.UsedBytes + disk.Total - disk.Free, storedBytes));
 
     public StoreCapacity ReadCapacity() => CapacityOf(
-        OnePerFileSystem().SelectMany(node => node.Disks).Select(disk => (disk.TotalBytes, disk.FreeBytes)),
+        OnePerFileSystem().SelectMany(node => node.Disks).Select(disk => (disk.TotalBytes, disk.FreeBytes))
+            .Concat(FurtherDatasets().Select(disk => (disk.TotalBytes - disk.FreeBytes, 0L))),
         view.Node.StorageNodes.SelectMany(node => node.Replicas).Sum(replica => replica.UsedBytes));
 
     /// <summary>Notes when the counters of faults last rose.</summary>
@@ -66,6 +67,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             node => ProcessRules.CheckNode(node.Status), (node, finding) => finding with { Node = node.Status.Node });
         findings = findings.Concat(ScannerRules.FindBroken(view.Node.Scanners));
         findings = findings.Concat(CopyRules.Check(view.Node.Local));
+        findings = findings.Concat(VolumeRules.Check(ReadMirrors()));
+        var disks = hasSeveral ? nodes.SelectMany(node => node.Status.Disks) : facts.Status.Disks;
         return new ProcessReport(
             [.. Enum.GetValues<NodeRole>().Where(options.Has).Select(NameOf)],
             ReadVersion(),
@@ -80,7 +83,12 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             ReadBackupAge(),
             hasDetails ? new ProcessDetails([.. listed], facts.Workers, [.. facts.Jobs.Select(j => j.Job)]) : null)
         {
-            Notes = [.. GatewayAdvice.Find(view.Node), .. CopyRules.FindNotes(view.Node.Local)],
+            Notes =
+            [
+                .. GatewayAdvice.Find(view.Node),
+                .. CopyRules.FindNotes(view.Node.Local),
+                .. VolumeRules.Advise(disks, ReadMirrors()),
+            ],
             DataNodes = replicas.Length > ConditionsMax ? null : [.. nodes.Select(node => new DataNodeReport(
                 ConditionOf(node.Storage, node.Status),
                 node.Status.Disks,
@@ -106,6 +114,11 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
         {
             Device = SharedDevices.Of(view.Node.Local.All)
                 .FirstOrDefault(group => group.Any(node => node.Storage == storage))?[0].Id.ToString(),
+            DeviceDoubt = view.Node.Local.All.FirstOrDefault(node => node.Storage == storage)?.Device?.Doubt switch
+            {
+                FolderDevice.Anywhere => NodeCondition.AnyDevice,
+                var server => server,
+            },
             SharesSpace = !OnePerFileSystem().Contains(storage),
             Unprobed = storage.HasUnprobedDisk,
             DeletedBytes = storage.DeletedBytes,
@@ -132,6 +145,18 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
 
     private IEnumerable<StorageNode> OnePerFileSystem() =>
         view.Node.Local.All.DistinctBy(node => node.Device?.Space).Select(node => node.Storage).OfType<StorageNode>();
+
+    /// <summary>The other ZFS datasets of a pool add their data, but no free space.</summary>
+    private IEnumerable<Server.DiskStatus> FurtherDatasets() => view.Node.Local.All
+        .DistinctBy(node => (node.Device?.Space, node.Device?.Dataset)).Select(node => node.Storage)
+        .OfType<StorageNode>().Except(OnePerFileSystem()).SelectMany(node => node.Disks);
+
+    private IEnumerable<(string, MirrorProgress)> ReadMirrors() =>
+        from node in view.Node.Local.All
+        from disk in node.Mirrors.Mirrored
+        let progress = disk.Upkeep!.Progress
+        where progress is not null
+        select (disk.Name, progress);
 
     private static ReplicaTotals TotalsOf(ReplicaSummary[] replicas) => new(
         replicas.Length,

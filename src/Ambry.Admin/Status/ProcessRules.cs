@@ -79,11 +79,12 @@ internal static class ProcessRules
             "Check `dmesg` and the mount; a repaired disk is back within seconds. For a new disk, run "
                 + "`ambryctl disk replace`.",
             "disks.md#replace-a-disk"),
-        _ when disk.State == "full" || disk.FreeBytes < disk.CapacityBytes * FreeShareMin => Attention(
+        _ when (disk.State == "full" || disk.HasOnlyReserve) is var isFull
+            && (isFull || disk.FreeBytes < disk.CapacityBytes * FreeShareMin) => Attention(
             "diskSpace",
-            $"The disk {disk.MountPath} {(disk.State == "full" ? "is full" : "has less than 10% free")}",
-            SpaceRemedy,
-            SpacePage),
+            $"The disk {disk.MountPath} {(isFull ? "is full" : "has less than 10% free")}",
+            disk.IsHeldBySnapshots ? VolumeRules.SnapshotRemedy : SpaceRemedy,
+            disk.IsHeldBySnapshots ? VolumeRules.SnapshotPage : SpacePage),
         _ => null,
     };
 

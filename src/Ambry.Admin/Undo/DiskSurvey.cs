@@ -93,7 +93,10 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
             disks.Where(disk => disk.NeedsSpace).Min(disk => disk.Affordable),
             metadata.Min(disk => (long?)disk.Total),
             metadata.Min(disk => (long?)disk.Free),
-            question.Cleanup is { } cleanup ? Follow(cleanup) : null);
+            question.Cleanup is { } cleanup ? Follow(cleanup) : null)
+        {
+            IsHeldBySnapshots = nodes.Any(one => one.Disks.Any(disk => disk.IsHeldBySnapshots)) ? true : null,
+        };
     }
 
     private IEnumerable<(long Total, long Free)> ListMetadataDisks() =>

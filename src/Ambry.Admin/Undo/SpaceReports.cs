@@ -46,7 +46,10 @@ internal static class SpaceReports
             deleted,
             (long)((policy?.Retention ?? processes.Min(one => one.Retention))?.TotalSeconds ?? 0),
             policy?.Since is { } since ? horizons.Concat([since, now - policy.Retention]).Max() : null,
-            policy?.Affordable < policy?.Retention ? (long)policy!.Affordable!.Value.TotalSeconds : null);
+            policy?.Affordable < policy?.Retention ? (long)policy!.Affordable!.Value.TotalSeconds : null)
+        {
+            IsHeldBySnapshots = processes.Max(one => one.IsHeldBySnapshots),
+        };
     }
 
     /// <summary>Saturates, because the sizes of copies have no bound.</summary>

@@ -69,6 +69,13 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Device { get; init; }
 
+    /// <summary>Null if its disks are known. Otherwise its file server, or <see cref="AnyDevice"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DeviceDoubt { get; init; }
+
+    /// <summary>The <see cref="DeviceDoubt"/> of a node that may lie on any disk of its machine.</summary>
+    public const string AnyDevice = "unknown";
+
     /// <summary>Whether another node of its process reports the same file system.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesSpace { get; init; }

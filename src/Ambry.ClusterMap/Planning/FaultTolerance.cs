@@ -6,7 +6,7 @@ namespace Ambry.ClusterMap.Planning;
 /// How many more disks, or machines, may fail right now, whichever they are, while every object stays readable and the
 /// metadata store keeps its majority. -1 means that a part is unavailable already.
 /// </summary>
-/// <param name="State">protected, degraded, unprotected or unavailable.</param>
+/// <param name="State">protected, unknown, degraded, unprotected or unavailable.</param>
 /// <param name="PlannedDisks">The figure once every replica and member is in sync, like the next.</param>
 /// <param name="Limit">The part with the lowest tolerance, such as "partition 3".</param>
 public sealed record FaultTolerance(
@@ -18,6 +18,9 @@ public sealed record FaultTolerance(
     /// <summary>A part exists only once, or could not lose a disk even with all replicas in sync.</summary>
     public const string Unprotected = "unprotected";
     public const string Unavailable = "unavailable";
+
+    /// <summary>The figures hold only if folders whose devices the system hides lie on separate disks.</summary>
+    public const string Unknown = "unknown";
 
     private const string MetadataPart = "the metadata store";
 
@@ -31,6 +34,8 @@ public sealed record FaultTolerance(
         Unprotected => $"Unprotected: {Limit} depends on a single disk, so no disk may fail.",
         Degraded => $"Degraded: {Phrase(Disks, Machines)} may fail, limited by {Limit}. "
             + $"With all replicas in sync, {Phrase(PlannedDisks, PlannedMachines)} may.",
+        Unknown => "Unknown: the system does not show which disks hold the folders. If each has its own, "
+            + $"{Phrase(Disks, Machines)} may fail.",
         _ => $"Protected: {Phrase(Disks, Machines)} may fail.",
     };
 
@@ -38,7 +43,20 @@ public sealed record FaultTolerance(
     /// <param name="groups">The Raft groups of the metadata store; empty if the process uses none.</param>
     public static FaultTolerance Of(ClusterLayout layout, ClusterCondition condition, IEnumerable<VotingGroup> groups)
     {
-        var domains = new NodeDomains(layout, condition);
+        VotingGroup[] all = [.. groups];
+        FaultTolerance found = Of(layout, condition, all, new NodeDomains(layout, condition));
+        return found.State == Protected && condition.Nodes.Any(node => node.DeviceDoubt is not null)
+            && Of(layout, condition, all, new(layout, condition) { AssumesWorst = true }).Disks < found.Disks
+                ? found with { State = Unknown }
+                : found;
+    }
+
+    /// <summary>The same plan while the metadata store is unavailable.</summary>
+    public FaultTolerance WithoutMetadata() => new(Unavailable, -1, -1, PlannedDisks, PlannedMachines, MetadataPart);
+
+    private static FaultTolerance Of(
+        ClusterLayout layout, ClusterCondition condition, VotingGroup[] groups, NodeDomains domains)
+    {
         IReadOnlyList<DataNodeId> due = layout.HardwareLayout.DiskSet is null ? [] : MemberPlanner.First(layout);
         Part[] parts =
         [
@@ -62,9 +80,6 @@ public sealed record FaultTolerance(
             InSync = parts.All(part => part.InSync),
         };
     }
-
-    /// <summary>The same plan while the metadata store is unavailable.</summary>
-    public FaultTolerance WithoutMetadata() => new(Unavailable, -1, -1, PlannedDisks, PlannedMachines, MetadataPart);
 
     private static Part Of(PartitionEntry partition, NodeDomains domains, ClusterCondition condition)
     {

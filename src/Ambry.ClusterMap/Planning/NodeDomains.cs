@@ -14,6 +14,13 @@ internal sealed class NodeDomains(ClusterLayout layout, ClusterCondition? device
         .DistinctBy(ClusterPlanner.IdOf)
         .ToDictionary(ClusterPlanner.IdOf);
 
+    /// <summary>Whether nodes that may share a device count as one disk too.</summary>
+    public bool AssumesWorst { get; init; }
+
+    /// <summary>The machines with a node that may lie on any of their disks.</summary>
+    private HashSet<string> Obscure => field ??=
+        [.. _nodes.Keys.Where(node => devices?.Find(node)?.DeviceDoubt == NodeCondition.AnyDevice).Select(MachineOf)];
+
     public string MachineOf(DataNodeId node) => KeyOf(node, FailureDomain.Machine);
 
     /// <summary>A node has at most one replica of a partition, so the node stands for that replica's disk.</summary>
@@ -21,6 +28,8 @@ internal sealed class NodeDomains(ClusterLayout layout, ClusterCondition? device
     {
         (FailureDomain.Rack, { RackId.Length: > 0 } known) => $"rack {known.RackId}",
         (not FailureDomain.Node, { MachineId.Length: > 0 } known) => $"machine {known.MachineId}",
+        (FailureDomain.Node, _) when AssumesWorst && Obscure.Contains(MachineOf(node)) => MachineOf(node),
+        (FailureDomain.Node, _) when AssumesWorst && devices?.Find(node)?.DeviceDoubt is { } server => server,
         _ => $"node {devices?.Find(node)?.Device ?? node.ToString()}",
     };
 

@@ -44,7 +44,16 @@ public sealed record NodeStatus(
 }
 
 /// <param name="State">As the node reports it: healthy, full, readOnly, failed.</param>
-public sealed record DiskStatus(string MountPath, string State, long CapacityBytes, long FreeBytes);
+public sealed record DiskStatus(string MountPath, string State, long CapacityBytes, long FreeBytes)
+{
+    /// <summary>Whether the disk is filling, and snapshots keep compaction from returning space.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHeldBySnapshots { get; init; }
+
+    /// <summary>Whether uploads get no new segment, even if none has been refused since the start.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOnlyReserve { get; init; }
+}
 
 /// <param name="State">The actual state, not the one that the layout requests.</param>
 /// <param name="Level">Whether it is in sync: it has all records that its peers had when it began to catch up.</param>

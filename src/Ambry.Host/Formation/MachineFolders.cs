@@ -69,7 +69,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
         FolderFacts[] facts = await _folders.SurveyAsync();
         foreach (FolderFacts folder in facts)
         {
-            if ((folder.IsBlank ? SetRules.FindTooSmall(folder) : folder.State) is { } fault)
+            if ((folder.IsBlank ? SetRules.FindNoRoom(folder) : folder.State) is { } fault)
             {
                 throw new StartupException($"{folder.Folder} {fault}.");
             }

@@ -38,7 +38,7 @@ internal sealed class RunningMachine(
         return new(roster.StoreId.ToString(), Layout.Version, HasData)
         {
             Epoch = roster.Epoch,
-            Disks = [.. roster.Disks.Select(disk => new KnownDisk(disk.Node, disk.Generation))],
+            Disks = [.. roster.Disks.Select(KnownDisk.Of)],
             Serves = node.S3 is not null && node.MetadataStore.Fault is null,
             Others = roster.Others,
             UptimeMillis = (long)TimeProvider.System.GetElapsedTime(_startedAt).TotalMilliseconds,

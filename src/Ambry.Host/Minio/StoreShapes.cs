@@ -65,7 +65,7 @@ internal static class StoreShapes
             return DevLayout.Create(DevLayout.PartitionCount);
         }
 
-        long smallest = options.MinioDrives.Where(Directory.Exists).Min(drive => new DriveInfo(drive).TotalSize);
+        long smallest = options.MinioDrives.Where(Directory.Exists).Min(drive => VolumeSpace.Of(drive).TotalBytes);
         ClusterLayoutResult planned = DiskSetLayout.Create(
             [.. options.MinioDrives.Select((_, at) => new SetDisk(NodeAt(at), "local", smallest))],
             options.DiskSet.Parity);

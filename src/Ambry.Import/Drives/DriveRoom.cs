@@ -34,7 +34,7 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
-    private (DriveInfo Disk, string[] Drives)[]? _disks;
+    private (string[] Datasets, string[] Drives)[]? _disks;
     private volatile SpaceVerdict? _verdict;
     private bool _hasChanged;
     private long _claimedBytes;
@@ -68,10 +68,13 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         [
             .. from path in paths
                where Directory.Exists(Path.Join(path, Drive.System))
-               group new PlainFolder(path).Root by FolderDevice.Of(path).Space into drives
-               select (new DriveInfo(drives.First()), drives.ToArray()),
+               let device = FolderDevice.Of(path)
+               group (new PlainFolder(path).Root, device.Dataset) by device.Space into drives
+               select (
+                   drives.DistinctBy(drive => drive.Dataset).Select(drive => drive.Root).ToArray(),
+                   drives.Select(drive => drive.Root).ToArray()),
         ];
-        return [.. _disks.Select(one => TryLook(one.Disk, one.Drives)).OfType<DiskRoom>()];
+        return [.. _disks.Select(one => TryLook(one.Datasets, one.Drives)).OfType<DiskRoom>()];
     }
 
     /// <summary>Runs a copy of so many bytes.</summary>
@@ -128,13 +131,13 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         return (long)(Math.Max(least, 0) * disks.Length / Expansion);
     }
 
-    private DiskRoom? TryLook(DriveInfo disk, string[] drives)
+    private DiskRoom? TryLook(string[] datasets, string[] drives)
     {
         try
         {
-            (long total, long free) = (disk.TotalSize, disk.AvailableFreeSpace);
+            (long total, long free, long used) = VolumeSpace.OfPool(datasets.Select(VolumeSpace.Of));
             long reserve = reserveBytes > 0 ? reserveBytes : Math.Min(total / 10, UsualReserveBytesMax);
-            return new DiskRoom(drives, Math.Max(total - disk.TotalFreeSpace + free, 1), free, reserve);
+            return new DiskRoom(drives, Math.Max(used + free, 1), free, reserve);
         }
         catch (Exception fault) when (Drive.IsFault(fault))
         {

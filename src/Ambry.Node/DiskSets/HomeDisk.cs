@@ -10,7 +10,8 @@ namespace Ambry.Node.DiskSets;
 /// <param name="home">Returns null while no disk serves.</param>
 internal sealed class HomeDisk(Func<string?> home) : IDisk, IDisposable
 {
-    private static readonly FileDiskOptions SmallDisk = new() { ReadThreads = 1, WriteThreads = 1 };
+    private static readonly FileDiskOptions SmallDisk =
+        new() { ReadThreads = 1, WriteThreads = 1, UsesBallast = false };
 
     private readonly ConcurrentDictionary<string, Lazy<FileDisk>> _disks = new();
 

@@ -32,7 +32,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     private static readonly string[] OwnNames =
     [
         ProcessMetadata.Folder, DevLayout.MountPath[1..], FenceCopies.FileName, LogFiles.Folder, "admin_jobs",
-        "admin_history", .. SharedFiles.Names,
+        "admin_history", MirrorUpkeep.BallastName, MirrorUpkeep.CopyName, .. SharedFiles.Names,
     ];
 
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -40,6 +40,9 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     private IDisposable? _lock;
 
     public string Path => path;
+
+    /// <summary>Called on any thread when another process has taken the locked folder.</summary>
+    public Action? OnDisplaced { get; set; }
 
     /// <summary>Creates nothing, and reports a fault of the disk as <see cref="FolderKind.Unusable"/>.</summary>
     public async Task<FolderFacts> SurveyAsync(bool readsMap)
@@ -63,7 +66,8 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     public Task LockAsync() => RunAsync(() =>
     {
         using var disk = new FileDisk(path, SmallDisk);
-        _lock ??= disk.TryLock(LockFile) ?? throw new StartupException($"{path} is held by another ambry process.");
+        _lock ??= disk.TryOwn(LockFile, () => OnDisplaced?.Invoke())
+            ?? throw new StartupException($"{path} is held by another ambry process.");
         return Task.FromResult(true);
     });
 
@@ -131,9 +135,11 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
                 parent = above;
             }
 
+            VolumeSpace around = VolumeSpace.Of(parent);
             return new FolderFacts(new FolderPlace(path, false, FileSystems.IsOnRoot(parent)), FolderKind.Missing)
             {
-                TotalBytes = new DriveInfo(parent).TotalSize,
+                TotalBytes = around.TotalBytes,
+                FreeBytes = around.FreeBytes,
             };
         }
 
@@ -141,11 +147,12 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
             ? []
             : [.. Directory.GetFileSystemEntries(path).Select(entry => System.IO.Path.GetFileName(entry))];
         var place = new FolderPlace(path, FileSystems.IsMountPoint(disk), FileSystems.IsOnRoot(disk));
+        VolumeSpace space = VolumeSpace.Of(disk);
         FolderFacts facts = Classify(new FolderFacts(place, FolderKind.Empty)
         {
             Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
-            TotalBytes = new DriveInfo(disk).TotalSize,
-            FreeBytes = new DriveInfo(disk).AvailableFreeSpace,
+            TotalBytes = space.TotalBytes,
+            FreeBytes = space.FreeBytes,
         });
         return facts.Kind is FolderKind.Labelled or FolderKind.SingleStore or FolderKind.Unfinished
             ? ReadFiles(facts, readsMap)

@@ -28,6 +28,7 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         Fork = plan.Files.Find(StoreFork.FileName),
         Epoch = plan.Roster.Epoch,
         Generation = plan.Roster.Others.Select(disk => disk.Generation).DefaultIfEmpty().Max(),
+        OffRoot = [.. plan.Roster.Others.Where(disk => disk.IsOffRoot).Select(disk => disk.Node.ToString())],
     };
 
     /// <summary>
@@ -40,6 +41,11 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         ArgumentOutOfRangeException.ThrowIfNotEqual(nodes.Count, All.Count);
         foreach ((FolderFacts folder, DataNodeId node) in RequireBlank(await SurveyAsync()).Zip(nodes))
         {
+            if (SetRules.FindUnmounted(seed, node, folder.Place) is { } unmounted)
+            {
+                throw new StartupException($"{folder.Folder} {unmounted}.");
+            }
+
             if (seed.Exists && SetRules.FindTooSmall(folder, seed.Layout, node) is { } fault)
             {
                 throw new StartupException($"{folder.Folder} {fault}.");

@@ -82,8 +82,11 @@ internal sealed record SetRoster(
     public SetRoster WithOthers(IReadOnlyList<KnownDisk> disks)
     {
         KnownDisk[] newest =
-            [.. Others.Concat(disks).GroupBy(disk => disk.Node, (_, known) => known.MaxBy(disk => disk.Generation)!)];
+            [.. Others.Concat(disks).GroupBy(disk => disk.Node, (_, known) => Newest(known))];
         return newest.SequenceEqual(Others) ? this : this with { Others = newest };
+
+        // A disk may move, so of equal generations the last report counts.
+        static KnownDisk Newest(IEnumerable<KnownDisk> known) => known.Reverse().MaxBy(disk => disk.Generation)!;
     }
 
     /// <summary>Replaces the checksums of these files. Returns the same roster if it has them.</summary>
@@ -129,7 +132,15 @@ internal sealed record RosterEntry(DataNodeId Node, int Generation, FolderPlace 
 internal sealed record FolderPlace(string Folder, bool IsMounted, bool IsOnRoot);
 
 /// <inheritdoc cref="RosterEntry" path="/param[@name='Generation']"/>
-internal sealed record KnownDisk(DataNodeId Node, int Generation);
+internal sealed record KnownDisk(DataNodeId Node, int Generation)
+{
+    /// <summary>Whether its folder is known not to lie on the root file system.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOffRoot { get; init; }
+
+    public static KnownDisk Of(RosterEntry disk) =>
+        new(disk.Node, disk.Generation) { IsOffRoot = !disk.Place.IsOnRoot };
+}
 
 /// <param name="WrittenAt">The time of the newest intact copy. Another text that is not newer is no edit.</param>
 internal sealed record FileSum(string Name, uint Crc, DateTime WrittenAt)

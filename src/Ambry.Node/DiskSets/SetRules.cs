@@ -10,6 +10,9 @@ internal static class SetRules
 {
     public const string Retired = "is retired; leave it out of the next start, or empty it to add it again";
 
+    /// <summary>Less than the first segments and the headroom of the smallest set.</summary>
+    private const long FirstBytesMin = 32_000_000;
+
     /// <summary>Why a labelled disk does not belong to the roster; null when it does.</summary>
     public static string? FindStranger(SetRoster roster, DiskLabel label) =>
         label.Roster.StoreId != roster.StoreId
@@ -91,6 +94,19 @@ internal static class SetRules
             ? "is empty, and no disk is mounted there, unlike before; nothing is written until the disk of node "
                 + $"{replaced.Node} or a new one is mounted"
             : null;
+
+    /// <summary>The same for a machine without any of its disks, which only its peers remember.</summary>
+    public static string? FindUnmounted(StoreSeed seed, DataNodeId node, FolderPlace place) =>
+        place.IsOnRoot && seed.OffRoot.Contains(node.ToString())
+            ? $"is empty and on the root file system, but node {node} had a disk of its own. Mount that disk or a new "
+                + "one. To use the root file system, start under a new name and run 'ambryctl cluster replace'"
+            : null;
+
+    /// <summary>Why a new store would never become ready in an empty folder; null when it would.</summary>
+    public static string? FindNoRoom(FolderFacts facts) => FindTooSmall(facts) ?? (facts.FreeBytes < FirstBytesMin
+        ? $"is on a full disk: it has {facts.FreeBytes / 1_000_000} MB free, and a new store needs more than "
+            + $"{FirstBytesMin / 1_000_000} MB on each. Nothing was changed"
+        : null);
 
     /// <summary>Why these folders cannot become new disks; null when they can.</summary>
     public static string? FindOnRoot(IEnumerable<FolderPlace> added, IEnumerable<FolderPlace> all) =>

@@ -45,7 +45,7 @@ internal static class SetStart
     {
         DataNodeId[] nodes =
             [.. facts.Select((_, i) => ModeSettings.SingleNode with { Port = ModeSettings.SingleNode.Port + i })];
-        RequireSize(facts);
+        Require(facts, SetRules.FindNoRoom);
         ClusterLayoutResult made = DiskSetLayout.Create(
             [.. nodes.Zip(facts, (node, disk) => SetGrowth.DiskOf(node, disk.Folder, disk.TotalBytes, options))],
             options.DiskSet!.Parity);
@@ -58,11 +58,11 @@ internal static class SetStart
         await folders.WriteSeedAsync(seed, nodes);
     }
 
-    private static void RequireSize(IEnumerable<FolderFacts> folders)
+    private static void Require(IEnumerable<FolderFacts> folders, Func<FolderFacts, string?> findFault)
     {
         foreach (FolderFacts folder in folders)
         {
-            if (SetRules.FindTooSmall(folder) is { } fault)
+            if (findFault(folder) is { } fault)
             {
                 throw new StartupException($"{folder.Folder} {fault}.");
             }
@@ -72,7 +72,9 @@ internal static class SetStart
     /// <summary>Refuses new folders or a parity that the map cannot take, before anything is written.</summary>
     private static void RequireGrowth(SetPlan plan, ServerOptions options)
     {
-        RequireSize(plan.Folders.Where(folder => folder.Step == FolderStep.Fill).Select(folder => folder.Facts));
+        Require(
+            plan.Folders.Where(folder => folder.Step == FolderStep.Fill).Select(folder => folder.Facts),
+            SetRules.FindTooSmall);
         (DataNodeId, long)[] disks =
         [
             .. plan.Folders.Where(folder => folder.Node is not null)

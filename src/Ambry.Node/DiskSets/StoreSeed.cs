@@ -28,6 +28,9 @@ internal sealed record StoreSeed(
     /// <summary>The text of the file that makes the store a fork; mostly null.</summary>
     public string? Fork { get; init; }
 
+    /// <summary>The nodes of other machines whose folders did not lie on the root file system.</summary>
+    public IReadOnlyList<string> OffRoot { get; init; } = [];
+
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => $"{nameof(StoreSeed)} {StoreId}";
 }

@@ -58,6 +58,7 @@ internal static class ClusterSeeds
         Epoch = seed.Epoch,
         Generation = seed.Generation,
         Fork = seed.Fork,
+        OffRoot = seed.OffRoot is [] ? null : seed.OffRoot,
     };
 
     /// <exception cref="StartupException">The seed is of a newer release.</exception>
@@ -76,6 +77,7 @@ internal static class ClusterSeeds
             Epoch = seed.Epoch,
             Generation = seed.Generation,
             Fork = seed.Fork,
+            OffRoot = seed.OffRoot ?? [],
         };
 
         static StartupException Unreadable(string cause) =>

@@ -88,6 +88,9 @@ internal sealed record ClusterSeed(
     /// <inheritdoc cref="StoreSeed.Fork"/>
     public string? Fork { get; init; }
 
+    /// <inheritdoc cref="StoreSeed.OffRoot"/>
+    public IReadOnlyList<string>? OffRoot { get; init; }
+
     /// <summary>A record would print its secrets.</summary>
     public override string ToString() => nameof(ClusterSeed);
 }

@@ -48,6 +48,7 @@ internal sealed class LocalNode : IMetadataService
         (_local, _node, _folder) = (local, node, folder);
         Closing = node.Lifetime.Stopping;
         _storage = new LocalStorage(local, node);
+        Mirrors = new MirrorWorker(folder, () => _storage.Disks);
         Device = Options.DiskSet?.FindDevice(Options.DataFolder);
         _member = new MemberSlot(OpenMemberAsync, node.Time, Closing);
         _guard = Set is null ? null : new StallGuard(local.MetadataPeers!, () => IsMemberStalled);
@@ -65,6 +66,8 @@ internal sealed class LocalNode : IMetadataService
 
     /// <summary>Null outside a set.</summary>
     public FolderDevice? Device { get; }
+
+    public MirrorWorker Mirrors { get; }
 
     public NodeFence Fence { get; private set; } = null!;
 
@@ -166,6 +169,11 @@ internal sealed class LocalNode : IMetadataService
         }
 
         await Fence.AdvanceFromAsync(this, Storage, token);
+        if (Options.Plan.HasOwnMap || Mirrors.Mirrored.Any())
+        {
+            _node.Drive("btrfs mirrors", Mirrors.RunOnceAsync, MirrorWorker.Interval);
+        }
+
         if (_guard is not null)
         {
             await MeasureUnusedDiskAsync();

@@ -35,6 +35,10 @@ internal sealed class LocalNodes
         Process = set is null ? process : process.With(set.Complete(process.Options));
         Reunion = set is null ? null : new Reunion(Process, set);
         ReplicationMetrics = set is not null && process.Meters is { } meters ? new(meters) : null;
+        foreach (SetSlot slot in set?.Slots ?? [])
+        {
+            slot.Folder.OnDisplaced = () => Stop(process, slot.Folder.Path);
+        }
     }
 
     /// <summary>Its options include what the folders say.</summary>
@@ -205,10 +209,13 @@ internal sealed class LocalNodes
         ServerOptions options = process.Options;
         bool isDirect = !options.CachesUploads && options.MetadataStore.Place == MetadataPlace.Local;
         var disk = process.OpenFolder(isDirect);
-        process.Lifetime.Own(
-            disk.TryLock(LockFile) ?? throw new StartupException($"{options.DataFolder} is held by {owner}."));
+        process.Lifetime.Own(disk.TryOwn(LockFile, () => Stop(process, options.DataFolder))
+            ?? throw new StartupException($"{options.DataFolder} is held by {owner}."));
         return disk;
     }
+
+    private static void Stop(NodeContext process, string folder) =>
+        process.Refusal.TrySetResult($"another ambry process has taken over {folder}.");
 
     private async Task<ClusterMapStore> OpenMapsAsync(CancellationToken token)
     {

@@ -39,6 +39,18 @@ public sealed class StatusRulesTests
             .Single(finding => finding.Kind == "replicaCatchingUp").Problem.ShouldContain("/d is too small");
 
     [Fact]
+    public void A_disk_with_only_its_reserve_is_full_and_snapshots_change_the_remedy()
+    {
+        DiskStatus held = Disk with { IsHeldBySnapshots = true };
+
+        Check(Disk with { HasOnlyReserve = true }, Replica).ShouldBe("attention diskSpace");
+        Check(held, Replica).ShouldBe("");
+        VolumeRules.Advise([held], []).ShouldHaveSingleItem().ShouldContain("snapshots");
+        ProcessRules.CheckNode(new("n:1", 1, [held with { State = "full" }], [])).ShouldHaveSingleItem()
+            .Remedy.ShouldBe(VolumeRules.SnapshotRemedy);
+    }
+
+    [Fact]
     public void Certificates_workers_and_counters_have_findings()
     {
         Check(Well with { CertificateEnds = [End(15), End(13), End(-1)] })

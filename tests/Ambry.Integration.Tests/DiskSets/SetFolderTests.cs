@@ -6,6 +6,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Node;
 using Ambry.Node.Cluster;
 using Ambry.Node.DiskSets;
+using Ambry.Node.Formation;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -148,6 +149,34 @@ public sealed class SetFolderTests : IDisposable
                 lost,
                 lost);
         }
+    }
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public async Task An_empty_machine_refills_onto_the_root_file_system_only_if_it_was_there_before(
+        bool isOnRoot, bool wasOnRoot, bool isRefused)
+    {
+        SetPlan plan = (await StartAsync(1, 2, 3)).Plan;
+        var former = new RosterEntry(new("other", 1), 1, new FolderPlace("/d", IsMounted: false, wasOnRoot));
+
+        // An earlier release has reported the same disk without its place.
+        SetRoster roster = plan.Roster.WithOthers([new(former.Node, 1)]).WithOthers([KnownDisk.Of(former)]);
+        StoreSeed seed = ClusterSeeds.ToStore(ClusterSeeds.ToWire(SetFolders.SeedOf(plan with { Roster = roster })));
+
+        (SetRules.FindUnmounted(seed, former.Node, former.Place with { IsOnRoot = isOnRoot }) is not null)
+            .ShouldBe(isRefused);
+    }
+
+    [Theory]
+    [InlineData(1_000_000, "is on a full disk")]
+    [InlineData(150_000_000, "none")]
+    public void A_new_store_needs_free_space(long freeBytes, string fault)
+    {
+        var facts = new FolderFacts(new("/d", true, false), FolderKind.Empty) { TotalBytes = 1L << 40 };
+
+        (SetRules.FindNoRoom(facts with { FreeBytes = freeBytes }) ?? "none").ShouldContain(fault);
     }
 
     [Fact]

@@ -25,12 +25,15 @@ public sealed class FullDiskTests
     [InlineData("xfs, copied", "mkfs.xfs -q", true)]
     [InlineData("btrfs", "mkfs.btrfs -q", false)]
     [InlineData("btrfs, copied", "mkfs.btrfs -q", true)]
+    [InlineData("btrfs mirror", null, false)]
     [InlineData("ext4, with the change feed", "mkfs.ext4 -q -F -E nodiscard", false, true)]
     [Trait("Form", "Long")]
     public async Task Reads_and_deletes_are_answered_on_a_full_disk(
-        string name, string format, bool isCopied, bool hasFeed = false)
+        string name, string? format, bool isCopied, bool hasFeed = false)
     {
-        string mountIt = $"truncate -s 2G $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt";
+        string mountIt = format is null
+            ? BtrfsTests.Mirror
+            : $"truncate -s 2G $1/img; {format} $1/img >&2; mount -o loop $1/img $1/mnt";
         using var mount = PrivateMount.TryCreate(mountIt, out string reason);
         Skip.If(mount is null, $"{name}: {reason}");
         string folder = Path.Combine(mount.Path, "data");

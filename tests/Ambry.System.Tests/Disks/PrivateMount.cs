@@ -21,6 +21,11 @@ internal sealed class PrivateMount : IDisposable
     /// <summary>Where this process sees it.</summary>
     public string Path { get; }
 
+    /// <summary>Where a program sees it that nsenter has started with <see cref="EnterWords"/>.</summary>
+    public string InnerPath => $"{_folder}/mnt";
+
+    public string[] EnterWords => ["-t", _holder.Id.ToString(CultureInfo.InvariantCulture), "-m"];
+
     /// <summary>Null, and why, where mounting is not allowed.</summary>
     /// <param name="script">Mounts something on $1/mnt; $1 is a folder of its own.</param>
     public static PrivateMount? TryCreate(string script, out string reason)
@@ -53,9 +58,7 @@ internal sealed class PrivateMount : IDisposable
     /// <summary>Runs a script where the mount is seen at $1/mnt; whether it succeeded, and what it said.</summary>
     public bool TryRun(string script, out string output)
     {
-        string id = _holder.Id.ToString(CultureInfo.InvariantCulture);
-        using Process? process = Start(
-            "nsenter", ["-t", id, "-m", "sh", "-c", $"{script} 2>&1", "sh", _folder]);
+        using Process? process = Start("nsenter", [.. EnterWords, "sh", "-c", $"exec 2>&1; {script}", "sh", _folder]);
         output = process?.StandardOutput.ReadToEnd() ?? "no nsenter";
         process?.WaitForExit();
         return process?.ExitCode == 0;

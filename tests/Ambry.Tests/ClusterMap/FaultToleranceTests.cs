@@ -24,6 +24,26 @@ public sealed class FaultToleranceTests
             .ShouldBe(FaultTolerance.Unprotected);
     }
 
+    [Theory]
+    [InlineData(4, 1, 4, NodeCondition.AnyDevice, FaultTolerance.Unknown)]
+    [InlineData(4, 1, 1, NodeCondition.AnyDevice, FaultTolerance.Unknown)]
+    [InlineData(4, 1, 1, "server filer", FaultTolerance.Protected)]
+    [InlineData(1, 3, 3, NodeCondition.AnyDevice, FaultTolerance.Protected)]
+    [InlineData(1, 3, 3, "server filer", FaultTolerance.Unknown)]
+    public void Hidden_devices_leave_the_protection_unknown_where_they_could_lower_it(
+        int disks, int machines, int hidden, string doubt, string state)
+    {
+        int[] shape = [.. Enumerable.Repeat(disks, machines)];
+        ClusterLayout layout = Set(shape);
+        DataNodeId[] members = [.. DisksOf(shape).Take(3).Select(disk => disk.Node)];
+        var condition = new ClusterCondition(
+            Healthy(layout).Nodes.Select((node, i) => node with { DeviceDoubt = i < hidden ? doubt : null }));
+
+        FaultTolerance tolerance = FaultTolerance.Of(layout, condition, [new(members, members)]);
+
+        (tolerance.State, tolerance.Disks).ShouldBe((state, 1));
+    }
+
     [Fact]
     public void A_set_with_fewer_members_than_its_parity_needs_is_degraded()
     {

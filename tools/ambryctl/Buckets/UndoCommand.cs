@@ -77,7 +77,9 @@ internal static class UndoCommand
         {
             yield return "The kept bytes are object sizes: a deleted copy counts as kept, not as live, although it "
                 + "shares its content.";
-            yield return "`ambryctl undo erase --all` gives the space back, except for such content.";
+            yield return space.IsHeldBySnapshots == true
+                ? "Snapshots of the file system hold that content too, so erasing it would return no space."
+                : "`ambryctl undo erase --all` gives the space back, except for such content.";
         }
 
         static string ToText(long seconds) => seconds switch

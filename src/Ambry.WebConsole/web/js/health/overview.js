@@ -23,7 +23,13 @@ function banner({ verdict, checkedAt, findings, unchecked }) {
     );
 }
 
-const TOLERANCES = { protected: "success", degraded: "warning", unprotected: "secondary", unavailable: "danger" };
+const TOLERANCES = {
+    protected: "success",
+    unknown: "secondary",
+    degraded: "warning",
+    unprotected: "secondary",
+    unavailable: "danger",
+};
 
 const spare = (disks, machines) =>
     disks === 0
@@ -36,6 +42,7 @@ const spare = (disks, machines) =>
 const toleranceText = ({ state, disks, machines, plannedDisks, plannedMachines }) =>
     ({
         protected: `Protected: ${spare(disks, machines)} may fail.`,
+        unknown: `Unknown: the system does not show which disks hold the folders. If each has its own, ${spare(disks, machines)} may fail.`,
         degraded: `Degraded: ${spare(disks, machines)} may fail. With all disks up to date, ${spare(plannedDisks, plannedMachines)} may.`,
         unprotected: "Unprotected: data depends on a single disk, so no disk may fail.",
         unavailable: "Unavailable: for a part of the data, too few disks are known to be up to date.",

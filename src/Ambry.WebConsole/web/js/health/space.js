@@ -75,12 +75,15 @@ export const spaceCard = ({ space }) =>
             muted(
                 "Estimates, without replicas and parity. A deleted copy counts as kept although it shares its content.",
             ),
+            space.isHeldBySnapshots &&
+                muted("Snapshots of the file system hold deleted content, so erasing it would return no space."),
         ],
         {
             controls:
                 space.undo === "off"
                     ? space.retentionSeconds > 0 && mayAdmin(ENABLE) && button("Turn undo on", enable, { small: true })
                     : space.keptObjects + space.compactableBytes > 0 &&
+                      !space.isHeldBySnapshots &&
                       mayAdmin(ERASE) &&
                       button("Give the space back", () => free(space), { small: true }),
         },
