@@ -167,6 +167,7 @@ internal sealed class BtrfsMirror
             try
             {
                 using SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+                LibC.CopyOnWriteIfEmpty(file);
                 long length = RandomAccess.GetLength(file);
                 if (bytes > 0 ? LibC.Reserve(file, length + bytes) != 0 : length == 0)
                 {

@@ -105,7 +105,7 @@ internal sealed class FolderOwner : IDisposable
             call();
             return true;
         }
-        catch (Exception fault) when (fault is IOException or ObjectDisposedException)
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             // The lease runs out, and the next change of the folder reports the fault.
             return false;

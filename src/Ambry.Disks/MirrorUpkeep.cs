@@ -51,11 +51,18 @@ public sealed class MirrorUpkeep
     [SupportedOSPlatform("linux")]
     public int RunOnce(IEnumerable<string> names, CancellationToken token)
     {
+        // An empty mount point, or a wiped disk, must stay empty.
+        string[] paths = [.. names.Select(name => Path.Combine(_root, name))];
+        if (!Array.Exists(paths, Path.Exists))
+        {
+            return 0;
+        }
+
         GrowBallast();
         long began = TimeProvider.System.GetTimestamp();
         if (_progress is null)
         {
-            List([.. names.Select(name => Path.Combine(_root, name))]);
+            List(paths);
         }
         else if (_due.Count == 0 && TimeProvider.System.GetElapsedTime(_failedAt) >= RetryPause)
         {

@@ -22,7 +22,7 @@ public sealed record DiskStatus(
     /// <summary>Whether the disk is filling, and snapshots keep compaction from returning space.</summary>
     public bool IsHeldBySnapshots { get; init; }
 
-    /// <summary>Whether uploads get no new segment, even if none has been refused since the start.</summary>
+    /// <summary>Whether a full chunk would be refused, even if none has been refused since the start.</summary>
     public bool HasOnlyReserve { get; init; }
 
     /// <summary>Whether the layout assigns more than the file system can hold.</summary>

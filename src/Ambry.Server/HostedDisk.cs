@@ -112,8 +112,11 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
         replicas.Sum(r => r.Place.CapacityBytes))
     {
         IsHeldBySnapshots = Snapshots?.HoldsSpace ?? false,
-        HasOnlyReserve = FreeBytes < replicas.Min(r => r.Store?.FreeBytesMin),
+        HasOnlyReserve = FreeBytes < replicas.Min(r => r.Store?.FreeBytesMin) && !replicas.Any(HasRoomInTail),
     };
+
+    private static bool HasRoomInTail(HostedReplica replica) => replica is { IsRunning: true, Store: { } store }
+        && store.Segments is [.., var tail] && tail.SizeBytes - tail.UsedBytes >= BlobLimits.SmallestSegmentBytes;
 
     /// <summary>Closes every store, then the disk.</summary>
     public async ValueTask CloseAsync(ILogger logger)

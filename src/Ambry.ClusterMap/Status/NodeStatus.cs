@@ -50,7 +50,7 @@ public sealed record DiskStatus(string MountPath, string State, long CapacityByt
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsHeldBySnapshots { get; init; }
 
-    /// <summary>Whether uploads get no new segment, even if none has been refused since the start.</summary>
+    /// <summary>Whether a full chunk would be refused, even if none has been refused since the start.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOnlyReserve { get; init; }
 }

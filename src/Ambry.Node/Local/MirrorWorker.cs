@@ -21,7 +21,7 @@ internal sealed class MirrorWorker(FileDisk folder, Func<IEnumerable<FileDisk>> 
     private static readonly string[] Names =
     [
         ProcessMetadata.Folder, FenceCopies.FileName, DevLayout.FileName, LogFiles.Folder, Partitions,
-        $"{DevLayout.MountPath[1..]}/{Partitions}",
+        $"{DevLayout.MountPath[1..]}/{Partitions}", "admin_jobs", "admin_history",
     ];
 
     /// <summary>The disks on mirrors. The data folder's upkeep covers the disk inside it.</summary>
@@ -36,12 +36,13 @@ internal sealed class MirrorWorker(FileDisk folder, Func<IEnumerable<FileDisk>> 
         foreach (FileDisk disk in Mirrored)
         {
             // A rewrite blocks for longer than a call of the disk may. It must end before the folder is unlocked.
-            tried += await Task.Factory.StartNew(
+            int now = await Task.Factory.StartNew(
                 () => OperatingSystem.IsLinux() ? disk.Upkeep!.RunOnce(Names, token) : 0,
                 token,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);
-            if (disk.Upkeep!.Progress is { Files: > 0, LacksRoom: false })
+            tried += now;
+            if (now > 0 && disk.Upkeep!.Progress is { Files: > 0, LacksRoom: false })
             {
                 WorkerStatus.KeepActive();
             }

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Ambry.Tests.Server;
 
-/// <summary>A disk of 4 MiB with segments of 64 KiB. 660 blobs fill it to over 90 %.</summary>
+/// <summary>A disk with segments of 64 KiB, which 660 blobs fill to just over 90 %.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SnapshotGuardTests : IAsyncLifetime
 {
     private const int Blobs = 660;
@@ -84,7 +85,6 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
         _world.Disks[0].CapacityBytes *= 4;
         _disk.TakeSnapshot();
         await DeleteEveryThirdAsync();
-        _world.Time.Advance(TimeSpan.FromDays(8));
 
         (await Worker.TryRunNowAsync(default))!.BytesFreed.ShouldBeGreaterThan(GarbageBytes / 2);
         IsHeld.ShouldBeFalse();
@@ -136,7 +136,7 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
 
     private async Task<long> FillAsync(BlockSharing sharing)
     {
-        (_world.Disks[0].KeepsReservations, _world.Disks[0].CapacityBytes) = (true, 4 << 20);
+        (_world.Disks[0].KeepsReservations, _world.Disks[0].CapacityBytes) = (true, 16 << 20);
         _world.Replace(0, _disk = new SnapshotDisk(_world.Disks[0], sharing));
         await _world.OpenAsync();
         for (int number = 0; number < Blobs; number++)
@@ -144,8 +144,14 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
             (await _world.PutAsync(0, number)).ShouldBe(PeerError.None);
         }
 
-        await RunAsync(seconds: 70);
-        Worker.ObjectRetention.ShouldBe(TimeSpan.FromMinutes(1));
+        while (Worker.ObjectRetention > TimeSpan.FromMinutes(1))
+        {
+            _world.Disks[0].CapacityBytes -= SegmentBytes / 2;
+            _world.Time.Advance(TimeSpan.FromMinutes(2));
+            await _world.RunAsync(0);
+        }
+
+        await RunAsync(seconds: 5);
         return _disk.FreeBytes;
     }
 
@@ -156,6 +162,8 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
             var request = new DeleteBlobRequest(DiskWorld.Blob(0, number), _world.Time.GetUtcNow());
             (await _world.Node.DeleteAsync(request, default)).ShouldBe(PeerError.None);
         }
+
+        _world.Time.Advance(TimeSpan.FromDays(8));
     }
 
     private async Task<bool> UndoYieldsWithinAsync(int seconds)
