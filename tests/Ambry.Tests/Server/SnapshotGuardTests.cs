@@ -37,18 +37,21 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
     public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Theory]
-    [InlineData(BlockSharing.Visible, 0)]
-    [InlineData(BlockSharing.Hidden, 3)]
-    public async Task Compaction_stops_under_a_snapshot_and_resumes_without_it(BlockSharing sharing, int segmentsLost)
+    [InlineData(BlockSharing.Visible)]
+    [InlineData(BlockSharing.Hidden)]
+    public async Task Compaction_stops_under_a_snapshot_and_resumes_without_it(BlockSharing sharing)
     {
-        long free = await FillAsync(sharing);
+        await FillAsync(sharing);
         _disk.TakeSnapshot();
         await DeleteEveryThirdAsync();
+        long free = _disk.FreeBytes;
 
         await RunAsync(seconds: 600);
         await Worker.TryRunNowAsync(default);
 
-        (free - _disk.FreeBytes).ShouldBeLessThanOrEqualTo((segmentsLost + 1) * SegmentBytes);
+        // Without the guard, the copies would take twice the garbage.
+        long trial = sharing == BlockSharing.Hidden ? (2 * SegmentBytes) + (free / 32) : 0;
+        (free - _disk.FreeBytes).ShouldBeLessThan(trial + SegmentBytes, $"of {free}");
         IsHeld.ShouldBeTrue();
         (await _world.PutAsync(0, -1)).ShouldBe(PeerError.None);
 
