@@ -387,7 +387,8 @@ public sealed class CompactionWorker
         await ReleaseReserveAsync(isForCycle: true);
         while (true)
         {
-            CompactionResult result = await _snapshots.CountAsync(() => store.CompactAsync(range, _throttle, token));
+            CompactionResult result =
+                await _snapshots.CountAsync(store, () => store.CompactAsync(range, _throttle, token));
             if (result.Error != PeerError.None)
             {
                 return done with { Error = result.Error };

@@ -172,7 +172,7 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
     }
 
     /// <summary>Runs a cycle, and counts it if only the free space can show a snapshot.</summary>
-    public async ValueTask<CompactionResult> CountAsync(Func<ValueTask<CompactionResult>> cycle)
+    public async ValueTask<CompactionResult> CountAsync(BlobStore store, Func<ValueTask<CompactionResult>> cycle)
     {
         if (Sharing != BlockSharing.Hidden)
         {
@@ -182,6 +182,9 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
         await host.MeasureAsync();
         SpaceReading? before = Locked(Read);
         bool counts = IsFilling;
+
+        // The cycle's own figure is an estimate for its throttle, so the new segment is measured.
+        uint newest = store.Segments.Max(segment => segment.Number);
         CompactionResult result = default;
         try
         {
@@ -195,7 +198,8 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
                 (_isCycling, _freedBytes) = (false, _freedBytes + result.BytesFreed);
                 if (counts && before is { } start && result.Error == Protocol.PeerError.None)
                 {
-                    _balance.OnCycle(start, result.BytesCopied);
+                    _balance.OnCycle(
+                        start, store.Segments.Where(s => s.IsCompacted && s.Number > newest).Sum(s => s.UsedBytes));
                 }
             }
         }

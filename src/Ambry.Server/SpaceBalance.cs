@@ -6,6 +6,9 @@ namespace Ambry.Server;
 /// </summary>
 internal sealed class SpaceBalance(TimeProvider time)
 {
+    /// <summary>Under compression no result is clear, and each trial costs space. This allows five in a day.</summary>
+    private const int BackOffFactor = 8;
+
     /// <summary>ZFS shows a write only after its transaction group, every five seconds.</summary>
     private static readonly TimeSpan ShowTime = TimeSpan.FromSeconds(10);
 
@@ -71,7 +74,8 @@ internal sealed class SpaceBalance(TimeProvider time)
         {
             // A snapshot costs just the copies. Any other figure may be the work of another writer.
             bool isClear = Math.Abs(lost - _copiedBytes) + Math.Abs(uploaded) <= _copiedBytes / 8;
-            _backOff = _backOff == TimeSpan.Zero ? 2 * ReturnTime : Protocol.Backoff.Doubled(_backOff, RetryPauseMax);
+            _backOff = TimeSpan.FromTicks(
+                Math.Clamp(BackOffFactor * _backOff.Ticks, 2 * ReturnTime.Ticks, RetryPauseMax.Ticks));
             (IsHeld, IsPaused, _provenAt, _retryPause) = (true, true, null, isClear ? RetryPauseMax : _backOff);
         }
         else

@@ -51,7 +51,11 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
 
         // Without the guard, the copies would take twice the garbage.
         long trial = sharing == BlockSharing.Hidden ? (2 * SegmentBytes) + (free / 32) : 0;
-        (free - _disk.FreeBytes).ShouldBeLessThan(trial + SegmentBytes, $"of {free}");
+        (free - _disk.FreeBytes).ShouldBeLessThan(trial + SegmentBytes);
+        long settled = _disk.FreeBytes;
+        _world.Time.Advance(TimeSpan.FromHours(12));
+        await RunAsync(seconds: 120);
+        _disk.FreeBytes.ShouldBe(settled);
         IsHeld.ShouldBeTrue();
         (await _world.PutAsync(0, -1)).ShouldBe(PeerError.None);
 
