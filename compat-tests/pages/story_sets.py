@@ -40,6 +40,25 @@ def a_set_is_restored_after_the_loss_of_two_disks():
         assert get("archive/large") == LARGE
 
 
+@reads("verify")
+def a_sync_refills_the_keys_that_a_slow_copy_has_lost():
+    disks("/data")
+    sync = "aws s3 sync files s3://archive"
+    with start("server /data{1...4}", {"/data{1...4}": "/data"}, page="disk-sets"):
+        fill()
+        sh("mkdir early files; cp -a /data/disk0 /data/fence early; echo one > files/a; echo two > files/b")
+        sh(f"touch -d yesterday files/*; {sync}", "upload")
+    sh("rm -r /data/disk0; cp -a early/* /data")
+    with start("server /data{1...4}", {"/data{1...4}": "/data"}, page="disk-sets"):
+        sh("ambryctl status", "content of 2 keys is lost", exits=1, wait=True)
+        run("mapping lost$", r"archive +a .*archive +b .*lost keys: 2", exits=1)
+        assert not sh(sync)
+        run("lost drop", "dropped 2")
+        sh(sync, "upload")
+        assert (get("archive/a"), get("archive/large")) == (b"one\n", LARGE)
+        sh("ambryctl status", wait=True)
+
+
 @reads("tiers")
 def objects_begin_on_the_ssds_and_cool():
     disks("/hdd{1..6} /ssd{1..3}")

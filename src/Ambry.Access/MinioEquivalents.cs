@@ -23,6 +23,7 @@ public static class MinioEquivalents
     private static readonly Dictionary<string, string[]> OfOperations = ByCall(
         (["ServerInfo"], ["GET /status", "GET /status/node", "GET /status/history", "GET /workers"]),
         (["Heal"], ["GET /audit", "GET /audit/object", "POST /mapping/verify", "GET /jobs", "GET /jobs/all"]),
+        (["Heal"], ["GET /mapping/lost"]),
         (["ServerTrace"], ["GET /activity/trace", "GET /activity/top", "GET /activity/log"]),
         (["ListUsers"], ["GET /ldap", "POST /ldap/find"]),
         (["DeleteUser"], ["POST /ldap/check", "POST /ldap/remove"]),

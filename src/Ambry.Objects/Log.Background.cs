@@ -31,4 +31,10 @@ internal static partial class Log
         "The clocks of the gateways differ by more than 30 minutes. The automatic garbage scan waits until they "
         + "agree.")]
     public static partial void ClocksDiffer(ILogger logger);
+
+    [LoggerMessage(6430, LogLevel.Information, "{Keys} keys were checked {Reason}; {Unknown} must be checked again.")]
+    public static partial void KeysChecked(ILogger logger, long keys, string reason, long unknown);
+
+    [LoggerMessage(6431, LogLevel.Error, "{Keys} keys have lost their content. 'ambryctl mapping lost' lists them.")]
+    public static partial void KeysLost(ILogger logger, int keys);
 }

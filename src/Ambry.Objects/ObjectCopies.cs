@@ -33,6 +33,12 @@ internal sealed class ObjectCopies(
             var request = decide(found.Value);
             var sourceKey = new ObjectKey(source.Key);
             var version = found.Value.Version;
+            if (reads.Failed.Lost.Contains(version.Blob.Id))
+            {
+                // A copy reads nothing, and would report a success for another key without content.
+                return ObjectError.Corrupt;
+            }
+
             Invariant.Check(version.IsEncrypted() == request.Fields.Find(VersionFields.Encryption).HasValue);
             var referenceId = SharingId.Create(ids, clock.Now());
             var added = await metadata.AddReferenceAsync(sourceBucket, sourceKey, version, referenceId, token);

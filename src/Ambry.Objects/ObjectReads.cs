@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Search;
 using Ambry.Objects.Encryption;
+using Ambry.Objects.Losses;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -10,6 +11,8 @@ namespace Ambry.Objects;
 /// <summary>Finds, lists and opens objects and their versions. Changes nothing; thread safe.</summary>
 internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, ILogger logger)
 {
+    public FailedReads Failed { get; } = new();
+
     public async ValueTask<Outcome<StoredObject>> FindObjectAsync(
         ObjectPath path, string? versionId, CancellationToken token)
     {
@@ -65,12 +68,13 @@ internal sealed class ObjectReads(IMetadataStore metadata, IBlobRouter router, I
             if (error is ObjectError.Corrupt or ObjectError.Internal)
             {
                 Log.BlobUnreadable(logger, source.Version.Blob.Id, opened.Error);
+                Failed.Note(source, opened.Error);
             }
 
             return error;
         }
 
-        return ReaderOf(opened.Reader, range, source);
+        return ReaderOf(Failed.Watch(opened.Reader, source, length), range, source);
     }
 
     public async ValueTask<Outcome<ListPage>> ListObjectsAsync(

@@ -2,6 +2,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Search;
 using Ambry.Metadata.Sites;
+using Ambry.Objects.Losses;
 using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -59,6 +60,8 @@ public sealed class ObjectStore : IObjectStore
         _openSites = sites => new SiteContent(sites, router, locks, pending);
         _openUndo = store => new ObjectUndo(store, router, new KeyRestores(store, router, ids, clock, locks, shared));
     }
+
+    public FailedReads FailedReads => _reads.Failed;
 
     /// <param name="store">This store's metadata store.</param>
     public ObjectUndo OpenUndo(ShardedMetadataStore store) => _openUndo(store);

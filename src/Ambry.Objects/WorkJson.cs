@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Losses;
 
 namespace Ambry.Objects;
 
@@ -15,6 +16,8 @@ namespace Ambry.Objects;
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(BackupCatalog))]
 [JsonSerializable(typeof(GarbageScanPass))]
+[JsonSerializable(typeof(KeyCheckState))]
+[JsonSerializable(typeof(LostKey[]))]
 internal sealed partial class WorkJson : JsonSerializerContext
 {
     /// <summary>Returns null for an absent or unreadable record.</summary>

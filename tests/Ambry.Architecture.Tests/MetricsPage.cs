@@ -122,6 +122,10 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
             collected._meters.Create(ReadinessMetrics.MeterName),
             () => new("on", 0, 0, 0, 0, 0, null, null),
             TimeProvider.System);
+        LossMetrics.Watch(
+            collected._meters.Create(ReadinessMetrics.MeterName),
+            () => new(new() { Last = new(DateTimeOffset.UnixEpoch, 0, new(0, 0, 0)) }, []),
+            TimeProvider.System);
         AuditMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName), () => new([], false), TimeProvider.System);
         var workers = new WorkerRegistry(TimeProvider.System);

@@ -543,6 +543,22 @@ tests:
             exp_annotations:
               summary: "ambry has more than 10 GiB that no other site has."
 
+  - name: two gateways report the same lost keys
+    interval: 1m
+    input_series:
+      - series: ambry_keys_lost{job="ambry",instance="a"}
+        values: 0+0x4 3+0x4
+      - series: ambry_keys_lost{job="ambry",instance="b"}
+        values: 0+0x4 3+0x4
+    alert_rule_test:
+      - { alertname: AmbryKeysLost, eval_time: 4m, exp_alerts: [] }
+      - alertname: AmbryKeysLost
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry }
+            exp_annotations:
+              summary: "ambry has keys whose content is lost."
+
   - name: a scanner loses its engine
     interval: 1m
     input_series:

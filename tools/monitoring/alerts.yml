@@ -138,6 +138,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lacks blobs that no peer can supply."
 
+      - alert: AmbryKeysLost
+        expr: max by (job) (ambry_keys_lost) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has keys whose content is lost."
+
       - alert: AmbryDataCorrupt
         expr: |
           increase(ambry_store_corrupt_blobs_total[1h]) > 0

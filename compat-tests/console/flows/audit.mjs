@@ -43,6 +43,12 @@ export default {
         await inspect(page, "audit");
     },
 
+    async "a sound store has no lost keys"(page) {
+        await follow(page, "Lost keys");
+        await see(card(page, "Lost keys"), "No key is lost.");
+        await inspect(page, "lost-keys");
+    },
+
     async "an object shows its disks and each copy"(page) {
         await visit(page, OBJECT);
         await click(page, "Locate");

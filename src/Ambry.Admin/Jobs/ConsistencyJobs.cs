@@ -4,6 +4,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Losses;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,15 @@ internal sealed class ConsistencyJobs(
 
     /// <summary>How often a job reports progress.</summary>
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromMilliseconds(500);
+
+    public IMetadataStore Metadata => metadataStore;
+
+    public IBlobRouter Router => router;
+
+    public required FailedReads Reads { get; init; }
+
+    /// <summary>Keeps the list of lost keys. Null until its watch has found this gateway open.</summary>
+    public KeyCheckWorker? Keys { get; set; }
 
     public JobPlan Verify(string? bucket, bool readsContent) => new(VerifyKind, VerifyAsync)
     {
@@ -61,6 +71,7 @@ internal sealed class ConsistencyJobs(
             Bucket = state.Bucket,
             ReadsContent = state.ReadsContent,
             After = state.After,
+            OnPage = page => Keys?.RecordAsync(page.Suspects, token) ?? ValueTask.CompletedTask,
             Checkpoint = report =>
             {
                 job.Count("buckets", job.CountOf("buckets") + 1);
@@ -175,6 +186,12 @@ internal sealed class ConsistencyJobs(
         {
             throw new IOException(
                 "the metadata store has buckets, or keeps deleted ones: it is not lost, and nothing was changed");
+        }
+
+        if (!options.IsDryRun && report.Error == RebuildError.None)
+        {
+            // The pass that the mark of the rebuild has started saw only the first keys.
+            await new LossLedger(metadataStore.Settings, time).RequestAsync("after a rebuild", isUrgent: true, token);
         }
 
         foreach (string line in RebuildText.Of(report))

@@ -61,6 +61,10 @@ internal sealed class MetricsText : IDisposable
     /// <inheritdoc cref="SpaceReports.Watch"/>
     public void WatchUndo(Func<SpaceReport?> latest, TimeProvider time) => SpaceReports.Watch(_process, latest, time);
 
+    /// <inheritdoc cref="LossMetrics.Watch"/>
+    public void WatchLosses(Func<Objects.Losses.LossReport?> latest, TimeProvider time) =>
+        LossMetrics.Watch(_process, latest, time);
+
     /// <inheritdoc cref="AuditMetrics.Watch"/>
     public void WatchAudit(Func<AuditResult?> latest, TimeProvider time) => AuditMetrics.Watch(_process, latest, time);
 

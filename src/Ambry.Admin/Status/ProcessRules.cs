@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Jobs;
+using Ambry.Admin.Losses;
 using Ambry.Admin.Undo;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Status;
@@ -146,7 +147,7 @@ internal static class ProcessRules
     /// </summary>
     private static IEnumerable<StatusFinding> CheckJobs(ProcessFacts facts) => facts.Jobs
         .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
-        .Where(entry => entry.Job is not { Kind: RestoreJob.Kind or EraseJob.Kind, State: "found" })
+        .Where(entry => entry.Job is not { Kind: RestoreJob.Kind or EraseJob.Kind or DropJob.Kind, State: "found" })
         .GroupBy(entry => (entry.Job.Kind, entry.Claim), entry => entry.Job)
         .SelectMany(runs => runs.Take(1).Union(runs.Where(job => job.IsClean || job.State == "found").Take(1)))
         .Where(job => !job.IsClean && job.Line != ConsistencyJobs.NoBucket

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Losses;
 
 namespace Ambry.Admin.Status;
 
@@ -7,6 +8,7 @@ internal static class StatusChecks
 {
     public static readonly IReadOnlyList<StatusCheck<StatusFinding>> All =
     [
+        new("the keys", KeyRules.AskAsync),
         new("the site", SiteRules.AskAsync),
         new("the scanners", ScannerRules.AskAsync),
         new("the targets", TargetRules.AskAsync),
@@ -17,6 +19,7 @@ internal static class StatusChecks
     /// <summary>Their notes change no verdict.</summary>
     public static readonly IReadOnlyList<StatusCheck<string>> Advice =
     [
+        new("the progress of keys", KeyRules.FindNotesAsync),
         new("the sealing of secrets", IdentityRules.FindPlainSecretsAsync),
         new("the addresses in policies", ProxyAdvice.FindAsync),
     ];

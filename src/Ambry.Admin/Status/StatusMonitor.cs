@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Audit;
 using Ambry.Admin.Dispatch;
+using Ambry.Admin.Losses;
 using Ambry.Admin.Undo;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -43,6 +44,7 @@ internal sealed class StatusMonitor
         Audit = new ClusterAudit(() => view.Node.StorageNodes, network is null ? null : network.AuditAsync, view.Time);
         Relay = new NodeRelay(view, network);
         Disks = new DiskSurvey(view, node, folder, network);
+        Keys = new KeyWatch(view, node, new ReplicaPoll(view, node, network, Audit));
     }
 
     public HistoryFile History { get; }
@@ -55,6 +57,8 @@ internal sealed class StatusMonitor
 
     public DiskSurvey Disks { get; }
 
+    public KeyWatch Keys { get; }
+
     /// <param name="network">Null for a process without peers.</param>
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
@@ -62,6 +66,7 @@ internal sealed class StatusMonitor
         var shared = new SharedSurvey(view, monitor.Survey, network, node.Ids);
         network?.Reporter = monitor.AnswerPeer;
         network?.Auditor = async (json, token) => monitor.Disks.TryAnswer(json)
+            ?? monitor.Keys.Replicas.TryAnswer(json)
             ?? await shared.TryAnswerAsync(json, token)
             ?? await monitor.Relay.TryAnswerAsync(json, token) ?? await monitor.Audit.AnswerPeerAsync(json, token);
         var interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(HistoryRings.StepSeconds));
@@ -75,6 +80,12 @@ internal sealed class StatusMonitor
                 () => view.Node.Maps.Live.Current.Layout.HardwareLayout.DiskSet is not null);
             view.Metrics.WatchTiers(() => monitor.Survey.Tiers);
             node.Drive("tolerance", shared.RefreshAsync, ToleranceInterval);
+        }
+
+        if (view.Node.ServesS3)
+        {
+            view.Metrics.WatchLosses(() => monitor.Keys.Worker?.Latest, view.Time);
+            monitor.Keys.Drive();
         }
 
         if (node.Options.Has(NodeRole.Data))

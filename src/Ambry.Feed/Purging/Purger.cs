@@ -24,12 +24,14 @@ internal sealed class Purger(FeedServices services, RunningTarget target, EventR
     private readonly byte[] _prefix =
         Encoding.UTF8.GetBytes(target.Definition.Shown.GetValueOrDefault("key_prefix", ""));
 
-    /// <summary>A rejected purge of a dead letter would make the next letter.</summary>
+    /// <summary>A rejected purge of a dead letter would make the next letter. A cache may hold the last
+    /// copy of a lost key.</summary>
     public ValueTask<IReadOnlyList<TargetItem>> SelectAsync(IReadOnlyList<FeedRecord> page, CancellationToken token) =>
         new([
             .. from record in page
             where (record.IsOfVersion || record.Kind == RecordKind.Tombstone) && IsCovered(NameOf(record))
-                && record.Origin.Cause != ChangeCause.DeadLetter && record.Key.Span.StartsWith(_prefix)
+                && record.Origin.Cause is not (ChangeCause.DeadLetter or ChangeCause.Loss)
+                && record.Key.Span.StartsWith(_prefix)
             let readAt = services.Time.GetTimestamp()
             select new EventItem(
                 services, route, record, NameOf(record), (_, stop) => ToMessageAsync(record, readAt, stop)),

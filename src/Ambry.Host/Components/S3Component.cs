@@ -105,7 +105,10 @@ internal static class S3Component
         var lifecycle =
             LifecycleComponent.Open(parts, setup, metadataStore, metrics, gateway.NoteExpired, sites, targets);
         var inventories = InventoryComponent.Open(parts, node, lifecycle, gateway);
-        var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs);
+        var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs)
+        {
+            Reads = objects.FailedReads,
+        };
         QueryEndpoint query = QueryComponent.Open(parts, gateway, setup.Options, setup.Query!, logs);
         ILogger workerLog = logs.CreateLogger("Ambry.Host.Workers");
         var uses = parts.Own(new KeyUseWriter(setup.Query!.Iam, workerLog));

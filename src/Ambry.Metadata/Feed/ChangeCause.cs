@@ -29,4 +29,7 @@ public enum ChangeCause : byte
 
     /// <summary>This store merged a change of another site.</summary>
     Site = 19,
+
+    /// <summary>An operator dropped a version whose content was lost. No other copy may follow it.</summary>
+    Loss = 20,
 }

@@ -24,6 +24,7 @@ public sealed class Trash
     private readonly ShardSet _shards;
     private readonly TimeProvider _time;
     private readonly bool _isShared;
+    private long _restoredRows;
 
     /// <param name="isShared">Whether other processes use the store.</param>
     internal Trash(ShardSet shards, TimeProvider time, bool isShared) =>
@@ -31,6 +32,9 @@ public sealed class Trash
 
     /// <summary>As of the last <see cref="RefreshAsync"/>. Until then, this process keeps nothing.</summary>
     public UndoPolicy? Policy => _shards.Undo.Policy;
+
+    /// <summary>The rows that this process has restored.</summary>
+    public long RestoredRows => Interlocked.Read(ref _restoredRows);
 
     public async ValueTask<UndoPolicy?> RefreshAsync(CancellationToken token)
     {
@@ -173,6 +177,9 @@ public sealed class Trash
     public async ValueTask<bool> TryShareAsync(BucketRecord bucket, TrashRow row, CancellationToken token) =>
         await SubmitAsync(_shards.ShardOf(bucket, row.Key), new ShareTrashCommand(bucket.Id, row.Key, row.Id), token)
             is { Error: MetadataError.None };
+
+    /// <summary>Call it once the version of a row has a key again.</summary>
+    public void NoteRestored() => Interlocked.Increment(ref _restoredRows);
 
     /// <summary>Releases a row now. Returns whether another reference may still hold its content.</summary>
     /// <param name="advancesHorizon">Whether moments before the row's removal can no longer be restored.</param>

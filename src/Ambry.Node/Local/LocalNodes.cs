@@ -105,6 +105,9 @@ internal sealed class LocalNodes
     public RestoreMark? Restored =>
         Fences.Select(fence => fence.Metadata.Restored).FirstOrDefault(mark => mark is not null);
 
+    /// <summary>Whether this start accepts a loss, or is the first after a restore.</summary>
+    public bool FollowsLoss => Options.AcceptedLoss != AcceptedLoss.None || Restored is not null;
+
     /// <inheritdoc cref="NodeFence.KeepsAccepting"/>
     public bool KeepsAcceptingLosses => Fences.Exists(fence => fence.KeepsAccepting);
 

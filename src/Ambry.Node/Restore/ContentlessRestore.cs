@@ -15,7 +15,10 @@ internal static class ContentlessRestore
 
     /// <summary>These settings name the former disks, or blobs on them.</summary>
     private static readonly string[] OfContent =
-        [ISystemSettings.ClusterMap, StoreProvenance.BackupsSetting, "mapping/scan", "lifecycle/", "undo-held"];
+    [
+        ISystemSettings.ClusterMap, StoreProvenance.BackupsSetting, "mapping/scan", "mapping/check", "lifecycle/",
+        "undo-held",
+    ];
 
     /// <param name="report">Of the search of the disks; null for a folder without a store.</param>
     /// <exception cref="MetadataRestoreException">The store has objects, and the disks have none of them.</exception>

@@ -9,27 +9,43 @@ internal readonly record struct CheckedBlob(MetadataFaultKind? Fault, BlobId Blo
     public static CheckedBlob Sound { get; } = default;
 }
 
+/// <summary>What is known of a blob before it is asked for.</summary>
+internal enum BlobHint
+{
+    None,
+    Present,
+    Unavailable,
+
+    /// <summary>A copy has failed its checksum, so only a read shows whether another is intact.</summary>
+    Damaged,
+}
+
 /// <summary>
 /// Checks a blob against the size that its object version or list records, and checks all blobs that a composite lists.
-/// One task at a time.
+/// Thread safe.
 /// </summary>
-internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateLimit blobs, RateLimit bytes)
+internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateLimit? blobs, RateLimit? bytes)
 {
     private const int ReadBytes = 4 * 1024 * 1024;
 
-    public long BlobsAsked { get; private set; }
+    private long _blobsAsked;
+    private long _bytesRead;
 
-    public long BytesRead { get; private set; }
+    public long BlobsAsked => Interlocked.Read(ref _blobsAsked);
 
-    public async ValueTask<CheckedBlob> CheckAsync(BlobId blob, long sizeBytes, CancellationToken token)
+    public long BytesRead => Interlocked.Read(ref _bytesRead);
+
+    public static BlobCheck Unpaced(IBlobRouter router, Func<BlobId, BlobHint>? hint = null) =>
+        new(router, new VerifyOptions { Hint = hint }, blobs: null, bytes: null);
+
+    /// <summary>Whether a check would succeed without a request.</summary>
+    public bool IsKnown(BlobId blob) => !blob.IsList && options.Hint?.Invoke(blob) == BlobHint.Present;
+
+    /// <param name="sizeBytes">Null for any.</param>
+    public async ValueTask<CheckedBlob> CheckAsync(BlobId blob, long? sizeBytes, CancellationToken token)
     {
         var found = await CheckOneAsync(blob, sizeBytes, MetadataFaultKind.BlobMissing, token);
-        if (found.Fault is null && blob.IsList)
-        {
-            found = await CheckListedAsync(blob, isNested: false, token);
-        }
-
-        return found.Fault is null && options.ReadsContent ? await ReadAsync(blob, sizeBytes, token) : found;
+        return found.Fault is null && blob.IsList ? await CheckListedAsync(blob, isNested: false, token) : found;
     }
 
     private static MetadataFaultKind FaultOf(RouterError error, MetadataFaultKind missing) => error switch
@@ -40,13 +56,22 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
     };
 
     private async ValueTask<CheckedBlob> CheckOneAsync(
-        BlobId blob, long sizeBytes, MetadataFaultKind missing, CancellationToken token)
+        BlobId blob, long? sizeBytes, MetadataFaultKind missing, CancellationToken token)
     {
-        await blobs.SpendAsync(1, token);
-        BlobsAsked++;
+        BlobHint hint = options.Hint?.Invoke(blob) ?? BlobHint.None;
+        if (hint is BlobHint.Present or BlobHint.Unavailable)
+        {
+            return hint == BlobHint.Present ? CheckedBlob.Sound : new CheckedBlob(MetadataFaultKind.Unavailable, blob);
+        }
+
+        await (blobs?.SpendAsync(1, token) ?? ValueTask.CompletedTask);
+        Interlocked.Increment(ref _blobsAsked);
         var read = await router.GetPropertiesOfReadableAsync(blob, token);
+        bool reads = !blob.IsList && (options.ReadsContent || hint == BlobHint.Damaged);
         return read.Properties is not { } properties ? new CheckedBlob(FaultOf(read.Error, missing), blob)
-            : properties.SizeBytes != sizeBytes ? new CheckedBlob(MetadataFaultKind.SizeDiffers, blob)
+            : properties.SizeBytes != (sizeBytes ?? properties.SizeBytes)
+                ? new CheckedBlob(MetadataFaultKind.SizeDiffers, blob)
+            : reads ? await ReadAsync(blob, properties.SizeBytes, missing, token)
             : CheckedBlob.Sound;
     }
 
@@ -78,25 +103,26 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
         return CheckedBlob.Sound;
     }
 
-    private async ValueTask<CheckedBlob> ReadAsync(BlobId blob, long sizeBytes, CancellationToken token)
+    private async ValueTask<CheckedBlob> ReadAsync(
+        BlobId blob, long sizeBytes, MetadataFaultKind missing, CancellationToken token)
     {
         for (long at = 0; at < sizeBytes; at += ReadBytes)
         {
             long length = Math.Min(ReadBytes, sizeBytes - at);
-            await bytes.SpendAsync(length, token);
+            await (bytes?.SpendAsync(length, token) ?? ValueTask.CompletedTask);
             var opened = await router.OpenReadAsync(blob, at, length, ReadScope.Live, token);
             if (opened.Reader is not { } reader)
             {
-                return new CheckedBlob(FaultOf(opened.Error, MetadataFaultKind.BlobMissing), blob);
+                return new CheckedBlob(FaultOf(opened.Error, missing), blob);
             }
 
             await using (reader)
             {
                 (long read, RouterError error) = await DrainAsync(reader, token);
-                BytesRead += read;
+                Interlocked.Add(ref _bytesRead, read);
                 if (error != RouterError.None)
                 {
-                    return new CheckedBlob(FaultOf(error, MetadataFaultKind.PartMissing), blob);
+                    return new CheckedBlob(FaultOf(error, missing), blob);
                 }
 
                 if (read != length)

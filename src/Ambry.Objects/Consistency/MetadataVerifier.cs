@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects.Encryption;
+using Ambry.Objects.Losses;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
 
@@ -51,15 +52,24 @@ public sealed class MetadataVerifier
         bool isComplete = true;
         foreach (var bucket in (await _metadata.ListBucketsAsync(token)).OrderBy(b => b.Name, StringComparer.Ordinal))
         {
-            if ((options.Bucket is not null && options.Bucket != bucket.Name)
-                || string.CompareOrdinal(bucket.Name, options.After) <= 0)
+            int place = string.CompareOrdinal(bucket.Name, options.From?.Bucket ?? options.After);
+            if ((options.Bucket ?? bucket.Name) != bucket.Name
+                || place < 0 || (place == 0 && options.From?.Key is null or []))
             {
                 continue;
             }
 
-            var walk = new BucketWalk(bucket, check, faults);
-            done.Add(walk.ToResult(await WalkNamesAsync(walk, token) && await WalkUploadsAsync(walk, token)));
-            isComplete &= done[^1].IsComplete;
+            var walk = new BucketWalk(bucket, options, check, faults);
+            bool isListed = await WalkNamesAsync(walk, place == 0 ? options.From : null, token)
+                && await WalkUploadsAsync(walk, token);
+            if (!isListed && options.Hint is not null)
+            {
+                throw new IOException("A shard of the metadata store does not answer.");
+            }
+
+            await walk.EndPageAsync(key: null, number: null);
+            done.Add(walk.ToResult(isListed));
+            isComplete &= isListed;
             seen?.Invoke(done[^1]);
             await (options.Checkpoint?.Invoke(ToReport()) ?? ValueTask.CompletedTask);
         }
@@ -72,44 +82,74 @@ public sealed class MetadataVerifier
             new(done, check.BlobsAsked, check.BytesRead, faults.Count, faults.Listed, isComplete);
     }
 
-    private async ValueTask<bool> WalkNamesAsync(BucketWalk walk, CancellationToken token)
+    private async ValueTask<bool> WalkNamesAsync(BucketWalk walk, VerifyPosition? from, CancellationToken token)
     {
-        try
+        var query = VersionWalk.All with { KeyMarker = from?.Key, VersionMarker = MarkerOf(from?.Number) };
+        while (true)
         {
-            await foreach (var item in _metadata.WalkVersionsAsync(walk.Bucket, VersionWalk.All, token))
+            var page = await _metadata.ListVersionsAsync(walk.Bucket, query, token);
+            if (page.Error != MetadataError.None || page.Items is not [.., var last])
             {
-                if (item.Version is { Kind: VersionKind.Object } version)
-                {
-                    await VerifyAsync(walk, new ObjectKey(item.Key), version, token);
-                }
+                return page.Error is MetadataError.None or MetadataError.NoSuchBucket;
             }
 
-            return true;
+            await VerifyAsync(walk, page.Items, token);
+
+            // The marker is a number also for a null version, which may be deleted before the next page.
+            await walk.EndPageAsync(last.Key.ToArray(), last.Version?.Number);
+            query = query with { KeyMarker = last.Key, VersionMarker = MarkerOf(last.Version?.Number) };
+            if (!page.IsTruncated)
+            {
+                return true;
+            }
         }
-        catch (IOException)
+
+        static VersionRef? MarkerOf(ulong? number) => number is null ? null : new VersionRef(number);
+    }
+
+    private async ValueTask VerifyAsync(BucketWalk walk, IReadOnlyList<VersionListItem> items, CancellationToken token)
+    {
+        List<(ObjectKey Key, ObjectVersion Version)> open = [];
+        foreach (var item in items)
         {
-            // The report counts the bucket as unread.
-            return false;
+            if (item.Version is { Kind: VersionKind.Object } version)
+            {
+                walk.Count(version);
+                if (!walk.Check.IsKnown(version.Blob.Id))
+                {
+                    open.Add((new ObjectKey(item.Key), version));
+                }
+            }
+        }
+
+        foreach (var some in open.Chunk(walk.Options.KeysAtOnce))
+        {
+            var results = await Task.WhenAll(some.Select(one => VerifyAsync(walk, one.Key, one.Version, token)));
+            foreach (var ((key, version), found) in some.Zip(results))
+            {
+                _metrics.Verified(found.Fault?.ToString() ?? "sound");
+                if (found.Fault is not null)
+                {
+                    string? id = VersionIds.Format(version, walk.Bucket.Versioning);
+                    walk.Add(found, LostKey.Of(walk.Bucket.Name, key.Bytes, version, id), version.Number);
+                }
+            }
         }
     }
 
-    private async ValueTask VerifyAsync(BucketWalk walk, ObjectKey key, ObjectVersion version, CancellationToken token)
+    private async Task<CheckedBlob> VerifyAsync(
+        BucketWalk walk, ObjectKey key, ObjectVersion version, CancellationToken token)
     {
-        walk.Count(version);
-        var found = await CheckBlobAsync(walk, key, version, token);
-        if (found.Fault is null && version.Blob.OwningKey is { } owningKey)
+        bool isWhole = walk.Options.Hint is null;
+        var found = isWhole
+            ? await CheckBlobAsync(walk, key, version, token)
+            : await walk.Check.CheckAsync(version.Blob.Id, sizeBytes: null, token);
+        if (isWhole && found.Fault is null && version.Blob.OwningKey is { } owningKey)
         {
             found = await CheckReferenceAsync(version, owningKey, token);
         }
 
-        bool isFault = found.Fault is not null && await IsStillAsync(walk, key, version, token);
-        if (isFault)
-        {
-            walk.Add(new MetadataFault(
-                found.Fault!.Value, walk.Bucket.Name, key.Bytes, version.Number, null, found.Blob));
-        }
-
-        _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
+        return found.Fault is not null && await IsStillAsync(walk, key, version, token) ? found : CheckedBlob.Sound;
     }
 
     /// <summary>The stored size of an encrypted version depends on its parts, which the listing omits.</summary>
@@ -140,7 +180,7 @@ public sealed class MetadataVerifier
         var now = await _metadata.FindVersionAsync(walk.Bucket, key, VersionRef.Of(version), token);
         return now.Error is not (MetadataError.None or MetadataError.NoSuchKey or MetadataError.NoSuchVersion
                 or MetadataError.NoSuchBucket)
-            || now.Version?.ReferenceId == version.ReferenceId;
+            || (now.Version?.ReferenceId == version.ReferenceId && now.Version.Blob.Id == version.Blob.Id);
     }
 
     private async ValueTask<bool> WalkUploadsAsync(BucketWalk walk, CancellationToken token)
@@ -217,16 +257,17 @@ public sealed class MetadataVerifier
 
         if (isFault)
         {
-            walk.Add(new MetadataFault(
-                found.Fault!.Value, walk.Bucket.Name, upload.Key.Bytes, 0, UploadIds.Format(upload.Id), found.Blob));
+            walk.Add(found, LostKey.Of(walk.Bucket.Name, upload, part), number: 0);
         }
 
         _metrics.Verified(isFault ? found.Fault!.Value.ToString() : "sound");
     }
 
     /// <summary>The findings in one bucket.</summary>
-    private sealed class BucketWalk(BucketRecord bucket, BlobCheck check, VerifyFaults faults)
+    private sealed class BucketWalk(BucketRecord bucket, VerifyOptions options, BlobCheck check, VerifyFaults faults)
     {
+        private List<LostKey> _suspects = [];
+        private long _reported;
         private long _names;
         private long _bytes;
         private long _copies;
@@ -235,6 +276,8 @@ public sealed class MetadataVerifier
         private long _faults;
 
         public BucketRecord Bucket => bucket;
+
+        public VerifyOptions Options => options;
 
         public BlobCheck Check => check;
 
@@ -249,10 +292,22 @@ public sealed class MetadataVerifier
 
         public void CountPart() => _parts++;
 
-        public void Add(MetadataFault fault)
+        public void Add(CheckedBlob found, LostKey key, ulong number)
         {
             _faults++;
-            faults.Add(fault);
+            string? upload = key.Part is null ? null : key.VersionId;
+            faults.Add(new MetadataFault(found.Fault!.Value, bucket.Name, key.Key, number, upload, found.Blob));
+            if (found.Fault != MetadataFaultKind.HolderMissing)
+            {
+                _suspects.Add(key.With(found));
+            }
+        }
+
+        public ValueTask EndPageAsync(byte[]? key, ulong? number)
+        {
+            var page = new VerifiedPage(new(bucket.Name, key, number), (int)(_names + _parts - _reported), _suspects);
+            (_suspects, _reported) = ([], _names + _parts);
+            return options.OnPage?.Invoke(page) ?? ValueTask.CompletedTask;
         }
 
         public VerifiedBucket ToResult(bool isComplete) =>

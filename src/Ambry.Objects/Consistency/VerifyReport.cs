@@ -1,3 +1,4 @@
+using Ambry.Objects.Losses;
 using Ambry.Protocol;
 
 namespace Ambry.Objects.Consistency;
@@ -26,6 +27,17 @@ public sealed class VerifyOptions
     /// <summary>How many faults are listed. The rest are only counted.</summary>
     public int FaultsMax { get; set; } = 1000;
 
+    /// <summary>Receives each page of versions, and then the parts of all uploads of the bucket.</summary>
+    public Func<VerifiedPage, ValueTask>? OnPage { get; set; }
+
+    /// <summary>Skips all that an earlier run has verified up to this end of a page.</summary>
+    internal VerifyPosition? From { get; set; }
+
+    /// <summary>Spares requests. A run with it looks only for lost content, not at sizes or references.</summary>
+    internal Func<BlobId, BlobHint>? Hint { get; set; }
+
+    internal int KeysAtOnce { get; set; } = 1;
+
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public void Validate()
     {
@@ -34,6 +46,13 @@ public sealed class VerifyOptions
         ArgumentOutOfRangeException.ThrowIfNegative(FaultsMax);
     }
 }
+
+/// <summary>The last version that was verified; with a null or empty key, the end of the bucket.</summary>
+public sealed record VerifyPosition(string Bucket, byte[]? Key, ulong? Number);
+
+/// <param name="Keys">The versions or parts on the page.</param>
+/// <param name="Suspects">Those of them whose content could not be found or read.</param>
+public sealed record VerifiedPage(VerifyPosition End, int Keys, IReadOnlyList<LostKey> Suspects);
 
 /// <summary>The kind of fault found for a key.</summary>
 public enum MetadataFaultKind

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Undo;
+using Ambry.Objects.Consistency;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -83,6 +84,11 @@ internal sealed class KeyRestores(
         }
 
         var error = added == MetadataError.None ? await CommitAsync(plan, key, source, current, referenceId) : added;
+        if (row is not null)
+        {
+            metadata.Trash.NoteRestored();
+        }
+
         return Report(new(target, RestoreOutcome.Restored, source.SizeBytes), error);
     }
 
@@ -166,13 +172,14 @@ internal sealed class KeyRestores(
             : null;
     }
 
-    /// <summary>A metadata store from a backup has rows whose blobs were deleted since.</summary>
+    /// <summary>A metadata store from a backup has rows whose blobs were deleted since. A drop leaves rows
+    /// that lack a chunk.</summary>
     private async ValueTask<string?> CheckContentAsync(ObjectVersion source, CancellationToken token) =>
-        (await router.GetPropertiesAsync(source.Blob.Id, token)).Error switch
+        (await BlobCheck.Unpaced(router).CheckAsync(source.Blob.Id, null, token)).Fault switch
         {
-            RouterError.None => null,
-            RouterError.NotFound => Gone,
-            var error => $"its content cannot be read now ({error})",
+            null => null,
+            MetadataFaultKind.BlobMissing or MetadataFaultKind.PartMissing => Gone,
+            var fault => $"its content cannot be read now ({fault})",
         };
 
     private async ValueTask<MetadataError> CommitAsync(

@@ -20,6 +20,10 @@ public sealed class NodeAudit
     internal NodeAudit(NodeState node, ReplicationEngine? replication, StorageNodeSetup setup) =>
         (_node, _replication, _setup) = (node, replication, setup);
 
+    /// <summary>The blobs whose copy here has failed a check. Some may have been repaired or deleted since.</summary>
+    public IEnumerable<BlobId> Damaged => _node.Hosted.Disks.SelectMany(disk => disk.DamagedPartitions.Keys).Distinct()
+        .SelectMany(partition => _node.Hosted.Replicas.GetValueOrDefault(partition)?.Store?.Damaged.Ids ?? []);
+
     /// <param name="ageMin">Younger blobs are left out, because their writes may still run. Damage never is.</param>
     public async Task<AuditResult> RunAsync(ICopyLookup lookup, TimeSpan ageMin, CancellationToken token)
     {

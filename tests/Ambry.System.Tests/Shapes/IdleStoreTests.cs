@@ -44,6 +44,9 @@ public sealed class IdleStoreTests
         await AddRulesAsync(store, hook);
         await store.PutAsync("second");
         await store.UntilWholeAsync();
+        await store.UntilAsync(
+            async () => (await store.ControlAsync("mapping", "lost")).Output.Contains("the last check covered"),
+            "the keys are never checked");
     }
 
     private static async Task WakeAsync(ShapedStore store, Shape shape, EventReceiver hook)

@@ -227,6 +227,37 @@ internal sealed class ShapedStore : IAsyncDisposable
         }
     }
 
+    /// <summary>The keys of `mapping lost`, in order.</summary>
+    public async Task<string[]> ListLostAsync()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{Asked.Admin}/mapping/lost");
+        request.Headers.Authorization = new("Bearer", StoreMachine.Token);
+        using HttpResponseMessage response = await _http.SendAsync(request);
+        var list = (LostKeyList)AdminJson.TryRead(await response.Content.ReadAsByteArrayAsync(), typeof(LostKeyList))!;
+        return [.. list.Keys.Select(key => key.Key)];
+    }
+
+    /// <summary>Downloads every listed key once, and returns those that fail, in order.</summary>
+    public async Task<string[]> FindUnreadableAsync()
+    {
+        using AmazonS3Client s3 = Connect(Asked);
+        List<string> failed = [];
+        foreach (S3Object listed in (await s3.ListObjectsAsync(Bucket)).S3Objects ?? [])
+        {
+            try
+            {
+                using GetObjectResponse response = await s3.GetObjectAsync(Bucket, listed.Key);
+                await response.ResponseStream.CopyToAsync(Stream.Null);
+            }
+            catch (Exception fault) when (fault is AmazonS3Exception or HttpRequestException or IOException)
+            {
+                failed.Add(listed.Key);
+            }
+        }
+
+        return [.. failed];
+    }
+
     public async ValueTask DisposeAsync()
     {
         await StopAsync();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Ambry.Admin.Api;
 using Ambry.ClusterMap.Planning;
 using Ambry.Faults.Disks;
 using Ambry.Integration.Tests.Support;
@@ -8,7 +9,8 @@ namespace Ambry.SystemTests.Shapes;
 
 /// <summary>
 /// After random uploads, faults, repairs and growth, every loss that the status allows leaves every acknowledged object
-/// readable. Each loss begins from a copy of the disks as they were at that status.
+/// readable. Each loss begins from a copy of the disks as they were at that status. After a loss beyond that, the
+/// verdict is well only if every listed key reads.
 /// </summary>
 public sealed class StatusPropertyTests(ITestOutputHelper output)
 {
@@ -120,6 +122,33 @@ public sealed class StatusPropertyTests(ITestOutputHelper output)
 
         await store.StopAsync();
         await TryEveryLossAsync(store, tolerance);
+        FreeDisks(store);
+        for (int round = 1; round < steps; round++)
+        {
+            string[] folders = store.Folders;
+            random.Shuffle(folders);
+            await GoBeyondAsync(store, folders[..Math.Min(folders.Length, tolerance.Disks + 1 + random.Next(2))]);
+        }
+    }
+
+    /// <summary>The disks lose their content and keep their metadata, without which nothing would be listed.</summary>
+    private async Task GoBeyondAsync(ShapedStore store, string[] lost)
+    {
+        await Task.WhenAll(store.Folders.Select(folder => CopyAsync($"{folder}-image", folder)));
+        Array.ForEach(lost, folder => ShapedStore.Empty($"{folder}/disk0/partitions"));
+        store.Flags = ["--accept-loss", "content"];
+        await store.StartAsync();
+        StatusSummary status = await store.UntilStatusAsync(
+            now => now.Verdict == StatusSummary.Well || (now.Findings.Any(one => one.Kind == "keysLost")
+                && !now.Findings.Any(one => one.Kind is "keysUnchecked" or "keysUnavailable")),
+            $"the keys stay unchecked without {string.Join(", ", lost)}");
+
+        string[] listed = await store.ListLostAsync();
+        output.WriteLine($"Without the content of {lost.Length} disks: {status.Verdict}, {listed.Length} lost keys.");
+        listed.ShouldBe(await store.FindUnreadableAsync());
+        status.Verdict.ShouldBe(listed is [] ? StatusSummary.Well : StatusSummary.Failing);
+        await store.StopAsync();
+        Array.ForEach(store.Folders, folder => Directory.Delete(folder, recursive: true));
     }
 
     private async Task TryEveryLossAsync(ShapedStore store, FaultTolerance tolerance)

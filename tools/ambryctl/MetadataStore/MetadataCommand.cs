@@ -15,7 +15,7 @@ internal static class MetadataCommand
             + "Ctrl-C leaves them running.")
         {
             StatusCommand.Create(io), BackupCommand.Create(io), StoredBackupsCommand.Create(io), JobCommand.Create(io),
-            JobVerbs.CreatePlace(io),
+            JobVerbs.CreatePlace(io), LostKeysCommand.Create(io),
         };
         foreach (Command verb in JobVerbs.Create(io))
         {

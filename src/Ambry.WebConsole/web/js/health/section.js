@@ -3,6 +3,7 @@ import { heading, tabs } from "../kit/layout.js";
 import { href } from "../kit/routes.js";
 import { auditPage } from "./audit.js";
 import { jobPage, jobsPage } from "./jobs.js";
+import { lostPage } from "./lost.js";
 import { nodePage, nodesPage } from "./nodes.js";
 import { overviewPage } from "./overview.js";
 import { workersPage } from "./workers.js";
@@ -12,6 +13,7 @@ const TABS = [
     { name: "overview", label: "Overview", needs: "GET /status", page: overviewPage },
     { name: "nodes", label: "Nodes", needs: "GET /status", page: nodesPage, itemPage: nodePage },
     { name: "audit", label: "Audit", needs: "GET /audit", page: auditPage },
+    { name: "lost", label: "Lost keys", needs: "GET /mapping/lost", page: lostPage },
     { name: "jobs", label: "Jobs", needs: "GET /jobs/all", page: jobsPage, itemPage: jobPage },
     { name: "workers", label: "Workers", needs: "GET /workers", page: workersPage },
 ];

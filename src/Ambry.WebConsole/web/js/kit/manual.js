@@ -18,6 +18,7 @@ const PAGES = new Map([
     ["activity", "access-log.md"],
     ["health", "operations/status.md"],
     ["health/audit", "operations/verify.md#replication-audit"],
+    ["health/lost", "operations/verify.md#lost-keys"],
     ["health/jobs", "operations/jobs.md"],
     ["health/workers", "operations/jobs.md#workers"],
 ]);
