@@ -29,6 +29,15 @@ internal static class MisreadRules
                 Page));
         }
 
+        if (state is { HasEnded: true, HasWrongTrash: true } && services.Misreads.HasNewHints)
+        {
+            findings.Add(Findings.Attention(
+                "import",
+                "Undo may have restored versions that release 0.4.0 misread on MinIO's drives",
+                $"{reads} Wait for their repair.",
+                Page));
+        }
+
         if (state.Wrong > 0)
         {
             findings.Add(Findings.Failing(

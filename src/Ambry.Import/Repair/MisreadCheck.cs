@@ -14,6 +14,9 @@ internal sealed class MisreadCheck(ImportServices services)
 {
     private readonly BoundedSet<BlobId> _right = new();
     private readonly BoundedSet<BlobId> _wrong = new();
+    private readonly BoundedSet<Guid> _refused = new();
+    private long _refusals;
+    private long _passedHints;
     private volatile MisreadScope? _scope;
     private volatile bool _isClear;
 
@@ -22,6 +25,15 @@ internal sealed class MisreadCheck(ImportServices services)
 
     /// <summary>Whether reads and copies must call <see cref="RequireRightAsync"/>.</summary>
     public bool IsGuarding => !_isClear && !services.ServesMisread;
+
+    /// <summary>Rises when undo restores a row here, and when a read first meets a wrong version.</summary>
+    public long Hints => services.Metadata.Trash.RestoredRows + Interlocked.Read(ref _refusals);
+
+    /// <summary>Whether a wrong version may have appeared since the last whole pass of this process began.</summary>
+    public bool HasNewHints => Hints != Interlocked.Read(ref _passedHints);
+
+    /// <param name="hints">As of the start of the pass.</param>
+    public void OnPassed(long hints) => Interlocked.Exchange(ref _passedHints, hints);
 
     /// <summary>Reads the scope and the state again. Returns null if nothing is left to repair.</summary>
     public async Task<(MisreadScope Scope, MisreadState State)?> RefreshAsync(CancellationToken token)
@@ -50,6 +62,12 @@ internal sealed class MisreadCheck(ImportServices services)
         var stored = new StoredContent(services, bucket, new ObjectKey(found.Path.Key), found.Version);
         if (await IsSuspectAsync(scope, stored, isRemoved: false, token) && await IsWrongAsync(scope, stored, token))
         {
+            if (!_refused.Contains(found.Version.ReferenceId))
+            {
+                _refused.Add(found.Version.ReferenceId);
+                Interlocked.Increment(ref _refusals);
+            }
+
             throw SourceException.Shown(
                 SourceFault.Damaged,
                 "release 0.4.0 stored other bytes than its ETag describes; 'ambryctl status' shows their repair");

@@ -28,7 +28,9 @@ internal sealed class MisreadWorker(ImportServices services, bool isShared)
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         long start = services.Time.GetTimestamp();
-        if (services.Time.GetElapsedTime(_pause.Since) < _pause.Length
+        long hints = services.Misreads.Hints;
+        bool isWoken = services.Misreads is { IsClear: false, HasNewHints: true };
+        if ((!isWoken && services.Time.GetElapsedTime(_pause.Since) < _pause.Length)
             || await FindWorkAsync(token) is not var (scope, last))
         {
             return 0;
@@ -36,7 +38,11 @@ internal sealed class MisreadWorker(ImportServices services, bool isShared)
 
         var pass = new MisreadPass(services, scope, last, new VersionRepair(services, scope, _unordered));
         bool isRepeated = _hasPassed;
-        _hasPassed |= await _lease.TryRunAsync(pass.RunAsync, token);
+        if (await _lease.TryRunAsync(pass.RunAsync, token))
+        {
+            _hasPassed = true;
+            services.Misreads.OnPassed(hints);
+        }
 
         // A pass that repaired something, or that filled the caches, says little about the cost of the next one.
         if ((await FindWorkAsync(token))?.State.Repaired == last.Repaired && isRepeated)
