@@ -1,6 +1,5 @@
 using System.Text;
 using Ambry.Admin.Api;
-using Ambry.Admin.Dispatch;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Losses;
 using Ambry.Objects.Losses;

@@ -76,7 +76,7 @@ internal sealed class ContentCheck(ServerOptions options, FenceCopies copies, Fe
         {
             throw new StartupException(
                 $"{loss}. {remedy} {SalvageAdvice.For(options)} Or start once with "
-                + $"{AcceptLossFlag.For(AcceptedLoss.Content)}; 'ambryctl mapping verify' then lists the objects that "
+                + $"{AcceptLossFlag.For(AcceptedLoss.Content)}; 'ambryctl mapping lost' then lists the objects that "
                 + "are lost.");
         }
 

@@ -103,7 +103,7 @@ internal sealed partial class CallBacks(NodeContext process, TcpPeerClient clien
     }
 
     /// <summary>Returns null for another request of the audit message.</summary>
-    public Task<PeerReport>? TryAnswer(byte[] json)
+    public Task<PeerReport>? TryAnswerAsync(byte[] json)
     {
         if (json.Length > 512 || RequestPattern().Match(Encoding.ASCII.GetString(json)) is not { Success: true } match)
         {

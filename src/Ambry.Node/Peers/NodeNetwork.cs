@@ -137,7 +137,7 @@ internal sealed class NodeNetwork
             Reporter = hasDetails => Reporter?.Invoke(hasDetails) ?? new PeerReport(PeerError.Busy),
             Auditor = (json, token) => MapHash.Request.SequenceEqual(json)
                 ? Task.FromResult(new PeerReport(PeerError.None, MapHash.AnswerFor(_maps.Current.Layout)))
-                : CallBacks.TryAnswer(json) ?? Auditor?.Invoke(json, token)
+                : CallBacks.TryAnswerAsync(json) ?? Auditor?.Invoke(json, token)
                     ?? Task.FromResult(new PeerReport(PeerError.Busy)),
         });
         PeerListener listener = owner.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));

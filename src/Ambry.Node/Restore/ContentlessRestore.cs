@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
-using Ambry.Objects;
 using Ambry.Objects.Consistency;
 
 namespace Ambry.Node.Restore;

@@ -93,7 +93,7 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
             + "version, and are left out."),
         (IsOfBackup ? report.WithoutContent : 0,
             $"warning: the content of {report.WithoutContent} restored version(s) is gone. "
-            + "'ambryctl mapping verify' lists those that no later object has replaced."),
+            + "'ambryctl mapping lost' lists those that no later object has replaced."),
         (report.Unlisted.Count, $"warning: later objects were not searched on {report.Unlisted.Count} partition(s), "
             + "whose data nodes did not answer."),
     ];
