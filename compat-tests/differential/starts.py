@@ -126,7 +126,7 @@ start("a folder without certificates", "server --certs-dir tls data")
 
 start("no keys", variables="", keys=("minioadmin",) * 2, row="Default keys", gives="InvalidAccessKeyId")
 start("default buckets", variables=f"{KEYS} MINIO_DEFAULT_BUCKETS=first", row="Bitnami's variables", gives="first")
-start("a folder with a name of the store", before="mkdir -p data/mapping", row="Buckets", gives="with ['made']")
+start("a folder with a name of the store", before="mkdir -p data/mapping data/mapping.restored", row="Buckets", gives="with ['made']")
 start("a folder with files", before="mkdir -p data/old; touch data/old/file", row="Buckets", gives="with ['made']")
 start("two drives", "server data{1...2}", f"{KEYS} MINIO_CI_CD=1", row="Drives", gives="exits")
 start("a small disk", before="mkdir data; mount -t tmpfs -o size=48m none data", row="Drives", gives="exits")

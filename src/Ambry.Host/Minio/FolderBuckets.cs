@@ -1,6 +1,8 @@
 using Ambry.Host.Serving;
 using Ambry.Node.Cluster;
+using Ambry.Node.DiskSets;
 using Ambry.Node.MetadataStore;
+using Ambry.Node.Restore;
 using Ambry.Node.Workers;
 using Ambry.S3.Names;
 using Microsoft.Extensions.Logging;
@@ -39,7 +41,8 @@ internal sealed class FolderBuckets(string dataFolder, ServerNode node, ILogger 
         .. new DirectoryInfo(dataFolder).EnumerateDirectories("*", new EnumerationOptions())
             .Select(folder => folder.Name)
             .Where(BucketName.IsWellFormed)
-            .Except([ProcessMetadata.Folder, DevLayout.MountPath.TrimStart('/')]),
+            .Where(name => !name.StartsWith(SetEpochs.FormerPrefix, StringComparison.Ordinal))
+            .Except([ProcessMetadata.Folder, SetRestore.Staging, DevLayout.MountPath.TrimStart('/')]),
     ];
 
     private async ValueTask<int> RunOnceAsync(CancellationToken token)
