@@ -11,6 +11,8 @@ namespace Ambry.Node.Salvage;
 internal sealed class SalvageReport(
     ShardedMetadataStore store, IBlobRouter router, TimeProvider time, SalvageOutput output)
 {
+    private const MetadataFaultKind Unavailable = MetadataFaultKind.Unavailable;
+
     private long _rebuilt;
 
     /// <summary>Prints a line for each such version, and returns one with the counts.</summary>
@@ -19,7 +21,7 @@ internal sealed class SalvageReport(
     public async Task<string> RunAsync(ulong lastNumber, CancellationToken token)
     {
         var options = new VerifyOptions { BlobsPerSecond = 0, BytesPerSecond = 0, FaultsMax = int.MaxValue };
-        (long versions, long missing) = (0, 0);
+        (long versions, long missing, long unavailable) = (0, 0, 0);
         foreach (BucketRecord bucket in await store.ListBucketsAsync(token))
         {
             output.Begin($"checking the keys of {bucket.Name}, after {versions} versions in other buckets");
@@ -38,11 +40,13 @@ internal sealed class SalvageReport(
             }
 
             versions += report.Buckets.Sum(checkedBucket => checkedBucket.Names);
-            missing += report.Faults.Count(fault => fault.UploadId is null);
+            missing += report.Faults.Count(fault => fault is { UploadId: null, Kind: not Unavailable });
+            unavailable += report.Faults.Count(fault => fault is { UploadId: null, Kind: Unavailable });
         }
 
         return $"{versions} version(s) were checked. {missing} lack their content. {_rebuilt} were rebuilt from their "
-            + "content, without tags and ACL and with a new version id.";
+            + "content, without tags and ACL and with a new version id."
+            + (unavailable > 0 ? $" {unavailable} are unavailable, and may be on the disks that are absent." : "");
     }
 
     private async Task NameRebuiltAsync(BucketRecord bucket, ulong lastNumber, CancellationToken token)
@@ -60,7 +64,8 @@ internal sealed class SalvageReport(
 
     private async Task NameAsync(BucketRecord bucket, MetadataFault fault, CancellationToken token)
     {
-        string name = $"missing {bucket.Name}/{PlainText.Of(fault.Key.Span)}";
+        string state = fault.Kind == Unavailable ? "unavailable" : "missing";
+        string name = $"{state} {bucket.Name}/{PlainText.Of(fault.Key.Span)}";
         if (fault.UploadId is { } upload)
         {
             await output.Result($"{name} upload {upload}");

@@ -43,6 +43,22 @@ public sealed class SalvageTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Content_on_absent_disks_is_called_unavailable_and_not_missing()
+    {
+        await using var store = new CopiedStore(seed: 5, disks: 3);
+        await store.FillAsync();
+        await store.Original.StopAsync();
+        await CopyAsync(store, "d1");
+        Directory.CreateDirectory($"{store.To}/d2");
+        Directory.CreateDirectory($"{store.To}/d3");
+
+        await store.SalvageAsync();
+
+        store.Lines.ShouldContain(line => line.StartsWith("unavailable plain/"));
+        store.Lines.ShouldNotContain(line => line.StartsWith("missing "));
+    }
+
+    [Fact]
     public async Task An_accepted_loss_costs_only_the_records_that_the_copy_lacks()
     {
         await using var store = new CopiedStore(seed: 1);
