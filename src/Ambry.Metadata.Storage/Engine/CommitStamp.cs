@@ -12,7 +12,7 @@ namespace Ambry.Metadata.Storage.Engine;
 /// Layout: docs/formats.md, "Metadata: leaf document". Immutable.
 /// </summary>
 /// <param name="Head">Null in a file that only earlier releases have written.</param>
-/// <param name="HasTrailer">False also after an earlier release has extended the file.</param>
+/// <param name="HasTrailer">False also after an earlier release has extended the file, or finished a commit.</param>
 internal readonly record struct CommitStamp(long? Head, bool HasTrailer, long? Trailer)
 {
     public const int Bytes = 16;
@@ -29,10 +29,13 @@ internal readonly record struct CommitStamp(long? Head, bool HasTrailer, long? T
     {
         long length = data.LengthBytes;
         bool hasTrailer = length % PageFile.PageBytes == Bytes;
-        return new CommitStamp(
-            await ReadAtAsync(data, HeadOffset, token).ConfigureAwait(false),
-            hasTrailer,
-            hasTrailer ? await ReadAtAsync(data, length - Bytes, token).ConfigureAwait(false) : null);
+        long? head = await ReadAtAsync(data, HeadOffset, token).ConfigureAwait(false);
+        long? trailer = hasTrailer ? await ReadAtAsync(data, length - Bytes, token).ConfigureAwait(false) : null;
+
+        // An earlier release applies a journal without its trailer. No copy has a head that is newer than its end.
+        return trailer is not null && trailer == head - 1
+            ? new CommitStamp(head, HasTrailer: false, Trailer: null)
+            : new CommitStamp(head, hasTrailer, trailer);
     }
 
     /// <summary>The number of the commit in a sealed journal; null if it has none.</summary>

@@ -59,6 +59,36 @@ public sealed class ShardCopyTests
     }
 
     [Fact]
+    public async Task A_file_opens_whose_last_journal_an_earlier_release_has_applied()
+    {
+        var disk = new EngineDisk();
+        var model = new EngineModel(disk, new Random(3));
+        var engine = await model.OpenAsync();
+        foreach (string value in (string[])["a", "b"])
+        {
+            model.Apply(engine, EngineModel.Set("key", value));
+            await engine.FlushAsync(default);
+        }
+
+        await engine.CloseAsync();
+        using (IDiskFile file = disk.Open(DataFile, create: false))
+        {
+            // That release writes the journal's pages, and leaves the trailer of the commit before.
+            long head = (await CommitStamp.ReadAsync(file, default)).Head!.Value;
+            await file.WriteAsync(file.LengthBytes - CommitStamp.Bytes, [CommitStamp.Encode(head - 1)], default);
+        }
+
+        engine = await model.OpenAsync(oldestReplayableIndex: model.NextIndex);
+        engine.FlushedIndex.ShouldBe(model.NextIndex - 1);
+        model.Apply(engine, EngineModel.Set("key", "c"));
+        await engine.FlushAsync(default);
+        await engine.CloseAsync();
+
+        using IDiskFile flushed = disk.Open(DataFile, create: false);
+        (await CommitStamp.ReadAsync(flushed, default)).IsWhole.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task The_remains_of_a_file_without_its_first_page_are_its_leaves_with_their_deltas()
     {
         var disk = new EngineDisk();
