@@ -222,6 +222,7 @@ internal sealed class ShardImport : IShardImport
         _store.WriteRoot(index);
         _store.Commit();
         _store.Checkpoint();
+        _pages.Stamp();
         return true;
     }
 

@@ -1,6 +1,9 @@
 using Ambry.Disks;
+using Ambry.Metadata;
 using Ambry.Metadata.Storage.Engine;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using Shouldly;
 using Xunit;
 
@@ -114,6 +117,22 @@ public sealed class ShardCopyTests
         remains.Index.ShouldBe(model.NextIndex - 1);
         remains.ReadRows().SelectMany(rows => rows).Select(row => Show(row.Key.Span, row.Value.Span)).Order()
             .ShouldBe(model.State.Select(row => Show(row.Key, row.Value)).Order());
+    }
+
+    [Fact]
+    public async Task A_restored_file_is_proven_whole_before_its_first_flush()
+    {
+        var disk = new EngineDisk();
+        await using (var import = await ShardImport.BeginAsync(disk, "s0", new(), NullLogger.Instance, default))
+        {
+            await import.AppendAsync([new ShardItem(EngineModel.Bytes("key"), EngineModel.Bytes("value"))], default);
+            await import.CompleteAsync(7, default);
+        }
+
+        await using var copy = (await ShardCopy.OpenAsync(disk, "s0", default))!;
+
+        copy.Index.ShouldBe(7);
+        copy.IsProven.ShouldBeTrue();
     }
 
     private static string Show(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
