@@ -111,12 +111,19 @@ internal sealed partial class CallBacks(NodeContext process, TcpPeerClient clien
         }
 
         string nonce = match.Groups[1].Value;
-        return !match.Groups[2].Success ? Task.FromResult(Answer(_nonces.ContainsKey(nonce) ? "true" : "false"))
-            : PeerRoutes.TryNode(match.Groups[2].Value, out DataNodeId name) ? CallBackAsync(name, nonce)
-            : Task.FromResult(new PeerReport(PeerError.BadRequest));
+        if (!PeerRoutes.TryNode(match.Groups[3].Value, out DataNodeId name))
+        {
+            return Task.FromResult(new PeerReport(PeerError.BadRequest));
+        }
+
+        // An outdated address may lead to another node, and only the secret's handshake would notice that.
+        return match.Groups[2].Value == "callBack"
+            ? CallBackAsync(name, nonce)
+            : Task.FromResult(
+                Answer(_nonces.ContainsKey(nonce) ? "true" : _names.ContainsKey(name) ? "false" : "null"));
     }
 
-    [GeneratedRegex("""^\{"nonce":"([0-9a-f]{32})"(?:,"callBack":"([\w.:%\[\]-]{3,261})")?\}\z""")]
+    [GeneratedRegex("""^\{"nonce":"([0-9a-f]{32})","(node|callBack)":"([\w.:%\[\]-]{3,261})"\}\z""")]
     private static partial Regex RequestPattern();
 
     private static PeerReport Answer(string json) => new(PeerError.None, Encoding.ASCII.GetBytes(json));
@@ -173,7 +180,7 @@ internal sealed partial class CallBacks(NodeContext process, TcpPeerClient clien
         });
 
     private async Task<Reached> CallAsync(DataNodeId name, string? nonce) =>
-        Read(await SendAsync(name, nonce, "", CallLimit));
+        Read(await SendAsync(name, nonce, $",\"node\":\"{name}\"", CallLimit));
 
     private static Reached Read(PeerReport reply) => reply.Error switch
     {

@@ -1,12 +1,16 @@
 using System.Net;
+using System.Text;
 using Amazon.S3;
 using Ambry.Admin.Api;
 using Ambry.Configuration;
 using Ambry.Integration.Tests.Feed;
 using Ambry.Integration.Tests.Support;
+using Ambry.Network;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
+using Ambry.Protocol;
 using Ambry.Testing.Metadata;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.SystemTests.Shapes;
 
@@ -25,6 +29,27 @@ public sealed class CopyTests
     [InlineData(Shape.OwnMap)]
     public Task A_copy_that_names_the_originals_peers_never_joins_either(Shape shape) =>
         RefuseCopyAsync(shape, namesOriginal: true);
+
+    [Fact]
+    public async Task Another_node_at_an_outdated_address_is_not_taken_for_the_original()
+    {
+        await using var store = new ShapedStore(Shape.OwnMap);
+        (string own, string moved) = (ShapedStore.NodeOf(store.Machines[0]), ShapedStore.NodeOf(store.Machines[1]));
+        store.Flags = ["--cluster-secret-required=false", $$"""--routes=[{"to":"{{moved}}","via":"{{own}}"}]"""];
+        await store.LaunchAsync(store.Machines[0]);
+        await using var client = new TcpPeerClient(new(), new(TimeProvider.System, NullLogger.Instance));
+        var peer = new DataNodeId("127.0.0.1", store.Machines[0].Port + NodePorts.Distance);
+
+        await store.UntilAsync(async () => await CallBackAsync(own) == "false", "the node does not claim its name");
+
+        (await CallBackAsync(moved)).ShouldBe("null");
+
+        async Task<string> CallBackAsync(string name)
+        {
+            byte[] json = Encoding.ASCII.GetBytes($$"""{"nonce":"{{Guid.Empty:n}}","callBack":"{{name}}"}""");
+            return Encoding.ASCII.GetString((await client.AuditAsync(peer, json, default)).Json.Span);
+        }
+    }
 
     [Fact]
     public Task A_fork_of_a_disk_set_serves_beside_its_original_and_sends_nothing() => ForkAsync(Shape.DiskSet);
