@@ -2,6 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
+using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Objects.Consistency;
@@ -17,6 +19,9 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
 
     private readonly VersionRebuilder _versions = new(router, new RebuildOptions().ETagBytesMax);
     private readonly List<string> _left = [];
+
+    /// <summary>The blobs since the restore point, and whether each is a write of the restored store itself.</summary>
+    private Dictionary<BlobId, (DateTimeOffset At, bool IsOwn)> _stored = [];
 
     public long Returned { get; private set; }
 
@@ -44,6 +49,8 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         var search = new LaterBlobSearch(listing, router, metadata, undo: null, point, report);
         var newer = (await search.RunAsync(_ => Task.CompletedTask, token)).SelectMany(key => key)
             .Select(blob => blob.Id).ToHashSet();
+        _stored = search.Found.ToDictionary(
+            blob => blob.Id, blob => (blob.CreatedAt, identity.Covers(blob.Root.StoreId)));
         var keys = search.Found.Where(blob => !blob.MayBeEarlier && !identity.Covers(blob.Root.StoreId))
             .OrderBy(blob => (blob.CreatedAt, blob.Root.LastModified))
             .GroupBy(blob => (blob.Root.BucketName, blob.Root.BucketCreatedAt, blob.Key));
@@ -113,13 +120,29 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         var removed = current is not null ? null : await metadata.Trash
             .WalkAsync(new(bucket, blob.Root.Key, IsKey: true), token).FirstOrDefaultAsync(token);
         return removed?.Removal.At > blob.CreatedAt ? "the key was deleted later"
-            : current?.LastModified > blob.CreatedAt ? "the key has a later write"
+            : current is not null && WrittenAt(current) > blob.CreatedAt ? "the key has a later write"
             : blob.Root.IsAppended && current is not null ? "it extends another state of the object"
             : blob.Root.Fields.Find(VersionFields.Lock) is not null && BucketLock.Of(bucket) is null
                 ? "it is locked, and its bucket has no object lock here"
             : blob.Root.Mode == VersionMode.On && bucket.Versioning != VersioningMode.Enabled && current is not null
                 ? "it would replace an object, because its bucket has no versioning here"
             : null;
+    }
+
+    /// <summary>
+    /// A rename, an undo and an upload in parts bring an earlier date. A version that a restore or this search has
+    /// added was installed long after its write, so its blob dates it.
+    /// </summary>
+    private DateTimeOffset WrittenAt(ObjectVersion version)
+    {
+        if (version.IsDeleteMarker || !_stored.TryGetValue(version.Blob.Id, out var blob))
+        {
+            return InstallTime.Of(version);
+        }
+
+        return blob.IsOwn || version.Blob.OwningKey is not null
+            ? new[] { blob.At, InstallTime.Of(version) }.Max()
+            : blob.At;
     }
 
     private async Task<string?> CommitAsync(

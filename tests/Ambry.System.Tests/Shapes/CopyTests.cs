@@ -112,6 +112,7 @@ public sealed class CopyTests
         await PutAsync("old", "overwritten");
         using AmazonS3Client former = ShapedStore.Connect(majority[0]), restored = ShapedStore.Connect(alone);
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "deleted", ContentBody = "one" });
+        await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "draft", ContentBody = "final" });
         await store.UntilWholeAsync();
         await alone.StopAsync();
         await PutAsync("before-the-restore");
@@ -121,11 +122,14 @@ public sealed class CopyTests
         await store.StartAsync(majority);
         await PutAsync("apart", "overwritten");
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "deleted", ContentBody = "two" });
+        await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "renamed", ContentBody = "two" });
         await former.PutBucketAsync("later");
         await former.PutObjectAsync(new() { BucketName = "later", Key = "key", ContentBody = "three" });
         await store.StopAsync();
         await store.StartAsync(alone);
         await restored.DeleteObjectAsync(ShapedStore.Bucket, "deleted");
+        await restored.RenameObjectAsync(
+            new() { BucketName = ShapedStore.Bucket, Key = "renamed", RenameSource = "draft" });
         await store.LaunchAsync(majority);
 
         StatusSummary status = await store.UntilStatusAsync(
@@ -136,6 +140,7 @@ public sealed class CopyTests
             status => !NotesOf(status).Any(note => note.Contains("has not ended")), "the search does not end");
         await store.ShouldReadAllAsync();
         (await restored.GetObjectMetadataAsync("later", "key")).ContentLength.ShouldBe(5);
+        (await restored.GetObjectMetadataAsync(ShapedStore.Bucket, "renamed")).ContentLength.ShouldBe(5);
         (await restored.ListObjectsV2Async(new() { BucketName = ShapedStore.Bucket, Prefix = "deleted" })).KeyCount
             .ShouldBe(0);
         files.Where(File.Exists).Select(File.ReadAllText)
