@@ -93,6 +93,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             }
         }
 
+        obstacle ??= bucket is null && await IsDeletedAsync(blob.Root, token) ? "its bucket was deleted later" : null;
         bucket ??= obstacle is null ? await TryCreateAsync(blob.Root, token) : null;
         obstacle ??= bucket is null
             ? "another bucket has the name"
@@ -102,6 +103,20 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         {
             _left.Add($"{blob.Root.BucketName}/{blob.Key} ({obstacle})");
         }
+    }
+
+    /// <summary>The rows of undo still own the blobs of such a bucket, and delete them when they expire.</summary>
+    private async Task<bool> IsDeletedAsync(ObjectBlobMetadata root, CancellationToken token)
+    {
+        foreach ((BucketRecord bucket, _) in await metadata.Trash.ListBucketsAsync(token))
+        {
+            if (bucket.Name == root.BucketName && bucket.CreatedAt == root.BucketCreatedAt)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private async Task<BucketRecord?> TryCreateAsync(ObjectBlobMetadata root, CancellationToken token)

@@ -145,6 +145,16 @@ public sealed class CopyTests
             .ShouldBe(0);
         files.Where(File.Exists).Select(File.ReadAllText)
             .ShouldContain(text => text.Contains("objects/deleted (the key was deleted later)"));
+
+        // Another machine that returns later searches again.
+        await restored.DeleteObjectAsync("later", "key");
+        await restored.DeleteBucketAsync("later");
+        string request = files.First(File.Exists);
+        await File.WriteAllTextAsync($"{request}.new", """{"returned":1,"left":0,"leftKeys":[]}""");
+        File.Move($"{request}.new", request, overwrite: true);
+        await store.UntilAsync(
+            async () => (await File.ReadAllTextAsync(request)).Contains("\"isSearched\": true"), "nothing searches");
+        (await restored.ListBucketsAsync()).Buckets.ShouldNotContain(bucket => bucket.BucketName == "later");
         Array.ForEach(files, File.Delete);
         await store.UntilStatusAsync(
             status => status.Findings.All(finding => finding.Kind != "formerWrites"), "the remedy has no effect");
