@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Ambry.Access.Policies;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.Undo;
@@ -67,6 +69,13 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             }
         }
 
+        // Older blobs of a bucket that is gone were deleted with it.
+        foreach (var blob in search.WithoutBucket
+            .Where(blob => blob.CreatedAt >= point.ShardTimes.Max() && !identity.Covers(blob.Root.StoreId)))
+        {
+            Leave(blob, "its bucket was deleted here");
+        }
+
         return report is { Unlisted.Count: 0, Unreadable: 0 };
     }
 
@@ -99,11 +108,25 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             ? "another bucket has the name"
             : await FindObstacleAsync(bucket, blob, current, token) ?? await CommitAsync(bucket, blob, current, token);
         Returned += obstacle is null ? 1 : 0;
-        if (obstacle is not null && ++Left <= NamedMax)
+        if (obstacle is not null)
+        {
+            Leave(blob, obstacle);
+        }
+    }
+
+    private void Leave(LaterBlob blob, string obstacle)
+    {
+        if (++Left <= NamedMax)
         {
             _left.Add($"{blob.Root.BucketName}/{blob.Key} ({obstacle})");
         }
     }
+
+    /// <summary>A policy that does not parse counts as public.</summary>
+    private async Task<bool> IsPublicAsync(BucketRecord bucket, CancellationToken token) =>
+        await metadata.FindBucketSettingAsync(bucket, BucketSettingNames.Policy, token) is { } text
+        && (!Policy.TryParse(Encoding.UTF8.GetString(text.Span), PolicyKind.Resource, out var policy, out _)
+            || policy.IsPublic);
 
     /// <summary>The rows of undo still own the blobs of such a bucket, and delete them when they expire.</summary>
     private async Task<bool> IsDeletedAsync(ObjectBlobMetadata root, CancellationToken token)
@@ -141,6 +164,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
                 ? "it is locked, and its bucket has no object lock here"
             : blob.Root.Mode == VersionMode.On && bucket.Versioning != VersioningMode.Enabled && current is not null
                 ? "it would replace an object, because its bucket has no versioning here"
+            : await IsPublicAsync(bucket, token) ? "its bucket is public here, and may have been private there"
             : null;
     }
 
@@ -184,6 +208,8 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             return "the key has the same content";
         }
 
+        // The blob has the ACL of its upload, which may have been withdrawn since.
+        version = version with { Fields = version.Fields.With(VersionFields.Access, null) };
         await new LaterSharedParts(router, metadata).AddReferencesAsync([blob.Id], token);
         return (await metadata.CommitObjectAsync(bucket, blob.Key, version, condition, token)).Error switch
         {

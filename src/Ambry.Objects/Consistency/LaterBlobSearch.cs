@@ -42,11 +42,15 @@ internal sealed class LaterBlobSearch(
     private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
 
     private readonly List<LaterBlob> _found = [];
+    private readonly List<LaterBlob> _withoutBucket = [];
     private readonly HashSet<Guid> _own = [.. point.Generations];
     private readonly HashSet<Guid> _suspect = [];
 
     /// <summary>All blobs since the restore point, also those that the store has or that are outdated.</summary>
     public IReadOnlyList<LaterBlob> Found => _found;
+
+    /// <summary>The blobs since the restore point that are left out, because an earlier bucket is gone.</summary>
+    public IReadOnlyList<LaterBlob> WithoutBucket => _withoutBucket;
 
     /// <summary>A bucket's id may change in a restore, but its name and time of creation do not.</summary>
     public static async ValueTask<BucketRecord?> FindBucketAsync(
@@ -67,6 +71,7 @@ internal sealed class LaterBlobSearch(
 
         // A process that the source does not know belongs to the store whose buckets it wrote to.
         _suspect.ExceptWith(_own);
+        _withoutBucket.AddRange(_found.Where(blob => _suspect.Contains(blob.Root.StoreId)));
         report.Foreign += _found.RemoveAll(blob => _suspect.Contains(blob.Root.StoreId));
         List<List<LaterBlob>> keys = [];
         foreach (var key in _found.GroupBy(
@@ -146,6 +151,7 @@ internal sealed class LaterBlobSearch(
         else
         {
             _suspect.Add(root.StoreId);
+            _withoutBucket.Add(new LaterBlob(id, at, root, MayBeEarlier: false));
             report.Foreign++;
         }
     }

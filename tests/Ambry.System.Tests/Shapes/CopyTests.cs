@@ -113,6 +113,8 @@ public sealed class CopyTests
         using AmazonS3Client former = ShapedStore.Connect(majority[0]), restored = ShapedStore.Connect(alone);
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "deleted", ContentBody = "one" });
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "draft", ContentBody = "final" });
+        await former.PutBucketAsync("gone");
+        await former.PutBucketAsync("open");
         await store.UntilWholeAsync();
         await alone.StopAsync();
         await PutAsync("before-the-restore");
@@ -123,11 +125,17 @@ public sealed class CopyTests
         await PutAsync("apart", "overwritten");
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "deleted", ContentBody = "two" });
         await former.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "renamed", ContentBody = "two" });
+        await former.PutObjectAsync(new() { BucketName = "gone", Key = "key", ContentBody = "two" });
+        await former.PutObjectAsync(new() { BucketName = "open", Key = "private", ContentBody = "two" });
         await former.PutBucketAsync("later");
         await former.PutObjectAsync(new() { BucketName = "later", Key = "key", ContentBody = "three" });
         await store.StopAsync();
         await store.StartAsync(alone);
         await restored.DeleteObjectAsync(ShapedStore.Bucket, "deleted");
+        await restored.DeleteBucketAsync("gone");
+        await restored.PutBucketPolicyAsync("open", """
+            {"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::open/*"}]}
+            """);
         await restored.RenameObjectAsync(
             new() { BucketName = ShapedStore.Bucket, Key = "renamed", RenameSource = "draft" });
         await store.LaunchAsync(majority);
@@ -143,10 +151,25 @@ public sealed class CopyTests
         (await restored.GetObjectMetadataAsync(ShapedStore.Bucket, "renamed")).ContentLength.ShouldBe(5);
         (await restored.ListObjectsV2Async(new() { BucketName = ShapedStore.Bucket, Prefix = "deleted" })).KeyCount
             .ShouldBe(0);
-        files.Where(File.Exists).Select(File.ReadAllText)
-            .ShouldContain(text => text.Contains("objects/deleted (the key was deleted later)"));
+        string named = string.Concat(files.Where(File.Exists).Select(File.ReadAllText));
+        named.ShouldContain("objects/deleted (the key was deleted later)");
+        named.ShouldContain("gone/key (its bucket was deleted here)");
+        named.ShouldContain("open/private (its bucket is public here");
+        await ShouldStayOutAtTheNextReunionAsync(store, restored, files);
 
-        // Another machine that returns later searches again.
+        async Task PutAsync(params string[] keys)
+        {
+            foreach (string key in keys)
+            {
+                await store.UntilAsync(() => store.TryPutAsync(key, 99), "the store takes no upload");
+            }
+        }
+    }
+
+    /// <summary>Another machine that returns later searches again.</summary>
+    private static async Task ShouldStayOutAtTheNextReunionAsync(
+        ShapedStore store, AmazonS3Client restored, string[] files)
+    {
         await restored.DeleteObjectAsync("later", "key");
         await restored.DeleteBucketAsync("later");
         string request = files.First(File.Exists);
@@ -158,14 +181,6 @@ public sealed class CopyTests
         Array.ForEach(files, File.Delete);
         await store.UntilStatusAsync(
             status => status.Findings.All(finding => finding.Kind != "formerWrites"), "the remedy has no effect");
-
-        async Task PutAsync(params string[] keys)
-        {
-            foreach (string key in keys)
-            {
-                await store.UntilAsync(() => store.TryPutAsync(key, 99), "the store takes no upload");
-            }
-        }
     }
 
     private static async Task RefuseCopyAsync(Shape shape, bool namesOriginal)
