@@ -38,6 +38,7 @@ internal sealed class DropJob(KeyWatch watch, DropLostKeysRequest request)
             DropResult.Locked => ("kept", "kept, because it is locked; upload a new version"),
             DropResult.CoversOlder =>
                 ("kept", "kept, because an older version would become current; upload it again, or use --uncover"),
+            DropResult.FallsBack => ("kept", "kept until the fall-back of its import has ended"),
             DropResult.Unavailable => ("kept", "kept, because a disk that may have its content does not answer"),
             _ => ("changed", "left alone, because it has changed or is readable again"),
         };

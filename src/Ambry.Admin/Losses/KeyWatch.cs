@@ -82,6 +82,7 @@ internal sealed class KeyWatch(ProcessView view, NodeContext node, ReplicaPoll r
         new(jobs.Metadata, jobs.Router, replicas, node.Ids, node.Time, node.Logs)
         {
             Reads = jobs.Reads,
+            Imports = view.Node.MetadataStore.Store?.Imports,
             IsShared = node.Options.SharesMetadata,
             Interval = node.Options.Storage.ScrubBytesPerSecond > 0 ? TimeSpan.FromDays(1) : null,
             CensusBytes = MemoryBudget.OfProcess.HeapBytes / 16,

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Importing;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -17,6 +18,9 @@ public sealed record KeyCheckServices(
     public LossLedger Ledger { get; init; } = new(Metadata.Settings, Time);
 
     public FailedReads Reads { get; init; } = new();
+
+    /// <summary>Needed for a drop.</summary>
+    public ImportOperations? Imports { get; init; }
 
     /// <summary>Whether other processes use the metadata store too.</summary>
     public bool IsShared { get; init; }

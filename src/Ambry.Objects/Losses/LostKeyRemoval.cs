@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
+using Ambry.Metadata.Importing;
 
 namespace Ambry.Objects.Losses;
 
@@ -96,9 +97,33 @@ public sealed class LostKeyRemoval(KeyCheckServices services, Action<LostKey, Dr
         }
 
         bool uncovers = await CoversOlderAsync(bucket, key, token);
-        return uncovers && !UncoversOlder
-            ? DropResult.CoversOlder
+        return uncovers && !UncoversOlder ? DropResult.CoversOlder
+            : !await TryReturnToImportAsync(bucket, new(key.Key), version, token) ? DropResult.FallsBack
             : ResultOf(await RemoveAsync(bucket, new(key.Key), version, token), uncovers);
+    }
+
+    /// <summary>
+    /// An import takes a receipt without its version for a client's deletion, and then frees the source's copy. So
+    /// the receipt goes first. During a fall-back, the mark of a changed key would bring the receipt back, and a key
+    /// without a mark would show the object that its write has replaced.
+    /// </summary>
+    private async Task<bool> TryReturnToImportAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
+    {
+        ImportOperations imports = services.Imports!;
+        if (bucket.Settings.TryGetValue(BucketSettingNames.Fallback, out var fallback)
+            && await imports.FindMarkAsync(bucket, key, new Guid(fallback.Span, bigEndian: true), token)
+                == (version.IsImported ? KeyMark.Changed : KeyMark.None))
+        {
+            return false;
+        }
+
+        if (version.IsImported && await imports.Receipts.FindAsync(bucket, key, version.SourceId, token) != Guid.Empty)
+        {
+            KeyInspector.Require(await imports.Receipts.PutAsync(bucket, key, version.SourceId, Guid.Empty, token));
+        }
+
+        return true;
     }
 
     private static DropResult ResultOf(MetadataError error, bool uncovers = false)
@@ -162,6 +187,9 @@ public enum DropResult
 
     /// <summary>Kept, because an older version would become current.</summary>
     CoversOlder,
+
+    /// <summary>Kept until the fall-back of an import ends, because a client has changed the key during it.</summary>
+    FallsBack,
 
     /// <summary>Kept, because a replica that may have its content gave no answer.</summary>
     Unavailable,

@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
+using Ambry.Metadata.Importing;
 using Ambry.Metadata.Undo;
 using Ambry.Objects;
 using Ambry.Objects.Losses;
@@ -37,6 +38,7 @@ public sealed class KeyCheckTests : IAsyncLifetime, IReplicaSurvey
         Start(new(_world.Metadata, _world.Routing.Router, this, _ids, time, NullLoggerFactory.Instance)
         {
             Reads = _world.Store.FailedReads,
+            Imports = _world.Shards.Imports,
             IsPaced = false,
             Interval = TimeSpan.FromDays(1),
         });
@@ -251,6 +253,42 @@ public sealed class KeyCheckTests : IAsyncLifetime, IReplicaSurvey
 
         (await _world.ReadAsync("covering")).ShouldBe(Large);
         NamesOf(await _worker.ReadAsync(default)).ShouldBe(["held"]);
+    }
+
+    [Fact]
+    public async Task An_import_cannot_take_a_drop_for_a_deletion_by_a_client()
+    {
+        ImportOperations imports = _world.Shards.Imports;
+        (Guid fallback, Guid receipt) = (_ids.NextId(), _ids.NextId());
+        await imports.RequireUpgradeAsync(default);
+        await _world.Store.SetBucketSettingAsync(
+            Bucket, BucketSettingNames.Fallback, fallback.ToByteArray(bigEndian: true), default);
+        BucketRecord bucket = (await _world.Shards.FindBucketAsync(Bucket, default))!;
+        ObjectKey arrived = await ImportAsync("arrived", KeyMark.Arrived);
+        ObjectKey tagged = await ImportAsync("tagged", KeyMark.Changed);
+        Lose(await PutAsync("written", Small));
+        await CheckAsync();
+
+        (await DropAsync()).ShouldBe(
+            [("arrived", DropResult.Dropped), ("tagged", DropResult.FallsBack), ("written", DropResult.FallsBack)]);
+        (await imports.Receipts.FindAsync(bucket, arrived, null, default)).ShouldBe(Guid.Empty);
+
+        await _world.Store.SetBucketSettingAsync(Bucket, BucketSettingNames.Fallback, null, default);
+        (await DropAsync()).ShouldBe([("tagged", DropResult.Dropped), ("written", DropResult.Dropped)]);
+        (await imports.Receipts.FindAsync(bucket, tagged, null, default)).ShouldBe(Guid.Empty);
+
+        async Task<ObjectKey> ImportAsync(string name, KeyMark mark)
+        {
+            var key = new ObjectKey(Encoding.UTF8.GetBytes(name));
+            var version = new ImportedVersion(
+                VersionOrder.ImportedFrom + 1, null, DateTimeOffset.UnixEpoch, Request(_world.Content(Small)));
+            (await _world.Store.OpenImports(imports).InsertAsync(bucket, key, fallback, version, default))
+                .ShouldBe(ObjectError.None);
+            (await imports.Receipts.PutAsync(bucket, key, null, receipt, default)).ShouldBe(MetadataError.None);
+            await imports.MarkAsync(bucket, key, fallback, mark, default);
+            Lose((await _world.Shards.FindObjectAsync(bucket, key, default)).Version!.Blob.Id);
+            return key;
+        }
     }
 
     private static string NameOf(LostKey key) => Encoding.UTF8.GetString(key.Key);
