@@ -23,7 +23,7 @@ internal sealed class DropJob(KeyWatch watch, DropLostKeysRequest request)
         {
             (0, 0) => new JobResult(IsClean: true, "no key is lost"),
             (_, 0) => new JobResult(IsClean: true, "the keys are dropped; upload them again"),
-            var (_, kept) => new JobResult(IsClean: false, $"keys that cannot be read are left: {kept}"),
+            var (_, kept) => new JobResult(IsClean: false, $"lost keys are left: {kept}"),
         };
     }
 
@@ -39,6 +39,8 @@ internal sealed class DropJob(KeyWatch watch, DropLostKeysRequest request)
             DropResult.CoversOlder =>
                 ("kept", "kept, because an older version would become current; upload it again, or use --uncover"),
             DropResult.FallsBack => ("kept", "kept until the fall-back of its import has ended"),
+            DropResult.StillReads =>
+                ("kept", "kept, because it reads until a compaction; download and upload it now, or delete it"),
             DropResult.Unavailable => ("kept", "kept, because a disk that may have its content does not answer"),
             _ => ("changed", "left alone, because it has changed or is readable again"),
         };

@@ -48,6 +48,14 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
         return found.Fault is null && blob.IsList ? await CheckListedAsync(blob, isNested: false, token) : found;
     }
 
+    /// <summary>Whether a download would get all bytes. Unlike a check, it also reads deleted blobs.</summary>
+    public async ValueTask<bool> DownloadsAsync(BlobId blob, CancellationToken token)
+    {
+        const ReadScope Scope = ReadScope.IncludeDeleted;
+        return (await router.GetPropertiesAsync(blob, Scope, token)).Properties is { } found
+            && await ReadAsync(blob, found.SizeBytes, MetadataFaultKind.BlobMissing, Scope, token) is { Fault: null };
+    }
+
     private static MetadataFaultKind FaultOf(RouterError error, MetadataFaultKind missing) => error switch
     {
         RouterError.NotFound => missing,
@@ -71,7 +79,7 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
         return read.Properties is not { } properties ? new CheckedBlob(FaultOf(read.Error, missing), blob)
             : properties.SizeBytes != (sizeBytes ?? properties.SizeBytes)
                 ? new CheckedBlob(MetadataFaultKind.SizeDiffers, blob)
-            : reads ? await ReadAsync(blob, properties.SizeBytes, missing, token)
+            : reads ? await ReadAsync(blob, properties.SizeBytes, missing, ReadScope.Live, token)
             : CheckedBlob.Sound;
     }
 
@@ -104,13 +112,13 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
     }
 
     private async ValueTask<CheckedBlob> ReadAsync(
-        BlobId blob, long sizeBytes, MetadataFaultKind missing, CancellationToken token)
+        BlobId blob, long sizeBytes, MetadataFaultKind missing, ReadScope scope, CancellationToken token)
     {
         for (long at = 0; at < sizeBytes; at += ReadBytes)
         {
             long length = Math.Min(ReadBytes, sizeBytes - at);
             await (bytes?.SpendAsync(length, token) ?? ValueTask.CompletedTask);
-            var opened = await router.OpenReadAsync(blob, at, length, ReadScope.Live, token);
+            var opened = await router.OpenReadAsync(blob, at, length, scope, token);
             if (opened.Reader is not { } reader)
             {
                 return new CheckedBlob(FaultOf(opened.Error, missing), blob);

@@ -1,6 +1,7 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Importing;
+using Ambry.Objects.Consistency;
 
 namespace Ambry.Objects.Losses;
 
@@ -94,6 +95,14 @@ public sealed class LostKeyRemoval(KeyCheckServices services, Action<LostKey, Dr
         if (ObjectLock.Of(version).Protects(_locks.Check(bypassesGovernance: false)))
         {
             return DropResult.Locked;
+        }
+
+        // Older metadata has keys whose blobs were deleted since. They can be read until a compaction.
+        var check = BlobCheck.Unpaced(services.Router);
+        if (await check.DownloadsAsync(key.BlobId, token)
+            && (key.BlobId == key.RootId || await check.DownloadsAsync(key.RootId, token)))
+        {
+            return DropResult.StillReads;
         }
 
         bool uncovers = await CoversOlderAsync(bucket, key, token);
@@ -190,6 +199,9 @@ public enum DropResult
 
     /// <summary>Kept until the fall-back of an import ends, because a client has changed the key during it.</summary>
     FallsBack,
+
+    /// <summary>Kept, because its content is deleted, but can be downloaded until a compaction.</summary>
+    StillReads,
 
     /// <summary>Kept, because a replica that may have its content gave no answer.</summary>
     Unavailable,

@@ -291,6 +291,25 @@ public sealed class KeyCheckTests : IAsyncLifetime, IReplicaSurvey
         }
     }
 
+    [Fact]
+    public async Task A_drop_keeps_a_key_whose_deleted_content_can_still_be_downloaded()
+    {
+        BlobId holed = await PutAsync("holed", Large);
+        BlobId chunk = await ChunkOfAsync(holed, 39);
+        foreach (BlobId root in (BlobId[])[holed, await PutAsync("large", Large), await PutAsync("small", Small)])
+        {
+            (await _world.Routing.Router.DeleteAsync(root, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+            _damaged.Add(root);
+        }
+
+        Lose(chunk);
+        await CheckAsync();
+
+        (await DropAsync()).ShouldBe(
+            [("holed", DropResult.Dropped), ("large", DropResult.StillReads), ("small", DropResult.StillReads)]);
+        (await _world.ReadAsync("large")).ShouldBe(Large);
+    }
+
     private static string NameOf(LostKey key) => Encoding.UTF8.GetString(key.Key);
 
     private static string[] NamesOf(LossReport report) => [.. report.Listed.Select(NameOf).Order()];
