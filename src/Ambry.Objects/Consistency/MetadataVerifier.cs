@@ -297,7 +297,9 @@ public sealed class MetadataVerifier
             _faults++;
             string? upload = key.Part is null ? null : key.VersionId;
             faults.Add(new MetadataFault(found.Fault!.Value, bucket.Name, key.Key, number, upload, found.Blob));
-            if (found.Fault != MetadataFaultKind.HolderMissing)
+
+            // The download of an empty object reads no blob.
+            if (found.Fault != MetadataFaultKind.HolderMissing && key is not { Part: null, SizeBytes: 0 })
             {
                 _suspects.Add(key.With(found));
             }

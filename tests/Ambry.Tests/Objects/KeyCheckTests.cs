@@ -64,6 +64,7 @@ public sealed class KeyCheckTests : IAsyncLifetime, IReplicaSurvey
         Lose(await PutAsync("older", Small));
         await PutAsync("older", Small);
         await PutAsync("sound", Large);
+        Lose(await PutAsync("empty", []));
         Lose(await ChunkOfAsync(await PutAsync("holed", Large), 30));
         await _world.CopyAsync("holed", "copy");
         Rot(await ChunkOfAsync(await PutAsync("rotten", Large), 3));
