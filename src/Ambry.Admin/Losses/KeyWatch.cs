@@ -38,6 +38,7 @@ internal sealed class KeyWatch(ProcessView view, NodeContext node, ReplicaPoll r
     private long _reviewedAt;
     private long _mapVersion = -1;
     private int _damagedCopies;
+    private long _restoredRows;
 
     public ReplicaPoll Replicas => replicas;
 
@@ -177,7 +178,10 @@ internal sealed class KeyWatch(ProcessView view, NodeContext node, ReplicaPoll r
     /// <summary>Only a pass finds the keys of a blob that has no intact copy.</summary>
     private async Task JudgeDamageAsync(KeyCheckWorker worker, CancellationToken token)
     {
-        _beyondRepair.IntersectWith(replicas.Damaged);
+        // Undo may have given such a blob a key again.
+        long restored = view.Store.Trash.RestoredRows;
+        _beyondRepair.IntersectWith(restored == _restoredRows ? replicas.Damaged : []);
+        _restoredRows = restored;
         if (replicas.Damaged.Except(_beyondRepair).ToArray() is not [_, ..] open)
         {
             return;

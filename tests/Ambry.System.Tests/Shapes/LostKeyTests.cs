@@ -96,6 +96,11 @@ public sealed class LostKeyTests
         await store.StartAsync();
         (await ShouldListTheUnreadableAsync(store)).ShouldBe(["rotten"]);
         (await store.ControlAsync("mapping", "lost").ShouldExitAsync(1)).ShouldContain("corrupt");
+
+        await store.ControlAsync("mapping", "lost", "drop", "--yes").ShouldExitAsync(0);
+        await store.UntilStatusAsync(now => now.Verdict == StatusSummary.Well, "the dropped key stays lost");
+        await store.ControlAsync("undo", "restore", ShapedStore.Bucket).ShouldExitAsync(0);
+        await store.UntilStatusAsync(now => now.Findings.Any(one => one.Kind == "keysLost"), "undo hides the loss");
     }
 
     private static void FlipBit(string folder, byte[] pattern)
