@@ -3,6 +3,7 @@ using Ambry.Import.Planning;
 using Ambry.Import.Setup;
 using Ambry.Import.Sources;
 using Ambry.Objects;
+using Ambry.Objects.Losses;
 using Polly;
 
 namespace Ambry.Import.Drives;
@@ -125,6 +126,14 @@ internal sealed class DriveFreeing(ImportServices services, DriveSource source, 
 
     private async Task<string?> FindRefusalAsync(CancellationToken token)
     {
+        // A client may have renamed an imported object, so no comparison would notice that its copy is lost.
+        var losses = new LossLedger(services.Metadata.Settings, services.Time);
+        if (await losses.ReadAsync(token) is { Count: > 0 and var lost })
+        {
+            return $"this store has lost the content of {lost} keys, and MinIO's files may have it. Recover or drop "
+                + "those that 'ambryctl mapping lost' lists";
+        }
+
         if (await services.Catalog.FindAsync(OwnDrives.Name, token) is not { IsEnding: false } open)
         {
             return null;
