@@ -87,6 +87,12 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
         }
 
         await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
+        if (OmitsObjects && !IsEmpty)
+        {
+            await print("warning: these folders are not new. Any objects on their disks get no keys. To keep them, "
+                + "move the folder 'mapping' aside, and restore again without --settings-only.");
+        }
+
         if (_hasUndo && !OmitsObjects)
         {
             await print(UndoWarning);
