@@ -45,8 +45,11 @@ internal static class LibC
     private const int LockWithoutWaiting = 4;
 
     // FUSE with virtiofs, NFS, three kinds of SMB, 9p, CephFS, and the shared folders of VirtualBox and Parallels.
+    // Docker Desktop stacks `fakeowner` on its bind mounts, which has a type of its own.
     private static readonly long[] Shares =
-        [0x65735546, 0x6969, 0x517B, 0xFF534D42, 0xFE534D42, 0x01021997, 0x00C36400, 0x786F4256, 0x7C7C6673];
+    [
+        0x65735546, 0x6969, 0x517B, 0xFF534D42, 0xFE534D42, 0x01021997, 0x00C36400, 0x786F4256, 0x7C7C6673, 0x6A656A63,
+    ];
 
     // O_DIRECT differs between architectures.
     private static readonly int? Direct = RuntimeInformation.ProcessArchitecture switch
@@ -124,12 +127,14 @@ internal static class LibC
 
     /// <summary>Whether another program or machine provides the file system.</summary>
     public static bool IsOnShare(string path) =>
-        FileSystemStatus(path, out FileSystem system) == 0 && Shares.Contains(system.Type);
+        FileSystemStatus(path, out FileSystem system) == 0 && IsShare(system.Type);
+
+    public static bool IsShare(long type) => Shares.Contains(type);
 
     public static BlockSharing SharingOf(string path) =>
         FileSystemStatus(path, out FileSystem system) != 0 ? BlockSharing.None
         : system.Type is Btrfs or Xfs or Overlay ? BlockSharing.Visible
-        : system.Type == Zfs || Shares.Contains(system.Type) ? BlockSharing.Hidden
+        : system.Type == Zfs || IsShare(system.Type) ? BlockSharing.Hidden
         : BlockSharing.None;
 
     /// <summary>Opens a file or folder without .NET's lock. The handle is invalid after an error.</summary>

@@ -17,6 +17,14 @@ public sealed class FolderOwnerTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
+    /// <summary>The types that `stat -f` shows for Docker Desktop's `fakeowner`, FUSE, ext4 and overlayfs.</summary>
+    [Theory]
+    [InlineData(0x6A656A63, true)]
+    [InlineData(0x65735546, true)]
+    [InlineData(0xEF53, false)]
+    [InlineData(0x794C7630, false)]
+    public void Only_a_share_names_its_owner(long type, bool isShare) => LibC.IsShare(type).ShouldBe(isShare);
+
     [Fact]
     public void A_living_owner_keeps_its_folder_and_leaves_no_id_behind()
     {
