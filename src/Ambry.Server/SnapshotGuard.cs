@@ -29,6 +29,8 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
 
     // For each replica with garbage that waits, one of its held segments.
     private readonly Dictionary<HostedReplica, string> _waiting = [];
+
+    // Null while the disk has room. A long cycle or scan delays the next one, so it does not expire.
     private (long At, double SharedShare)? _survey;
     private long _freedBytes;
     private bool _isCycling;
@@ -62,8 +64,7 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
         }
 
         _keepsUndo = _survey?.SharedShare > 1 - (share * FreeableShare);
-        bool isFresh = _survey is { } last && time.GetElapsedTime(last.At) < 3 * SurveyInterval;
-        return _keepsUndo ? false : isFresh ? true : null;
+        return _survey is null ? null : !_keepsUndo;
     });
 
     /// <summary>Returns once after a release whether the stores must be scanned again.</summary>
@@ -115,6 +116,7 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
         {
             lock (_gate)
             {
+                _survey = null;
                 ReleaseLocked();
             }
         }
@@ -176,6 +178,7 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
     {
         if (Sharing != BlockSharing.Hidden)
         {
+            await ObserveAsync();
             return await cycle();
         }
 

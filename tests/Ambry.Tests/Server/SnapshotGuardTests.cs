@@ -83,6 +83,25 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
         (await UndoYieldsWithinAsync(seconds: 30)).ShouldBeTrue();
     }
 
+    [Fact]
+    public async Task Undo_yields_during_a_long_round_until_a_snapshot_is_taken()
+    {
+        await FillAsync(BlockSharing.Visible);
+        await DeleteEveryThirdAsync();
+        bool yields = false;
+        _disk.OnNextDelete = () =>
+        {
+            _world.Time.Advance(TimeSpan.FromSeconds(20));
+            yields = Worker.NoteKept(share: 0.33, isGrowing: false).NeedsSpace;
+            _disk.TakeSnapshot();
+        };
+
+        await Worker.RunIfFillingAsync(default);
+
+        yields.ShouldBeTrue();
+        Worker.NoteKept(share: 0.33, isGrowing: false).NeedsSpace.ShouldBeFalse();
+    }
+
     [Theory]
     [InlineData(BlockSharing.Visible)]
     [InlineData(BlockSharing.Hidden)]
