@@ -48,7 +48,9 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
 
     private BlockSharing Sharing => (host.Unobserved as ISnapshotView)?.Sharing ?? BlockSharing.None;
 
-    private bool IsFilling => Sharing != BlockSharing.None && DiskFill.IsFileSystemFilling(host);
+    /// <summary>Other files may fill a large volume that still has room for two copies of the disk's logs.</summary>
+    private bool IsFilling => Sharing != BlockSharing.None && DiskFill.IsFileSystemFilling(host)
+        && host.FreeBytes / 2 < host.Replicas.Sum(replica => replica.Store?.UsedBytes ?? 0);
 
     private bool Restricts => IsFilling && (Sharing == BlockSharing.Visible || Locked(() => _balance.IsPaused));
 

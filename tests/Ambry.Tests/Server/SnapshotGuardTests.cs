@@ -116,6 +116,22 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
         IsHeld.ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(BlockSharing.Visible)]
+    [InlineData(BlockSharing.Hidden)]
+    public async Task A_small_store_on_a_volume_that_others_fill_is_compacted_under_a_snapshot(BlockSharing sharing)
+    {
+        await FillAsync(sharing);
+        long? capacity = _world.Disks[0].CapacityBytes *= 40;
+        using IDiskFile other = _world.Disks[0].Open("other", create: true);
+        other.Preallocate(capacity.Value * 83 / 100);
+        _disk.TakeSnapshot();
+        await DeleteEveryThirdAsync();
+
+        (await Worker.TryRunNowAsync(default))!.BytesFreed.ShouldBeGreaterThan(GarbageBytes / 2);
+        IsHeld.ShouldBeFalse();
+    }
+
     [Fact]
     public async Task A_file_system_that_frees_lazily_is_compacted_and_no_snapshot_is_named()
     {
