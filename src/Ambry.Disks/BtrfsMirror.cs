@@ -39,12 +39,16 @@ internal sealed class BtrfsMirror
     public static BtrfsMirror? Of(string root)
     {
         int? copies = VolumeCalls.CountBtrfsCopies(root);
-        if (copies == 1 && FolderDevice.Of(root).Devices.Distinct().Count() == 1)
+
+        // A rewrite that is under way must know every descriptor, also after the mirror has lost a disk for good.
+        ulong device = LibC.DeviceOf(root) ?? 0;
+        if (copies == 1 && FolderDevice.Of(root).Devices.Distinct().Count() == 1
+            && All.GetValueOrDefault(device)?._rewrites.IsEmpty != false)
         {
             return null;
         }
 
-        BtrfsMirror mirror = All.GetOrAdd(LibC.DeviceOf(root) ?? 0, _ => new());
+        BtrfsMirror mirror = All.GetOrAdd(device, _ => new());
         mirror.Copies = copies ?? 2;
         mirror._ballasts[Path.Combine(root, MirrorUpkeep.BallastName)] = true;
         return mirror;

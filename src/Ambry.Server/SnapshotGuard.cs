@@ -80,7 +80,9 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
             return null;
         }
 
+        // A smaller segment would prove nothing, and be tried again for ever.
         return Segments().Where(one => !one.Segment.IsTail && 2 * one.Segment.UsedBytes < host.FreeBytes)
+            .Where(one => 8 * one.Segment.UsedBytes >= one.Store.SegmentBytes)
             .OrderByDescending(one => one.Segment.UsedBytes)
             .Select(one => ((BlobStore, CompactionRange)?)(one.Store, new(one.Segment.FirstLsn, one.Segment.LastLsn)))
             .FirstOrDefault() ?? Waive();
