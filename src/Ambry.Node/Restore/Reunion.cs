@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ambry.Disks;
+using Ambry.Gateway.Encryption;
 using Ambry.Metadata;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Workers;
@@ -60,8 +61,12 @@ internal sealed class Reunion(NodeContext node, RunningSet set)
         (_opened, _loadedAt) = (opened, node.Time.GetTimestamp());
         if (_files.Any(file => !file.Record.IsSearched) && node.Time.GetElapsedTime(_retry.At) >= _retry.Pause)
         {
+            var search = new FormerWrites(listing, router, store)
+            {
+                NeedsMasterKey = fields => Envelope.Of(fields)?.KeyName is not (null or "" or IKeyService.DefaultKey),
+            };
             await new WorkLease(store.Settings, "mapping/reunion", _owner, node.Time, node.Options.SharesMetadata)
-                .TryRunAsync(stop => SearchAsync(new(listing, router, store), stop), token);
+                .TryRunAsync(stop => SearchAsync(search, stop), token);
         }
 
         return 0;

@@ -24,6 +24,10 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
 
     /// <summary>The blobs since the restore point, and whether each is a write of the restored store itself.</summary>
     private Dictionary<BlobId, (DateTimeOffset At, bool IsOwn)> _stored = [];
+    private bool _hasUnavailable;
+
+    /// <summary>Whether a named master key seals a version with these fields. This store may lack that key.</summary>
+    public required Func<IReadOnlyList<VersionField>, bool> NeedsMasterKey { get; init; }
 
     public long Returned { get; private set; }
 
@@ -76,7 +80,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             Leave(blob, "its bucket was deleted here");
         }
 
-        return report is { Unlisted.Count: 0, Unreadable: 0 };
+        return report is { Unlisted.Count: 0, Unreadable: 0 } && !_hasUnavailable;
     }
 
     /// <summary>A restore that added no later objects wants none from before it either.</summary>
@@ -159,6 +163,9 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             .WalkAsync(new(bucket, blob.Root.Key, IsKey: true), token).FirstOrDefaultAsync(token);
         return removed?.Removal.At > blob.CreatedAt ? "the key was deleted later"
             : current is not null && WrittenAt(current) > blob.CreatedAt ? "the key has a later write"
+            : current is { Blob.OwningKey: not null } && current.Fields.Find(VersionFields.Installed) is null
+                ? "the key may have a later rename, which only undo dates"
+            : NeedsMasterKey(blob.Root.Fields) ? "its master key may have been created or rotated there"
             : blob.Root.IsAppended && current is not null ? "it extends another state of the object"
             : blob.Root.Fields.Find(VersionFields.Lock) is not null && BucketLock.Of(bucket) is null
                 ? "it is locked, and its bucket has no object lock here"
@@ -191,6 +198,13 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         if (read.Properties is not { } properties || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root)
             || (await _versions.MakeAsync(blob.Id, root!, properties, token)).Version is not { } version)
         {
+            return "its content cannot be read";
+        }
+
+        // Only some of the former disks may be back, and a list without its chunks must replace no object.
+        if ((await BlobCheck.Unpaced(router).CheckAsync(blob.Id, properties.SizeBytes, token)).Fault is { } fault)
+        {
+            _hasUnavailable |= fault == MetadataFaultKind.Unavailable;
             return "its content cannot be read";
         }
 
