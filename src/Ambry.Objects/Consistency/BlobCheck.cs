@@ -48,12 +48,22 @@ internal sealed class BlobCheck(IBlobRouter router, VerifyOptions options, RateL
         return found.Fault is null && blob.IsList ? await CheckListedAsync(blob, isNested: false, token) : found;
     }
 
-    /// <summary>Whether a download would get all bytes. Unlike a check, it also reads deleted blobs.</summary>
-    public async ValueTask<bool> DownloadsAsync(BlobId blob, CancellationToken token)
+    /// <summary>Downloads a blob that counts as lost. Unlike a check, it also reads deleted blobs.</summary>
+    public async ValueTask<MetadataFaultKind?> DownloadAsync(BlobId blob, CancellationToken token)
     {
         const ReadScope Scope = ReadScope.IncludeDeleted;
-        return (await router.GetPropertiesAsync(blob, Scope, token)).Properties is { } found
-            && await ReadAsync(blob, found.SizeBytes, MetadataFaultKind.BlobMissing, Scope, token) is { Fault: null };
+        var read = await router.GetPropertiesAsync(blob, Scope, token);
+        if (read.Properties is not { } found)
+        {
+            return read.Error is RouterError.Busy ? MetadataFaultKind.Unavailable : MetadataFaultKind.BlobMissing;
+        }
+
+        // A live blob with too few fragments is unavailable to a read, and its replicas have judged it already.
+        var fault = (await ReadAsync(blob, found.SizeBytes, MetadataFaultKind.BlobMissing, Scope, token)).Fault;
+        return fault == MetadataFaultKind.Unavailable
+            && (await router.GetPropertiesAsync(blob, token)).Error == RouterError.None
+                ? MetadataFaultKind.BlobMissing
+                : fault;
     }
 
     private static MetadataFaultKind FaultOf(RouterError error, MetadataFaultKind missing) => error switch

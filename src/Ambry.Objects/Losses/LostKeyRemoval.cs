@@ -99,10 +99,11 @@ public sealed class LostKeyRemoval(KeyCheckServices services, Action<LostKey, Dr
 
         // Older metadata has keys whose blobs were deleted since. They can be read until a compaction.
         var check = BlobCheck.Unpaced(services.Router);
-        if (await check.DownloadsAsync(key.BlobId, token)
-            && (key.BlobId == key.RootId || await check.DownloadsAsync(key.RootId, token)))
+        MetadataFaultKind? fault = await check.DownloadAsync(key.BlobId, token)
+            ?? (key.BlobId == key.RootId ? null : await check.DownloadAsync(key.RootId, token));
+        if (fault is null or MetadataFaultKind.Unavailable)
         {
-            return DropResult.StillReads;
+            return fault is null ? DropResult.StillReads : DropResult.Unavailable;
         }
 
         bool uncovers = await CoversOlderAsync(bucket, key, token);
@@ -127,12 +128,30 @@ public sealed class LostKeyRemoval(KeyCheckServices services, Action<LostKey, Dr
             return false;
         }
 
-        if (version.IsImported && await imports.Receipts.FindAsync(bucket, key, version.SourceId, token) != Guid.Empty)
+        if (version.IsImported)
         {
-            KeyInspector.Require(await imports.Receipts.PutAsync(bucket, key, version.SourceId, Guid.Empty, token));
+            await WithdrawReceiptAsync(bucket, key, version.SourceId, token);
+        }
+
+        // A client may have moved an imported object here. With versioning, its original stays and is lost itself.
+        if (version.Blob.OwningKey is { } first
+            && await services.Metadata.FindBucketAsync(first.Bucket.Name, token) is { } origin
+            && origin.Id == first.Bucket.Id)
+        {
+            await WithdrawReceiptAsync(origin, first.Key, sourceId: null, token);
         }
 
         return true;
+    }
+
+    private async Task WithdrawReceiptAsync(
+        BucketRecord bucket, ObjectKey key, string? sourceId, CancellationToken token)
+    {
+        var receipts = services.Imports!.Receipts;
+        if (await receipts.FindAsync(bucket, key, sourceId, token) != Guid.Empty)
+        {
+            KeyInspector.Require(await receipts.PutAsync(bucket, key, sourceId, Guid.Empty, token));
+        }
     }
 
     private static DropResult ResultOf(MetadataError error, bool uncovers = false)

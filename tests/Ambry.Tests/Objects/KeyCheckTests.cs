@@ -278,6 +278,16 @@ public sealed class KeyCheckTests : IAsyncLifetime, IReplicaSurvey
         (await DropAsync()).ShouldBe([("tagged", DropResult.Dropped), ("written", DropResult.Dropped)]);
         (await imports.Receipts.FindAsync(bucket, tagged, null, default)).ShouldBe(Guid.Empty);
 
+        // The receipt of an object that a client has moved stays under its first key.
+        var first = new ObjectKey("first"u8.ToArray());
+        BlobId moved = await PutAsync("first", Small);
+        await imports.Receipts.PutAsync(bucket, first, null, receipt, default);
+        await _world.RenameAsync("first", "moved");
+        Lose(moved);
+        await CheckAsync();
+        (await DropAsync()).ShouldBe([("moved", DropResult.Dropped)]);
+        (await imports.Receipts.FindAsync(bucket, first, null, default)).ShouldBe(Guid.Empty);
+
         async Task<ObjectKey> ImportAsync(string name, KeyMark mark)
         {
             var key = new ObjectKey(Encoding.UTF8.GetBytes(name));
