@@ -22,6 +22,7 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
         int leaks = 0;
         int blobs = 0;
         int compactions = 0;
+        int restores = 0;
         var (from, to) = Seeds();
         for (int seed = from; seed <= to; seed++)
         {
@@ -32,6 +33,7 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
             leaks += result.Leaks;
             blobs += result.Blobs;
             compactions += result.Compactions;
+            restores += result.Restores;
         }
 
         output.WriteLine(
@@ -39,8 +41,13 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
                 + $"{leaks} leaks explained by stops among {blobs} blobs, {compactions} compactions");
         stops.ShouldBeGreaterThan(to - from);
         open.ShouldBeGreaterThan(to - from);
+        restores.ShouldBeGreaterThan(to - from);
         compactions.ShouldBeGreaterThan((to - from) / 10);
     }
+
+    [Fact]
+    public void Undo_keeps_a_bucket_whose_deletion_a_restart_finishes() =>
+        Should.NotThrow(() => ObjectSimulation.Run(new SimulationOptions(40)));
 
     [Fact]
     public void Without_a_stop_not_one_blob_is_left_over()

@@ -20,6 +20,9 @@ public sealed record SimulationOptions(int Seed)
     /// <summary>Whether the change feed is on, with a named reader and trims.</summary>
     public bool HasFeed => Seed % 4 == 0;
 
+    /// <summary>Whether undo is on, with sweeps, restores and erasures.</summary>
+    public bool HasUndo => SimUndo.IsChosen(Seed);
+
     /// <summary>Has an effect only with <see cref="HasFeed"/>.</summary>
     public FeedDefect Defect { get; init; }
 
@@ -36,7 +39,11 @@ public sealed record SimulationOptions(int Seed)
 /// <param name="Leaks">Blobs that nothing stands on at the end, each explained by a stop.</param>
 /// <param name="Compactions">Cycles of compaction in all stores.</param>
 public sealed record SimulationResult(
-    ulong TraceHash, int Operations, int Calls, int Stops, int OpenOutcomes, int Leaks, int Blobs, int Compactions);
+    ulong TraceHash, int Operations, int Calls, int Stops, int OpenOutcomes, int Leaks, int Blobs, int Compactions)
+{
+    /// <summary>The objects that undo has restored.</summary>
+    public int Restores { get; init; }
+}
 
 /// <summary>
 /// The whole embedded core on one thread, driven by one seed: several clients, background work, stops of process and
@@ -44,6 +51,9 @@ public sealed record SimulationResult(
 /// </summary>
 public sealed class ObjectSimulation
 {
+    /// <summary>A few steps of the clock, so that rows expire among the clients.</summary>
+    private static readonly TimeSpan UndoRetention = TimeSpan.FromSeconds(10);
+
     private readonly SimulationOptions _options;
     private readonly Random _random;
     private readonly SimModel _model = new();
@@ -95,6 +105,7 @@ public sealed class ObjectSimulation
         for (int epoch = 0; epoch < _options.Epochs; epoch++)
         {
             world = await OpenAsync(mayStop: epoch > 0 && epoch < _options.Epochs - 1);
+            await (_options.HasUndo ? SimUndo.TurnOnAsync(world.Metadata, UndoRetention) : Task.CompletedTask);
             await new SimCheck(world, _model).EverythingAsync();
             await (_feed?.RecoverAsync(world) ?? Task.CompletedTask);
             await RestAsync(world);
@@ -117,7 +128,10 @@ public sealed class ObjectSimulation
             _model.OpenOutcomes,
             leaks,
             _durables.Written.Count,
-            _compactions);
+            _compactions)
+        {
+            Restores = _model.Restores,
+        };
     }
 
     /// <summary>Opens the store without help; the machine may stop meanwhile, any number of times.</summary>
@@ -249,8 +263,11 @@ public sealed class ObjectSimulation
 
     private async Task KeepHouseOnceAsync(SimWorld world)
     {
-        switch (_random.Next(8))
+        switch (_random.Next(_options.HasUndo ? 10 : 8))
         {
+            case 8 or 9:
+                await SimUndo.SweepAsync(world.Metadata, _durables.Time, _random.Next(8) == 0 ? 4096 : long.MaxValue);
+                break;
             case 0 or 1:
                 await CollectGarbageAsync(world);
                 break;
@@ -310,6 +327,9 @@ public sealed class ObjectSimulation
         await check.EverythingAsync();
         await check.LeaksAsync(_durables);
         await new SimClient(world, _model, () => false, _random).RemoveEverythingAsync();
+        _durables.Time.Advance(2 * UndoRetention);
+        await SimUndo.SweepAsync(world.Metadata, _durables.Time);
+        SimModel.Demand(await SimUndo.ListAsync(world.Metadata) is [], "rows outlast their retention");
         await DrainAsync(world);
         check = new SimCheck(world, _model);
         await check.EverythingAsync();

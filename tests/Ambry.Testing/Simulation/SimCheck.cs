@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 
@@ -16,6 +17,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
 
     private readonly HashSet<BlobId> _reachable = [];
     private readonly HashSet<Guid> _completed = [];
+    private readonly HashSet<Guid> _held = [];
 
     /// <summary>Buckets, names, uploads and parts agree with the model, and all their bytes are there.</summary>
     public async Task EverythingAsync()
@@ -39,6 +41,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
             await CheckUploadsAsync(name, isThere);
         }
 
+        await (world.Metadata.Trash.Policy is null ? Task.CompletedTask : CheckRowsAsync());
         foreach (var id in _reachable)
         {
             SimModel.Demand(await world.IsLiveAsync(id), $"blob {id} was deleted though a name or a part stands on it");
@@ -74,6 +77,37 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
         return leaks;
     }
 
+    /// <summary>Every row has its bytes, and a removed version has a row until a sweep or an erasure.</summary>
+    private async Task CheckRowsAsync()
+    {
+        foreach (var (bucket, row) in await SimUndo.ListAsync(world.Metadata))
+        {
+            if (!row.Version.IsDeleteMarker)
+            {
+                await HoldAsync(new StoredObject(new(bucket.Ref, row.Key.Bytes), row.Version, null));
+            }
+        }
+
+        // The temporary bucket may be another one by now.
+        var (tallies, _) = await TrashSweep.ReadAsync(world.Metadata, default);
+        foreach (var (path, version, _) in model.Written.Where(w => w.Path.Bucket.Name != SimSession.TemporaryBucket))
+        {
+            SimModel.Demand(
+                _held.Contains(version.ReferenceId) || model.Unkept.Contains(version.ReferenceId)
+                || await world.Metadata.FindBucketAsync(path.Bucket.Name, default) is not { } bucket
+                || tallies.Exists(one => one.Bucket == bucket.Id && one.Tally.Horizon >= version.LastModified),
+                $"{path.Bucket.Name} {version.ETag} has neither a key nor a row");
+        }
+    }
+
+    private async Task HoldAsync(StoredObject stored)
+    {
+        await SimReading.ReadAsync(world, model, stored, 0, stored.Version.SizeBytes);
+        Expand(stored.Version.Blob.Id, _reachable);
+        _completed.Add(stored.Version.UploadId ?? default);
+        _held.Add(stored.Version.ReferenceId);
+    }
+
     private async Task CheckUsageAsync()
     {
         foreach (var line in (await world.Metadata.Quotas.ReadAsync(default))?.Buckets ?? [])
@@ -100,9 +134,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
                 $"{name} is not the same listed and looked up");
             if (stored is not null)
             {
-                await SimReading.ReadAsync(world, model, stored, 0, stored.Version.SizeBytes);
-                Expand(stored.Version.Blob.Id, _reachable);
-                _completed.Add(stored.Version.UploadId ?? default);
+                await HoldAsync(stored);
             }
         }
 
@@ -116,9 +148,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
         model.Versions.Settle(listed);
         foreach (var version in listed.Where(version => !version.Version.IsDeleteMarker))
         {
-            await SimReading.ReadAsync(world, model, version, 0, version.Version.SizeBytes);
-            Expand(version.Version.Blob.Id, _reachable);
-            _completed.Add(version.Version.UploadId ?? default);
+            await HoldAsync(version);
         }
     }
 

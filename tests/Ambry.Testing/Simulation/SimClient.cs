@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Router;
 using static Ambry.Testing.Simulation.SimSession;
 
 namespace Ambry.Testing.Simulation;
@@ -72,8 +73,9 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         hangUp.Cancel();
     }
 
-    private Task RunOneAsync(int operation) => random.Next(100) switch
+    private Task RunOneAsync(int operation) => random.Next(Undo.Policy is null ? 100 : 116) switch
     {
+        >= 100 => UndoAsync(operation),
         < 24 => PutAsync(operation),
         < 30 => SwapAsync(operation),
         < 36 => PutOnceAsync(operation),
@@ -246,6 +248,11 @@ internal sealed partial class SimClient(SimWorld world, SimModel model, Func<boo
         catch (Exception fault) when (isStopped() && fault is IOException or SimulationFault)
         {
             model.Trace("read stopped");
+        }
+        catch (BlobReadException) when (Undo.Policy is not null)
+        {
+            // A read that outlasts the row of its object breaks off.
+            SimModel.Demand(!await world.IsLiveAsync(found.Value.Version.Blob.Id), "a live object is unreadable");
         }
     }
 }

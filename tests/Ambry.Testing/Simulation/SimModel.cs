@@ -46,6 +46,15 @@ internal sealed class SimModel
     /// <summary>Blobs to which a copy of unknown outcome may have left a holder.</summary>
     public HashSet<BlobId> LeakyBlobs { get; } = [];
 
+    /// <summary>The acknowledged writes, which undo must keep once they lose their keys.</summary>
+    public List<StoredObject> Written { get; } = [];
+
+    /// <summary>The reference ids of the versions whose rows somebody has begun to erase.</summary>
+    public HashSet<Guid> Unkept { get; } = [];
+
+    /// <summary>The objects that undo has restored.</summary>
+    public int Restores { get; set; }
+
     public int OpenOutcomes { get; private set; }
 
     public int Operations => _operation;

@@ -17,8 +17,8 @@ internal static class SimReading
             $"{what}: {stored.Version.SizeBytes} for {content.Length} bytes");
         CheckMetadata(stored);
         var opened = await world.Objects.OpenReadAsync(stored, offset, length, default);
-        SimModel.Demand(opened.Value is not null, $"{what}: opening answers {opened.Error}");
-        await using var reader = opened.Value!;
+        await using var reader = opened.Value
+            ?? throw new BlobReadException(RouterError.NotFound, $"{what}: opening answers {opened.Error}");
         await CompareAsync(content.AsMemory((int)offset, (int)length), reader.ReadAsync, what);
     }
 

@@ -115,6 +115,7 @@ internal sealed class SimSession(SimModel model, Func<bool> isStopped, Random ra
         {
             write.Acknowledge(end);
             model.Versions.NoteWritten(answer.Value);
+            model.Written.AddRange(answer.Value is { Version.IsDeleteMarker: false } stored ? [stored] : []);
             bool held = condition.IfNoneMatch is null
                 ? condition.IfMatch is not { } etag || register.AllowsAny(seen => HasETag(seen, etag), start, end)
                 : register.Allows(null, start, end);

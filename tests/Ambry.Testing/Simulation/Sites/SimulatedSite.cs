@@ -23,6 +23,9 @@ internal sealed class SimulatedSite
 {
     private const int ComparisonBegins = 9202;
 
+    /// <summary>About one round of the clients.</summary>
+    private static readonly TimeSpan UndoRetention = TimeSpan.FromSeconds(4);
+
     private readonly SiteWorld _world;
     private readonly SequentialIds _ids;
     private readonly MetadataOptions _options;
@@ -227,10 +230,12 @@ internal sealed class SimulatedSite
 
     private async Task RunAsync(SiteNode node, CancellationToken stopped)
     {
+        await (_world.HasUndo ? SimUndo.TurnOnAsync(Store, UndoRetention) : Task.CompletedTask);
         await node.IsInGroupAsync(default);
         while (!stopped.IsCancellationRequested)
         {
             await node.RunOnceAsync(default);
+            await SimUndo.SweepAsync(Store, Clock);
             await CollectGarbageAsync();
             await Lanes.EndOfAsync(_world.Time.WaitAsync(TimeSpan.FromSeconds(1), stopped));
         }

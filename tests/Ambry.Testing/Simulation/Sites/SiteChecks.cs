@@ -48,6 +48,11 @@ internal sealed class SiteChecks(SiteWorld world)
             {
                 await world.History.CheckContentAsync(site, version);
             }
+
+            foreach (var version in SiteHistory.RowsOf(site))
+            {
+                await world.History.CheckContentAsync(site, version);
+            }
         }
     }
 
@@ -67,6 +72,9 @@ internal sealed class SiteChecks(SiteWorld world)
                 }
             }
 
+            world.Leap(TimeSpan.FromDays(2));
+            await SimUndo.SweepAsync(site.Store, site.Clock);
+            Demand(await SimUndo.ListAsync(site.Store) is [], $"rows of {site.Name} outlast their retention");
             for (int done = 1; done > 0;)
             {
                 done = await site.CollectGarbageAsync();

@@ -4,6 +4,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
 using static Ambry.Testing.Simulation.Sites.SiteWorld;
@@ -42,6 +43,13 @@ internal sealed class SiteHistory(SiteWorld world)
 
     public static string AclOf(ObjectVersion version) =>
         Encoding.UTF8.GetString(version.Fields.Find(VersionFields.Access).GetValueOrDefault().Span);
+
+    /// <summary>The versions that a site's undo keeps at this moment.</summary>
+    public static List<ObjectVersion> RowsOf(SimulatedSite site) =>
+    [
+        .. site.Store.States.SelectMany(state => state.Items()).Where(item => item.Key.Span[0] == StateKeys.TrashTable)
+            .Select(item => TrashCodec.Row(item.Key.Span, item.Value).Version),
+    ];
 
     /// <summary>The versions of each key of a site, newest first.</summary>
     public IReadOnlyDictionary<string, ObjectVersion[]> KeysOf(SimulatedSite site) => _views[site].Keys;
@@ -128,6 +136,7 @@ internal sealed class SiteHistory(SiteWorld world)
         {
             var command = BatchCodec.Decode(batch.Span).Single();
             Purges += command is PurgeTombstonesCommand ? changes.Count / 2 : 0;
+            command = (command as RetainCommand)?.Inner ?? command;
             command = (command as InContextCommand)?.Inner ?? command;
             await ReadAsync(view, state, changes.Select(one => one.Key), command);
         }

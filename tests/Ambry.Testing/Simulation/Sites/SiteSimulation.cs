@@ -15,6 +15,7 @@ public sealed record SiteSimulationOptions(int Seed)
 /// <param name="Comparisons">Without those that a joining site needs.</param>
 /// <param name="Purges">Tombstones that a site has purged.</param>
 /// <param name="Revivals">Versions that a lock has kept after another site had deleted them.</param>
+/// <param name="Undos">Objects that undo has restored.</param>
 public sealed record SiteSimulationResult(
     ulong TraceHash,
     int Operations,
@@ -24,7 +25,8 @@ public sealed record SiteSimulationResult(
     int Purges,
     int Revivals,
     int Restores,
-    int Rollbacks);
+    int Rollbacks,
+    int Undos);
 
 /// <summary>
 /// Three sites with clients at each, through cuts, wrong clocks, expired feeds, restarts, restores, rollbacks and
@@ -64,7 +66,7 @@ public sealed class SiteSimulation
                 options.Seed,
                 async world =>
                 {
-                    world.Defect = options.Defect;
+                    (world.Defect, world.HasUndo) = (options.Defect, SimUndo.IsChosen(options.Seed));
                     result = await new SiteSimulation(world).RunAsync();
                 },
                 options.Write);
@@ -112,7 +114,8 @@ public sealed class SiteSimulation
             history.Purges,
             history.Revivals,
             _world.Sites.Sum(site => site.Restores) - _rollbacks,
-            _rollbacks);
+            _rollbacks,
+            _workload.Undos);
     }
 
     private async Task JoinThirdAsync()

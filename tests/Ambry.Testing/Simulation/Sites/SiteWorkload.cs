@@ -1,6 +1,8 @@
 using System.Text;
 using Ambry.Metadata;
+using Ambry.Metadata.Undo;
 using Ambry.Objects;
+using Ambry.Objects.Undo;
 using static Ambry.Testing.Simulation.Sites.SimulatedSite;
 using static Ambry.Testing.Simulation.Sites.SiteWorld;
 
@@ -25,6 +27,8 @@ internal sealed class SiteWorkload(SiteWorld world, bool reusesBuckets)
     public int Operations { get; private set; }
 
     public int OperationsInCuts { get; private set; }
+
+    public int Undos { get; private set; }
 
     private Random Random => world.Random;
 
@@ -80,8 +84,9 @@ internal sealed class SiteWorkload(SiteWorld world, bool reusesBuckets)
     {
         var (bucket, key) = (world.Pick(Buckets), world.Pick(Keys));
         var path = PathOf(bucket, key);
-        return await (Random.Next(100) switch
+        return await (Random.Next(world.HasUndo ? 112 : 100) switch
         {
+            >= 100 => UndoAsync(site, bucket, key),
             < 14 => site.PutAsync(bucket, key),
             < 17 => site.PutAsync(Locked, key, fields: new ObjectLock(NewRetention(site)).AddTo([])),
             < 20 => UploadAsync(site, path),
@@ -120,6 +125,33 @@ internal sealed class SiteWorkload(SiteWorld world, bool reusesBuckets)
             3 => site.Objects.SetLockAsync(found, new(LegalHold: Random.Next(2) == 0), false, default),
             _ => site.Objects.SetLockAsync(found, retention, bypasses, default),
         });
+    }
+
+    /// <summary>Erases or restores one of a key's rows, or restores its deletions.</summary>
+    private async Task<Outcome<StoredObject>> UndoAsync(SimulatedSite site, string name, string key)
+    {
+        var (undo, bucket) = (site.Objects.OpenUndo(site.Store), site.Store.BucketCache.Find(name)!);
+        var range = new TrashRange(bucket, Encoding.UTF8.GetBytes(key), IsKey: true);
+        var rows = (await undo.ListAsync(range, since: null, ObjectUndo.PageRowsMax, default)).Rows;
+        var (plan, since) = (new RestorePlan(range, bucket, site.Clock.GetUtcNow()), DateTimeOffset.UnixEpoch);
+        plan = rows.Count > 0 && Random.Next(2) == 0
+            ? plan with { Id = world.Pick(rows).Id }
+            : plan with { Since = since, MarkersSince = name == Plain ? null : since };
+        try
+        {
+            if (rows.Count > 0 && Random.Next(5) == 0)
+            {
+                await undo.EraseAsync(range, [world.Pick(rows)], default);
+            }
+
+            Undos += (await SimUndo.RestoreAsync(undo, plan)).Count(one => one.Outcome == RestoreOutcome.Restored);
+            return ObjectError.None;
+        }
+        catch (IOException fault)
+        {
+            world.Trace($"undo at {site.Name} fails: {fault.Message}");
+            return ObjectError.Busy;
+        }
     }
 
     private Retention NewRetention(SimulatedSite site) =>

@@ -56,6 +56,9 @@ internal sealed class SiteWorld
 
     public SiteDefect Defect { get; set; }
 
+    /// <summary>Whether all sites have undo on. Set it before the first is founded.</summary>
+    public bool HasUndo { get; set; }
+
     public ulong TraceHash { get; private set; }
 
     public int Comparisons { get; set; }
