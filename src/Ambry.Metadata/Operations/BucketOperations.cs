@@ -1,6 +1,7 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Operations;
 
@@ -148,7 +149,9 @@ internal sealed class BucketOperations(
         var resumed = new List<(BucketRecord, MetadataError)>();
         foreach (var bucket in shards.Buckets.Deleting.Take(MaxResumedAtOnce).ToList())
         {
-            resumed.Add((bucket, await DeleteExclusivelyAsync(bucket, onlyIfMarked: true)));
+            resumed.Add((bucket, await TryLearnUndoAsync()
+                ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: true)
+                : MetadataError.Unavailable));
         }
 
         return resumed;
@@ -164,6 +167,24 @@ internal sealed class BucketOperations(
 
     private static long DocumentBytes(string setting, int length) =>
         BucketSettings.IsDocument(setting, length) ? length : 0;
+
+    /// <summary>A starting process would not keep the bucket, and nothing would lead to its rows.</summary>
+    private async ValueTask<bool> TryLearnUndoAsync()
+    {
+        try
+        {
+            if (await shards.Settings.FindAsync(UndoPolicy.SettingName, CancellationToken.None) is { } setting)
+            {
+                shards.Undo.Learn(setting);
+            }
+
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 
     private async ValueTask<MetadataError> DeleteExclusivelyAsync(BucketRecord bucket, bool onlyIfMarked)
     {
