@@ -13,7 +13,7 @@ public readonly record struct Ask(string Action, Resource Resource)
         (S3Scope.Account, _, _) => $"{Action} applies to the resource *",
         (S3Scope.Bucket, _, _) => $"{Action} applies to a bucket, without a key",
         (S3Scope.Object, _, _) => $"{Action} applies to an object: name it as bucket/key",
-        (_, not null, true) when UndoActions.AreNamedBy(Action) => null,
+        (_, not null, _) when UndoActions.AreNamedBy(Action) => null,
         (_, null, _) when Action.Split(':') is ["iam" or "sts" or "kms", not ""] => null,
         _ => $"{Action} is not an action on this resource; actions have names such as s3:GetObject and s3:ListBucket",
     };

@@ -25,6 +25,9 @@ public readonly record struct Facts(string? Owner)
     /// <summary>Whether the request creates an object, so that WRITE on the bucket covers its ACL and tags.</summary>
     public bool IsUpload { get; init; }
 
+    /// <summary>Whether an ask of <see cref="UndoActions"/> is about all keys that begin with its key.</summary>
+    public bool IsForPrefix { get; init; }
+
     /// <summary>The account that began the multipart upload that the request names; null without one.</summary>
     public string? Initiator { get; init; }
 

@@ -22,8 +22,15 @@ internal static class PolicyRules
     {
         var length = ask.Resource.ArnLengthMax;
         var buffer = length <= StackLengthMax ? stackalloc char[length] : new char[length];
-        var evaluation = new Evaluation(who, ask.Action, ask.Resource.WriteArn(buffer), facts.Context)
+        var (keys, written) = (ScopeOf(ask, facts), ask.Resource.WriteArn(buffer).Length);
+        if (keys != KeyScope.None && ask.Resource.Key.IsEmpty)
         {
+            buffer[written++] = '/';
+        }
+
+        var evaluation = new Evaluation(who, ask.Action, buffer[..written], facts.Context)
+        {
+            Keys = keys,
             Budget = facts.Budget ?? new MatchBudget(),
             Trace = trace,
             IsTraceBrief = isTraceBrief,
@@ -49,6 +56,12 @@ internal static class PolicyRules
 
         return decision;
     }
+
+    private static KeyScope ScopeOf(in Ask ask, in Facts facts) =>
+        !UndoActions.HasPrefix(ask.Action) || ask.Resource.Bucket is null ? KeyScope.None
+        : facts.IsForPrefix ? KeyScope.Every
+        : ask.Resource.Key.IsEmpty ? KeyScope.Some
+        : KeyScope.One;
 
     private static bool ReadsAddress(Principal who, in Facts facts) =>
         facts.Policy is { ReadsAddress: true } || who.Boundary is { Policy.ReadsAddress: true }

@@ -16,6 +16,7 @@ internal sealed class ArnPattern : IValuePattern
     {
         var normal = Arns.Normalize(text);
         Prefix = normal.AsSpan().IndexOfAny("*?$") is >= 0 and var end ? normal[..end] : normal;
+        (IsLiteral, HasSlash, EndsWithStar) = (Prefix == normal, normal.Contains('/'), normal.EndsWith('*'));
         var fields = Split(normal);
         if (!fields.SkipLast(1).Any(field => Wildcard.IsIn(field) || field.Contains('$')))
         {
@@ -32,6 +33,13 @@ internal sealed class ArnPattern : IValuePattern
 
     /// <summary>Every matching ARN begins with this text.</summary>
     public string Prefix { get; }
+
+    /// <summary>Like the next two, it describes the policy's text, and is false after narrowing.</summary>
+    public bool IsLiteral { get; }
+
+    public bool HasSlash { get; }
+
+    public bool EndsWithStar { get; }
 
     /// <summary>Splits at the first five colons outside variables.</summary>
     public static List<string> Split(string text)

@@ -19,7 +19,7 @@ internal static class BucketStatements
             .Where(action => statement.Actions.Contains(action))
             .Where(action => statement.IsNotResource || scopes.Contains(action.Scope))
             .ToList();
-        if (fitting.Count == 0 && !(actions.Any(UndoActions.AreNamedBy) && scopes.Contains(S3Scope.Bucket)))
+        if (fitting.Count == 0 && !actions.Any(UndoActions.AreNamedBy))
         {
             throw new MalformedPolicyException("Action does not apply to any resource(s) in statement", actions[0]);
         }

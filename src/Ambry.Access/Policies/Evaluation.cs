@@ -30,6 +30,8 @@ internal readonly ref struct Evaluation
 
     public ReadOnlySpan<char> Arn { get; }
 
+    public KeyScope Keys { get; init; }
+
     /// <summary>Receives the result of every statement, if the decision is being explained.</summary>
     public List<StatementResult>? Trace { get; init; }
 

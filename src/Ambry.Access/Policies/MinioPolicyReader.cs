@@ -95,7 +95,7 @@ internal static class MinioPolicyReader
 
             if (!action.IsNegated && Array.FindAll(names, UndoActions.HasPrefix) is [_, ..] ofUndo)
             {
-                statements.Add(Create(new ActionSet(ofUndo, isNegated: false), buckets, resource.IsNegated));
+                statements.Add(Create(new ActionSet(ofUndo, isNegated: false), resources, resource.IsNegated));
             }
 
             bool Covers(S3Action one) => (named.Contains(one) || named.Contains(Unversioned(one))) != action.IsNegated;

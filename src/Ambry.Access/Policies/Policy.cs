@@ -121,6 +121,8 @@ public sealed class Policy
         .Where(account => account.Generation > 0)
         .ToDictionary(account => account.Name, account => FormattableString.Invariant($"{account.Generation}"));
 
+    internal string? FindBoundId(string name) => _ids?.GetValueOrDefault(name);
+
     /// <summary>The policy without the Allows that cover admin operations only by "*" or NotAction.</summary>
     internal Policy ForOperatorActions() =>
         With(Array.FindAll(Statements, one => one.IsDeny || one.Actions.NamesOperatorAction));
@@ -144,7 +146,7 @@ public sealed class Policy
         for (var i = 0; i < compiled.Statements.Length && !evaluation.Budget.IsExceeded; i++)
         {
             var statement = compiled.Statements[i];
-            var match = evaluation.Arn.StartsWith(compiled.ResourcePrefixes[i])
+            var match = evaluation.Arn.StartsWith(compiled.ResourcePrefixes[i]) || evaluation.Keys != KeyScope.None
                 ? statement.Match(evaluation, _ids)
                 : PrincipalMatch.None;
             var applies = match != PrincipalMatch.None;

@@ -145,6 +145,11 @@ internal sealed class Statement
 
     private bool MatchesResource(in Evaluation evaluation)
     {
+        if (evaluation.Keys != KeyScope.None)
+        {
+            return KeyResources.Match(this, evaluation);
+        }
+
         var (budget, missSteps) = (evaluation.Budget, IsCached ? 0 : CacheMissSteps);
         foreach (var resource in Resources.AsSpan())
         {
@@ -167,7 +172,8 @@ internal sealed class Statement
     {
         foreach (var condition in Conditions)
         {
-            if (!condition.Holds(evaluation, IsDeny) || evaluation.Budget.IsExceeded)
+            if (!(KeyResources.Assume(condition, IsDeny, evaluation.Keys) ?? condition.Holds(evaluation, IsDeny))
+                || evaluation.Budget.IsExceeded)
             {
                 return condition;
             }

@@ -22,6 +22,7 @@ internal static class StatusChecks
         new("the progress of keys", KeyRules.FindNotesAsync),
         new("the sealing of secrets", IdentityRules.FindPlainSecretsAsync),
         new("the addresses in policies", ProxyAdvice.FindAsync),
+        new("the grants of undo", UndoGrantAdvice.FindAsync),
     ];
 }
 

@@ -22,6 +22,9 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
     /// <summary>Set for a rename, an append, and an operation on a multipart upload.</summary>
     public StoredAttributes? Stored { get; init; }
 
+    /// <inheritdoc cref="Facts.IsForPrefix"/>
+    public bool IsPrefix { get; init; }
+
     public static AccessTarget Unowned(Resource resource) => new(null, BucketAccess.Default, resource);
 
     /// <summary>See <see cref="ObjectPermissions.NeedsParts"/>.</summary>
@@ -38,6 +41,7 @@ internal readonly record struct AccessTarget(BucketRecord? Bucket, BucketAccess 
             BucketAcl = Access.Acl,
             ObjectAcl = owner is null ? null : Access.AclOf(Version, owner),
             IsUpload = isUpload,
+            IsForPrefix = IsPrefix,
             Initiator = Stored?.Initiator,
         };
     }

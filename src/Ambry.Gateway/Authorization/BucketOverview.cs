@@ -21,7 +21,15 @@ public sealed record VisibleBucket(
     public bool IsLocked { get; init; }
 
     public bool IsEncrypted { get; init; }
+
+    /// <summary>Null unless the caller may delete, write, or read the versioning.</summary>
+    public Keeping? Keeps { get; init; }
 }
+
+/// <summary>What becomes of an object that is deleted or overwritten now.</summary>
+/// <param name="Seconds">The retention of undo; 0 while it is off or paused.</param>
+/// <param name="AffordableSeconds">The shorter retention that a filling disk may impose.</param>
+public sealed record Keeping(bool Versions, long Seconds, long? AffordableSeconds);
 
 /// <summary>
 /// Lists the buckets that concern a caller: those that ListBuckets would show, and those where a policy lets it work.
@@ -37,12 +45,13 @@ public sealed class BucketOverview
     private readonly AccessExplainer _explainer;
     private readonly Owners _owners;
     private readonly AccessState _state;
+    private readonly GatewayOptions _options;
 
     internal BucketOverview(
         IObjectStore store, BucketAccessCache access, AccessExplainer explainer, Owners owners, GatewayOptions options)
     {
         (_store, _access, _explainer, _owners) = (store, access, explainer, owners);
-        _state = new AccessState(options.OwnerId);
+        (_state, _options) = (new AccessState(options.OwnerId), options);
     }
 
     /// <param name="keys">The condition keys of the caller's connection.</param>
@@ -103,6 +112,20 @@ public sealed class BucketOverview
             IsVersioned = bucket.Versioning == VersioningMode.Enabled && May("s3:GetBucketVersioning"),
             IsLocked = bucket.HasSetting(BucketSettings.ObjectLock) && May("s3:GetBucketObjectLockConfiguration"),
             IsEncrypted = bucket.HasSetting(BucketSettingNames.Encryption) && May("s3:GetEncryptionConfiguration"),
+            Keeps = May("s3:GetBucketVersioning") || May("s3:DeleteBucket") || named.Concat(prefixes).Prepend("")
+                .Take(PrefixesMax).Any(one => May("s3:DeleteObject", one + "*") || May("s3:PutObject", one + "*"))
+                ? KeepingOf(bucket)
+                : null,
         };
+    }
+
+    private Keeping KeepingOf(BucketRecord bucket)
+    {
+        var undo = _options.Undo?.Policy;
+        var retention = undo?.Since is null ? TimeSpan.Zero : undo.RetentionOf(bucket);
+        return new(
+            bucket.Versioning == VersioningMode.Enabled,
+            (long)retention.TotalSeconds,
+            undo?.Affordable < retention ? (long)undo.Affordable.Value.TotalSeconds : null);
     }
 }

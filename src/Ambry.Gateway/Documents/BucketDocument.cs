@@ -80,7 +80,7 @@ internal abstract class BucketDocument(IBucketStore store, string selector, stri
     }
 
     /// <summary>Also succeeds if the bucket has no such document.</summary>
-    public async Task<BucketRecord> DeleteAsync(OperationCall call) =>
+    public virtual async Task<BucketRecord> DeleteAsync(OperationCall call) =>
         (await StoreAsync(call.Bucket, Deleted, call.Aborted)).Require(call);
 
     protected virtual Task<ReadOnlyMemory<byte>> ReadAsync(

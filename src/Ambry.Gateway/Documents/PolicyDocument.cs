@@ -32,6 +32,7 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
     {
         var policy = Parse(call.BucketName, body.Span);
         var ids = ResolvePrincipals(call, policy);
+        RequireUndoRights(call, target, policy.Bind(ids));
         var owner = target.Bucket?.Owner ?? call.Owner;
         policy = target.Bucket is { } bucket && BucketSource.MayBeMinio(bucket) ? policy.CheckingForwarded() : policy;
         target = target with { Access = target.Access with { Policy = policy } };
@@ -63,6 +64,12 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
         return policy;
     }
 
+    public override Task<BucketRecord> DeleteAsync(OperationCall call)
+    {
+        RequireUndoRights(call, call.TargetFor(key: default), after: null);
+        return base.DeleteAsync(call);
+    }
+
     protected override Task<ReadOnlyMemory<byte>> ReadAsync(
         OperationCall call, BodyRules rules, GatewayOptions options) =>
         long.TryParse(call.Header("Content-Length"), out var length) && length > options.SmallDocumentBytesMax
@@ -77,6 +84,7 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
             // MinIO's console makes a bucket private with a policy without statements.
             if (MinioBucketPolicy.Respell(Encoding.UTF8.GetString(body.Span), call.BucketName) is not { } respelt)
             {
+                RequireUndoRights(call, call.TargetFor(key: default), after: null);
                 return null;
             }
 
@@ -89,6 +97,27 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
     protected override ReadOnlyMemory<byte> Show(
         OperationCall call, BucketRecord bucket, ReadOnlyMemory<byte>? stored) =>
         stored is { } value ? PolicyCodec.TextOf(value) : default;
+
+    /// <summary>
+    /// The right to set a policy includes no right of undo, or a user who deletes could also erase. An account is
+    /// exempt, so that no Deny locks it out.
+    /// </summary>
+    private static void RequireUndoRights(OperationCall call, AccessTarget target, Policy? after)
+    {
+        var before = target.Access.Policy;
+        var given = call.Caller.IsUnlimitedAccount ? [] : UndoGrants.FindNew(before, after, call.BucketName);
+        foreach (var (action, prefix) in given)
+        {
+            var keys = target with { Resource = new(call.BucketName, Encoding.UTF8.GetBytes(prefix)), IsPrefix = true };
+            if (call.Permissions.Decide(call, action, keys).Grant is null)
+            {
+                throw new S3Exception(
+                    S3Errors.AccessDenied,
+                    $"The change adds an Allow or drops a Deny of {action}, so you need that action on all of "
+                    + $"{keys.Resource.Bucket}/{prefix}*. The account's own key can make it.");
+            }
+        }
+    }
 
     private static Policy Parse(string bucket, ReadOnlySpan<byte> body)
     {

@@ -5,10 +5,11 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Gateway.Undo;
 
-/// <summary>The answer to GET ?undo. Keys are URL-encoded in all three documents.</summary>
+/// <summary>The answer to GET ?undo. Keys are URL-encoded in all documents.</summary>
 /// <param name="Retention">Zero while nothing is kept.</param>
 internal sealed record DeletedObjectsDocument(
-    TrashPage Page, IReadOnlyList<KeyContent> States, DateTimeOffset Now, TimeSpan Retention) : IXmlDocument
+    TrashPage Page, IReadOnlyList<KeyContent> States, DateTimeOffset Now, TimeSpan Retention, string? NextMarker)
+    : IXmlDocument
 {
     public void WriteTo(XmlOutput output)
     {
@@ -16,7 +17,7 @@ internal sealed record DeletedObjectsDocument(
         output.Element("Now", FormatExactly(Now));
         output.Element("Horizon", FormatExactly(Page.Horizon));
         output.Element("RetentionSeconds", (long)Retention.TotalSeconds);
-        output.Element("NextMarker", Page.NextMarker);
+        output.Element("NextMarker", NextMarker);
         foreach ((TrashRow row, KeyContent state) in Page.Rows.Zip(States))
         {
             output.Open("Deleted");
@@ -35,8 +36,44 @@ internal sealed record DeletedObjectsDocument(
     }
 
     /// <summary>S3's dates have whole seconds, but a client passes these times back to select deletions.</summary>
-    private static string FormatExactly(DateTimeOffset time) =>
+    public static string FormatExactly(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+}
+
+/// <summary>The answer to GET ?undo&amp;event.</summary>
+internal sealed record EventsDocument(EventPage Page, DateTimeOffset Now, TimeSpan Retention, bool IsVersioned)
+    : IXmlDocument
+{
+    public void WriteTo(XmlOutput output)
+    {
+        output.OpenDocument("ListDeletionEventsResult");
+        Time("Now", Now);
+        Time("Horizon", Page.Horizon);
+        output.Element("RetentionSeconds", (long)Retention.TotalSeconds);
+        output.Element("IsVersioned", IsVersioned);
+        Time("NextUntil", Page.NextUntil);
+        foreach (var one in Page.Events)
+        {
+            output.Open("Event");
+            Time("Since", one.Since);
+            Time("Until", one.Until);
+            output.Element("By", one.By);
+            output.Element("Overwritten", one.IsOverwrite);
+            output.Key("Folder", one.Folder.Span, urlEncoded: true);
+            output.Key("FirstKey", one.FirstKey.Span, urlEncoded: true);
+            output.Key("LastKey", one.LastKey.Span, urlEncoded: true);
+            output.Element("Objects", one.Objects);
+            output.Element("Size", one.SizeBytes);
+            output.Element("Absent", one.Absent);
+            output.Element("Restored", one.Restored);
+            output.Close("Event");
+        }
+
+        output.Close("ListDeletionEventsResult");
+
+        void Time(string name, DateTimeOffset? time) =>
+            output.Element(name, time is { } at ? DeletedObjectsDocument.FormatExactly(at) : null);
+    }
 }
 
 /// <summary>The answer to POST and DELETE ?undo: a count, and the keys that were left out.</summary>
@@ -45,6 +82,9 @@ internal sealed record UndoResultDocument(string Root, int Count, IEnumerable<Re
 {
     /// <summary>Set if a restore has asked for deletions before this time, which may be missing.</summary>
     public DateTimeOffset? Horizon { get; init; }
+
+    /// <summary>The objects that were left out, and whose keys the caller may not see.</summary>
+    public int Denied { get; init; }
 
     public void WriteTo(XmlOutput output)
     {
@@ -55,6 +95,7 @@ internal sealed record UndoResultDocument(string Root, int Count, IEnumerable<Re
         }
 
         output.Element("Count", Count);
+        output.Element("Denied", Denied > 0 ? $"{Denied}" : null);
         output.Element("NextMarker", NextMarker);
         foreach (var key in Keys.Where(key => key.Problem is not null))
         {

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using Ambry.Access;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Minio;
 using Ambry.Gateway.Operations;
@@ -17,8 +19,9 @@ using Microsoft.AspNetCore.Http;
 namespace Ambry.Gateway.Undo;
 
 /// <summary>
-/// GET, POST and DELETE ?undo: lists, restores or erases one page of a bucket's deleted objects. Besides its own
-/// action, the caller needs the right to list the prefix, and for each key the rights of a copy or of a deletion.
+/// GET, POST and DELETE ?undo: lists, restores or erases one page of a bucket's deleted objects. The caller needs
+/// the right to list the prefix, and for each key the request's action and the rights of a copy or of a deletion. No
+/// answer spells a key for which the caller has neither that action nor undo:List.
 /// </summary>
 /// <param name="itemsOf">Returns the calls for the single objects of a request.</param>
 internal sealed class UndoHandler(
@@ -52,8 +55,11 @@ internal sealed class UndoHandler(
         }
 
         await call.Shares!.AdmitWorkAsync(call, ObjectUndo.PageRowsMax * RowBytes);
+        range = await Undo.Markers.ContinueAsync(range, call.Parameter("marker"), call.Aborted)
+            ?? throw Invalid("The marker is malformed or has expired.");
         IXmlDocument answer = kind switch
         {
+            S3OperationKind.ListDeletedObjects when IsOfEvents(call) => await ListEventsAsync(call, range),
             S3OperationKind.ListDeletedObjects => await ListAsync(call, range),
             S3OperationKind.RestoreDeletedObjects => await RestoreAsync(call, range),
             _ => await EraseAsync(call, range),
@@ -70,9 +76,11 @@ internal sealed class UndoHandler(
             throw Invalid("Give either a key or a prefix, of up to 1,024 bytes.");
         }
 
-        return TrashPage.Continue(new(call.Approved, name, IsKey: key is not null), call.Parameter("marker"))
-            ?? throw Invalid("The marker is malformed.");
+        return new(call.Approved, name, IsKey: key is not null);
     }
+
+    /// <summary>Without a value, so that an earlier release refuses a restore that it would widen.</summary>
+    private static bool IsOfEvents(S3Call call) => call.Target.Query.Has("event");
 
     private static DateTimeOffset? ReadTime(S3Call call, string name) =>
         call.Target.Query[name] is not { } text ? null
@@ -82,6 +90,17 @@ internal sealed class UndoHandler(
     private static ulong? ReadId(S3Call call, TrashRange range) => call.Target.Query["id"] is not { } text
         ? null
         : (range.IsKey ? TrashPage.ParseId(text) : null) ?? throw Invalid("Give a listed id together with its key.");
+
+    private static RestorePlan ReadPlan(S3Call call, TrashRange range, DateTimeOffset startedAt)
+    {
+        var plan = new RestorePlan(range with { AfterId = 0 }, call.Approved, startedAt)
+        {
+            Id = ReadId(call, range),
+            Since = ReadTime(call, "since"),
+            At = ReadTime(call, "at"),
+        };
+        return plan.FindFault() is { } fault ? throw Invalid($"The restore is refused: {fault}.") : plan;
+    }
 
     private static S3Exception Invalid(string message) => new(S3Errors.InvalidArgument, message);
 
@@ -95,51 +114,73 @@ internal sealed class UndoHandler(
         var now = time.GetUtcNow();
         var page = await Undo.ListAsync(
             range, ReadTime(call, "since"), Math.Min(max, ObjectUndo.PageRowsMax), call.Aborted);
-        var retention = Undo.Policy is { Since: not null } policy ? policy.RetentionOf(call.Approved) : default;
-        return new(page, await Undo.ReadStatesAsync(call.Approved, page.Rows, call.Aborted), now, retention);
+        var (rights, until, by) = (new KeyRights(call), ReadTime(call, "until"), call.Target.Query["by"]);
+        var chosen = page.Rows.Where(row => !(row.Removal.At > until) && (by ?? row.Removal.By) == row.Removal.By);
+        page = page with { Rows = [.. chosen.Where(rights.MayList)] };
+        var states = await Undo.ReadStatesAsync(call.Approved, page.Rows, call.Aborted);
+        return new(page, states, now, RetentionOf(call), MarkerAfter(call, page.Last, rights.MayList));
     }
+
+    private async Task<EventsDocument> ListEventsAsync(S3Call call, TrashRange range)
+    {
+        if (range.IsKey || !range.AfterKey.IsEmpty || call.Target.Query.Has("since") || call.Target.Query.Has("by"))
+        {
+            throw Invalid("A list of events takes only a prefix and until.");
+        }
+
+        var page = await Undo.Events.ListAsync(
+            range, ReadTime(call, "until"), new KeyRights(call).MayList, call.Aborted);
+        return new(page, time.GetUtcNow(), RetentionOf(call), call.Approved.Versioning != VersioningMode.Off);
+    }
+
+    private TimeSpan RetentionOf(S3Call call) =>
+        Undo.Policy is { Since: not null } policy ? policy.RetentionOf(call.Approved) : default;
+
+    private string? MarkerAfter(S3Call call, TrashRow? last, Func<TrashRow, bool> mayName) =>
+        last is null ? null
+        : mayName(last) ? TrashPage.ToMarker(last.Key.Span, last.Id)
+        : Undo.Markers.Hide(call.Approved, last, last.Id);
 
     private async Task<UndoResultDocument> RestoreAsync(S3Call call, TrashRange range)
     {
         // The marker of a restore has the time of its first request.
         ulong now = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
         ulong start = range.AfterKey.IsEmpty ? now : Math.Min(range.AfterId, now);
-        var startedAt = DateTimeOffset.FromUnixTimeMilliseconds((long)start);
-        var plan = new RestorePlan(range with { AfterId = 0 }, call.Approved, startedAt)
-        {
-            Id = ReadId(call, range),
-            Since = ReadTime(call, "since"),
-            At = ReadTime(call, "at"),
-        };
-        if (plan.FindFault() is { } fault)
-        {
-            throw Invalid($"The restore is refused: {fault}.");
-        }
-
-        var items = itemsOf(call);
+        var plan = ReadPlan(call, range, DateTimeOffset.FromUnixTimeMilliseconds((long)start));
+        var (items, rights, named) = (itemsOf(call), new KeyRights(call), new ConcurrentDictionary<ObjectKey, bool>());
         var step = await Undo.RestoreAsync(
-            plan,
-            new RestoreCursor(IsAtRows: true, range.AfterKey.ToArray()),
-            (source, key) => RestoreRules.FindRefusalAsync(RequireRestoreAsync(call, items, source, $"{key}")),
-            call.Aborted);
+            plan, new RestoreCursor(IsAtRows: true, range.AfterKey.ToArray()), CheckAsync, call.Aborted);
         if (step.MissedHorizon is { } horizon)
         {
             throw Invalid($"Undo reaches back only to {horizon:u}.");
         }
 
-        if (plan.Id is not null && step.Keys.Count == 0)
+        var shown = step.Keys.ToLookup(
+            key => named.TryGetValue(key.Key, out bool isNamed) ? isNamed : MayName(key.Key, version: null));
+        if (plan.Id is not null && !shown[true].Any())
         {
             throw new S3Exception(S3Errors.NoSuchVersion, "Undo keeps no such object.");
         }
 
-        return new(
-            "RestoreDeletedObjectsResult",
-            step.Keys.Count(key => key.Outcome == RestoreOutcome.Restored),
-            step.Keys,
-            step.Next is { } next ? TrashPage.ToMarker(next.After, start) : null)
+        int count = step.Keys.Count(key => key.Outcome == RestoreOutcome.Restored);
+        string? marker = step.Next is not { After: var after } ? null
+            : MayName(new(after), version: null) ? TrashPage.ToMarker(after, start)
+            : await Undo.Markers.HideAsync(call.Approved, after, start, call.Aborted);
+        return new("RestoreDeletedObjectsResult", count, shown[true], marker)
         {
+            Denied = IsOfEvents(call) ? 0 : shown[false].Count(key => key.Outcome == RestoreOutcome.Failed),
             Horizon = plan.Since is null || step.Next is not null ? null : await Undo.FindGapAsync(plan, call.Aborted),
         };
+
+        // An event consists of the objects that its caller can list.
+        bool MayName(ObjectKey key, ObjectVersion? version) => IsOfEvents(call)
+            ? rights.Allows(UndoActions.List, key, version)
+            : rights.MayName(UndoActions.Restore, key, version);
+
+        async Task<string?> CheckAsync(StoredObject source, ObjectKey key) =>
+            (named[key] = MayName(key, source.Version)) && rights.Allows(UndoActions.Restore, key, source.Version)
+                ? await RestoreRules.FindRefusalAsync(RequireRestoreAsync(call, items, source, $"{key}"))
+                : $"It needs {UndoActions.Restore}.";
     }
 
     /// <summary>Like a rename, a restore is authorized with the attributes of a stored version.</summary>
@@ -157,29 +198,31 @@ internal sealed class UndoHandler(
     private async Task<UndoResultDocument> EraseAsync(S3Call call, TrashRange range)
     {
         ulong? id = ReadId(call, range);
-        if (call.Target.Query.Has("at") || call.Target.Query.Has("since"))
+        if (Array.Exists(["at", "since", "until", "by", "event"], name => call.Target.Query.Has(name)))
         {
-            throw Invalid("An erasure takes no time.");
+            throw Invalid("An erasure takes no time and no caller.");
         }
 
         var page = await Undo.ListAsync(range, since: null, ObjectUndo.PageRowsMax, call.Aborted);
+        var rights = new KeyRights(call);
+        var chosen = page.Rows.Where(row => id is null || row.Id == id).ToLookup(MayName);
         (List<TrashRow> allowed, List<RestoredKey> denied) = ([], []);
-        foreach (var row in page.Rows.Where(row => id is null || row.Id == id))
+        foreach (var row in chosen[true])
         {
-            // Each key has a budget of its own, as in a request of its own.
-            call.Keys = null;
-            string action = row.Version.IsNull ? "s3:DeleteObject" : "s3:DeleteObjectVersion";
-            var target = call.TargetFor(row.Key.Bytes) with { Version = row.Version };
-            if (call.Permissions.Decide(call, action, target).Grant is null)
+            string[] actions = [UndoActions.Erase, row.Version.IsNull ? "s3:DeleteObject" : "s3:DeleteObjectVersion"];
+            if (Array.Find(actions, action => !rights.Allows(action, row.Key, row.Version)) is { } missing)
             {
-                denied.Add(new(row.Key, RestoreOutcome.Failed, Problem: $"It needs {action}."));
+                denied.Add(new(row.Key, RestoreOutcome.Failed, Problem: $"It needs {missing}."));
                 continue;
             }
 
             allowed.Add(row);
         }
 
+        string? marker = MarkerAfter(call, page.Last, MayName);
         await Undo.EraseAsync(range, allowed, call.Aborted);
-        return new("EraseDeletedObjectsResult", allowed.Count, denied, page.NextMarker);
+        return new("EraseDeletedObjectsResult", allowed.Count, denied, marker) { Denied = chosen[false].Count() };
+
+        bool MayName(TrashRow row) => rights.MayName(UndoActions.Erase, row.Key, row.Version);
     }
 }

@@ -33,6 +33,8 @@ public sealed class Trash
     /// <summary>As of the last <see cref="RefreshAsync"/>. Until then, this process keeps nothing.</summary>
     public UndoPolicy? Policy => _shards.Undo.Policy;
 
+    public TrashTimeline Timeline => field ??= new(_shards, _time);
+
     /// <summary>The rows that this process has restored.</summary>
     public long RestoredRows => Interlocked.Read(ref _restoredRows);
 

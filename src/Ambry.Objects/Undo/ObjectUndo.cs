@@ -32,6 +32,10 @@ public sealed class ObjectUndo
     /// <inheritdoc cref="Trash.Policy"/>
     public UndoPolicy? Policy => _metadata.Trash.Policy;
 
+    public RemovalEvents Events => new(_metadata.Trash, this);
+
+    public HiddenMarkers Markers => new(_metadata.Trash);
+
     /// <summary>Lists the rows that were removed since a time. A page may be short, and not the last.</summary>
     public async ValueTask<TrashPage> ListAsync(
         TrashRange range, DateTimeOffset? since, int rowsMax, CancellationToken token)

@@ -191,7 +191,8 @@ public static class S3OperationTable
 
                 found = name;
             }
-            else if (method is not ("GET" or "HEAD") && SubResources.MayBeNewer(parameter))
+            else if (method is not ("GET" or "HEAD") && SubResources.MayBeNewer(parameter)
+                && !(name is "event" or "by" && query[SubResources.Undo] is ""))
             {
                 throw new S3Exception(S3Errors.NotImplemented) { Extras = [new("ResourceType", name)] };
             }

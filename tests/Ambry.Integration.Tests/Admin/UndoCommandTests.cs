@@ -27,6 +27,23 @@ public sealed class UndoCommandTests(AmbryFixture fixture) : SharedStoreTest(fix
     }
 
     [Fact]
+    public async Task The_status_names_a_bucket_policy_that_grants_undo_and_keeps_its_verdict()
+    {
+        foreach (string effect in (string[])["Deny", "Allow"])
+        {
+            await Fixture.S3.PutBucketPolicyAsync(Bucket, $$"""
+                {"Statement":[{"Effect":"{{effect}}","Principal":"*","Action":"undo:Erase",
+                "Resource":"arn:aws:s3:::{{Bucket}}/hr/*"}]}
+                """);
+
+            string status = await ControlAsync("status", 0);
+            status.Contains($"undo: actions in the bucket {Bucket}").ShouldBe(effect == "Allow", status);
+        }
+
+        await Fixture.S3.DeleteBucketPolicyAsync(Bucket);
+    }
+
+    [Fact]
     public async Task An_object_under_a_disabled_master_key_waits_for_the_key()
     {
         const string Header = "x-amz-server-side-encryption";

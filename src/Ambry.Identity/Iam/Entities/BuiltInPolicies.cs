@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Ambry.Identity.Iam.Entities;
 
-/// <summary>The managed policies of AWS for S3 and IAM, and MinIO's. Their ids are stored; never change one.</summary>
+/// <summary>AWS's policies for S3 and IAM, MinIO's, and one for undo. Their ids are stored; never change one.</summary>
 internal static class BuiltInPolicies
 {
     public const string ArnPrefix = "arn:aws:iam::aws:policy/";
@@ -16,6 +16,7 @@ internal static class BuiltInPolicies
         Allow("AdministratorAccess", "Allows every action.", "*"),
         Allow("AmazonS3FullAccess", "Allows every S3 action.", "s3:*"),
         Allow("AmazonS3ReadOnlyAccess", "Allows reading and listing in S3.", "s3:Get*", "s3:List*", "s3:Describe*"),
+        Allow("AmbryUndoAccess", "Allows listing and restoring deleted objects.", "undo:List", "undo:Restore"),
         Create("AWSDenyAll", "Denies every action.", "Deny", "*"),
         Allow("IAMFullAccess", "Allows every IAM action.", "iam:*"),
         Allow("IAMReadOnlyAccess", "Allows reading and listing in IAM.", "iam:Get*", "iam:List*", "iam:Simulate*"),
