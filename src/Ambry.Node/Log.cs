@@ -95,7 +95,8 @@ internal static partial class Log
     [LoggerMessage(8201, LogLevel.Information, "The master key {Name} was deleted as scheduled.")]
     public static partial void MasterKeyDeleted(ILogger logger, string name);
 
-    [LoggerMessage(8202, LogLevel.Error, "The master key {Name} is still in use, so its deletion is cancelled.")]
+    [LoggerMessage(
+        8202, LogLevel.Error, "The master key {Name} is still in use or needed by undo, so its deletion is cancelled.")]
     public static partial void MasterKeyKept(ILogger logger, string name);
 
     [LoggerMessage(

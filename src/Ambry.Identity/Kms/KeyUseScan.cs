@@ -4,7 +4,9 @@ using Ambry.S3.Xml;
 
 namespace Ambry.Identity.Kms;
 
-/// <summary>Searches all bucket defaults, uploads and versions for a use of one master key. Read-only.</summary>
+/// <summary>
+/// Searches all bucket defaults, uploads and versions, and all that undo keeps, for a use of one master key. Read-only.
+/// </summary>
 internal sealed class KeyUseScan(IMetadataStore metadata, string keyName)
 {
     private const int PageItems = 1000;
@@ -24,8 +26,12 @@ internal sealed class KeyUseScan(IMetadataStore metadata, string keyName)
             }
         }
 
-        return null;
+        // Undo comes last, because a version or a bucket can be deleted during the scan.
+        return metadata is ShardedMetadataStore store ? await FindKeptAsync(store, token) : null;
     }
+
+    private static string Describe(string use, string bucket) =>
+        $"{use}, which undo keeps; 'ambryctl undo erase {bucket} --yes' gives up all that it keeps there";
 
     private static void Require(MetadataError error)
     {
@@ -40,6 +46,38 @@ internal sealed class KeyUseScan(IMetadataStore metadata, string keyName)
     private async ValueTask<bool> IsDefaultAsync(BucketRecord bucket, CancellationToken token) =>
         await metadata.FindBucketSettingAsync(bucket, BucketSettings.Encryption, token) is { } document
         && KeyNames.Parse(EncryptionConfiguration.Parse(document).KeyId) == keyName;
+
+    private async ValueTask<string?> FindKeptAsync(ShardedMetadataStore store, CancellationToken token)
+    {
+        HashSet<BucketId> withRows = [];
+        for (int shard = 0; shard < store.ShardCount; shard++)
+        {
+            withRows.UnionWith((await store.Trash.ListTalliesAsync(shard, token)).Select(one => one.Bucket));
+        }
+
+        var deleted = (await store.Trash.ListBucketsAsync(token)).Select(one => one.Record.Id).ToHashSet();
+        foreach (BucketId id in withRows.Union(deleted))
+        {
+            var whole = deleted.Contains(id) ? (await store.Trash.FindDeletedAsync(id, token))?.Record : null;
+            if ((whole ?? await store.Trash.FindBucketAsync(id, token)) is not { } bucket)
+            {
+                continue;
+            }
+
+            string name = whole is null ? bucket.Name : $"{bucket.Name}@{id.Value}";
+            if (whole is not null && await IsDefaultAsync(whole, token))
+            {
+                return Describe($"the default encryption of the deleted bucket {bucket.Name}", name);
+            }
+
+            if (await store.Trash.WalkAsync(new(bucket, default), token).AnyAsync(r => Uses(r.Version.Fields), token))
+            {
+                return Describe($"a deleted or overwritten object of bucket {bucket.Name}", name);
+            }
+        }
+
+        return null;
+    }
 
     private async ValueTask<string?> FindUploadAsync(BucketRecord bucket, CancellationToken token)
     {

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Amazon.S3.Model;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Admin;
@@ -56,6 +58,43 @@ public sealed class UndoCommandTests(AmbryFixture fixture) : SharedStoreTest(fix
         await ControlAsync($"undo restore s3://{Bucket}/k --since 1h --to {Bucket}/monk", 0);
 
         (await GetAsync("monkey")).Text.ShouldBe("text");
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task A_master_key_stays_while_undo_needs_it(bool hasObject, bool deletesBucket)
+    {
+        const string Header = "x-amz-server-side-encryption";
+        await ControlAsync($"kms create {Bucket}", 0);
+        if (hasObject)
+        {
+            await PutAndDeleteAsync("key", (Header, "aws:kms"), ($"{Header}-aws-kms-key-id", Bucket));
+        }
+        else
+        {
+            var byDefault = new ServerSideEncryptionByDefault
+            {
+                ServerSideEncryptionAlgorithm = "aws:kms",
+                ServerSideEncryptionKeyManagementServiceKeyId = Bucket,
+            };
+            await Fixture.S3.PutBucketEncryptionAsync(new()
+            {
+                BucketName = Bucket,
+                ServerSideEncryptionConfiguration = new()
+                {
+                    ServerSideEncryptionRules = [new() { ServerSideEncryptionByDefault = byDefault }],
+                },
+            });
+        }
+
+        await (deletesBucket ? Fixture.S3.DeleteBucketAsync(Bucket) : Task.CompletedTask);
+
+        string refusal = await ControlAsync($"kms schedule-deletion {Bucket}", 1);
+
+        await ControlAsync(Regex.Match(refusal, "'ambryctl (undo erase .*?)'").Groups[1].Value, 0);
+        await ControlAsync($"kms schedule-deletion {Bucket}", 0);
     }
 
     [Fact]
