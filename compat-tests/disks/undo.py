@@ -83,6 +83,13 @@ def erase(store):
     assert_original(store)
 
 
+def delete_photos(s3, size):
+    s3.create_bucket(Bucket="photos")
+    for number in range(20):
+        s3.put_object(Bucket="photos", Key=str(number), Body=content(size, number))
+        s3.delete_object(Bucket="photos", Key=str(number))
+
+
 def undo_and_erase(name, disks, machines):
     with Store(name, ["600M"] * disks, machines) as store:
         store.start()
@@ -121,6 +128,33 @@ def a_filling_disk_keeps_a_small_deletion_and_gives_up_a_large_one():
         assert space(store)["keptObjects"] == 1
         s3.delete_object(Bucket=BUCKET, Key="large")
         until(lambda: space(store)["keptObjects"] == 0 and store.free_bytes(1) > 250 * MIB, "the space returns", pause=5)
+
+
+@long_check
+def a_busy_bucket_leaves_the_undo_of_a_quiet_one():
+    with Store("busy", ["1G"], variables=["AMBRY_DELETED_RETENTION_MIN=5s"]) as store:
+        store.start()
+        s3, body = store.client(), content(8 * MIB, "log")
+        delete_photos(s3, 50_000)
+        s3.create_bucket(Bucket="logs")
+        for _ in range(250):
+            s3.put_object(Bucket="logs", Key="log", Body=body)
+        assert [one["bucket"] for one in space(store)["shortened"]["buckets"]] == ["logs"], space(store)
+        assert "restored 20" in store.servers[0].ctl("undo", "restore", "photos")
+
+
+@long_check
+def one_full_disk_of_five_leaves_undo_alone():
+    with Store("uneven", ["1G"] * 4 + ["400M"]) as store:
+        store.start()
+        s3 = store.client()
+        delete_photos(s3, 2 * MIB)
+        store.fill(5, left_bytes=10 * MIB)
+        for number in range(90):
+            s3.put_object(Bucket="photos", Key=f"new/{number}", Body=content(MIB, number))
+            time.sleep(1)
+        assert "affordableSeconds" not in space(store), space(store)
+        assert "restored 20" in store.servers[0].ctl("undo", "restore", "photos")
 
 
 @long_check

@@ -76,12 +76,30 @@ public sealed class CompactionWorker
     /// <summary>Counts the content that undo keeps on this disk, and returns how long the disk can afford it.</summary>
     /// <param name="share">Its share of the stored bytes.</param>
     /// <param name="isGrowing">Whether objects were removed since the last call.</param>
-    /// <returns>Null for any retention, and whether the disk needs that content's space now.</returns>
-    public (TimeSpan? Affordable, bool NeedsSpace) NoteKept(double share, bool isGrowing)
+    /// <param name="store">Null if it is unknown.</param>
+    public UndoDemand NoteKept(double share, bool isGrowing, StoreRoom? store = null)
     {
-        bool matters = _pressure.NoteKept(share, isGrowing) || _pressure.IsShort || HasNoRoom;
+        if (store is { } others && IsDispensableBeside(others))
+        {
+            // The disk takes the kept content for live, and so neither delays puts for it nor asks for its space.
+            _pressure.NoteKept(share: 0, isGrowing: false);
+            return default;
+        }
+
+        (bool matters, double spared) = _pressure.NoteKept(share, isGrowing);
+        matters |= _pressure.IsShort || HasNoRoom;
         bool? canFree = AffordableRetention is null ? false : _snapshots.CanFree(share, matters);
-        return canFree == false ? (null, false) : (ObjectRetention, matters && canFree == true);
+        return canFree == false ? default : new(ObjectRetention, matters && canFree == true, spared);
+    }
+
+    /// <summary>Returns the bytes that the disk can still take; null if it takes no writes.</summary>
+    /// <param name="getsPartitions">Whether a set's planner adds partitions, so only the file system counts.</param>
+    public (long Bytes, bool IsFilling)? FindRoom(bool getsPartitions)
+    {
+        _disk.GetsPartitions = getsPartitions;
+        return _disk.Health.State is DiskState.Healthy or DiskState.Full && _pressure.Room is { } room
+            ? (HasNoRoom ? 0 : Math.Max(0, room.Bytes), IsFilling)
+            : null;
     }
 
     /// <summary>Seals the tail segments that have enough garbage, so that a round can compact them.</summary>
@@ -197,8 +215,18 @@ public sealed class CompactionWorker
 
     private bool IsNearlyFull => DiskFill.AffordableRetentionOf(_disk) <= TimeSpan.FromMinutes(1);
 
+    private bool IsFilling => DiskFill.AffordableRetentionOf(_disk) is not null;
+
     /// <summary>Null while the disk has room for any retention.</summary>
     private TimeSpan? AffordableRetention => _pressure.IsShort ? TimeSpan.Zero : DiskFill.AffordableRetentionOf(_disk);
+
+    /// <summary>
+    /// Whether the store goes on elsewhere when this disk is full. Without a planner, routers avoid only sealed
+    /// partitions, so a full file system would leave its replicas behind.
+    /// </summary>
+    private bool IsDispensableBeside(StoreRoom store) =>
+        _pressure.Room is { } room && (_disk.GetsPartitions || room.EndsBySeal)
+        && (Math.Max(0, room.Bytes) < store.Bytes / 2 || (store.IsAmple && IsFilling));
 
     /// <summary>A snapshot may hold the reserve too. It is then given up only for a cycle that does run.</summary>
     private ValueTask ReleaseReserveAsync(bool isForCycle) =>

@@ -32,6 +32,13 @@ internal sealed class HostedDisk(string mountPath, DiskHealth health)
     /// <inheritdoc cref="Pressure"/>
     public SnapshotGuard? Snapshots { get; set; }
 
+    /// <summary>Whether a set's planner adds partitions while the file system has room.</summary>
+    public bool GetsPartitions { get; set; }
+
+    /// <summary>Whether the capacity of its present partitions bounds what the disk can take.</summary>
+    public bool IsLimitedByPartitions => !GetsPartitions || FreeBytes == long.MaxValue
+        || _replicas.Any(replica => replica.Store is { FreeBytesMin: null });
+
     /// <summary>The client latency that throttles this disk's background work.</summary>
     public ForegroundLatency Latency { get; } = new();
 

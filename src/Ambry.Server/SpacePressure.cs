@@ -8,14 +8,11 @@ namespace Ambry.Server;
 /// </summary>
 internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options, TimeProvider time)
 {
-    /// <summary>A partition is sealed above this share of its capacity.</summary>
-    private const double UsableShare = 0.95;
-
     /// <summary>Puts may take this share of the room at once, so that a burst is no shortage.</summary>
     private const double BurstShare = 0.125;
 
-    /// <summary>Releasing less than this share of the room would not help the disk.</summary>
-    private const double NegligibleShare = 0.1;
+    /// <summary>A disk that refuses uploads for this many horizons needs more than the largest buckets keep.</summary>
+    private const int FullHorizonsMax = 3;
 
     /// <summary>With less room, a few tails that roll together fill the disk at any rate of puts.</summary>
     private const int RoomSegmentsMin = 6;
@@ -38,6 +35,7 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     private TimeSpan _due = TimeSpan.MinValue;
     private TimeSpan _shortUntil;
     private TimeSpan _deletesUntil;
+    private TimeSpan? _fullSince;
     private long _roomBytes;
     private long _deletedBytes;
 
@@ -72,20 +70,37 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     private TimeSpan Horizon => ReclaimTime
         + TimeSpan.FromTicks(Math.Min(options.DeletedRetention.Ticks, options.DeletedRetentionMin.Ticks));
 
-    /// <summary>Counts the content that undo keeps as deleted. Returns whether it matters beside the room.</summary>
+    /// <summary>Null while the disk has no running store.</summary>
+    public DiskRoom? Room => RunningStores() is [_, ..] stores ? DiskRoom.Of(disk, stores) : null;
+
+    /// <summary>Counts the content that undo keeps as deleted.</summary>
     /// <param name="share">Its share of the stored bytes.</param>
     /// <param name="isGrowing">Whether objects were removed since the last call.</param>
-    public bool NoteKept(double share, bool isGrowing)
+    /// <returns>Whether it matters beside the room, and the share of the stored bytes that need not yield.</returns>
+    public (bool Matters, double SparedShare) NoteKept(double share, bool isGrowing)
     {
         BlobStore[] stores = RunningStores();
-        long kept = (long)(share * stores.Sum(store => store.UsedBytes));
+        long used = stores.Sum(store => store.UsedBytes);
+        long kept = (long)(share * used);
+        bool isFull = disk.Health.State == DiskState.Full;
+        bool staysFull;
         lock (_gate)
         {
             _keptBytes = kept;
             _deletesUntil = isGrowing ? Now + Horizon + Linger : _deletesUntil;
+            _fullSince = isFull ? _fullSince ?? Now : null;
+            staysFull = Now - _fullSince > FullHorizonsMax * Horizon;
         }
 
-        return stores.Length > 0 && kept > RoomOf(stores) * NegligibleShare;
+        if (stores.Length == 0)
+        {
+            return (false, 0);
+        }
+
+        var room = DiskRoom.Of(disk, stores);
+        long deleted = disk.Snapshots?.HoldsSpace == true ? 0 : stores.Sum(store => store.Deleted.HeldBytes);
+        long spared = staysFull ? 0 : room.SparedBytes(kept + deleted, isFull);
+        return (kept > room.Bytes * DiskRoom.NegligibleShare, (double)spared / Math.Max(1, used));
     }
 
     /// <summary>Counts a put and returns how long it must wait.</summary>
@@ -150,17 +165,12 @@ internal sealed class SpacePressure(HostedDisk disk, MaintenanceOptions options,
     private BlobStore[] RunningStores() =>
         [.. disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>()];
 
-    /// <summary>A set's planner takes a disk for full one segment before its stores do.</summary>
-    private long RoomOf(BlobStore[] stores) => Math.Min(
-        (long)stores.Sum(store => Math.Max(0, (store.CapacityBytes * UsableShare) - store.UsedBytes)),
-        disk.FreeBytes - stores.Max(store => store.FreeBytesMin + store.SegmentBytes) ?? long.MaxValue);
-
     /// <summary>Sets the rate of puts, and returns the bytes that were overwritten.</summary>
     private long Update(BlobStore[] stores)
     {
         // Free space changes by whole segments, and the tails still have room when it is used up.
         long segment = stores.Max(store => store.SegmentBytes);
-        long room = Math.Max(RoomOf(stores), segment);
+        long room = Math.Max(DiskRoom.Of(disk, stores).Bytes, segment);
         long deleted = stores.Sum(store => store.Deleted.TotalBytes);
 
         // A disk that fills with live data gains nothing from a delay.

@@ -59,7 +59,7 @@ public static class UndoApi
 /// <param name="LiveBytes">The stored bytes without the other two, so with overhead and metadata backups.</param>
 /// <param name="KeptBytes">A deleted copy counts although it shares its content.</param>
 /// <param name="ReachesBackTo">The latest horizon of the buckets with the store's retention; null unless on.</param>
-/// <param name="AffordableSeconds">The shorter retention that applies when a filling disk needs the space.</param>
+/// <param name="AffordableSeconds">The shorter retention of the buckets that keep most, in a filling store.</param>
 public sealed record SpaceReport(
     string Undo,
     long LiveBytes,
@@ -72,7 +72,18 @@ public sealed record SpaceReport(
 {
     /// <summary>True if snapshots hold the content of a filling disk, so that an erasure returns no space.</summary>
     public bool? IsHeldBySnapshots { get; init; }
+
+    /// <summary>Null unless some buckets have lost objects that their retention would keep.</summary>
+    public ShortReach? Shortened { get; init; }
 }
+
+/// <param name="Buckets">Up to 20 of them, those that lost the latest objects first.</param>
+/// <param name="Count">The number of all such buckets.</param>
+/// <param name="OthersReachBackTo">The reach of the other buckets with the store's retention; null unless on.</param>
+public sealed record ShortReach(IReadOnlyList<BucketReach> Buckets, int Count, DateTimeOffset? OthersReachBackTo);
+
+/// <param name="Bucket">NAME@ID for a deleted bucket.</param>
+public sealed record BucketReach(string Bucket, DateTimeOffset ReachesBackTo);
 
 /// <param name="Since">A duration before now, such as 2h, or a time.</param>
 public sealed record ListDeletedRequest(
@@ -132,9 +143,27 @@ public sealed record PeerSpaceRequest(SpaceQuestion? Space = null);
 /// <param name="KeptShare">The share of the stored bytes that undo keeps; null if the asker does not sweep.</param>
 /// <param name="IsGrowing">Whether objects were removed since the last question.</param>
 /// <param name="Cleanup">Starts this work unless it is known, and asks for its state.</param>
-public sealed record SpaceQuestion(double? KeptShare = null, bool IsGrowing = false, DiskCleanup? Cleanup = null);
+public sealed record SpaceQuestion(double? KeptShare = null, bool IsGrowing = false, DiskCleanup? Cleanup = null)
+{
+    /// <summary>The room of the tightest disk where the store can write most; null if it is unknown.</summary>
+    public long? RoomBytes { get; init; }
 
-public sealed record DiskCleanup(string Id, bool Overwrites, bool Compacts);
+    /// <summary>Whether the store can write without any disk that is filling up.</summary>
+    public bool IsRoomAmple { get; init; }
+}
+
+public sealed record DiskCleanup(string Id, bool Overwrites, bool Compacts)
+{
+    /// <summary>First ends the retention of the deleted blobs that were written for these keys.</summary>
+    public ErasedKeys? Keys { get; init; }
+}
+
+/// <param name="Bucket">Null for all buckets.</param>
+/// <param name="IsKey">Whether the prefix is a whole key.</param>
+public sealed record ErasedKeys(string? Bucket = null, string? Prefix = null, bool IsKey = false);
+
+/// <param name="Bytes">What the disk can still take.</param>
+public sealed record DiskSpaceLeft(string Node, string MountPath, long Bytes, bool IsFilling);
 
 /// <summary>A process's answer. Each replica counts with its share of its partition's content.</summary>
 /// <param name="Nodes">Its open data nodes.</param>
@@ -154,10 +183,23 @@ public sealed record ProcessSpace(
 {
     /// <inheritdoc cref="SpaceReport.IsHeldBySnapshots"/>
     public bool? IsHeldBySnapshots { get; init; }
+
+    /// <summary>Its disks that take writes, without the fast ones.</summary>
+    public IReadOnlyList<DiskSpaceLeft>? Disks { get; init; }
+
+    /// <summary>The share of the stored bytes that need not yield to <see cref="Pressed"/>.</summary>
+    public double? SparedShare { get; init; }
 }
 
 /// <param name="Nodes">The data nodes that it has covered.</param>
-public sealed record CleanupResult(IReadOnlyList<string> Nodes, long FreedBytes, string? Fault = null);
+public sealed record CleanupResult(IReadOnlyList<string> Nodes, long FreedBytes, string? Fault = null)
+{
+    /// <summary>The disks whose segments a snapshot holds. Null from a release that ends no retention.</summary>
+    public IReadOnlyList<string>? Snapshots { get; init; }
+
+    /// <summary>The disks whose file systems would not show a snapshot.</summary>
+    public IReadOnlyList<string>? Opaque { get; init; }
+}
 
 [JsonSerializable(typeof(SpaceReport))]
 [JsonSerializable(typeof(ListDeletedRequest))]

@@ -74,15 +74,24 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
         return ((long)content, (long)(deleted * content / Math.Max(1, replicas.Sum(r => r.UsedBytes))));
     }
 
+    private static DiskSpaceLeft? ToRoom(StorageNode storage, CompactionWorker disk) =>
+        disk.FindRoom(getsPartitions: storage.View.IsDiskSet) is var (bytes, isFilling)
+            ? new($"{storage.Id}", disk.MountPath, bytes, isFilling)
+            : null;
+
     private ProcessSpace Answer(SpaceQuestion question)
     {
         IReadOnlyList<StorageNode> nodes = view.Node.StorageNodes;
         var content = nodes.Select(ContentOf).ToList();
 
         // A fast disk that fills passes its content on to the slow ones.
-        var disks = nodes.Where(one => question.KeptShare >= 0 && !SetTiers.FastNodes(one.View.Layout).Contains(one.Id))
-            .SelectMany(one => one.Maintenance.Compaction)
-            .Select(disk => disk.NoteKept(Math.Min(1, question.KeptShare!.Value), question.IsGrowing)).ToList();
+        var slow = nodes.Where(one => !SetTiers.FastNodes(one.View.Layout).Contains(one.Id))
+            .SelectMany(one => one.Maintenance.Compaction, (one, disk) => (Node: one, Disk: disk)).ToList();
+        DiskSpaceLeft[] rooms = [.. slow.Select(one => ToRoom(one.Node, one.Disk)).OfType<DiskSpaceLeft>()];
+        StoreRoom? store = question.RoomBytes is { } bytes ? new(bytes, question.IsRoomAmple) : null;
+        var disks = slow.Where(_ => question.KeptShare >= 0)
+            .Select(one => one.Disk.NoteKept(Math.Min(1, question.KeptShare!.Value), question.IsGrowing, store))
+            .ToList();
         var metadata = ListMetadataDisks().Where(disk => disk.Total is > 0 and < long.MaxValue).ToList();
         return new ProcessSpace(
             [.. nodes.Select(one => $"{one.Id}")],
@@ -96,6 +105,8 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
             question.Cleanup is { } cleanup ? Follow(cleanup) : null)
         {
             IsHeldBySnapshots = nodes.Any(one => one.Disks.Any(disk => disk.IsHeldBySnapshots)) ? true : null,
+            Disks = rooms,
+            SparedShare = disks.Where(disk => disk.NeedsSpace).Min(disk => (double?)disk.SparedShare),
         };
     }
 

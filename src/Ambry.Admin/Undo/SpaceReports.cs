@@ -9,6 +9,11 @@ namespace Ambry.Admin.Undo;
 /// <summary>Divides the stored bytes into live ones, those kept for undo, and those that await compaction.</summary>
 internal static class SpaceReports
 {
+    private const int NamedMax = 20;
+
+    /// <summary>The clock of the process that sweeps may be ahead of this one.</summary>
+    private static readonly TimeSpan ClockMargin = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns null unless this process reaches every shard.</summary>
     /// <exception cref="IOException">The metadata store is unavailable.</exception>
     public static async ValueTask<SpaceReport?> AskAsync(ProcessView view, CancellationToken token)
@@ -32,9 +37,8 @@ internal static class SpaceReports
         CancellationToken token)
     {
         UndoPolicy? policy = store.Trash.Policy;
-        var usual = (await store.ListBucketsAsync(token))
-            .Where(bucket => !bucket.HasSetting(UndoPolicy.BucketSetting)).Select(bucket => bucket.Id).ToHashSet();
-        var horizons = tallies.Where(one => usual.Contains(one.Bucket)).Select(one => one.Tally.Horizon);
+        var buckets = (await store.ListBucketsAsync(token)).ToDictionary(bucket => bucket.Id);
+        var shortened = policy is null ? [] : await FindShortenedAsync(store, tallies, buckets, policy, now, token);
         long deleted = processes.Sum(one => one.DeletedBytes);
         long held = Math.Max(0, processes.Sum(one => one.StoredBytes) - deleted);
         long kept = Math.Min(held, KeptBytesOf(tallies));
@@ -45,11 +49,21 @@ internal static class SpaceReports
             tallies.Sum(one => one.Tally.Rows),
             deleted,
             (long)((policy?.Retention ?? processes.Min(one => one.Retention))?.TotalSeconds ?? 0),
-            policy?.Since is { } since ? horizons.Concat([since, now - policy.Retention]).Max() : null,
+            ReachWithout([]),
             policy?.Affordable < policy?.Retention ? (long)policy!.Affordable!.Value.TotalSeconds : null)
         {
             IsHeldBySnapshots = processes.Max(one => one.IsHeldBySnapshots),
+            Shortened = shortened.Count == 0 ? null : new(
+                [.. shortened.Values.OrderByDescending(one => one.ReachesBackTo).Take(NamedMax)],
+                shortened.Count,
+                ReachWithout(shortened)),
         };
+
+        DateTimeOffset? ReachWithout(Dictionary<BucketId, BucketReach> left) => policy?.Since is { } since
+            ? tallies.Where(one => !left.ContainsKey(one.Bucket)
+                    && buckets.GetValueOrDefault(one.Bucket)?.HasSetting(UndoPolicy.BucketSetting) == false)
+                .Select(one => one.Tally.Horizon).Concat([since, now - policy.Retention]).Max()
+            : null;
     }
 
     /// <summary>Saturates, because the sizes of copies have no bound.</summary>
@@ -66,5 +80,33 @@ internal static class SpaceReports
 
         void Add(string name, string unit, string about, Func<SpaceReport, long> read) => meter.CreateObservableGauge(
             name, () => latest() is { } now ? [new(read(now))] : Array.Empty<Measurement<long>>(), unit, about);
+    }
+
+    /// <summary>The buckets whose horizon lies within their retention, unless an erasure has put it there.</summary>
+    private static async Task<Dictionary<BucketId, BucketReach>> FindShortenedAsync(
+        ShardedMetadataStore store,
+        List<ShardTally> tallies,
+        Dictionary<BucketId, BucketRecord> live,
+        UndoPolicy policy,
+        DateTimeOffset now,
+        CancellationToken token)
+    {
+        var swept = tallies.Where(one => one.Tally.Horizon > (one.Tally.Erased ?? DateTimeOffset.UnixEpoch))
+            .ToLookup(one => one.Bucket, one => one.Tally.Horizon);
+        var deleted = swept.All(one => live.ContainsKey(one.Key))
+            ? []
+            : (await store.Trash.ListBucketsAsync(token)).ToDictionary(one => one.Record.Id, one => one.Record);
+        Dictionary<BucketId, BucketReach> found = [];
+        foreach (var horizons in swept)
+        {
+            BucketId id = horizons.Key;
+            if ((live.GetValueOrDefault(id) ?? deleted.GetValueOrDefault(id)) is { } bucket
+                && horizons.Max() > now - policy.RetentionOf(bucket) + ClockMargin)
+            {
+                found[id] = new(live.ContainsKey(id) ? bucket.Name : $"{bucket.Name}@{id.Value}", horizons.Max());
+            }
+        }
+
+        return found;
     }
 }

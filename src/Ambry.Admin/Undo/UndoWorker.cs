@@ -76,8 +76,11 @@ internal sealed class UndoWorker(ProcessView view, DiskSurvey disks, ILogger log
         long bytesMax = processes.Min(one => one.MetadataTotalBytes) / MetadataShare ?? long.MaxValue;
 
         _sweep ??= new TrashSweep(store, view.Time, logger);
+        double spared = processes.Min(one => one.Pressed is null ? null : (double?)(one.SparedShare ?? 0)) ?? 0;
+        _sweep.SparedBytes = (long)(spared * processes.Sum(one => one.StoredBytes));
         long released = await _sweep.RunAsync(tallies, policy, pressed, bytesMax, token);
-        if (released > 0 && pressed < policy.Retention && !_isPressed)
+        if (released > 0 && pressed < policy.Retention && !_isPressed
+            && SpaceReports.KeptBytesOf(tallies) > _sweep.SparedBytes)
         {
             _isPressed = true;
             Log.UndoShortened(logger, pressed.Value, policy.Retention);
@@ -104,9 +107,16 @@ internal sealed class UndoWorker(ProcessView view, DiskSurvey disks, ILogger log
 
         // An outdated total would overstate the share, and so the need for space.
         bool isGrowing = _answers is not null && added > _asked.Added;
-        long stored = kept == 0 ? 1 : (await disks.AskAsync(new(), token)).Processes.Sum(one => one.StoredBytes);
+        var processes = (await disks.AskAsync(new(), token)).Processes;
+        long stored = processes.Sum(one => one.StoredBytes);
+        var room = StoreRooms.Of(view.Node.Maps.Live.Current, [.. processes.SelectMany(one => one.Disks ?? [])]);
+        var question = new SpaceQuestion((double)kept / Math.Max(1, stored), isGrowing)
+        {
+            RoomBytes = room?.Bytes,
+            IsRoomAmple = room?.IsAmple == true,
+        };
         _asked = (view.Time.GetTimestamp(), added, kept);
-        return _answers = await disks.AskAsync(new((double)kept / Math.Max(1, stored), isGrowing), token);
+        return _answers = await disks.AskAsync(question, token);
     }
 
     /// <summary>Returns the policy that the disks ask for, also if a full metadata store cannot store it.</summary>

@@ -42,6 +42,9 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
         return ([.. shards.SelectMany(tallies => tallies ?? [])], !shards.Contains(null));
     }
 
+    /// <summary>The content that keeps its retention although a disk needs space. Small buckets get it.</summary>
+    public long SparedBytes { get; set; }
+
     /// <summary>Returns the number of released rows.</summary>
     /// <param name="pressed">The retention of a disk that needs the space; null for none.</param>
     /// <param name="storedBytesMax">The limit on the size of all rows.</param>
@@ -49,17 +52,20 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
         List<ShardTally> tallies, UndoPolicy policy, TimeSpan? pressed, long storedBytesMax, CancellationToken token)
     {
         // A clock that jumps ahead ends no retention, unless the space is needed.
-        var now = pressed is null ? _clock.Check(bypassesGovernance: false).Now : time.GetUtcNow();
+        var trusted = _clock.Check(bypassesGovernance: false).Now;
+        var now = pressed is null ? trusted : time.GetUtcNow();
         var buckets = (await metadata.ListBucketsAsync(token)).ToDictionary(bucket => bucket.Id);
+        var yielding = pressed is null ? [] : ChooseYielding(tallies, await FindHeldAsync(tallies, policy, now, token));
         List<(ShardTally Of, DateTimeOffset Before)> due = [];
         foreach (var one in tallies.Where(one => one.Tally.Rows > 0))
         {
             var retention = policy.RetentionOf(
                 buckets.GetValueOrDefault(one.Bucket) ?? await FindDeletedAsync(one.Bucket, token));
-            retention = pressed < retention ? pressed.Value : retention;
-            var before = pressed is not null && one.Tally.Oldest > now + SkewMax
+            bool yields = yielding.Contains(one.Bucket);
+            retention = yields && pressed < retention ? pressed.Value : retention;
+            var before = yields && one.Tally.Oldest > now + SkewMax
                 ? DateTimeOffset.MaxValue
-                : Floor(now - retention, retention / Batches);
+                : Floor((yields ? now : trusted) - retention, retention / Batches);
             if (one.Tally.Oldest < before)
             {
                 due.Add((one, before));
@@ -146,6 +152,27 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
             WorkerStatus.Fail(fault.Message);
             return default;
         }
+    }
+
+    /// <summary>The buckets that keep most, until the others and the held rows fit into the spared bytes.</summary>
+    private HashSet<BucketId> ChooseYielding(List<ShardTally> tallies, HashSet<ShardTally> held)
+    {
+        HashSet<BucketId> chosen = [];
+        double rest = tallies.Sum(BytesOf);
+        foreach (var (bucket, bytes) in tallies.Where(one => !held.Contains(one))
+            .AggregateBy(one => one.Bucket, 0.0, (sum, one) => sum + BytesOf(one)).OrderByDescending(one => one.Value))
+        {
+            if (rest > SparedBytes || SparedBytes == 0)
+            {
+                chosen.Add(bucket);
+                rest -= bytes;
+            }
+        }
+
+        return chosen;
+
+        // A row's own size stands for the records of its blob, which are all that an empty object takes.
+        static double BytesOf(ShardTally one) => (double)(ulong)one.Tally.ContentBytes + one.Tally.StoredBytes;
     }
 
     /// <summary>

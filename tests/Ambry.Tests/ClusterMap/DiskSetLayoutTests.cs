@@ -10,6 +10,22 @@ namespace Ambry.Tests.ClusterMap;
 
 public sealed class DiskSetLayoutTests
 {
+    /// <summary>A room of 0 stands for a disk that does not answer.</summary>
+    [Theory]
+    [InlineData("4000 4000 400 4000 4000", 4000L, 5)]
+    [InlineData("1500 400 1500 400", 400L, 4)]
+    [InlineData("900 0 0 900", null, 4)]
+    [InlineData("900 900 900 900 5 7", 7L, 2, 2, 2)]
+    public void The_room_of_a_set_is_that_of_its_best_disks_for_all_copies(
+        string rooms, long? best, params int[] perMachine)
+    {
+        ClusterLayout layout = Set(perMachine);
+        var byNode = layout.HardwareLayout.Datacenters[0].DataNodes.Select(n => new DataNodeId(n.Hostname, n.Port))
+            .Zip(rooms.Split(' ').Select(long.Parse)).ToDictionary();
+
+        SetRoom.FindBest(layout, node => byNode[node] is > 0 and var room ? room : null).ShouldBe(best);
+    }
+
     [Theory]
     [InlineData("2+1", 1, 0, 3)]
     [InlineData("2+2", 2, 0, 4)]

@@ -72,6 +72,31 @@ public sealed class UndoTests : IAsyncLifetime
         after.Horizon.ShouldBe(before.Rows[14].Removal.At);
     }
 
+    [Theory]
+    [InlineData(100_000, 0)]
+    [InlineData(20_000, 20)]
+    [InlineData(10, 21)]
+    public async Task A_disk_gets_its_space_from_the_bucket_that_keeps_most(long sparedBytes, int released)
+    {
+        await _world.Store.CreateBucketAsync("quiet", "owner", "here", default);
+        var quiet = ObjectsWorld.Path("key", "quiet");
+        await _world.Store.PutObjectAsync(quiet, ObjectsWorld.Request(_world.Content([1])), default);
+        await _world.Store.DeleteObjectAsync(quiet, ObjectsWorld.Deletion, default);
+        for (int i = 0; i <= 20; i++)
+        {
+            await _world.PutWellAsync("busy", new byte[2000]);
+        }
+
+        var sweep = new TrashSweep(Store, _world.Routing.Time, NullLogger.Instance) { SparedBytes = sparedBytes };
+        await Store.GetIdentityAsync(default);
+        _world.Routing.Time.Advance(TimeSpan.FromMinutes(2));
+        var (tallies, _) = await TrashSweep.ReadAsync(Store, default);
+
+        (await sweep.RunAsync(tallies, Store.Trash.Policy!, TimeSpan.FromMinutes(1), long.MaxValue, default))
+            .ShouldBe(released);
+        (await ListAsync()).Rows.Count.ShouldBe(released == 0 ? 20 : 0);
+    }
+
     [Fact]
     public async Task A_pause_keeps_nothing_and_moves_the_horizon_past_it()
     {

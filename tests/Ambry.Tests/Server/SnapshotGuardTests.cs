@@ -84,6 +84,21 @@ public sealed class SnapshotGuardTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_filling_disk_asks_nothing_of_undo_while_the_set_can_write_elsewhere()
+    {
+        await FillAsync(BlockSharing.None);
+        var (bytes, isFilling) = Worker.FindRoom(getsPartitions: true).ShouldNotBeNull();
+        isFilling.ShouldBeTrue();
+
+        Worker.NoteKept(share: 0.33, isGrowing: false, new(bytes, IsAmple: false)).NeedsSpace.ShouldBeTrue();
+        Worker.NoteKept(share: 0.33, isGrowing: false, new(1 << 30, IsAmple: true)).ShouldBe(default);
+
+        // Without a planner, the partitions of a full disk would lose a replica.
+        Worker.FindRoom(getsPartitions: false);
+        Worker.NoteKept(share: 0.33, isGrowing: false, new(1 << 30, IsAmple: true)).NeedsSpace.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Undo_yields_during_a_long_round_until_a_snapshot_is_taken()
     {
         await FillAsync(BlockSharing.Visible);

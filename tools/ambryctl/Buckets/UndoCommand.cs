@@ -62,15 +62,23 @@ internal static class UndoCommand
             + "for compaction. A disk that was refilled or away skews these until its next compaction.";
         yield return space switch
         {
-            { ReachesBackTo: { } time } => $"Undo reaches back to {Formats.Time(time)}, and keeps "
+            { ReachesBackTo: { } time } =>
+                $"Undo reaches back to {Formats.Time(space.Shortened?.OthersReachBackTo ?? time)}, and keeps "
                 + $"{Formats.Count(space.KeptObjects, "object")} for up to {ToText(space.RetentionSeconds)}.",
             { Undo: "paused" } => "Undo is paused until every metadata replica answers and has room.",
             { RetentionSeconds: 0 } => "Undo is off, because deletedRetention is 0s.",
             _ => "Undo is off; `ambryctl undo enable` turns it on.",
         };
+        if (space.Shortened is var (buckets, count, _))
+        {
+            yield return $"But {Formats.Count(count, "bucket")} lost objects before the end of the retention: "
+                + string.Join(", ", buckets.Select(one => $"{one.Bucket} until {Formats.Time(one.ReachesBackTo)}"))
+                + (count > buckets.Count ? ", and more." : ".");
+        }
+
         if (space.AffordableSeconds is { } seconds)
         {
-            yield return $"But a disk is filling up, so a large deletion can be undone for only {ToText(seconds)}.";
+            yield return $"The store is filling up, so the buckets that keep most may keep only {ToText(seconds)}.";
         }
 
         if (space.KeptBytes > 0)

@@ -55,10 +55,18 @@ const enable = () =>
         { label: "Turn on", submit: () => admin(ENABLE) },
     );
 
-function reach({ undo, reachesBackTo, retentionSeconds, affordableSeconds }) {
+function reach({ undo, reachesBackTo, retentionSeconds, affordableSeconds, shortened }) {
     if (undo !== "on")
         return undo === "off" ? "Undo is off." : "Undo is paused until every metadata replica answers and has room.";
-    return `${time(reachesBackTo)}, and at most ${duration(retentionSeconds)}.${affordableSeconds == null ? "" : ` A disk is filling up, so a large deletion stays for only ${duration(affordableSeconds)}.`}`;
+    const lost = shortened?.buckets.map((one) => `${one.bucket} until ${time(one.reachesBackTo)}`).join(", ");
+    return [
+        `${time(shortened?.othersReachBackTo ?? reachesBackTo)}, and at most ${duration(retentionSeconds)}.`,
+        shortened && `But ${count(shortened.count, "bucket")} lost objects before the end of the retention: ${lost}.`,
+        affordableSeconds != null &&
+            `The store is filling up, so the buckets that keep most may keep only ${duration(affordableSeconds)}.`,
+    ]
+        .filter(Boolean)
+        .join(" ");
 }
 
 export const spaceCard = ({ space }) =>
