@@ -137,6 +137,24 @@ def four_drives_with_one_missing_and_one_stale_give_the_same_answers():
     four().take_over("on-degraded", stays={"d4/plain/stale/deleted"})
 
 
+@long_check
+def an_erasure_names_the_files_of_MinIO_until_they_are_freed():
+    minio = Owner("erased", "data").start()
+    make_bucket(minio.s3, "plain")
+    for key in ("kept", "secret"):
+        put(minio.s3, "plain", key, content(key, 300 * KIB))
+    minio.retire()
+    with Successor("on-erased", minio) as ambry:
+        assert not ambry.settle()
+        erase = functools.partial(ambry.ctl, "undo", "erase", "plain", "--overwrite", "--yes")
+        erase().exits(0)
+        delete(ambry.s3, "plain", "secret")
+        said = erase().exits(1).output()
+        assert "MinIO's files still hold plain/secret" in said and "plain/kept" not in said, said
+        ambry.free().succeeds()
+        erase().exits(0)
+
+
 def another_store_imports_two_pools_with_three_sets_and_refuses_a_part_of_them():
     filled = Filled("pools", "a{1...18}", "b{1...9}")
     minio = filled.minio

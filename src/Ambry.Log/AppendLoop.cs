@@ -319,7 +319,7 @@ internal sealed class AppendLoop
             await CommitAsync(sync: true);
             if (_writer.HasRecordsInTail)
             {
-                await _writer.RollAsync();
+                await _writer.RollAsync(startsSmall: true);
                 Volatile.Write(ref _usedTailBytes, _writer.TailBytes);
             }
 

@@ -102,7 +102,7 @@ public interface IAppendLog : IAsyncDisposable
 
     /// <summary>
     /// Starts a new segment, so that the current tail can be rewritten. May use the headroom kept for deletes and
-    /// compaction. Does nothing if the tail is empty.
+    /// compaction. Does nothing if the tail is empty. The new segment is as small as the first of a new log.
     /// </summary>
     /// <exception cref="LogFullException">There is no space for a segment; the log is unchanged.</exception>
     ValueTask SealTailAsync(CancellationToken token);

@@ -223,11 +223,14 @@ internal sealed class LogWriter(
     /// Starts the next segment. Everything written must be synced before: recovery relies on only the newest segment
     /// having an unsynced tail.
     /// </summary>
-    public async ValueTask RollAsync()
+    /// <param name="startsSmall">Whether the segments begin to double anew, as in a new log.</param>
+    public async ValueTask RollAsync(bool startsSmall = false)
     {
         Protocol.Invariant.Check(!_dirty && _gathered == 0);
         Protocol.Invariant.Check(_tail.Number + 1 < LogSegmentState.FirstCompactedNumber);
-        SegmentHeader header = new(recovered.LogId, _tail.Number + 1, options.SegmentBytesAfter(_tail), LastLsn + 1);
+        long bytes = options.SegmentBytesAfter(_tail);
+        bytes = startsSmall ? Math.Min(bytes, options.FirstSegmentBytesOn(disk)) : bytes;
+        SegmentHeader header = new(recovered.LogId, _tail.Number + 1, bytes, LastLsn + 1);
         LogSegment next = await SegmentFiles.CreateAsync(
             disk, folder, header, options.Preallocate, recovered.Pool, CancellationToken.None);
         (LogSegment left, long end) = (_tail, _offset);

@@ -4,6 +4,6 @@ namespace Ambry.Protocol;
 /// <param name="DeletedAt">The router's timestamp; the same on every replica.</param>
 public sealed record DeleteBlobRequest(BlobId Id, DateTimeOffset DeletedAt)
 {
-    /// <summary>The time of a delete whose content needs no retention: every retention from then has ended.</summary>
+    /// <summary>The time of a delete whose content needs no retention, however long the configured one is.</summary>
     public static DateTimeOffset LongAgo => DateTimeOffset.UnixEpoch;
 }

@@ -21,6 +21,7 @@ public sealed class CompactionWorker
     private const int NearlyFullCostMax = 16;
 
     private static readonly StatsBasedPolicy NearlyFullPolicy = new(freedShareMin: 1, NearlyFullCostMax);
+    private static readonly ErasurePolicy Erasure = new();
 
     private readonly HostedDisk _disk;
     private readonly SpacePressure _pressure;
@@ -102,18 +103,41 @@ public sealed class CompactionWorker
             : null;
     }
 
-    /// <summary>Seals the tail segments that have enough garbage, so that a round can compact them.</summary>
-    internal async Task LeaveTailsAsync(CancellationToken token)
+    /// <summary>Compacts all that an erasure can free, with the tail segments, after any running round.</summary>
+    internal async Task<CompactionRound> RunWithTailsAsync(CancellationToken token)
     {
+        // The sealed segments go first, because only a disk with room gets small new tails.
+        CompactionRound first = await RunAsync();
         foreach (BlobStore store in _disk.Replicas.Where(r => r.IsRunning).Select(r => r.Store).OfType<BlobStore>())
         {
-            await LeaveTailAsync(store, token);
+            await LeaveTailAsync(store, shrinks: true, token);
+        }
+
+        return new([.. (await RunAsync()).Stores.Select(last => first.Stores
+            .Where(one => one.Partition == last.Partition).Aggregate(last, (sum, one) => sum with
+            {
+                Cycles = sum.Cycles + one.Cycles,
+                BytesCopied = sum.BytesCopied + one.BytesCopied,
+                BytesFreed = sum.BytesFreed + one.BytesFreed,
+            }))]);
+
+        async Task<CompactionRound> RunAsync()
+        {
+            while (true)
+            {
+                if (await TryRunAsync(Erasure, only: null, token) is { } round)
+                {
+                    return round;
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), _time, token);
+            }
         }
     }
 
     /// <summary>Compacts the stores that may have garbage; returns how many cycles that took.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token) =>
-        (await TryRunAsync(all: false, only: null, token))?.Cycles ?? 0;
+        (await TryRunAsync(requested: null, only: null, token))?.Cycles ?? 0;
 
     /// <summary>
     /// Runs a round when the disk has filled by another step, and then as often as its shortened retention passes. One
@@ -136,7 +160,7 @@ public sealed class CompactionWorker
         bool isDue = _filling is not { } last || affordable < last.Affordable
             || _time.GetElapsedTime(last.At) >= affordable;
         long started = _time.GetTimestamp();
-        if (!isDue || await TryRunAsync(all: false, only: null, token) is not { } round)
+        if (!isDue || await TryRunAsync(requested: null, only: null, token) is not { } round)
         {
             return 0;
         }
@@ -147,13 +171,15 @@ public sealed class CompactionWorker
 
     /// <summary>Compacts every store thoroughly, due or not. Returns null if another round is running.</summary>
     public ValueTask<CompactionRound?> TryRunNowAsync(CancellationToken token) =>
-        TryRunAsync(all: true, only: null, token);
+        TryRunAsync(StatsBasedPolicy.Thorough, only: null, token);
 
     /// <summary>The same for the store of one partition.</summary>
     internal ValueTask<CompactionRound?> TryRunNowAsync(PartitionId partition, CancellationToken token) =>
-        TryRunAsync(all: true, partition, token);
+        TryRunAsync(StatsBasedPolicy.Thorough, partition, token);
 
-    private async ValueTask<CompactionRound?> TryRunAsync(bool all, PartitionId? only, CancellationToken token)
+    /// <param name="requested">The policy of a round that an operator has asked for, which covers all stores.</param>
+    private async ValueTask<CompactionRound?> TryRunAsync(
+        ICompactionPolicy? requested, PartitionId? only, CancellationToken token)
     {
         if (Interlocked.Exchange(ref _running, 1) != 0)
         {
@@ -184,10 +210,10 @@ public sealed class CompactionWorker
                     store.LimitRetention(account, _retention);
                 }
 
-                if (all || (IsDue(replica, store) && !IsResting(replica, store)))
+                if (requested is not null || (IsDue(replica, store) && !IsResting(replica, store)))
                 {
                     await ReleaseReserveAsync(isForCycle: false);
-                    done.Add(await CompactAsync(replica, store, all, token));
+                    done.Add(await CompactAsync(replica, store, requested, token));
                 }
             }
 
@@ -282,13 +308,12 @@ public sealed class CompactionWorker
     }
 
     private async ValueTask<StoreCompaction> CompactAsync(
-        HostedReplica replica, BlobStore store, bool all, CancellationToken token)
+        HostedReplica replica, BlobStore store, ICompactionPolicy? requested, CancellationToken token)
     {
         // An explicitly requested round reclaims space at any cost.
-        all |= HasNoRoom;
-        ICompactionPolicy policy = all ? StatsBasedPolicy.Thorough
+        ICompactionPolicy policy = requested ?? (HasNoRoom ? StatsBasedPolicy.Thorough
             : _options.CompactionFollowsWrites && IsNearlyFull ? NearlyFullPolicy
-            : _options.CompactionPolicy;
+            : _options.CompactionPolicy);
         var done = new StoreCompaction(replica.Partition, PeerError.None, 0, 0, 0, 0);
         try
         {
@@ -301,7 +326,7 @@ public sealed class CompactionWorker
                     done = done with { Error = PeerError.None };
                 }
 
-                await LeaveTailAsync(store, token);
+                await LeaveTailAsync(store, shrinks: false, token);
             }
 
             done = await CompactUntilContentAsync(replica, store, policy, done, token);
@@ -317,13 +342,14 @@ public sealed class CompactionWorker
     }
 
     /// <summary>Only with room for the new tail and for the live records of the old one.</summary>
-    private async ValueTask LeaveTailAsync(BlobStore store, CancellationToken token)
+    private async ValueTask LeaveTailAsync(BlobStore store, bool shrinks, CancellationToken token)
     {
         if (!_snapshots.HoldsSpace
             && await store.CollectStatisticsAsync(_throttle, token) is { Segments: [.., var tail] } statistics
-            && (store.FreeBytesMin is null || _disk.Disk!.FreeBytes >= store.SegmentBytes + tail.ValidBytes))
+            && (store.FreeBytesMin is null || _disk.Disk!.FreeBytes >= store.SegmentBytes + tail.ValidBytes)
+            && !await store.TrySealTailAsync(statistics, token) && shrinks)
         {
-            await store.TrySealTailAsync(statistics, token);
+            await store.TryShrinkTailAsync(statistics, token);
         }
     }
 
@@ -359,7 +385,7 @@ public sealed class CompactionWorker
 
             // Newer garbage waits for the next round. A steady supply of it would keep the other stores waiting.
             if (done.Error != PeerError.None || done.Cycles == cycles || IsDue(replica, store)
-                || (policy != StatsBasedPolicy.Thorough && IsResting(replica, store)))
+                || (policy != StatsBasedPolicy.Thorough && policy != Erasure && IsResting(replica, store)))
             {
                 break;
             }

@@ -1,4 +1,5 @@
 using Ambry.Protocol;
+using Ambry.Store.Compaction;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Server;
@@ -23,6 +24,10 @@ public sealed class NodeMaintenance
     }
 
     public IReadOnlyList<CompactionWorker> Compaction => [.. _disks.Select(d => d.Compaction)];
+
+    /// <summary>The disk space of all segments, with the unused part of the tails.</summary>
+    public long SegmentBytes => _disks.SelectMany(one => one.Disk.Replicas)
+        .Sum(replica => replica.Store?.Segments.Sum(one => one.IsTail ? one.SizeBytes : one.UsedBytes) ?? 0);
 
     /// <summary>Empty if the scrubber is disabled.</summary>
     public IReadOnlyList<ScrubWorker> Scrub => [.. _disks.Select(d => d.Scrub).OfType<ScrubWorker>()];
@@ -53,23 +58,46 @@ public sealed class NodeMaintenance
             : new CompactionRound([]);
 
     /// <summary>Compacts all stores with their tail segments, after any round that is running.</summary>
-    public async Task<CompactionRound> CompactWithTailsAsync(CancellationToken token)
+    public async Task<CompactionRound> CompactWithTailsAsync(CancellationToken token) => new(
+        [.. (await Task.WhenAll(Compaction.Select(one => one.RunWithTailsAsync(token)))).SelectMany(r => r.Stores)]);
+
+    /// <summary>Ends the retention of deleted S3 content, so that it can be overwritten and compacted.</summary>
+    /// <param name="selects">Null for all of it.</param>
+    /// <exception cref="IOException">A replica is out of service, or takes no record.</exception>
+    public Task EndRetentionAsync(BlobSelector? selects, CancellationToken token)
     {
-        return new([.. (await Task.WhenAll(Compaction.Select(RunAsync))).SelectMany(round => round.Stores)]);
+        return _options.ObjectAccount is { } account
+            ? Task.WhenAll(_disks.Select(one => EndAsync(one.Disk, account)))
+            : Task.CompletedTask;
 
-        async Task<CompactionRound> RunAsync(CompactionWorker worker)
+        async Task EndAsync(HostedDisk disk, ushort account)
         {
-            await worker.LeaveTailsAsync(token);
-            while (true)
+            foreach (HostedReplica replica in disk.Replicas)
             {
-                if (await worker.TryRunNowAsync(token) is { } round)
+                PeerError error = replica is { IsRunning: true, Store: { } store }
+                    ? await store.EndRetentionAsync(account, selects, token)
+                    : PeerError.ReplicaUnavailable;
+                if (error != PeerError.None)
                 {
-                    return round;
+                    throw new IOException($"partition {replica.Partition} still retains content: {error}");
                 }
-
-                await Task.Delay(TimeSpan.FromMilliseconds(200), _time, token);
             }
         }
+    }
+
+    /// <summary>Returns the disks that snapshots hold, with true, and those that would not show one.</summary>
+    public async Task<List<(string MountPath, bool IsSeen)>> FindSnapshotsAsync()
+    {
+        List<(string, bool)> found = [];
+        foreach (HostedDisk disk in _disks.Select(one => one.Disk))
+        {
+            if (await disk.Snapshots!.HasAnyAsync() is not false and var isSeen)
+            {
+                found.Add((disk.MountPath, isSeen == true));
+            }
+        }
+
+        return found;
     }
 
     /// <summary>Overwrites all deleted content that is past its retention, without a rate limit.</summary>

@@ -69,6 +69,14 @@ internal sealed class SnapshotGuard(HostedDisk host, TimeProvider time)
         return _survey is null ? null : !_keepsUndo;
     });
 
+    /// <summary>Whether a snapshot holds any segment, however full the disk is; null if that would not show.</summary>
+    public async ValueTask<bool?> HasAnyAsync() => Sharing switch
+    {
+        BlockSharing.None => false,
+        BlockSharing.Hidden => Locked(() => _balance.IsHeld) ? true : null,
+        _ => (await FindSharedAsync([.. Segments().Select(one => PathOf(one.Replica, one.Segment.Number))])).Count > 0,
+    };
+
     /// <summary>Returns once after a release whether the stores must be scanned again.</summary>
     public bool TakeRelease() => Locked(() => Interlocked.Exchange(ref _hasReleased, false));
 

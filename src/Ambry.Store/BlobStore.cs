@@ -51,6 +51,7 @@ public sealed class BlobStore : IAsyncDisposable
     private readonly MaintenanceRunner _maintenance;
     private readonly Compactor _compactor;
     private readonly HardDeleter _hardDeleter;
+    private readonly RetentionEnder _retentionEnder;
     private readonly Scrubber _scrubber;
     private readonly StatisticsScanner _statistics;
     private readonly CopyFinder _copies;
@@ -76,6 +77,7 @@ public sealed class BlobStore : IAsyncDisposable
         _maintenance = new MaintenanceRunner(services, _lifecycle);
         _compactor = new Compactor(services, _data, _maintenance, blobLocks, _seal);
         _hardDeleter = new HardDeleter(services, _data, _maintenance, blobLocks);
+        _retentionEnder = new RetentionEnder(services, _data, _maintenance, appender, _reader);
         _scrubber = new Scrubber(services, _lifecycle, _data, _maintenance);
         _statistics = new StatisticsScanner(services, _data, _maintenance);
         _copies = new CopyFinder(services, _lifecycle, _data, _scrubber.Times);
@@ -307,6 +309,11 @@ public sealed class BlobStore : IAsyncDisposable
     /// </summary>
     public void LimitRetention(ushort account, TimeSpan retention) => _services.Retention.Limit(account, retention);
 
+    /// <summary>Durably ends the retention of the blobs that one account has deleted so far.</summary>
+    /// <param name="selects">Null for all of them.</param>
+    public ValueTask<PeerError> EndRetentionAsync(ushort account, BlobSelector? selects, CancellationToken token) =>
+        _retentionEnder.EndAsync(account, selects, token);
+
     /// <summary>
     /// Measures the used and live bytes, or returns null if the store is not running. Valid bytes are never
     /// underestimated, so a policy cannot choose a compaction that frees nothing.
@@ -328,6 +335,10 @@ public sealed class BlobStore : IAsyncDisposable
     /// </summary>
     public ValueTask<bool> TrySealTailAsync(StoreStatistics statistics, CancellationToken token) =>
         _compactor.TrySealTailAsync(statistics, token);
+
+    /// <summary>Seals a large tail segment that has few live bytes, so that a small one takes its place.</summary>
+    public ValueTask<bool> TryShrinkTailAsync(StoreStatistics statistics, CancellationToken token) =>
+        _compactor.TryShrinkTailAsync(statistics, token);
 
     /// <summary>
     /// Erases about <paramref name="maxBytes"/> of blobs whose deletes follow an LSN and are past the retention.

@@ -26,17 +26,19 @@ internal static class LifetimeRules
     /// </summary>
     public const long CompositeRetentionMillis = 24L * 60 * 60 * 1000;
 
-    /// <summary>The retention of a deleted blob of this kind.</summary>
-    public static long RetentionMillisOf(BlobKind kind, long retentionMillis) =>
-        kind is BlobKind.Composite or BlobKind.Loan
-            ? Math.Max(retentionMillis, CompositeRetentionMillis)
-            : retentionMillis;
+    /// <summary>The time of <see cref="DeleteBlobRequest.LongAgo"/>. A long retention would reach back to it.</summary>
+    public const long UnretainedMillis = 0;
+
+    /// <summary>The retention of a deleted blob.</summary>
+    public static long RetentionMillisOf(in IndexEntry deletion, long retentionMillis) =>
+        deletion.TimeMillis == UnretainedMillis ? 0
+        : deletion.Id.Kind is BlobKind.Composite or BlobKind.Loan ? Math.Max(retentionMillis, CompositeRetentionMillis)
+        : retentionMillis;
 
     /// <summary>Whether a deleted blob can still be undeleted, and read on request.</summary>
     /// <param name="deletion">Its newest record.</param>
     public static bool IsRetained(in IndexEntry deletion, long nowMillis, TimeSpan retention) =>
-        nowMillis - deletion.TimeMillis
-            <= RetentionMillisOf(deletion.Id.Kind, (long)retention.TotalMilliseconds);
+        nowMillis - deletion.TimeMillis <= RetentionMillisOf(deletion, (long)retention.TotalMilliseconds);
 
     /// <summary>Returns the later of two expiries. "Never" is the latest and null the earliest.</summary>
     public static long Later(long? left, long right) =>

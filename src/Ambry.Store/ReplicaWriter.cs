@@ -37,8 +37,9 @@ internal sealed class ReplicaWriter(
             async () => change = await ApplyLockedAsync(entry, token),
             token);
         if (error == PeerError.None && change.Record is DeleteRecord
-            && services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
-                > services.Options.DeletedRetention.TotalMilliseconds)
+            && (entry.OperationTime == DeleteBlobRequest.LongAgo
+                || services.Clock.NowMillis - UnixMillis.From(entry.OperationTime)
+                    > services.Options.DeletedRetention.TotalMilliseconds))
         {
             Interlocked.Increment(ref _overdueDeletes);
         }

@@ -6,8 +6,10 @@ using Ambry.Disks;
 using Ambry.Metadata;
 using Ambry.Node;
 using Ambry.Node.Peers;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Server;
+using Ambry.Store.Compaction;
 
 namespace Ambry.Admin.Undo;
 
@@ -73,6 +75,9 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
         long deleted = storage.DeletedBytes + storage.SlackBytes;
         return ((long)content, (long)(deleted * content / Math.Max(1, replicas.Sum(r => r.UsedBytes))));
     }
+
+    private static BlobSelector? ToSelector(ErasedKeys keys) =>
+        keys.Bucket is { } bucket ? new WrittenKeys(bucket, keys.Prefix ?? "", keys.IsKey).Covers : null;
 
     private static DiskSpaceLeft? ToRoom(StorageNode storage, CompactionWorker disk) =>
         disk.FindRoom(getsPartitions: storage.View.IsDiskSet) is var (bytes, isFilling)
@@ -144,8 +149,17 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
         try
         {
             IReadOnlyList<StorageNode> nodes = view.Node.StorageNodes;
+
+            // Overwriting and compaction end the sharing of blocks that shows a snapshot.
+            var snapshots = (await Task.WhenAll(nodes.Select(one => one.Maintenance.FindSnapshotsAsync())))
+                .Zip(nodes, (found, one) => found.Select(disk => (disk.IsSeen, Name: $"{disk.MountPath} of {one.Id}")))
+                .SelectMany(found => found).ToLookup(disk => disk.IsSeen, disk => disk.Name);
             long[] freed = await Task.WhenAll(nodes.Select(CleanOneAsync));
-            result = new([.. nodes.Select(one => $"{one.Id}")], freed.Sum());
+            result = new([.. nodes.Select(one => $"{one.Id}")], freed.Sum())
+            {
+                Snapshots = [.. snapshots[true]],
+                Opaque = [.. snapshots[false]],
+            };
         }
         catch (Exception fault)
         {
@@ -161,7 +175,13 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
         async Task<long> CleanOneAsync(StorageNode storage)
         {
             CancellationToken token = node.Lifetime.Stopping;
-            var round = cleanup.Compacts ? await storage.Maintenance.CompactWithTailsAsync(token) : null;
+            long before = storage.Maintenance.SegmentBytes;
+            var round = cleanup.Compacts ? await CompactAsync(storage, token) : null;
+            if (cleanup is { Compacts: false, Keys: { } keys })
+            {
+                await storage.Maintenance.EndRetentionAsync(ToSelector(keys), token);
+            }
+
             if (cleanup.Overwrites)
             {
                 await storage.Maintenance.OverwriteDeletedAsync(token);
@@ -169,7 +189,19 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
 
             return round is { Failed: > 0 }
                 ? throw new IOException($"{round.Failed} partitions of {storage.Id} were not compacted")
-                : round?.BytesFreed ?? 0;
+                : before - storage.Maintenance.SegmentBytes;
+        }
+
+        // A disk that is too full for further tombstones gets room from the first round.
+        async Task<CompactionRound> CompactAsync(StorageNode storage, CancellationToken token)
+        {
+            if (cleanup.Keys is { } keys)
+            {
+                await storage.Maintenance.TryCompactAsync(token);
+                await storage.Maintenance.EndRetentionAsync(ToSelector(keys), token);
+            }
+
+            return await storage.Maintenance.CompactWithTailsAsync(token);
         }
     }
 

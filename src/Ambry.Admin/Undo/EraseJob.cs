@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Jobs;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Undo;
 using Ambry.Objects.Undo;
 using Ambry.Protocol;
@@ -9,7 +10,7 @@ namespace Ambry.Admin.Undo;
 
 /// <summary>
 /// Gives up deleted objects for good. To overwrite or compact, it then waits until their blobs are deleted on every
-/// replica. That clean-up covers all content past its retention, so a second job completes an interrupted one.
+/// replica. That clean-up covers all deleted content of the keys, so a second job completes an interrupted one.
 /// </summary>
 /// <param name="id">Only this row; null for all.</param>
 internal sealed class EraseJob(
@@ -20,9 +21,10 @@ internal sealed class EraseJob(
     private const string Held = "held by copies";
     private const string Retained = "retained by disks";
     private const string Unchecked = "unchecked";
+    private const string Elsewhere = "out of reach";
 
-    private const string FreedNote = "'bytes freed' counts the log space that this job compacted on all replicas, with "
-        + "unused ends of segments; it omits background compaction";
+    private const string FreedNote = "'bytes freed' is what the segments of all replicas have shrunk by during this "
+        + "job's compaction; it omits background compaction";
 
     /// <summary>Each round frees one link of a chain of references.</summary>
     private const int RoundsMax = 8;
@@ -31,6 +33,7 @@ internal sealed class EraseJob(
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(15);
 
+    private readonly HashSet<BucketId> _sent = [];
     private bool _hasNoted;
 
     private ShardedMetadataStore Store => view.Store;
@@ -40,7 +43,7 @@ internal sealed class EraseJob(
         job.Count("erased", 0);
         foreach (TrashRange range in ranges)
         {
-            if (request.Overwrite)
+            if (request is { Overwrite: true, All: false })
             {
                 await RetryAsync(() => ReportGapAsync(job, range.Bucket, token), token);
             }
@@ -48,36 +51,21 @@ internal sealed class EraseJob(
             await EraseAsync(job, range, token);
         }
 
+        if (request.Overwrite || !request.All)
+        {
+            await RetryAsync(() => ReportOthersAsync(job, token), token);
+        }
+
         if (request.DryRun)
         {
             return new JobResult(IsClean: true, "dry run, nothing was changed");
         }
 
-        bool cleans = request.Overwrite || request.All;
-        if (cleans || _hasNoted)
-        {
-            await RetryAsync(() => WaitForGarbageAsync(token), token);
-        }
-
-        if (request.Overwrite)
-        {
-            // A replica that lacks a delete would report the blob as live.
-            await WaitForReplicasAsync(token);
-        }
-
-        if (request.Overwrite || _hasNoted)
-        {
-            await RetryAsync(() => ReportRemainsAsync(job, token), token);
-        }
-
-        if (cleans)
-        {
-            await CleanDisksAsync(job, token);
-        }
+        await FinishAsync(job, token);
 
         // A deleted bucket keeps its name while the command must be repeated.
         bool isWhole = job.CountOf("newer") == 0
-            && (!request.Overwrite || job.CountOf(Held) + job.CountOf(Retained) + job.CountOf(Unchecked) == 0);
+            && (!request.Overwrite || new[] { Held, Retained, Unchecked, Elsewhere }.Sum(job.CountOf) == 0);
         foreach (TrashRange range in ranges.Where(range => range.Prefix.IsEmpty && isWhole))
         {
             if (await Store.Trash.FindDeletedAsync(range.Bucket.Id, token) is not null)
@@ -86,7 +74,7 @@ internal sealed class EraseJob(
             }
         }
 
-        return !request.Overwrite ? new(IsClean: true, cleans ? FreedNote : "compaction returns the space")
+        return !request.Overwrite ? new(IsClean: true, request.All ? FreedNote : "compaction returns the space")
             : !isWhole ? new(IsClean: false, "some content remains; the rest is overwritten on every replica")
             : job.CountOf("erased") > 0 ? new(IsClean: true, "the erased objects are overwritten on every replica")
             : new(IsClean: true, "undo kept no such object; earlier erasures are overwritten, but the copies of "
@@ -101,6 +89,42 @@ internal sealed class EraseJob(
         }
     }
 
+    private async Task FinishAsync(AdminJob job, CancellationToken token)
+    {
+        bool cleans = request.Overwrite || request.All;
+        if (cleans || _hasNoted)
+        {
+            await RetryAsync(() => WaitForGarbageAsync(token), token);
+        }
+
+        if (request.Overwrite)
+        {
+            // A replica that lacks a delete would report the blob as live, and would not end its retention.
+            await WaitForReplicasAsync(token);
+        }
+
+        if (cleans)
+        {
+            var keys = request.All ? new ErasedKeys() : new(ranges[0].Bucket.Name, request.Prefix, ranges[0].IsKey);
+            var cleanup = new DiskCleanup($"{job.Id}-end", Overwrites: false, Compacts: request.All) { Keys = keys };
+            var results = await CleanDisksAsync(job, cleanup, token);
+            Add(job, "bytes freed", request.All ? results.Sum(one => one.FreedBytes) : 0);
+            ReportDisks(job, results);
+        }
+
+        // Only the blobs that are gone before the overwriting may be forgotten.
+        if (request.Overwrite || _hasNoted)
+        {
+            await RetryAsync(() => ReportRemainsAsync(job, token), token);
+        }
+
+        if (request.Overwrite)
+        {
+            await WaitForReplicasAsync(token);
+            await CleanDisksAsync(job, new(job.Id, Overwrites: true, Compacts: false), token);
+        }
+    }
+
     private async Task EraseAsync(AdminJob job, TrashRange range, CancellationToken token)
     {
         while (true)
@@ -111,6 +135,11 @@ internal sealed class EraseJob(
             var chosen = page.Rows.Where(row => id is null || row.Id == id)
                 .ToLookup(row => row.Removal.At <= job.Record.StartedAt || row.Removal.At > wrong);
             TrashRow[] rows = [.. chosen[true]];
+            if (rows.Any(row => ReplicationState.Of(row.Version).Copies.Count > 0))
+            {
+                _sent.Add(range.Bucket.Id);
+            }
+
             if (!request.DryRun)
             {
                 await RetryAsync(() => ReleaseAsync(range, rows, token), token);
@@ -169,7 +198,46 @@ internal sealed class EraseJob(
     {
         if (await Store.Trash.FindRetainedAsync(bucket, token) is var (before, until))
         {
-            job.Find($"{bucket.Name}: content deleted before {before:u} may stay until {until:u}");
+            job.Find($"{bucket.Name}: content that was copied or renamed to these keys, and deleted before "
+                + $"{before:u}, may stay until {until:u}; 'erase --all' reaches it");
+        }
+    }
+
+    private async Task ReportOthersAsync(AdminJob job, CancellationToken token)
+    {
+        var others = new OtherCopies(view);
+        List<OtherCopy> found = [.. await others.ListSitesAsync(token)];
+        foreach (TrashRange range in ranges)
+        {
+            bool meansHistory = !request.All && job.CountOf("erased") == 0;
+            found.AddRange(id is null ? await others.ListLiveAsync(range, meansHistory, token) : []);
+            found.AddRange(await others.ListOutsideAsync(range, _sent.Contains(range.Bucket.Id), token));
+        }
+
+        foreach (OtherCopy copy in found.Distinct().OrderBy(copy => copy.IsAdvice))
+        {
+            job.Find(copy.Line);
+            Add(job, Elsewhere, copy.IsAdvice ? 0 : 1);
+        }
+    }
+
+    /// <summary>A snapshot may be older than the content, so it changes no result.</summary>
+    private void ReportDisks(AdminJob job, List<CleanupResult> results)
+    {
+        foreach (string disk in results.SelectMany(one => one.Snapshots ?? []))
+        {
+            job.Find($"a snapshot or a reflink copy holds segments of {disk}, perhaps with the erased content");
+        }
+
+        foreach (string disk in results.SelectMany(one => one.Opaque ?? []).Where(_ => request.Overwrite))
+        {
+            job.Find($"the file system of {disk} does not show whether a snapshot has the erased content");
+        }
+
+        foreach (string node in results.Where(one => one.Snapshots is null).SelectMany(one => one.Nodes))
+        {
+            job.Find($"{node} runs an earlier release, which retains replaced parts and aborted uploads");
+            Add(job, Elsewhere, 1);
         }
     }
 
@@ -262,14 +330,9 @@ internal sealed class EraseJob(
         }
     }
 
-    private async Task CleanDisksAsync(AdminJob job, CancellationToken token)
+    private async Task<List<CleanupResult>> CleanDisksAsync(AdminJob job, DiskCleanup cleanup, CancellationToken token)
     {
-        if (request.Overwrite)
-        {
-            await WaitForReplicasAsync(token);
-        }
-
-        var question = new SpaceQuestion(Cleanup: new(job.Id, request.Overwrite, Compacts: request.All));
+        var question = new SpaceQuestion(Cleanup: cleanup);
         for (long heardAt = view.Time.GetTimestamp(); ; await Task.Delay(Pause, view.Time, token))
         {
             var (processes, silent) = await view.Monitor.Disks.AskAsync(question, token);
@@ -281,11 +344,10 @@ internal sealed class EraseJob(
                 continue;
             }
 
-            Add(job, "bytes freed", processes.Sum(one => one.Cleanup!.FreedBytes));
             string[] missed = [.. silent, .. processes.SelectMany(one => one.Nodes.Except(one.Cleanup!.Nodes))];
             if (missed.Length == 0)
             {
-                return;
+                return [.. processes.Select(one => one.Cleanup!)];
             }
 
             throw Unfinished($"{string.Join(", ", missed)}: {processes.Max(one => one.Cleanup!.Fault) ?? "no answer"}");

@@ -25,11 +25,11 @@ internal readonly record struct CompactionRules(
 
     /// <summary>When the content of a deleted blob becomes garbage; never after its tombstone.</summary>
     public long MaturityOfContent(in IndexEntry deletion) => deletion.TimeMillis
-        + LifetimeRules.RetentionMillisOf(deletion.Id.Kind, Limit.Shorten(deletion, RetentionMillis));
+        + LifetimeRules.RetentionMillisOf(deletion, Limit.Shorten(deletion, RetentionMillis));
 
     /// <summary>When the full retention of a deleted blob ends.</summary>
     public long MaturityOfDelete(in IndexEntry deletion) =>
-        deletion.TimeMillis + LifetimeRules.RetentionMillisOf(deletion.Id.Kind, RetentionMillis);
+        deletion.TimeMillis + LifetimeRules.RetentionMillisOf(deletion, RetentionMillis);
 
     public bool IsRetained(in IndexEntry deletion) => MaturityOfDelete(deletion) >= ReferenceMillis;
 

@@ -33,6 +33,15 @@ internal sealed class Compactor(
             : maintenance.RunAsync(data.TrySealTailAsync, static _ => false, token);
     }
 
+    public ValueTask<bool> TryShrinkTailAsync(StoreStatistics statistics, CancellationToken token)
+    {
+        (SegmentUse tail, long fileBytes) = (statistics.Segments[^1], data.Log.Segments[^1].SizeBytes);
+        bool isSparse = tail.ValidBytes <= Math.Max(fileBytes / 16, tail.UsedBytes / 2);
+        return isSparse && fileBytes >= 2 * BlobLimits.SmallestSegmentBytes && !statistics.TargetsAreWhole
+            ? maintenance.RunAsync(data.TrySealTailAsync, static _ => false, token)
+            : ValueTask.FromResult(false);
+    }
+
     private async ValueTask<CompactionResult> CompactOneCycleAsync(
         CompactionRange range, CompactionThrottle? throttle, CancellationToken token)
     {

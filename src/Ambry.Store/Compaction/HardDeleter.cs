@@ -13,7 +13,7 @@ internal sealed class HardDeleter(
     StoreServices services, IndexedLog data, MaintenanceRunner maintenance, PendingTable blobLocks)
 {
     // A read that began before the delete may still be under way; the disk answers it within 30 s or not at all.
-    private const long EraseGraceMillis = 60_000;
+    public const long EraseGraceMillis = 60_000;
 
     // The records of one erase journal, which is synced before the first byte is overwritten.
     private const int ErasedRecordsMax = 256;

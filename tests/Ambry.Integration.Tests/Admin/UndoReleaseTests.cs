@@ -66,10 +66,11 @@ public sealed class UndoReleaseTests : IAsyncLifetime
         await EraseAsync("other", 1);
         await TrimAsync();
 
-        string again = await EraseAsync("--all", 1);
+        string again = await EraseAsync("other", 1);
 
         again.ShouldContain("the disks retain the content of other/copy");
-        again.ShouldMatch("bucket: content deleted before .* may stay");
+        (await EraseAsync("bucket/else", 0)).ShouldMatch("bucket: content .* deleted before .* may stay");
+        await EraseAsync("--all", 0);
     }
 
     [Fact]
