@@ -23,6 +23,9 @@ public static class VersionFields
     /// <summary>See <see cref="Undo.InstallTime"/>. It does not travel to other sites.</summary>
     public const int Installed = 7;
 
+    /// <summary>The flags of a <see cref="Undo.TrashRow"/>. Only the stored form of a row has it.</summary>
+    public const int Kept = 8;
+
     /// <summary>The request that renamed the object.</summary>
     public const int Rename = 200;
 

@@ -72,6 +72,9 @@ internal enum CommandKind : byte
     EraseTrash = 122,
     ShareTrash = 123,
     ForgetTrash = 124,
+    RetainHistory = 125,
+    ReturnVersion = 126,
+    InsertOldest = 127,
 }
 
 /// <summary>

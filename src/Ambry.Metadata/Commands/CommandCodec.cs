@@ -1,4 +1,5 @@
 using Ambry.Metadata.Codec;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Commands;
 
@@ -32,5 +33,6 @@ internal static class CommandCodec
     public static bool EndsUpload(ReadOnlySpan<byte> command) =>
         command is [_, (byte)CommandKind.AbortUpload or (byte)CommandKind.CompleteVersion, ..]
             or [_, (byte)CommandKind.InContext, (byte)CommandKind.CompleteVersion, ..]
-        || (command is [_, (byte)CommandKind.Retain, not (byte)CommandKind.Retain, ..] && EndsUpload(command[1..]));
+        || (command is [_, var outer, var inner, ..] && TrashCodec.IsRetain((CommandKind)outer)
+            && !TrashCodec.IsRetain((CommandKind)inner) && EndsUpload(command[1..]));
 }

@@ -36,7 +36,10 @@ internal static class CommandLevel
     /// <summary><see cref="CommandKind.ReplaceContent"/>.</summary>
     public const int Repairs = 10;
 
-    public const int Newest = Repairs;
+    /// <summary>Undo keeps delete markers, and puts versions back at their places.</summary>
+    public const int History = 11;
+
+    public const int Newest = History;
 
     /// <summary>The setting that records, in decimal, the command level that the logs may contain.</summary>
     public const string SettingName = "command-level";

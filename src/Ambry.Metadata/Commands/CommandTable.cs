@@ -158,6 +158,15 @@ internal static class CommandTable
         new Row<RetainCommand>(
             [CommandKind.Retain], retain => Math.Max(CommandLevel.Undo, LevelOf(retain.Inner)),
             TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<RetainCommand>(
+            [CommandKind.RetainHistory], retain => Math.Max(History, LevelOf(retain.Inner)),
+            TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),
+        new Row<ReturnVersionCommand>(
+            [CommandKind.ReturnVersion], _ => History,
+            HistoryCodec.Read, HistoryCodec.Write, HistoryCommands.ApplyAsync),
+        new Row<InsertOldestCommand>(
+            [CommandKind.InsertOldest], _ => History,
+            HistoryCodec.Read, HistoryCodec.Write, HistoryCommands.ApplyAsync),
         new Row<SweepTrashCommand>(
             [CommandKind.SweepTrash], _ => CommandLevel.Undo,
             TrashCodec.Read, TrashCodec.Write, TrashCommands.ApplyAsync),

@@ -19,7 +19,7 @@ internal static class FeedCommandCodec
     {
         var innerKind = (CommandKind)reader.Byte();
         var context = ReadContext(ref reader);
-        return innerKind is not CommandKind.Retain && innerKind != kind
+        return !Undo.TrashCodec.IsRetain(innerKind) && innerKind != kind
             && CommandTable.Read(ref reader, innerKind) is { } inner && !reader.Failed
             && RecordedCommands.CauseOf(inner) is not null
                 ? new InContextCommand(context, inner)

@@ -1,6 +1,7 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Importing;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Feed;
 
@@ -29,7 +30,7 @@ internal static class RecordedCommands
         ImportVersionCommand or ReviseImportedCommand => ChangeCause.Import,
         MergeVersionCommand or MergeTombstoneCommand => ChangeCause.Site,
         CreateBucketCommand => ChangeCause.Put,
-        SetBucketSettingCommand => ChangeCause.Other,
+        SetBucketSettingCommand or ReturnVersionCommand or InsertOldestCommand => ChangeCause.Other,
         EndDeletionCommand { Kind: CommandKind.RemoveDeleted } => ChangeCause.Delete,
         PutSettingCommand put when IsRecorded(put.Name) => ChangeCause.Put,
         DeleteSettingCommand delete when IsRecorded(delete.Name) => ChangeCause.Delete,

@@ -81,6 +81,19 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
             : "";
         command = Feed.Wrap(command, bucket.Name, Feed.IsOn && ModeOf(bucket) != VersioningMode.Off, metadata);
         command = Undo.Wrap(command);
+        if (command is RetainCommand retain && ModeOf(bucket) is not VersioningMode.Off and var mode)
+        {
+            var refusal = UndoSwitch.MayRemoveMarker(retain, mode) ? await Undo.RaiseAsync(settings, token) : default;
+            if (refusal != MetadataError.None)
+            {
+                return new(refusal, null);
+            }
+
+            command = settings.HasRaised(CommandLevel.History)
+                ? new RetainCommand(retain.Attribution, retain.Inner, CommandKind.RetainHistory)
+                : command;
+        }
+
         var outcome = buckets.Contains(bucket)
             ? await SubmitAsync(ShardOf(bucket, key), command, token)
             : new CommandOutcome(MetadataError.NoSuchBucket);

@@ -1,6 +1,7 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Sites;
 
@@ -125,7 +126,8 @@ internal sealed class SiteClock(WriteSet writes, SiteState? stored, SiteState st
             var inner when RecordedCommands.CauseOf(inner) == ChangeCause.Import => MetadataError.InvalidBucketState,
             CommitObjectCommand or DeleteObjectCommand or DeleteVersionCommand or CompleteUploadCommand
                 or SetTagsCommand or SetFieldCommand or SetLockCommand or ExchangeCommand or SupersedeCommand
-                or ExpireCommand when State.RestoredFrom is not null => MetadataError.Busy,
+                or ExpireCommand or ReturnVersionCommand or InsertOldestCommand
+                when State.RestoredFrom is not null => MetadataError.Busy,
             _ => MetadataError.None,
         };
 

@@ -215,7 +215,7 @@ internal static class SiteCommands
             return new CommandOutcome(MetadataError.None, local);
         }
 
-        await VersionChain.RemoveAsync(context, bucket, key, local, isCurrent, tombstone, token);
+        await VersionChain.RemoveAsync(context, bucket, key, local, isCurrent, tombstone, successor: null, token);
         return CommandOutcome.Done;
     }
 

@@ -7,7 +7,7 @@ namespace Ambry.Metadata.Sites;
 /// When each attribute of a version last changed, stored in <see cref="VersionFields.Stamps"/>. An attribute that never
 /// changed has 0. Only the shard writes the field. Layout: docs/formats.md, "Metadata: sites".
 /// </summary>
-/// <param name="Life">How often the version has outlived a deletion, because a lock protected it at some site.</param>
+/// <param name="Life">How often the version has outlived a deletion, by a lock at some site or by undo.</param>
 /// <param name="Bypass">The last change of the retention that bypassed governance.</param>
 public readonly record struct VersionStamps(
     ulong Life, ulong Tags, ulong Acl, ulong Encryption, ulong Hold, ulong Retention, ulong Bypass)

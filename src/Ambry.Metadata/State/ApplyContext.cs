@@ -37,6 +37,9 @@ internal sealed class ApplyContext(WriteSet writes)
     /// <summary>Null unless the command being applied keeps what it removes.</summary>
     public Attribution? Attribution { get; set; }
 
+    /// <summary>What that command does with a delete marker that it removes.</summary>
+    public MarkerRemoval Markers { get; set; }
+
     public MergeRules Rules { get; init; } = MergeRules.Standard;
 
     public IReadOnlyList<BucketChange> BucketChanges => _bucketChanges;

@@ -45,7 +45,7 @@ internal sealed class ShardMachine(IShardState state, BucketCache buckets)
         for (int i = 0; i < outcomes.Length; i++)
         {
             context.Number = ((ulong)index << VersionBits) | (uint)i;
-            context.Attribution = null;
+            (context.Attribution, context.Markers) = (null, MarkerRemoval.Forgotten);
             var inner = Unwrap(commands[i]);
             context.Change = context.Feed is { } feed && RecordedCommands.CauseOf(inner) is { } cause
                 ? new ChangeContext(new ChangeOrigin(cause), feed.State.Time, BucketName: "", IsVersioned: false)

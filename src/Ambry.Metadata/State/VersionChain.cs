@@ -104,7 +104,18 @@ internal static class VersionChain
         }
 
         version = context.Attribution is { } arrival ? InstallTime.Set(version, arrival.At) : version;
+        await PlaceAsync(context, bucket, key, version, replaced is not null, token);
+    }
 
+    /// <summary>Adds a version unchanged at the place of its number, which must be free.</summary>
+    public static async ValueTask PlaceAsync(
+        ApplyContext context,
+        BucketId bucket,
+        ObjectKey key,
+        ObjectVersion version,
+        bool hasReplaced,
+        CancellationToken token)
+    {
         var current = await context.FindCurrentAsync(bucket, key, token);
         if (current is not null && VersionOrder.IsNewer(current.Number, version.Number))
         {
@@ -125,7 +136,7 @@ internal static class VersionChain
             context.Writes.ChangeVersionRow(StateKeys.SourceId(bucket, key, id), PointerTo(version));
         }
 
-        context.RecordVersion(RecordKind.Added, bucket, key, version, replaced is not null);
+        context.RecordVersion(RecordKind.Added, bucket, key, version, hasReplaced);
     }
 
     /// <summary>Removes a version unless it is locked. If it was current, the next newest becomes current.</summary>
@@ -144,7 +155,7 @@ internal static class VersionChain
         }
 
         var tombstone = context.Site is null ? null : Tombstone.Of(version, check.BypassesGovernance);
-        await RemoveAsync(context, bucket, key, version, isCurrent, tombstone, token);
+        await RemoveAsync(context, bucket, key, version, isCurrent, tombstone, successor: null, token);
         return true;
     }
 
@@ -157,10 +168,11 @@ internal static class VersionChain
         ObjectVersion version,
         bool isCurrent,
         Tombstone? tombstone,
+        ObjectVersion? successor,
         CancellationToken token)
     {
         await DetachAsync(context, bucket, key, version, isCurrent, token);
-        await TrashCommands.KeepAsync(context, bucket, key, version, successor: null, token);
+        await TrashCommands.KeepAsync(context, bucket, key, version, successor, token);
         context.RecordVersion(RecordKind.Removed, bucket, key, version);
         if (tombstone is not null)
         {
@@ -241,6 +253,20 @@ internal static class VersionChain
         return found.Count == 0 ? null : StoredValues.Version(found[0].Value);
     }
 
+    /// <summary>Renames and appends copy the fields of a version that may be imported, replicated or stamped.</summary>
+    public static ObjectVersion AsWrittenHere(
+        ApplyContext context, ObjectVersion version, ulong number, bool isNull)
+    {
+        var written = version with
+        {
+            Number = number,
+            IsNull = isNull,
+            Fields = version.Fields.With(VersionFields.SourceId, null).With(VersionFields.Stamps, null)
+                .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
+        };
+        return context.Attribution is { } write ? InstallTime.Note(written, write.At) : written;
+    }
+
     /// <summary>Takes a version out of the chain, without a record. The caller passes its reference on.</summary>
     private static async ValueTask DetachAsync(
         ApplyContext context,
@@ -297,20 +323,6 @@ internal static class VersionChain
         byte[] pointer = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(pointer, version.Number);
         return pointer;
-    }
-
-    /// <summary>Renames and appends copy the fields of a version that may be imported, replicated or stamped.</summary>
-    private static ObjectVersion AsWrittenHere(
-        ApplyContext context, ObjectVersion version, ulong number, bool isNull)
-    {
-        var written = version with
-        {
-            Number = number,
-            IsNull = isNull,
-            Fields = version.Fields.With(VersionFields.SourceId, null).With(VersionFields.Stamps, null)
-                .With(VersionFields.Replication, ReplicationState.FirstField(context.Change?.Origin.Cause)),
-        };
-        return context.Attribution is { } write ? InstallTime.Note(written, write.At) : written;
     }
 
     private static void RemoveOlder(ApplyContext context, BucketId bucket, ObjectKey key, ObjectVersion version)

@@ -72,7 +72,14 @@ public sealed class Trash
             return cause;
         }
 
-        var since = _time.GetUtcNow() + (_isShared && !await IsStoreNewAsync(token) ? SpreadTime : TimeSpan.Zero);
+        bool isNew = await IsStoreNewAsync(token);
+        if (isOn == true && isNew)
+        {
+            // Otherwise the first removal of a version does this, and needs every replica to be up.
+            await _shards.Undo.RaiseAsync(_shards.Settings, token);
+        }
+
+        var since = _time.GetUtcNow() + (_isShared && !isNew ? SpreadTime : TimeSpan.Zero);
         var error = await _shards.Settings.UpdateAsync(UndoPolicy.SettingName, Change, token);
         await RefreshAsync(token);
         return error;
@@ -101,7 +108,8 @@ public sealed class Trash
         foreach (var shard in from.AsSpan().SequenceCompareTo(to) < 0 ? shards : [])
         {
             await AdvanceAsync(ScanAsync(shard, from, to, Math.Max(16, PageRows / 2 / shards.Length), token)
-                .Select(row => TrashCodec.Row(row.Key.Span, row.Value!.Value)).GetAsyncEnumerator(token));
+                .Select(row => TrashCodec.Row(row.Key.Span, row.Value!.Value))
+                .Where(row => range.HasMarkers || !row.Version.IsDeleteMarker).GetAsyncEnumerator(token));
         }
 
         while (cursors.TryDequeue(out var cursor, out _))
@@ -179,6 +187,25 @@ public sealed class Trash
     public async ValueTask<bool> TryShareAsync(BucketRecord bucket, TrashRow row, CancellationToken token) =>
         await SubmitAsync(_shards.ShardOf(bucket, row.Key), new ShareTrashCommand(bucket.Id, row.Key, row.Id), token)
             is { Error: MetadataError.None };
+
+    /// <inheritdoc cref="ReturnVersionCommand"/>
+    /// <returns>NoSuchKey if the row is gone, and PreconditionFailed if the key is not as the caller saw it.</returns>
+    public ValueTask<ObjectResult> ReturnAsync(
+        BucketRecord bucket,
+        TrashRow row,
+        ReadOnlyMemory<byte> access,
+        ObjectVersion? replaces,
+        CancellationToken token) =>
+        _shards.ChangeObjectAsync(
+            bucket,
+            row.Key,
+            new ReturnVersionCommand(bucket.Id, row.Key, row.Id, access, replaces?.ReferenceId ?? Guid.Empty),
+            token);
+
+    /// <inheritdoc cref="InsertOldestCommand"/>
+    public ValueTask<ObjectResult> InsertOldestAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, ObjectVersion? below, CancellationToken token) =>
+        _shards.ChangeObjectAsync(bucket, key, new InsertOldestCommand(bucket.Id, key, version, below?.Number), token);
 
     /// <summary>Call it once the version of a row has a key again.</summary>
     public void NoteRestored() => Interlocked.Increment(ref _restoredRows);

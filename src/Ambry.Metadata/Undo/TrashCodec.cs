@@ -13,6 +13,14 @@ internal static class TrashCodec
 
     private const byte Version = 1;
 
+    /// <summary>Begins an entry that holds no reference.</summary>
+    private const byte WithoutBlob = 2;
+
+    private const int KnowsMarkers = 1;
+    private const int Returned = 2;
+
+    public static bool IsRetain(CommandKind kind) => kind is CommandKind.Retain or CommandKind.RetainHistory;
+
     /// <summary>The commands that install or remove versions, delete a bucket or release a reference.</summary>
     public static bool MayRetain(Command command) =>
         (command is InContextCommand wrapped ? wrapped.Inner : command).Kind is CommandKind.CommitVersion
@@ -20,14 +28,20 @@ internal static class TrashCodec
             or CommandKind.SupersedeVersion or CommandKind.CompleteVersion or CommandKind.ExchangeVersion
             or CommandKind.ExtendVersion or CommandKind.Expire or CommandKind.MergeVersion
             or CommandKind.MergeTombstone or CommandKind.ImportVersion or CommandKind.ReviseImported
-            or CommandKind.RemoveDeleted or CommandKind.ReleaseReference;
+            or CommandKind.RemoveDeleted or CommandKind.ReleaseReference or CommandKind.ReturnVersion
+            or CommandKind.InsertOldest;
 
-    public static byte[] EncodeRow(Attribution removal, bool isReplaced, ObjectVersion version)
+    public static byte[] Encode(TrashRow row)
     {
         var writer = Begin();
-        Write(writer, removal);
-        writer.Bool(isReplaced);
-        VersionCodec.WriteStored(writer, version);
+        Write(writer, row.Removal);
+        writer.Bool(row.IsReplaced);
+
+        // The gateways of earlier releases ignore an unknown field, but no other addition.
+        byte flags = (byte)((row.KnowsMarkers ? KnowsMarkers : 0) | (row.IsReturned ? Returned : 0));
+        VersionCodec.WriteStored(writer, flags == 0
+            ? row.Version
+            : row.Version with { Fields = row.Version.Fields.With(VersionFields.Kept, new[] { flags }) });
         return writer.Finish();
     }
 
@@ -36,8 +50,14 @@ internal static class TrashCodec
         var reader = Open(stored);
         var (removal, isReplaced) = (ReadAttribution(ref reader), reader.Bool());
         var version = StoredValues.Version(stored[^reader.Remaining..]);
+        int flags = version.Fields.Find(VersionFields.Kept) is { Span: [var first, ..] } ? first : 0;
+        version = flags == 0 ? version : version with { Fields = version.Fields.With(VersionFields.Kept, null) };
         return StateKeys.TryReadName(stateKey, out byte[] key, out _)
             ? new TrashRow(new ObjectKey(key), TrashKeys.IdOfRow(stateKey), removal, isReplaced, version)
+            {
+                KnowsMarkers = (flags & KnowsMarkers) != 0,
+                IsReturned = (flags & Returned) != 0,
+            }
             : throw StoredValues.Corrupt("key of a deleted version");
     }
 
@@ -58,10 +78,15 @@ internal static class TrashCodec
 
     public static byte[] Encode(TrashEntry entry)
     {
-        var writer = Begin();
+        var writer = new RecordWriter();
+        writer.Byte(entry.Blob is null ? WithoutBlob : Version);
         writer.Key(entry.Key);
         writer.Id(entry.ReferenceId);
-        FieldCodec.WriteBlobReference(writer, entry.Blob);
+        if (entry.Blob is { } blob)
+        {
+            FieldCodec.WriteBlobReference(writer, blob);
+        }
+
         writer.Number(entry.ContentBytes);
         writer.Number(entry.StoredBytes);
         return writer.Finish();
@@ -69,9 +94,12 @@ internal static class TrashCodec
 
     public static TrashEntry Entry(ReadOnlyMemory<byte> stored)
     {
-        var reader = Open(stored);
-        var entry = new TrashEntry(
-            reader.Key(), reader.Id(), FieldCodec.ReadBlobReference(ref reader), Long(ref reader), Long(ref reader));
+        bool hasBlob = stored.Span is not [WithoutBlob, ..];
+        var reader = new RecordReader(stored.Span);
+        reader.Version(hasBlob ? Version : WithoutBlob);
+        var (key, referenceId) = (reader.Key(), reader.Id());
+        var blob = hasBlob ? FieldCodec.ReadBlobReference(ref reader) : null;
+        var entry = new TrashEntry(key, referenceId, blob, Long(ref reader), Long(ref reader));
         return reader.AtEnd ? entry : throw StoredValues.Corrupt("entry of a deleted version");
     }
 
@@ -177,7 +205,7 @@ internal static class TrashCodec
 
     public static Command? Read(ref RecordReader reader, CommandKind kind) => kind switch
     {
-        CommandKind.Retain => ReadRetain(ref reader),
+        CommandKind.Retain or CommandKind.RetainHistory => ReadRetain(ref reader, kind),
         CommandKind.SweepTrash => new SweepTrashCommand(
             BucketCodec.ReadId(ref reader), reader.Time(), reader.Time(), reader.Count(SweptRowsMax), reader.Bool()),
         CommandKind.EraseTrash =>
@@ -186,10 +214,10 @@ internal static class TrashCodec
         _ => new ForgetTrashCommand(BucketCodec.ReadId(ref reader)),
     };
 
-    private static RetainCommand? ReadRetain(ref RecordReader reader) =>
-        (CommandKind)reader.Byte() is not CommandKind.Retain and var kind
+    private static RetainCommand? ReadRetain(ref RecordReader reader, CommandKind outer) =>
+        (CommandKind)reader.Byte() is var kind && !IsRetain(kind)
         && CommandTable.Read(ref reader, kind) is { } inner && MayRetain(inner)
-            ? new RetainCommand(ReadAttribution(ref reader), inner)
+            ? new RetainCommand(ReadAttribution(ref reader), inner, outer)
             : null;
 
     private static RecordWriter Begin()
@@ -218,5 +246,6 @@ internal static class TrashCodec
 }
 
 /// <summary>A row's entry in the index by time. It has all that a sweep needs, so a sweep reads no row.</summary>
+/// <param name="Blob">Null for a delete marker, and for a version that has returned.</param>
 internal readonly record struct TrashEntry(
-    ObjectKey Key, Guid ReferenceId, BlobReference Blob, long ContentBytes, long StoredBytes);
+    ObjectKey Key, Guid ReferenceId, BlobReference? Blob, long ContentBytes, long StoredBytes);

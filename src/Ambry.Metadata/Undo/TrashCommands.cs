@@ -1,12 +1,13 @@
 using Ambry.Metadata.Commands;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.State;
 
 namespace Ambry.Metadata.Undo;
 
 /// <summary>
-/// Applies the commands of undo. A reference moves from a version to a row, and from there to its release, each in one
-/// write set and never back. A row, its entry and its bucket's tally change together. The commands also work for
-/// deleted buckets. Stateless.
+/// Applies the commands of undo. A reference moves from a version to a row, and from there to its release or back to
+/// its version, each in one write set. A row, its entry and its bucket's tally change together. The commands also work
+/// for deleted buckets. Stateless.
 /// </summary>
 internal static class TrashCommands
 {
@@ -23,25 +24,50 @@ internal static class TrashCommands
         ObjectVersion? successor,
         CancellationToken token)
     {
-        if (context.Attribution is not { } removal || version.IsDeleteMarker)
+        if (context.Attribution is not { } removal
+            || (version.IsDeleteMarker && context.Markers == MarkerRemoval.Forgotten))
         {
             await context.ReleaseAsync(version, token);
             return;
         }
 
-        bool isReplaced = successor is { IsDeleteMarker: false } && !ReferenceEquals(successor, version);
+        bool isReplaced = (successor is { IsDeleteMarker: false } && !ReferenceEquals(successor, version))
+            || (version.IsDeleteMarker && context.Markers == MarkerRemoval.Replaced);
+        var row = new TrashRow(key, context.Number, removal, isReplaced, version)
+        {
+            KnowsMarkers = context.Markers != MarkerRemoval.Forgotten,
+        };
         long content = successor?.Blob.Id == version.Blob.Id ? 0 : version.SizeBytes;
-        byte[] at = TrashKeys.Row(bucket, key, context.Number);
-        byte[] row = TrashCodec.EncodeRow(removal, isReplaced, version);
-        long stored = at.Length + row.Length + key.Bytes.Length + EntryBytes;
-        var entry = new TrashEntry(key, version.ReferenceId, version.Blob, content, stored);
-        context.Writes.Set(at, row);
-        context.Writes.Set(TrashKeys.Order(bucket, removal.At, context.Number), TrashCodec.Encode(entry));
+        var (at, value, order) =
+            (TrashKeys.Row(bucket, key, row.Id), TrashCodec.Encode(row), TrashKeys.Order(bucket, row));
+        long stored = at.Length + value.Length + key.Bytes.Length + EntryBytes;
+        var entry = new TrashEntry(
+            key, version.ReferenceId, version.IsDeleteMarker ? null : version.Blob, content, stored);
+        context.Writes.Set(at, value);
+        context.Writes.Set(order, TrashCodec.Encode(entry));
 
-        var tally = await ReadTallyAsync(context, bucket, token);
-        var oldest = tally.Rows > 0 && tally.Oldest < removal.At ? tally.Oldest : removal.At;
+        var (tally, due) = (await ReadTallyAsync(context, bucket, token), TrashKeys.TimeOfOrder(order));
+        var oldest = tally.Rows > 0 && tally.Oldest < due ? tally.Oldest : due;
         Write(context, bucket, Count(tally, entry, 1) with { Oldest = oldest, Added = tally.Added + 1 });
     }
+
+    /// <summary>Passes a row's reference back to its version. The row stays, so a scan still meets it.</summary>
+    public static async ValueTask ReturnAsync(
+        ApplyContext context, BucketId bucket, TrashRow row, CancellationToken token)
+    {
+        byte[] order = TrashKeys.Order(bucket, row);
+        var entry = TrashCodec.Entry(await context.Writes.GetAsync(order, token) ?? default);
+        context.Writes.Set(TrashKeys.Row(bucket, row.Key, row.Id), TrashCodec.Encode(row with { IsReturned = true }));
+        context.Writes.Set(order, TrashCodec.Encode(entry with { Blob = null, ContentBytes = 0 }));
+        var tally = await ReadTallyAsync(context, bucket, token);
+        Write(context, bucket, tally with { ContentBytes = tally.ContentBytes - entry.ContentBytes });
+    }
+
+    public static async ValueTask<TrashRow?> FindRowAsync(
+        ApplyContext context, BucketId bucket, ObjectKey key, ulong id, CancellationToken token) =>
+        TrashKeys.Row(bucket, key, id) is var at && await context.Writes.GetAsync(at, token) is { } stored
+            ? TrashCodec.Row(at, stored)
+            : null;
 
     public static void KeepBucket(ApplyContext context, BucketRecord bucket)
     {
@@ -56,7 +82,13 @@ internal static class TrashCommands
     public static ValueTask<CommandOutcome> ApplyAsync(
         ApplyContext context, RetainCommand command, CancellationToken token)
     {
+        var inner = command.Inner is InContextCommand wrapped ? wrapped.Inner : command.Inner;
         context.Attribution = command.Attribution;
+
+        // No client's deletion has this condition.
+        context.Markers = command.Kind == CommandKind.Retain ? MarkerRemoval.Forgotten
+            : inner is DeleteVersionCommand { Condition.IfNoneMatch: "*" } ? MarkerRemoval.Replaced
+            : MarkerRemoval.Deleted;
         return CommandTable.ApplyAsync(context, command.Inner, token);
     }
 
@@ -97,17 +129,17 @@ internal static class TrashCommands
         ApplyContext context, EraseTrashCommand command, CancellationToken token)
     {
         var (bucket, key, id, horizon) = command;
-        if (await FindEntryAsync(context, bucket, key, id, token) is not { } item)
+        if (await FindEntryAsync(context, bucket, key, id, token) is not var (row, item))
         {
             return new CommandOutcome(MetadataError.NoSuchKey);
         }
 
         var entry = await ReleaseAsync(context, bucket, item, skipsRetention: true, token);
         var tally = Advance(Count(await ReadTallyAsync(context, bucket, token), entry, -1), horizon);
-        var removedAt = TrashKeys.TimeOfOrder(item.Key.Span);
+        var removedAt = row.Removal.At;
         Write(context, bucket, tally.Erased > removedAt ? tally : tally with { Erased = removedAt });
-        bool isShared = entry.Blob.OwningKey is not null
-            || await context.IsAnyAsync(StateKeys.ReferencePrefix(entry.Blob.Id), token);
+        bool isShared = entry.Blob is not { } blob ? !row.Version.IsDeleteMarker
+            : blob.OwningKey is not null || await context.IsAnyAsync(StateKeys.ReferencePrefix(blob.Id), token);
         return new CommandOutcome(MetadataError.None, Number: isShared ? 1UL : 0);
     }
 
@@ -115,15 +147,16 @@ internal static class TrashCommands
         ApplyContext context, ShareTrashCommand command, CancellationToken token)
     {
         var (bucket, key, id) = command;
-        if (await FindEntryAsync(context, bucket, key, id, token) is not { } item)
+        if (await FindEntryAsync(context, bucket, key, id, token) is not var (_, item))
         {
             return new CommandOutcome(MetadataError.NoSuchKey);
         }
 
         var entry = TrashCodec.Entry(item.Value);
-        if (entry.Blob.OwningKey is null && !await context.IsAnyAsync(StateKeys.ReferencePrefix(entry.Blob.Id), token))
+        if (entry.Blob is { OwningKey: null, Id: var blob }
+            && !await context.IsAnyAsync(StateKeys.ReferencePrefix(blob), token))
         {
-            ReferenceCommands.BeginSet(context, bucket, key, entry.Blob.Id, entry.ReferenceId);
+            ReferenceCommands.BeginSet(context, bucket, key, blob, entry.ReferenceId);
         }
 
         // The content now counts as the restored object's.
@@ -147,17 +180,16 @@ internal static class TrashCommands
         return CommandOutcome.Done;
     }
 
-    private static async ValueTask<ShardItem?> FindEntryAsync(
+    private static async ValueTask<(TrashRow Row, ShardItem Entry)?> FindEntryAsync(
         ApplyContext context, BucketId bucket, ObjectKey key, ulong id, CancellationToken token)
     {
-        byte[] at = TrashKeys.Row(bucket, key, id);
-        if (await context.Writes.GetAsync(at, token) is not { } row)
+        if (await FindRowAsync(context, bucket, key, id, token) is not { } row)
         {
             return null;
         }
 
-        byte[] order = TrashKeys.Order(bucket, TrashCodec.Row(at, row).Removal.At, id);
-        return new ShardItem(order, await context.Writes.GetAsync(order, token) ?? default);
+        byte[] order = TrashKeys.Order(bucket, row);
+        return (row, new ShardItem(order, await context.Writes.GetAsync(order, token) ?? default));
     }
 
     private static async ValueTask<TrashEntry> ReleaseAsync(
@@ -166,7 +198,11 @@ internal static class TrashCommands
         var entry = TrashCodec.Entry(item.Value);
         context.Writes.Remove(item.Key);
         context.Writes.Remove(TrashKeys.Row(bucket, entry.Key, TrashKeys.IdOfOrder(item.Key.Span)));
-        await context.ReleaseAsync(entry.Blob, entry.ReferenceId, skipsRetention, token);
+        if (entry.Blob is { } blob)
+        {
+            await context.ReleaseAsync(blob, entry.ReferenceId, skipsRetention, token);
+        }
+
         return entry;
     }
 

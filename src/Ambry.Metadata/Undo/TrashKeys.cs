@@ -6,6 +6,9 @@ namespace Ambry.Metadata.Undo;
 /// <summary>The state keys of undo; docs/formats.md, "Metadata: undo". Pure.</summary>
 internal static class TrashKeys
 {
+    /// <summary>Clients remove a marker before the versions below it, and their rows must not outlast its own.</summary>
+    public static readonly TimeSpan MarkerDelay = TimeSpan.FromMinutes(10);
+
     /// <summary>The rows of a key are ordered newest first.</summary>
     public static byte[] Row(BucketId bucket, ObjectKey key, ulong id)
     {
@@ -25,6 +28,9 @@ internal static class TrashKeys
         StateKeys.Successor(prefix) is { } next
             ? Begin(bucket, next)
             : StateKeys.Successor(StateKeys.BucketPrefix(StateKeys.TrashTable, bucket))!;
+
+    public static byte[] Order(BucketId bucket, TrashRow row) =>
+        Order(bucket, row.Removal.At + (row.Version.IsDeleteMarker ? MarkerDelay : default), row.Id);
 
     public static byte[] Order(BucketId bucket, DateTimeOffset time, ulong id)
     {

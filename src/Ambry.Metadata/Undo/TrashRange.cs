@@ -7,6 +7,9 @@ public sealed record TrashRange(BucketRecord Bucket, ReadOnlyMemory<byte> Prefix
     /// <summary>The range begins after the row with this key and <see cref="AfterId"/>; empty for none.</summary>
     public ReadOnlyMemory<byte> AfterKey { get; init; }
 
+    /// <summary>Includes the rows of delete markers, which have no blob.</summary>
+    public bool HasMarkers { get; init; }
+
     /// <summary>0 skips all rows of the key.</summary>
     public ulong AfterId { get; init; }
 }

@@ -5,6 +5,12 @@ namespace Ambry.Metadata.Undo;
 /// <param name="IsReplaced">Whether another object took its place.</param>
 public sealed record TrashRow(ObjectKey Key, ulong Id, Attribution Removal, bool IsReplaced, ObjectVersion Version)
 {
+    /// <summary>False if undo kept no delete markers then, so one that hid the version may be missing.</summary>
+    public bool KnowsMarkers { get; init; }
+
+    /// <summary>Whether the version went back into its key's history, and took the reference along.</summary>
+    public bool IsReturned { get; init; }
+
     /// <summary>Whether its key had this version at the moment.</summary>
     public bool Covers(DateTimeOffset moment) => InstallTime.Of(Version) <= moment && moment < Removal.At;
 }

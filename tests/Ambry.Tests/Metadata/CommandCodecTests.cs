@@ -237,6 +237,10 @@ public sealed class CommandCodecTests
             new EraseTrashCommand(bucket, key, 1UL << 40, marker.Now),
             new ShareTrashCommand(bucket, key, 1UL << 40),
             new ForgetTrashCommand(bucket),
+            new RetainCommand(
+                new(marker.Now, "alice"), new DeleteObjectCommand(bucket, key, default), CommandKind.RetainHistory),
+            new ReturnVersionCommand(bucket, key, 1UL << 40, new byte[] { 1, 0 }, marker.ReferenceId),
+            new InsertOldestCommand(bucket, key, ObjectVersion.Marker(marker), Below: 9),
             new EnableFeedCommand(ulong.MaxValue, marker.Now),
             new TrimFeedCommand(marker.Now, 1L << 30),
             new SetReaderCommand(reader, ReaderChange.Take),

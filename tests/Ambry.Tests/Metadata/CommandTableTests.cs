@@ -25,6 +25,7 @@ public sealed class CommandTableTests
         [7] = [104],
         [8] = [120, 121, 122, 123, 124],
         [10] = [114],
+        [11] = [125, 126, 127],
     };
 
     public static TheoryData<string> Kinds => [.. Enum.GetNames<CommandKind>()];
