@@ -34,7 +34,7 @@ internal sealed class ObjectRules
             [BucketDocumentKind.Notification] = new NotificationDocument(store, options.Targets),
             [BucketDocumentKind.ObjectLock] = new ObjectLockDocument(store),
             [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
-            [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts),
+            [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts, time),
             [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store),
             [BucketDocumentKind.Replication] = Replication = new ReplicationDocument(store, options),
             [BucketDocumentKind.Tagging] = new TaggingDocument(store),

@@ -91,7 +91,11 @@ public sealed record ListDeletedRequest(
 
 /// <param name="Horizon">Every object that was removed later is kept, unless it was erased.</param>
 public sealed record DeletedList(
-    IReadOnlyList<DeletedObject> Objects, string? NextMarker, DateTimeOffset Horizon, bool IsVersioned);
+    IReadOnlyList<DeletedObject> Objects, string? NextMarker, DateTimeOffset Horizon, bool IsVersioned)
+{
+    /// <summary>NAME@ID of each deleted bucket that had this name and account. The list lacks their objects.</summary>
+    public IReadOnlyList<string>? EarlierBuckets { get; init; }
+}
 
 /// <param name="Current">What its key has now: absent, same or other.</param>
 public sealed record DeletedObject(
@@ -114,7 +118,17 @@ public sealed record RestoreDeletedRequest(
     string? At = null,
     string? To = null,
     bool DeleteNewer = false,
-    bool DryRun = false);
+    bool DryRun = false)
+{
+    /// <summary>Gives the objects their ACLs back.</summary>
+    public bool? Acls { get; init; }
+
+    /// <summary>Leaves out later deletions.</summary>
+    public string? Until { get; init; }
+
+    /// <summary>Leaves out the deletions of other callers.</summary>
+    public string? By { get; init; }
+}
 
 /// <param name="Retention">A duration, or "default" for the store's. Null only reads it.</param>
 public sealed record RetainRequest(string Bucket, string? Retention = null);
@@ -124,7 +138,11 @@ public sealed record DeletedBucketList(IReadOnlyList<DeletedBucketLine> Buckets)
 public sealed record DeletedBucketLine(
     string Name, uint Id, string Account, DateTimeOffset DeletedAt, string DeletedBy, long Objects, long KeptBytes);
 
-public sealed record RestoreBucketRequest(string Bucket, string? Since = null, string? At = null, bool DryRun = false);
+public sealed record RestoreBucketRequest(string Bucket, string? Since = null, string? At = null, bool DryRun = false)
+{
+    /// <inheritdoc cref="RestoreDeletedRequest.Acls"/>
+    public bool? Acls { get; init; }
+}
 
 /// <param name="Bucket">Covers its owner's deleted buckets of that name too.</param>
 /// <param name="All">Erases in all buckets, and then compacts.</param>

@@ -1,9 +1,8 @@
-using System.Text;
 using Ambry.Admin.Jobs;
 using Ambry.Gateway;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
-using Ambry.Metadata.Undo;
+using Ambry.Objects;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Undo;
 
@@ -19,6 +18,14 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
 
     /// <summary>Leaves most of a job's findings to the keys that have a problem.</summary>
     private const int ShownMax = 100;
+
+    private const int LeftShownMax = 500;
+
+    /// <summary>Counts the keys with omissions, whatever their outcome.</summary>
+    private const string Left = "left";
+
+    /// <summary>Counts those of them that would have become public.</summary>
+    private const string Withheld = "withheld";
 
     /// <summary>Repeats a step while the metadata store is unavailable.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> step, TimeProvider time, CancellationToken token)
@@ -47,24 +54,20 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
     {
         var order = job.StateAs<RestoreOrder>();
         ChangeOrigin.Current = new ChangeOrigin(ChangeCause.Other) { Caller = $"a restore by {order.By}" };
-        if (order is { IsOfBucket: true, Since: null, At: null })
+        var deleted = await RetryAsync(
+            () => store.Trash.FindDeletedAsync(new(order.Source), token).AsTask(), time, token);
+        var bucket = new BucketRestore(store, gateway, time, deleted?.Record);
+        if (order is { IsOfBucket: true, Cursor: null })
         {
-            // Earlier deletions were meant, and the bucket may have become public since.
-            var bucket = await FindAsync(order.Source);
-            var since = await RetryAsync(() => gateway.Undo!.FindLastRunAsync(bucket, token), time, token);
-            string rest = $"for any from before {since:u}, run 'ambryctl undo restore {bucket.Name}@{order.Source} "
-                + $"--to {bucket.Name}'";
-            order = since > bucket.CreatedAt
-                ? order with { Since = since, Note = $"{order.Note}; only its last deletions are undone; {rest}" }
-                : order with { Since = since ?? bucket.CreatedAt };
+            order = await RetryAsync(async () => await bucket.BeginAsync(order, await PlanAsync(), token), time, token);
+            await job.CheckpointAsync(order);
         }
 
         RestorePlan plan;
         do
         {
             // The buckets' settings may change meanwhile.
-            plan = order.ToPlan(
-                await FindAsync(order.Source), order.Target is { } target ? await FindAsync(target) : null);
+            plan = await RetryAsync(PlanAsync, time, token);
             RestoreCheck check = plan.Target is null
                 ? (_, _) => Task.FromResult<string?>(null)
                 : gateway.Restores.ForOperator(plan.Target, order.IsOfBucket || order.Target == order.Source, token);
@@ -84,97 +87,112 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
         }
         while (order.Cursor is not null);
 
+        if (order.IsOfBucket)
+        {
+            (await RetryAsync(() => bucket.EndAsync(plan, token), time, token)).ForEach(line => job.Find(line));
+        }
+
         if (!order.IsDryRun && (order.IsOfBucket || job.CountOf("restored") + job.CountOf("unchanged") > 0))
         {
             // No blob shows this restore, so only a backup carries it through a loss of the metadata.
             await RetryAsync(() => BackupWorker.RequestAsync(store, time, job.Id, token), time, token);
         }
 
-        return await SummarizeAsync(job, order, plan, token);
+        return await RetryAsync(() => SummarizeAsync(job, order, plan, token), time, token);
 
-        async Task<BucketRecord> FindAsync(uint id) =>
-            await RetryAsync(() => store.Trash.FindBucketAsync(new(id), token).AsTask(), time, token)
-            ?? throw new IOException("the bucket is gone");
+        async Task<RestorePlan> PlanAsync()
+        {
+            var source = await FindAsync(order.Source, token);
+            var asked = order.ToPlan(source, order.Target is { } target ? await FindAsync(target, token) : null);
+            return await gateway.Restores.CompleteAsync(
+                asked with { IsSourceDeleted = deleted is not null }, deleted?.Record ?? source, token);
+        }
     }
 
     private static void Count(AdminJob job, RestoreStep step, bool isDryRun)
     {
         job.Count("restored", job.CountOf("restored"));
-        foreach (var (key, outcome, bytes, problem) in step.Keys)
+        foreach (var one in step.Keys)
         {
+            var (key, outcome, bytes, problem) = one;
             string name = outcome.ToString().ToLowerInvariant();
-            job.Count(name, job.CountOf(name) + 1);
-            job.Count("bytes", job.CountOf("bytes") + (outcome == RestoreOutcome.Restored ? bytes : 0));
+            Add(name, outcome == RestoreOutcome.Left ? 0 : 1);
+            Add("bytes", outcome == RestoreOutcome.Restored ? bytes : 0);
+            Add(Left, one.Omissions.Count > 0 ? 1 : 0);
+            Add(Withheld, one.Omissions.Contains(Omissions.NotPublic) ? 1 : 0);
             if (problem is not null)
             {
                 job.Find($"{name} '{key}': {problem}");
             }
-            else if (isDryRun && outcome != RestoreOutcome.Unchanged && job.CountOf(name) <= ShownMax)
+            else if (isDryRun && outcome is (RestoreOutcome.Restored or RestoreOutcome.Deleted)
+                && job.CountOf(name) <= ShownMax)
             {
                 job.Find($"would be {name}: {key}");
             }
+
+            foreach (string omission in job.CountOf(Left) <= LeftShownMax ? one.Omissions : [])
+            {
+                job.Find($"left '{key}': {omission}");
+            }
         }
+
+        void Add(string name, long amount)
+        {
+            if (amount > 0 || name == "bytes")
+            {
+                job.Count(name, job.CountOf(name) + amount);
+            }
+        }
+    }
+
+    private async Task<BucketRecord> FindAsync(uint id, CancellationToken token) =>
+        await store.Trash.FindBucketAsync(new(id), token) ?? throw new IOException("the bucket is gone");
+
+    /// <summary>Returns a deleted bucket of the source's name that has keys which the source lacks.</summary>
+    private async Task<BucketRecord?> FindEarlierAsync(RestorePlan plan, CancellationToken token)
+    {
+        var source = plan.Source.Bucket;
+        var deleted = plan is { Id: null, IsSourceDeleted: false } ? await store.Trash.ListBucketsAsync(token) : [];
+        foreach (var (earlier, _) in deleted.AsEnumerable().Reverse())
+        {
+            if ((earlier.Name, earlier.Owner) == (source.Name, source.Owner)
+                && await gateway.Undo!.LacksAnyAsync(plan with { Since = plan.Since ?? plan.At }, earlier, token))
+            {
+                return earlier;
+            }
+        }
+
+        return null;
     }
 
     private async Task<JobResult> SummarizeAsync(
         AdminJob job, RestoreOrder order, RestorePlan plan, CancellationToken token)
     {
-        var gap = await RetryAsync(() => gateway.Undo!.FindGapAsync(plan, token), time, token);
-        var erased = await RetryAsync(
-            () => store.Trash.FindErasedAsync(plan.Source.Bucket, token).AsTask(), time, token);
-        bool isEmpty = job.Counters.All(counter => counter.Value == 0) && order.Note is null;
+        var gap = await gateway.Undo!.FindGapAsync(plan, token);
+        var erased = await store.Trash.FindErasedAsync(plan.Source.Bucket, token);
+        var earlier = await FindEarlierAsync(plan, token);
+        bool isEmpty = job.Counters.All(counter => counter.Value == 0 || counter.Key is Left or Withheld)
+            && order.Note is null;
+        bool mayExpire = job.CountOf("restored") > 0 && plan is { IsInPlace: true, Id: null, Target: { } target }
+            && target.Versioning != VersioningMode.Off && target.HasSetting(BucketSettingNames.Lifecycle);
         string?[] parts =
         [
             order.IsDryRun ? "dry run, nothing was changed" : null,
             !isEmpty ? order.Note
             : order.At is not null ? "nothing was deleted or overwritten since then"
             : order.Id is not null ? "the key has no object with that id"
-            : "no deleted object matches, or all are back; for overwritten ones, use --id, or --at without versioning",
+            : "no deleted object matches, or all are back; for overwritten ones, use --id or --at",
             gap is null ? null : $"objects deleted before {gap:u} may be missing",
             order.At < erased ? "objects that were erased from this bucket are left out" : null,
+            job.CountOf(Left) > LeftShownMax ? $"the first {LeftShownMax} keys with something left are named" : null,
+            job.CountOf(Withheld) > 0 ? $"the bucket has been public only since {plan.PublicSince:u}" : null,
+            mayExpire ? "versions keep their dates, so the lifecycle rules may expire them again" : null,
+            earlier is null ? null : "an earlier bucket of this name was deleted with keys that this one lacks; run "
+                + $"'ambryctl undo restore {earlier.Name}@{earlier.Id.Value} --to {earlier.Name}'",
         ];
+        bool isTimed = (order.Since ?? order.At) is not null && !order.IsSinceImplied;
         bool isClean = job.CountOf("failed") == 0 && (!isEmpty || order.At is not null)
-            && (gap is null || order.Since is null);
+            && (gap is null || order.Since is null) && !(isTimed && (earlier is not null || job.CountOf(Withheld) > 0));
         return new JobResult(isClean, string.Join("; ", parts.OfType<string>()));
     }
-}
-
-/// <summary>The state of a restore job, with the fields of a <see cref="RestorePlan"/>. Buckets go by id.</summary>
-internal sealed record RestoreOrder(uint Source, string Prefix, DateTimeOffset StartedAt, string By)
-{
-    public uint? Target { get; init; }
-
-    public string? TargetPrefix { get; init; }
-
-    public ulong? Id { get; init; }
-
-    public DateTimeOffset? Since { get; init; }
-
-    public DateTimeOffset? At { get; init; }
-
-    public DateTimeOffset? MarkersSince { get; init; }
-
-    public bool DeletesNewer { get; init; }
-
-    public bool IsDryRun { get; init; }
-
-    /// <summary>Whether the target was created again from the source.</summary>
-    public bool IsOfBucket { get; init; }
-
-    /// <summary>For the job's last line.</summary>
-    public string? Note { get; init; }
-
-    public RestoreCursor? Cursor { get; init; }
-
-    public RestorePlan ToPlan(BucketRecord source, BucketRecord? target) =>
-        new(new TrashRange(source, Encoding.UTF8.GetBytes(Prefix), IsKey: Id is not null), target, StartedAt)
-        {
-            Id = Id,
-            Since = Since,
-            At = At,
-            TargetPrefix = TargetPrefix is null ? null : Encoding.UTF8.GetBytes(TargetPrefix),
-            DeletesNewer = DeletesNewer,
-            MarkersSince = MarkersSince,
-            IsDryRun = IsDryRun,
-        };
 }

@@ -12,7 +12,7 @@ using Ambry.S3.Payload;
 namespace Ambry.Gateway.Documents;
 
 /// <summary>The bucket policy. A text that AWS takes is returned as it was sent, because tools compare it.</summary>
-internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
+internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts, TimeProvider time)
     : BucketDocument(store, "policy", BucketSettingNames.Policy, S3Errors.NoSuchBucketPolicy)
 {
     /// <summary>AWS's limit, without white space.</summary>
@@ -53,7 +53,7 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
 
         // An earlier release would ignore the policy's Deny statements.
         (await Store.RequireUpgradeAsync(call.Aborted)).Require(call);
-        return PolicyCodec.Write(policy, ids);
+        return PolicyCodec.Write(policy, ids, policy.IsPublic ? await DatePublicAsync(target.Bucket, call) : null);
     }
 
     /// <summary>The checks of <see cref="AdmitAsync"/> that do not depend on the bucket's state.</summary>
@@ -157,4 +157,11 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts)
 
     private static S3Exception TooLarge() => new(
         S3Errors.MalformedPolicy, $"Normalized policy document exceeds the maximum allowed size of {SizeMax} bytes");
+
+    /// <summary>Undo does not publish the objects that were removed before this time.</summary>
+    private async Task<DateTimeOffset?> DatePublicAsync(BucketRecord? bucket, OperationCall call) =>
+        bucket is null ? null
+        : await FindStoredAsync(bucket, call.Aborted) is { } former && PolicyCodec.Read(former) is { IsPublic: true }
+            ? PolicyCodec.PublicSinceOf(former)
+        : time.GetUtcNow();
 }

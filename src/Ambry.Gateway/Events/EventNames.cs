@@ -58,7 +58,7 @@ public static class EventNames
     private static (string? Aws, string? Minio) Of(FeedRecord record, ChangeCause cause) => (record.Kind, cause) switch
     {
         (_, ChangeCause.Replication or ChangeCause.DeadLetter or ChangeCause.Import or ChangeCause.Site) => default,
-        (_, ChangeCause.Loss) => default,
+        (_, ChangeCause.Loss) or (RecordKind.Added, ChangeCause.Other) => default,
         (RecordKind.Added, ChangeCause.Lifecycle) =>
             ("s3:LifecycleExpiration:DeleteMarkerCreated", "s3:ObjectRemoved:DeleteMarkerCreated"),
         (RecordKind.Added, _) when record.IsDeleteMarker => ("s3:ObjectRemoved:DeleteMarkerCreated", null),

@@ -1,4 +1,6 @@
 using Ambry.Access;
+using Ambry.Access.Acls;
+using Ambry.Gateway.Authorization;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Scanning;
@@ -29,6 +31,26 @@ public sealed class RestoreRules
     public Task<string?> CheckBucketAsync(BucketRecord bucket, CancellationToken token) =>
         FindRefusalAsync(BeginAsync(bucket, token));
 
+    /// <summary>Adds what the access settings of its buckets mean for a plan.</summary>
+    /// <param name="source">The plan's source; a deleted one with all its settings.</param>
+    public async Task<RestorePlan> CompleteAsync(RestorePlan plan, BucketRecord source, CancellationToken token)
+    {
+        var access = plan.Target is { } target ? await _rules.Access.FindAsync(target, token) : null;
+        bool isPublic = access is null
+            || (access.Policy is { IsPublic: true } && !access.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets));
+        ReadOnlyMemory<byte>? policy = !isPublic ? default(ReadOnlyMemory<byte>?)
+            : source.Settings.TryGetValue(BucketSettingNames.Policy, out var kept) ? kept
+            : await _rules.Policy.FindStoredAsync(source, token);
+        return plan with
+        {
+            ToPrivate = field => ToPrivate(field, source.Owner),
+            IsTargetPublic = isPublic && access is not null,
+            PublicSince = policy is { } stored && PolicyCodec.Read(stored) is { IsPublic: true }
+                ? PolicyCodec.PublicSinceOf(stored)
+                : null,
+        };
+    }
+
     /// <summary>The check of an operator's restore, which no policy binds.</summary>
     /// <param name="isOwnBucket">Whether the target is the objects' bucket, or was restored from it.</param>
     public RestoreCheck ForOperator(BucketRecord target, bool isOwnBucket, CancellationToken token)
@@ -38,7 +60,7 @@ public sealed class RestoreRules
         async Task RunAsync(StoredObject source)
         {
             var call = await BeginAsync(target, token);
-            if (!isOwnBucket && !source.Version.IsEncrypted()
+            if (!isOwnBucket && !source.Version.IsDeleteMarker && !source.Version.IsEncrypted()
                 && await _rules.Encryption.Document.FindEffectiveAsync(target, token) is { Algorithm: not null })
             {
                 throw new S3Exception(S3Errors.InvalidRequest, "It is unencrypted, and the bucket encrypts objects.");
@@ -65,10 +87,20 @@ public sealed class RestoreRules
     internal async Task RequireContentAsync(OperationCall call, StoredObject source)
     {
         await _rules.Encryption.RequireUsableAsync(call, source.Version.Fields);
-        if (UploadChecks.AppliesTo(call))
+        if (UploadChecks.AppliesTo(call) && !source.Version.IsDeleteMarker)
         {
             await _rules.Checks.CheckObjectAsync(call, source, dataKey: null);
         }
+    }
+
+    /// <summary>Keeps the object's owner, and the grants to it and to the bucket's owner.</summary>
+    private static ReadOnlyMemory<byte> ToPrivate(ReadOnlyMemory<byte> field, string bucketOwner)
+    {
+        var acl = AclCodec.Read(field.Span, bucketOwner);
+        AclGrant[] own = [.. acl.Grants.Where(grant => grant.Account == acl.Owner || grant.Account == bucketOwner)];
+        return own.Length == acl.Grants.Count ? field
+            : acl.Owner == bucketOwner ? default
+            : AclCodec.Write(new(acl.Owner, own), bucketOwner) ?? default;
     }
 
     /// <summary>No rule for an operator depends on the key.</summary>

@@ -75,7 +75,7 @@ internal static class HistoryCommands
 
         var current = await context.FindCurrentAsync(bucket, key, token);
         var lower = below is { } oldest
-            ? await VersionChain.FindNewestOlderAsync(context, bucket, key, oldest, token)
+            ? await VersionChain.FindNewestOlderAsync(context, bucket, key, unchecked(oldest - 1), token)
             : current;
         if (lower is not null)
         {

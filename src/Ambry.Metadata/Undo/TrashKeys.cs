@@ -6,7 +6,7 @@ namespace Ambry.Metadata.Undo;
 /// <summary>The state keys of undo; docs/formats.md, "Metadata: undo". Pure.</summary>
 internal static class TrashKeys
 {
-    /// <summary>Clients remove a marker before the versions below it, and their rows must not outlast its own.</summary>
+    /// <summary>Clients remove a marker before the versions below it, whose rows must not outlast its own.</summary>
     public static readonly TimeSpan MarkerDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>The rows of a key are ordered newest first.</summary>

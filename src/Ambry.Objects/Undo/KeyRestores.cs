@@ -22,7 +22,12 @@ internal sealed class KeyRestores(
 {
     public const string Changed = "it has changed since the restore began";
 
-    private const string Gone = "its content is no longer kept";
+    public const string Gone = "its content is no longer kept";
+
+    public const string Paused = "undo is paused, and would not keep the present object";
+
+    private const string NotUpgraded =
+        "its history returns only once every metadata replica is up and runs this release";
 
     /// <summary>Returns the current version, which may be a delete marker.</summary>
     public async ValueTask<ObjectVersion?> FindAsync(BucketRecord? bucket, ObjectKey key, CancellationToken token) =>
@@ -42,16 +47,13 @@ internal sealed class KeyRestores(
         RestoreCheck check,
         CancellationToken token)
     {
-        var (bucket, target) = (plan.Source.Bucket, plan.TargetOf(key));
-        if (target.Bytes.Length is 0 or > ObjectKey.MaxBytes)
-        {
-            return new(key, RestoreOutcome.Failed, Problem: "its new key would be empty or too long");
-        }
-
-        var current = await FindAsync(plan.Target, target, token);
+        var target = plan.TargetOf(key);
+        var current = target.Bytes.Length is 0 or > ObjectKey.MaxBytes
+            ? null
+            : await FindAsync(plan.Target, target, token);
         if (current is not null && IsSame(current, source))
         {
-            return new(target, RestoreOutcome.Unchanged);
+            return await GrantAsync(plan, key, source, current, check, token);
         }
 
         if (current is not null && FindObstacle(plan, source, current) is { } obstacle)
@@ -59,37 +61,31 @@ internal sealed class KeyRestores(
             return new(target, RestoreOutcome.Skipped, Problem: obstacle);
         }
 
-        if ((await check(StoredObject.Of(new(bucket.Ref, key.Bytes), bucket, source), target)
-            ?? await CheckContentAsync(source, token)) is { } problem)
+        if (await FindProblemAsync(plan, key, source, check, token) is { } problem)
         {
             return new(target, RestoreOutcome.Failed, Problem: problem);
         }
 
+        var done = new RestoredKey(target, RestoreOutcome.Restored, source.SizeBytes)
+            .Omit(plan.DropsGrants(source) ? Omissions.Acl : null);
         if (plan.IsDryRun)
         {
-            return new(target, RestoreOutcome.Restored, source.SizeBytes);
+            return done;
         }
 
-        if (row is not null && !await metadata.Trash.TryShareAsync(bucket, row, token))
-        {
-            return new(target, RestoreOutcome.Failed, Problem: Gone);
-        }
-
-        var referenceId = SharingId.Create(ids, clock.Now());
-        var added = await metadata.AddReferenceAsync(bucket, key, source, referenceId, token);
-        if (added == MetadataError.NoSuchKey)
+        if (await ShareAsync(plan, key, source, row, token) is not { } sharing)
         {
             // A live version has become a row, which the restore reaches later.
             return row is null ? new(target, RestoreOutcome.Unchanged) : new(target, RestoreOutcome.Failed, 0, Gone);
         }
 
-        var error = added == MetadataError.None ? await CommitAsync(plan, key, source, current, referenceId) : added;
+        var error = await CommitAsync(plan, sharing, current);
         if (row is not null)
         {
             metadata.Trash.NoteRestored();
         }
 
-        return Report(new(target, RestoreOutcome.Restored, source.SizeBytes), error);
+        return Report(done, error);
     }
 
     /// <summary>Deletes exactly this version, which gets a row.</summary>
@@ -108,53 +104,107 @@ internal sealed class KeyRestores(
         return Report(deleted, result.Error);
     }
 
-    /// <summary>Removes the plan's delete markers from the top of a key's versions.</summary>
-    public async Task<RestoredKey> UncoverAsync(RestorePlan plan, ObjectKey key, CancellationToken token)
+    /// <summary>Returns why a version cannot return; null if it can.</summary>
+    public async ValueTask<string?> FindProblemAsync(
+        RestorePlan plan, ObjectKey key, ObjectVersion source, RestoreCheck check, CancellationToken token)
     {
-        var bucket = plan.Target!;
-        var top = await FindAsync(bucket, key, token);
-        while (!plan.IsDryRun && IsDue(plan, top))
-        {
-            // The condition keeps an object that has meanwhile replaced a null marker.
-            LockCheck? check = BucketLock.Of(bucket) is null ? null : locks.Check(bypassesGovernance: false);
-            var removed = await metadata.DeleteVersionAsync(
-                bucket, key, VersionRef.Of(top!), new WriteCondition(IfNoneMatch: "*"), check, token);
-            if (removed.Error != MetadataError.None)
-            {
-                return Report(new(key, RestoreOutcome.Failed), removed.Error);
-            }
+        var (bucket, target) = (plan.Source.Bucket, plan.TargetOf(key));
+        return target.Bytes.Length is 0 or > ObjectKey.MaxBytes ? "its new key would be empty or too long"
+            : await check(StoredObject.Of(new(bucket.Ref, key.Bytes), bucket, source), target)
+                ?? (source.IsDeleteMarker ? null : await CheckContentAsync(source, token));
+    }
 
-            top = await FindAsync(bucket, key, token);
+    /// <summary>Adds a copy of a row's version to the target, below all versions that its key has there.</summary>
+    /// <param name="version">The row's version, with the date and the kind of id that the copy gets.</param>
+    /// <returns>NoSuchKey if the row is gone.</returns>
+    public async ValueTask<ObjectResult> InsertAsync(
+        RestorePlan plan, TrashRow row, ObjectVersion version, ObjectVersion? below, CancellationToken token)
+    {
+        var (bucket, target) = (plan.Target!, plan.TargetOf(row.Key));
+        if (version.IsDeleteMarker)
+        {
+            string owner = bucket.Owner == plan.Source.Bucket.Owner ? version.Owner : bucket.Owner;
+            var marker = version with { ReferenceId = SharingId.Create(ids, clock.Now()), Owner = owner, Fields = [] };
+            return await metadata.Trash.InsertOldestAsync(bucket, target, marker, below, token);
         }
 
-        bool isBack = plan.IsDryRun || top is { IsDeleteMarker: false };
-        return new(key, isBack ? RestoreOutcome.Restored : RestoreOutcome.Unchanged, top?.SizeBytes ?? 0);
+        if (await ShareAsync(plan, row.Key, row.Version, row, token) is not { } sharing)
+        {
+            return new(MetadataError.NoSuchKey, null);
+        }
+
+        var copy = ToCopy(plan, sharing) with { LastModified = version.LastModified, IsNull = version.IsNull };
+        if (BucketLock.Of(bucket) is not null && version.Fields.Find(VersionFields.Lock) is { } own)
+        {
+            copy = copy with { Fields = copy.Fields.With(VersionFields.Lock, own) };
+        }
+
+        return await shared.CommitSharedAsync(
+            sharing, () => metadata.Trash.InsertOldestAsync(bucket, target, copy, below, CancellationToken.None));
     }
+
+    /// <summary>Completes an object that an earlier restore has brought back without its grants.</summary>
+    public async Task<RestoredKey> GrantAsync(
+        RestorePlan plan,
+        ObjectKey key,
+        ObjectVersion source,
+        ObjectVersion present,
+        RestoreCheck check,
+        CancellationToken token)
+    {
+        var target = plan.TargetOf(key);
+        var bare = plan with { RestoresAcls = false };
+        var access = present.Fields.Find(VersionFields.Access).GetValueOrDefault();
+        if (!bare.DropsGrants(source) || !access.Span.SequenceEqual(bare.AccessOf(source).Span))
+        {
+            return new(target, RestoreOutcome.Unchanged);
+        }
+
+        if (!plan.RestoresAcls)
+        {
+            return new RestoredKey(target, RestoreOutcome.Unchanged).Omit(Omissions.Acl);
+        }
+
+        if (await FindProblemAsync(plan, key, source, check, token) is { } problem)
+        {
+            return new(target, RestoreOutcome.Failed, Problem: problem);
+        }
+
+        ChangeOrigin.Current = OriginOf(ChangeCause.PutAcl);
+        var result = plan.IsDryRun ? default : await metadata.SetFieldAsync(
+            plan.Target!, target, present, new(VersionFields.Access, plan.AccessOf(source)), token);
+        return Report(new(target, RestoreOutcome.Restored), result.Error);
+    }
+
+    /// <summary>Null for a bucket without object lock.</summary>
+    public LockCheck? LockCheckOf(BucketRecord bucket) =>
+        BucketLock.Of(bucket) is null ? null : locks.Check(bypassesGovernance: false);
+
+    public DateTimeOffset Now() => clock.Now();
 
     /// <summary>An append may keep the install time of its object.</summary>
     public static bool IsLater(RestorePlan plan, ObjectVersion version) =>
         InstallTime.Of(version) > plan.StartedAt || version.LastModified > plan.StartedAt;
 
-    public static bool IsDue(RestorePlan plan, ObjectVersion? marker) => marker is { IsDeleteMarker: true }
-        && marker.LastModified >= plan.MarkersSince && marker.LastModified <= plan.StartedAt;
-
     public static IOException Unavailable(MetadataError error) => new($"the metadata store cannot answer: {error}");
 
-    private static ChangeOrigin OriginOf(ChangeCause cause) =>
+    public static ChangeOrigin OriginOf(ChangeCause cause) =>
         (ChangeOrigin.Current ?? new(cause)) with { Cause = cause };
 
     /// <summary>A copy onto itself changes the attributes, and keeps the blob.</summary>
-    private static bool IsSame(ObjectVersion current, ObjectVersion source) =>
+    public static bool IsSame(ObjectVersion current, ObjectVersion source) =>
         !current.IsDeleteMarker && current.Blob.Id == source.Blob.Id && current.Headers.SequenceEqual(source.Headers)
         && current.UserMetadata.SequenceEqual(source.UserMetadata) && current.Tags.SequenceEqual(source.Tags);
 
-    private static RestoredKey Report(RestoredKey done, MetadataError error) => error switch
+    public static RestoredKey Report(RestoredKey done, MetadataError error) => error switch
     {
         MetadataError.None => done,
-        MetadataError.PreconditionFailed or MetadataError.NoSuchKey =>
+        MetadataError.PreconditionFailed or MetadataError.NoSuchKey or MetadataError.NoSuchVersion =>
             new(done.Key, RestoreOutcome.Skipped, Problem: Changed),
         MetadataError.BucketQuotaExceeded or MetadataError.OwnerQuotaExceeded =>
             new(done.Key, RestoreOutcome.Failed, Problem: "it does not fit the quota"),
+        MetadataError.Locked => new(done.Key, RestoreOutcome.Failed, Problem: "a newer version is locked"),
+        MetadataError.NotUpgraded => new(done.Key, RestoreOutcome.Failed, Problem: NotUpgraded),
         MetadataError.NoSuchBucket => new(done.Key, RestoreOutcome.Failed, Problem: "the bucket was deleted"),
         _ => throw Unavailable(error),
     };
@@ -168,7 +218,7 @@ internal sealed class KeyRestores(
         bool isKept = plan.Target.Versioning == VersioningMode.Enabled || metadata.Trash.Policy?.Since is not null;
         return IsLater(plan, current) ? Changed
             : plan is { Id: null, At: null } && !isUncovered ? "it has a newer version"
-            : !isKept && !current.IsDeleteMarker ? "undo is paused, and would not keep the present object"
+            : !isKept && !current.IsDeleteMarker ? Paused
             : null;
     }
 
@@ -182,26 +232,51 @@ internal sealed class KeyRestores(
             var fault => $"its content cannot be read now ({fault})",
         };
 
-    private async ValueTask<MetadataError> CommitAsync(
-        RestorePlan plan, ObjectKey key, ObjectVersion source, ObjectVersion? current, Guid referenceId)
+    /// <summary>Adds a reference to a version's blob. Returns null if the version no longer has its own.</summary>
+    private async ValueTask<SharedBlobs.Sharing?> ShareAsync(
+        RestorePlan plan, ObjectKey key, ObjectVersion source, TrashRow? row, CancellationToken token)
     {
-        var (bucket, target) = (plan.Target!, plan.TargetOf(key));
-        var owningKey = source.Blob.OwningKey ?? new OwningKey(plan.Source.Bucket, key, source.ReferenceId);
-        var version = source with
+        var bucket = plan.Source.Bucket;
+        if (row is not null && !await metadata.Trash.TryShareAsync(bucket, row, token))
+        {
+            return null;
+        }
+
+        var referenceId = SharingId.Create(ids, clock.Now());
+        var owningKey = source.Blob.OwningKey ?? new OwningKey(bucket, key, source.ReferenceId);
+        return await metadata.AddReferenceAsync(bucket, key, source, referenceId, token) switch
+        {
+            MetadataError.None => new(bucket, key, source, new(source.Blob.Id, owningKey, referenceId)),
+            MetadataError.NoSuchKey or MetadataError.NoSuchBucket => null,
+            var error => throw Unavailable(error),
+        };
+    }
+
+    private ObjectVersion ToCopy(RestorePlan plan, SharedBlobs.Sharing sharing)
+    {
+        var (bucket, source) = (plan.Target!, sharing.Source);
+        IReadOnlyList<VersionField> kept = [.. source.Fields.Where(field => field.Number == VersionFields.Encryption)];
+        return source with
         {
             Number = 0,
-            ReferenceId = referenceId,
-            Blob = new BlobReference(source.Blob.Id, owningKey),
-            Owner = bucket.Owner,
+            ReferenceId = sharing.Release.ReferenceId,
+            Blob = new BlobReference(
+                source.Blob.Id,
+                source.Blob.OwningKey ?? new OwningKey(plan.Source.Bucket, sharing.Key, source.ReferenceId)),
+            Owner = bucket.Owner == plan.Source.Bucket.Owner ? source.Owner : bucket.Owner,
             UploadId = null,
 
             // With its old date, a lifecycle rule would expire it again.
             LastModified = clock.Now(),
-            Fields = locks.ApplyDefault(bucket, [.. source.Fields.Where(f => f.Number == VersionFields.Encryption)]),
+            Fields = locks.ApplyDefault(bucket, kept.With(VersionFields.Access, plan.AccessOf(source))),
         };
+    }
+
+    private async ValueTask<MetadataError> CommitAsync(
+        RestorePlan plan, SharedBlobs.Sharing sharing, ObjectVersion? current)
+    {
+        var (bucket, target, version) = (plan.Target!, plan.TargetOf(sharing.Key), ToCopy(plan, sharing));
         ChangeOrigin.Current = OriginOf(ChangeCause.Copy);
-        var sharing = new SharedBlobs.Sharing(
-            plan.Source.Bucket, key, source, new(source.Blob.Id, owningKey, referenceId));
         var result = await shared.CommitSharedAsync(sharing, () => current is { IsDeleteMarker: false }
             ? metadata.ExchangeObjectAsync(
                 bucket, target, current.ReferenceId, version, absorbs: false, keepsTags: false, CancellationToken.None)

@@ -14,7 +14,7 @@ public sealed class ObjectUndo
     public const int PageRowsMax = 1000;
 
     /// <summary>Bounds a page of a listing whose filter rejects most rows.</summary>
-    private const int ExaminedRowsMax = 20 * PageRowsMax;
+    internal const int ExaminedRowsMax = 20 * PageRowsMax;
 
     /// <summary>Enough to share the syncs of the shards. A peer takes 128 small requests at once.</summary>
     private const int InFlight = 96;
@@ -63,24 +63,21 @@ public sealed class ObjectUndo
     /// <summary>Returns for each row what its key has now.</summary>
     public Task<List<KeyContent>> ReadStatesAsync(
         BucketRecord bucket, IEnumerable<TrashRow> rows, CancellationToken token) =>
-        RunAllAsync(rows, async row => await _keys.FindAsync(bucket, row.Key, token) switch
-        {
-            null or { IsDeleteMarker: true } => KeyContent.Absent,
-            var current => current.Blob.Id == row.Version.Blob.Id ? KeyContent.Same : KeyContent.Other,
-        });
+        RunAllAsync(rows, async row => row.IsReturned
+            ? KeyContent.Same
+            : await _keys.FindAsync(bucket, row.Key, token) switch
+            {
+                null or { IsDeleteMarker: true } => KeyContent.Absent,
+                var current => current.Blob.Id == row.Version.Blob.Id ? KeyContent.Same : KeyContent.Other,
+            });
 
     /// <summary>Restores the next keys.</summary>
     /// <param name="cursor">Null at first.</param>
     public async ValueTask<RestoreStep> RestoreAsync(
         RestorePlan plan, RestoreCursor? cursor, RestoreCheck check, CancellationToken token)
     {
-        bool visitsLive = plan.DeletesNewer || plan.MarkersSince is not null
-            || plan is { At: not null, IsInPlace: false };
-        cursor ??= new RestoreCursor(IsAtRows: !visitsLive, []);
-        List<Func<Task<RestoredKey>>> work = [];
-        var next = cursor.IsAtRows
-            ? await ChooseRowsAsync(plan, cursor, check, work, token)
-            : await ChooseLiveAsync(plan, cursor, check, work, token);
+        var choice = new RestoreChoice(_metadata, _keys, plan, check, token);
+        var next = await choice.ChooseAsync(cursor);
 
         // Read after the rows: a sweep that has taken one of them has also advanced the horizon.
         if (plan.At is { } moment && await _metadata.Trash.FindHorizonAsync(plan.Source.Bucket, token) is var horizon
@@ -95,7 +92,7 @@ public sealed class ObjectUndo
             return new RestoreStep([], Next: null) { MissedHorizon = erased };
         }
 
-        return new RestoreStep(await RunAllAsync(work, run => run()), next);
+        return new RestoreStep(await RunAllAsync(choice.Work, run => run()), next);
     }
 
     /// <summary>Releases rows of a range now. Returns those whose content other references may still hold.</summary>
@@ -132,11 +129,34 @@ public sealed class ObjectUndo
     /// <summary>Returns a time in the pause before a bucket's last run of deletions; null without any.</summary>
     public async Task<DateTimeOffset?> FindLastRunAsync(BucketRecord bucket, CancellationToken token)
     {
-        var minutes = await _metadata.Trash.WalkAsync(new(bucket, default), token).Where(row => !row.IsReplaced)
+        var minutes = await _metadata.Trash.WalkAsync(new(bucket, default) { HasMarkers = true }, token)
+            .Where(row => !row.IsReplaced)
             .Select(row => row.Removal.At.ToUnixTimeSeconds() / 60).ToHashSetAsync(null, token);
         return minutes.Count == 0 ? null : DateTimeOffset.UnixEpoch.AddMinutes(
             minutes.OrderDescending().Aggregate((first, next) => first - next <= RunPauseMinutes ? next : first) - 1);
     }
+
+    /// <summary>Whether a plan's source lacks a key that an earlier bucket of its name has lost.</summary>
+    public async Task<bool> LacksAnyAsync(RestorePlan plan, BucketRecord earlier, CancellationToken token)
+    {
+        var lost = _metadata.Trash.WalkAsync(plan.Source with { Bucket = earlier }, token)
+            .Where(row => !row.IsReplaced && plan.Selects(row.Removal));
+        await foreach (var rows in lost.Chunk(InFlight).WithCancellation(token))
+        {
+            if ((await RunAllAsync(rows, row => _keys.FindAsync(plan.Source.Bucket, row.Key, token).AsTask()))
+                .Contains(null))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether undo may have forgotten a delete marker that hid one of the plan's versions.</summary>
+    public async Task<bool> MayLackMarkersAsync(RestorePlan plan, CancellationToken token) =>
+        plan.HasHistory && await _metadata.Trash.WalkAsync(plan.Source, token)
+            .AnyAsync(row => KeyHistory.Concerns(plan, row) && HistoryRestore.IsUncertain(plan, row), token);
 
     /// <summary>Returns the horizon if deletions that the plan selects may no longer be kept.</summary>
     public async Task<DateTimeOffset?> FindGapAsync(RestorePlan plan, CancellationToken token) =>
@@ -154,7 +174,7 @@ public sealed class ObjectUndo
             _ => ErasedContent.Unknown,
         });
 
-    private static async Task<List<TResult>> RunAllAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> run)
+    internal static async Task<List<TResult>> RunAllAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> run)
     {
         List<TResult> results = [];
         foreach (var some in items.Chunk(InFlight))
@@ -164,18 +184,6 @@ public sealed class ObjectUndo
 
         return results;
     }
-
-    /// <summary>Whether the plan prefers a row to the one chosen among the key's later rows.</summary>
-    private static bool Prefers(RestorePlan plan, TrashRow row, TrashRow? chosen) => plan switch
-    {
-        { Id: { } id } => row.Id == id,
-        { At: { } moment } => chosen is null && row.Covers(moment),
-        _ when row.Removal.At < plan.Since => false,
-
-        // Clients remove the versions of a key in any order.
-        _ => chosen is null || (plan.Source.Bucket.Versioning != VersioningMode.Off
-            && VersionOrder.IsNewer(row.Version.Number, chosen.Version.Number)),
-    };
 
     /// <summary>A deleted list is always retained. Its own parts were deleted alike, so one stands for all.</summary>
     private async Task<ErasedContent> FindRetainedAsync(BlobId deleted, CancellationToken token)
@@ -197,92 +205,5 @@ public sealed class ObjectUndo
             RouterError.NotFound => ErasedContent.Gone,
             _ => ErasedContent.Unknown,
         };
-    }
-
-    private async ValueTask<RestoreCursor?> ChooseRowsAsync(
-        RestorePlan plan,
-        RestoreCursor cursor,
-        RestoreCheck check,
-        List<Func<Task<RestoredKey>>> work,
-        CancellationToken token)
-    {
-        (TrashRow? newest, TrashRow? chosen, int examined) = (null, null, 0);
-        await foreach (var row in _metadata.Trash.WalkAsync(plan.Source with { AfterKey = cursor.After }, token))
-        {
-            if (row.Key != newest?.Key)
-            {
-                Add(chosen);
-                if (work.Count >= PageRowsMax || examined >= ExaminedRowsMax)
-                {
-                    return cursor with { After = newest!.Key.Bytes.ToArray() };
-                }
-
-                (newest, chosen) = (row, null);
-            }
-
-            chosen = Prefers(plan, row, chosen) ? row : chosen;
-            examined++;
-        }
-
-        Add(chosen);
-        return null;
-
-        void Add(TrashRow? row)
-        {
-            if (row is null || (row.IsReplaced && plan is { Id: null, At: null }))
-            {
-                return;
-            }
-
-            bool isDeletedSince = plan.IsInPlace && !newest!.IsReplaced && newest.Removal.At > plan.StartedAt;
-            work.Add(isDeletedSince
-                ? () => Task.FromResult(new RestoredKey(row.Key, RestoreOutcome.Skipped, 0, KeyRestores.Changed))
-                : () => _keys.RestoreAsync(plan, row.Key, row.Version, row, check, token));
-        }
-    }
-
-    private async ValueTask<RestoreCursor> ChooseLiveAsync(
-        RestorePlan plan,
-        RestoreCursor cursor,
-        RestoreCheck check,
-        List<Func<Task<RestoredKey>>> work,
-        CancellationToken token)
-    {
-        var (bucket, prefix, isKey) = plan.Source;
-        var query = new VersionListQuery(prefix, default, cursor.After, VersionMarker: null, isKey ? 1 : PageRowsMax);
-        var page = await _metadata.ListVersionsAsync(bucket, query, token);
-        if (page.Error is not (MetadataError.None or MetadataError.NoSuchBucket))
-        {
-            throw KeyRestores.Unavailable(page.Error);
-        }
-
-        var current = page.Items.Where(item => item.IsLatest && (!isKey || item.Key.Length == prefix.Length));
-        var chosen = await RunAllAsync(current, item => ChooseAsync(plan, new(item.Key), item.Version!, check, token));
-        work.AddRange(chosen.OfType<Func<Task<RestoredKey>>>());
-        return page.IsTruncated && !isKey ? new(IsAtRows: false, page.Items[^1].Key.ToArray()) : new(true, []);
-    }
-
-    private async Task<Func<Task<RestoredKey>>?> ChooseAsync(
-        RestorePlan plan, ObjectKey key, ObjectVersion listed, RestoreCheck check, CancellationToken token)
-    {
-        var bucket = plan.Source.Bucket;
-        if (plan.At is not { } moment)
-        {
-            return KeyRestores.IsDue(plan, listed) ? () => _keys.UncoverAsync(plan, key, token) : null;
-        }
-
-        if (!plan.IsInPlace)
-        {
-            // A listed version lacks its parts.
-            return await _keys.FindAsync(bucket, key, token) is { IsDeleteMarker: false } whole
-                && InstallTime.Of(whole) <= moment
-                    ? () => _keys.RestoreAsync(plan, key, whole, row: null, check, token)
-                    : null;
-        }
-
-        bool isNew = InstallTime.Of(listed) > moment && !KeyRestores.IsLater(plan, listed)
-            && !await _metadata.Trash.WalkAsync(new(bucket, key.Bytes, IsKey: true), token)
-                .AnyAsync(row => row.Covers(moment), token);
-        return isNew ? () => _keys.DeleteAsync(plan, key, listed, token) : null;
     }
 }

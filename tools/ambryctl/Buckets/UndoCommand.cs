@@ -31,6 +31,7 @@ internal static class UndoCommand
     private static readonly Option<string> Id = Text("--id", "ID", "One object of `undo list`; PATH is its whole key.");
     private static readonly Option<string> To = Text("--to", "PATH", "Restore to this bucket, or bucket and prefix.");
     private static readonly Option<bool> DeleteNewer = Flag("--delete-newer", "With --at, delete the newer keys.");
+    private static readonly Option<bool> Acls = Flag("--acls", "Also give the objects their ACLs back.");
     private static readonly Option<bool> DryRun = Flag("--dry-run", "Only show what would change.");
     private static readonly Option<bool> All = Flag("--all", "Erase in all buckets, and compact to return the space.");
     private static readonly Option<bool> Overwrite = Flag("--overwrite", "Also overwrite the content on every disk.");
@@ -42,11 +43,11 @@ internal static class UndoCommand
         Verb(new("list", "List the deleted and overwritten objects that are kept.") { Place, Since }, io, ListAsync),
         JobVerbs.Verb(
             io, "restore", "Bring deleted objects back. With --at or --id, also overwritten ones.", UndoApi.Restore,
-            ToRestore, Place, Since, At, Id, To, DeleteNewer, DryRun),
+            ToRestore, Place, Since, At, Id, To, DeleteNewer, Acls, DryRun),
         Verb(new("buckets", "List the deleted buckets."), io, ListBucketsAsync),
         JobVerbs.Verb(
             io, "restore-bucket", "Bring a deleted bucket back with its objects.", UndoApi.RestoreBucket,
-            ToBucketRestore, Bucket, Since, At, DryRun),
+            ToBucketRestore, Bucket, Since, At, Acls, DryRun),
         Verb(new("retain", "Print or set how long a bucket keeps them.") { Bucket, Retention }, io, RetainAsync),
         JobVerbs.Verb(
             io, "erase", "Give up deleted objects for good. Live objects stay.", UndoApi.Erase,
@@ -137,12 +138,16 @@ internal static class UndoCommand
         {
             To = parsed.GetValue(To) is { } to ? Bare(to) : null,
             DeleteNewer = parsed.GetValue(DeleteNewer),
+            Acls = parsed.GetValue(Acls) ? true : null,
             DryRun = parsed.GetValue(DryRun),
         };
     }
 
     private static RestoreBucketRequest ToBucketRestore(ParseResult parsed, Faults _) =>
-        new(BucketOf(parsed), parsed.GetValue(Since), parsed.GetValue(At), parsed.GetValue(DryRun));
+        new(BucketOf(parsed), parsed.GetValue(Since), parsed.GetValue(At), parsed.GetValue(DryRun))
+        {
+            Acls = parsed.GetValue(Acls) ? true : null,
+        };
 
     private static EraseRequest ToErase(ParseResult parsed, Faults faults)
     {
@@ -188,6 +193,11 @@ internal static class UndoCommand
         await io.Output.WriteLineAsync(
             $"{Formats.Count(count, "object")}; the list is complete since {Formats.Time(page.Horizon)}"
             + (page.IsVersioned ? "\nFor objects behind delete markers, see `undo restore --dry-run`." : ""));
+        io.Result.Set("earlierBuckets", page.EarlierBuckets ?? []);
+        foreach (string earlier in page.EarlierBuckets ?? [])
+        {
+            await io.Output.WriteLineAsync($"An earlier bucket of this name was deleted; see `undo list {earlier}`.");
+        }
     }
 
     private static async Task ListBucketsAsync(
