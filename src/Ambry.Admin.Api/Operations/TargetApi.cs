@@ -43,7 +43,7 @@ public static class TargetApi
         "POST /targets/{name}/resync",
         "ambry:ResyncTarget",
         OperatorRight.Operate,
-        "Scans the buckets of an S3 target now, and tries their failed versions again.")
+        "Scans the buckets of an S3 target now, for failed versions and for keys that the destination hides.")
     {
         Page = "../bucket-replication.md",
     };

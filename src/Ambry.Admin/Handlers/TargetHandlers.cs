@@ -104,8 +104,10 @@ internal static class TargetHandlers
                 return AdminError.Invalid("only an S3 target has buckets to scan");
             }
 
+            var buckets = (await call.Process.Store.ListBucketsAsync(call.Token))
+                .Where(one => one.HasSetting(BucketSettingNames.Replication)).Select(one => one.Id).ToList();
             await FeedHandlers.HostOf(call).Feed.Readers.ChangeNotesAsync(
-                request.Name, (_, reader) => ScanProgress.Restart(reader, bucket: null), call.Token);
+                request.Name, (_, reader) => ScanProgress.Restart(reader, buckets, ScanLooks.All), call.Token);
             return new TextLine("the target's buckets are scanned; see 'ambryctl replication status'");
         });
 

@@ -94,7 +94,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             if (Query.Action != FailureAction.List)
             {
                 await Services.Feed.Readers.ChangeNotesAsync(
-                    Target.Name, (_, reader) => ScanProgress.Restart(reader, bucket.Id), token);
+                    Target.Name, (_, reader) => ScanProgress.Restart(reader, [bucket.Id]), token);
             }
         }
 

@@ -56,6 +56,11 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
                 await sender.ReopenCoveredAsync(mark, token);
             }
 
+            if (item.MayBeHidden && await UncoverAsync(source, token))
+            {
+                Sent++;
+            }
+
             ulong? newest = await SendUnsentAsync(source, mode, known, token);
             foreach (VersionRef named in item.Versions.Where(one => !IsDeferred && !_handled.Contains(one)))
             {
@@ -85,6 +90,17 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
 
     private static bool HasCustomerKey(ObjectVersion version) =>
         Envelope.Of(version.Fields)?.Kind == EncryptionKind.Customer;
+
+    /// <summary>
+    /// A key that is absent there was deleted there if the rule sends no markers. A scan assumes that also for a
+    /// replica's key, because the destination has clients that write it.
+    /// </summary>
+    private async Task<bool> UncoverAsync(ReplicatedBucket source, CancellationToken token) =>
+        (await Services.Metadata.FindObjectAsync(source.Bucket, Key, token)).OrAbsent() is { } current
+        && (item.Record is not null || !ReplicationState.Of(current).IsReplica)
+        && source.Rules.Select(Key, current, route.Shard)
+            .Any(rule => rule.SendsMarkers && (rule.Target, rule.Bucket) == (route.Known.Name, sender.Bucket))
+        && await sender.UncoverAsync(current, token);
 
     private ReplicationRule? FindRule(ReplicatedBucket source, ObjectVersion version) =>
         source.ListCopies(route.Known, Key, version, route.Shard)

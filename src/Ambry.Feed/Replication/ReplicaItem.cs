@@ -26,6 +26,9 @@ internal sealed class ReplicaItem(
     /// <summary>The mark of an <see cref="UnansweredUpload"/> to look for; null for none.</summary>
     public string? LateMark { get; init; }
 
+    /// <summary>Whether a delete marker that is gone here may hide the key at the destination.</summary>
+    public bool MayBeHidden { get; set; }
+
     /// <summary>Whether no earlier worker can have sent the record's version.</summary>
     public bool IsNew { get; init; }
 

@@ -48,6 +48,15 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
                 items.Add(new VersionChangeItem(route, source.Bucket, record, change));
             }
 
+            if (source is not null && MayUncover(record))
+            {
+                items.Add(new ReplicaItem(route, _scans, source.Bucket, record.Key, record)
+                {
+                    Versions = [],
+                    MayBeHidden = true,
+                });
+            }
+
             if (source is not null && MayNeedSending(record))
             {
                 items.Add(new ReplicaItem(route, _scans, source.Bucket, record.Key, record)
@@ -88,7 +97,8 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
 
         var page =
             await Services.Feed.Replication.ScanAsync(source.Bucket.Id, route.Shard, scan.From, ScanVersions, token);
-        TargetItem[] items =
+        HashSet<ObjectKey> hidden = await FindSuspectsAsync(source, page, scan.Looks, token);
+        ReplicaItem[] items =
         [
             .. from one in page.Versions
             from state in source.ListCopies(route.Known, one.Key, one.Version, route.Shard)
@@ -100,6 +110,13 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
                 IsRepeat = owed.ToArray() is [{ Copy.Failure: not null }],
                 IsRecorded = owed.All(one => one.Copy?.Failure is not null),
             },
+        ];
+        Array.ForEach(items, item => item.MayBeHidden = hidden.Remove(item.Id.Key));
+        items =
+        [
+            .. items,
+            .. hidden.Select(key =>
+                new ReplicaItem(route, _scans, source.Bucket, key, record: null) { Versions = [], MayBeHidden = true }),
         ];
         _scans.Advance(items, page.Next);
         return items;
@@ -116,6 +133,28 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
     internal static bool MayNeedSending(FeedRecord record) => record.Origin.Cause != ChangeCause.Replication
         && record is { Kind: RecordKind.Added } or { Part: VersionPart.Tags or VersionPart.Lock }
             or { Part: VersionPart.Other, Origin.Cause: ChangeCause.Site };
+
+    /// <summary>A client's removal of a marker stays here, as at AWS. No tombstone shows who has made it.</summary>
+    private static bool MayUncover(FeedRecord record) => record is { Kind: RecordKind.Removed, IsDeleteMarker: true }
+        and ({ Origin.IsOfUndo: true } or { Origin.Cause: ChangeCause.Site });
+
+    /// <summary>Returns the keys of a page that a scan looks for at the destination.</summary>
+    private async Task<HashSet<ObjectKey>> FindSuspectsAsync(
+        ReplicatedBucket source, ShardVersions page, ScanLooks looks, CancellationToken token)
+    {
+        HashSet<ObjectKey> keys = [];
+        foreach (var (key, version) in looks == ScanLooks.None ? [] : page.Versions.DistinctBy(one => one.Key))
+        {
+            if (!version.IsDeleteMarker && (looks == ScanLooks.All
+                || await Services.Metadata.Trash.WalkAsync(new(source.Bucket, key.Bytes, IsKey: true), token)
+                    .AnyAsync(row => row.Version.IsDeleteMarker, token)))
+            {
+                keys.Add(key);
+            }
+        }
+
+        return keys;
+    }
 
     /// <summary>The end of a hold starts a scan, which finds the delete markers.</summary>
     private ulong StampOf(ReplicatedBucket source) => source.Rules.Stamp ^ (route.Known.HoldsDeletions ? 1UL : 0);

@@ -56,11 +56,12 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
     }
 
     /// <summary>Returns the versions that are due at the destination, which include replicas.</summary>
-    public async Task<VersionRef[]> ReopenLostAsync(TargetItem item, ReplicatedBucket source, CancellationToken token)
+    public async Task<VersionRef[]> ReopenLostAsync(ReplicaItem item, ReplicatedBucket source, CancellationToken token)
     {
         var to = new ReplicaDestination(
             route.Services, route.Target, route.Known, source.Bucket, item.Id.Key, origin.Destination!);
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
+        item.MayBeHidden = both.There is [{ IsDeleteMarker: true }, ..];
         List<(ObjectVersion Version, string? Id)> all = [];
         foreach (ObjectVersion version in both.Here.Where(IsCovered))
         {

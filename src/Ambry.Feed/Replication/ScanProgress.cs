@@ -34,19 +34,24 @@ internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done,
         : stored.Target == (target ?? stored.Target) ? stored
         : new(target!.Value, [], null) { Dropped = stored.Dropped, Accepted = stored.Accepted };
 
-    /// <summary>Returns a reader's note by which a bucket is scanned at once.</summary>
-    /// <param name="bucket">Null for all.</param>
-    public static byte[] Restart(FeedReader reader, BucketId? bucket)
+    /// <summary>Returns a reader's note by which some buckets are scanned at once.</summary>
+    public static byte[] Restart(FeedReader reader, IEnumerable<BucketId> buckets, ScanLooks looks = ScanLooks.None)
     {
         ScanProgress stored = Parse(reader.Note, target: null);
+        var ids = buckets.Select(bucket => bucket.Value).ToHashSet();
+        var former = stored.Done.Append(stored.Running).OfType<BucketScan>()
+            .ToLookup(one => one.Bucket, one => one.Looks);
+        var orders = ids.Select(id => BucketScan.Order(id, former[id].Append(looks).Max()));
         var next = stored with
         {
-            Done = [.. stored.Done.Where(Stays)],
-            Running = stored.Running is { } running && Stays(running) ? running : null,
+            Done =
+            [
+                .. orders.Where(one => one.Looks != ScanLooks.None)
+                    .Concat(stored.Done.Where(one => !ids.Contains(one.Bucket))).Take(StoredMax),
+            ],
+            Running = stored.Running is { } running && !ids.Contains(running.Bucket) ? running : null,
         };
         return next.ToNoteOf(reader);
-
-        bool Stays(BucketScan scan) => bucket is { } id && scan.Bucket != id.Value;
     }
 
     /// <summary>Keeps the reader's queue.</summary>
@@ -57,4 +62,24 @@ internal sealed record ScanProgress(Guid Target, IReadOnlyList<BucketScan> Done,
 
 /// <param name="Stamp">Of the rules that the scan applies.</param>
 /// <param name="From">Where it goes on; null at its start.</param>
-internal sealed record BucketScan(uint Bucket, ulong Stamp, DateTimeOffset Began, byte[]? From);
+internal sealed record BucketScan(uint Bucket, ulong Stamp, DateTimeOffset Began, byte[]? From)
+{
+    /// <summary>In <see cref="ScanProgress.Done"/>, it applies to the next scan.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ScanLooks Looks { get; init; }
+
+    /// <summary>An entry of <see cref="ScanProgress.Done"/> that is due at once.</summary>
+    public static BucketScan Order(uint bucket, ScanLooks looks) =>
+        new(bucket, Stamp: 0, DateTimeOffset.UnixEpoch, From: null) { Looks = looks };
+}
+
+/// <summary>The keys whose current object a scan looks for at the destination. Notes store the values.</summary>
+internal enum ScanLooks
+{
+    None = 0,
+
+    /// <summary>Those for which undo keeps a removed delete marker.</summary>
+    Uncovered = 1,
+
+    All = 2,
+}

@@ -66,7 +66,13 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
         lock (_gate)
         {
             _dropped = dropped;
-            _done.Clear();
+            foreach (BucketScan scan in _open.Values.Select(one => one.Scan).Append(Running).OfType<BucketScan>()
+                .Concat(_done.Values).OrderBy(one => one.Looks).ToList())
+            {
+                var looks = scan.Looks == ScanLooks.All ? ScanLooks.All : ScanLooks.Uncovered;
+                _done[scan.Bucket] = BucketScan.Order(scan.Bucket, looks);
+            }
+
             _open.Clear();
             Running = null;
         }
@@ -87,7 +93,10 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
             var now = services.Time.GetUtcNow();
             Running = buckets.Where(pair => IsDueLocked(pair.Key, pair.Value.Stamp, pair.Value.IsImporting, now))
                 .OrderBy(pair => _done.GetValueOrDefault(pair.Key)?.Began)
-                .Select(pair => new BucketScan(pair.Key, pair.Value.Stamp, now, From: null)).FirstOrDefault();
+                .Select(pair => new BucketScan(pair.Key, pair.Value.Stamp, now, From: null)
+                {
+                    Looks = _done.GetValueOrDefault(pair.Key)?.Looks ?? ScanLooks.None,
+                }).FirstOrDefault();
             if (Running is { Bucket: var bucket } && _rescans.TryGetValue(bucket, out Rescan? last))
             {
                 _rescans[bucket] = new Rescan(now) { FailedBefore = last.Shown, Round = last.Round + 1 };
@@ -110,7 +119,7 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
             Running = next is null ? null : scan with { From = next };
             if (next is null)
             {
-                _done[scan.Bucket] = scan with { From = null };
+                _done[scan.Bucket] = scan with { From = null, Looks = ScanLooks.None };
                 _rescans.GetValueOrDefault(scan.Bucket)?.Spend(services.Time.GetUtcNow() - scan.Began);
             }
         }
@@ -120,7 +129,7 @@ internal sealed class ScanSchedule(FeedServices services, ScanProgress stored)
     {
         lock (_gate)
         {
-            _done.Remove(Running!.Bucket);
+            _done[Running!.Bucket] = BucketScan.Order(Running.Bucket, Running.Looks);
             Running = null;
         }
     }

@@ -164,6 +164,10 @@ internal sealed class VersionSender(ReplicaDestination to)
         }
     }
 
+    /// <inheritdoc cref="HiddenCopy.UncoverAsync"/>
+    public Task<bool> UncoverAsync(ObjectVersion current, CancellationToken token) =>
+        HiddenCopy.UncoverAsync(to, current, token);
+
     /// <inheritdoc cref="VersionUpload.AbortAsync"/>
     public async Task AbortAsync()
     {
@@ -217,7 +221,7 @@ internal sealed class VersionSender(ReplicaDestination to)
             : (await Services.Metadata.FindObjectAsync(to.Source, to.Key, token)).OrAbsent()?.Number == version.Number;
 
     /// <summary>A target that hides its objects from these keys counts as having an unknown one.</summary>
-    private async Task<(bool Exists, S3Target.Answer? Answer)> FindCurrentAsync(CancellationToken token)
+    public async Task<(bool Exists, S3Target.Answer? Answer)> FindCurrentAsync(CancellationToken token)
     {
         try
         {

@@ -11,6 +11,9 @@ public sealed record ChangeOrigin(
     string RequestId = "",
     string HostId = "")
 {
+    /// <summary>No response has this id. Earlier releases read it, while they would refuse a new cause.</summary>
+    private const string UndoHostId = "undo";
+
     private static readonly AsyncLocal<ChangeOrigin?> Ambient = new();
 
     public string UserAgent { get; init; } = "";
@@ -24,10 +27,15 @@ public sealed record ChangeOrigin(
     /// <summary><see cref="EventMetadata"/>, encrypted by <see cref="MetadataCipher"/>.</summary>
     internal string Metadata { get; init; } = "";
 
+    /// <summary>Whether a restore of undo has made the change.</summary>
+    public bool IsOfUndo => HostId == UndoHostId;
+
     /// <summary>The origin of all changes that the setting async method makes from here on, until it returns.</summary>
     public static ChangeOrigin? Current
     {
         get => Ambient.Value;
         set => Ambient.Value = value;
     }
+
+    public ChangeOrigin AsUndo() => this with { HostId = UndoHostId };
 }

@@ -64,6 +64,37 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
             .ShouldBe((ReplicationStatus.Replica, ServerSideEncryptionMethod.AES256));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(Deletions)]
+    public async Task After_an_undo_the_destination_lists_the_key_again(string more)
+    {
+        await ConfigureAsync(stores.Here, more);
+        await PutAsync(Here, "a", "kept");
+        await Here.DeleteObjectAsync(_bucket, "a");
+        await WaitForIdsAsync(There, 2);
+
+        await FeedStores.ControlAsync(stores.Here, 0, "undo", "restore", _bucket, "--since", "1h");
+
+        await WaitForIdsAsync(There, 1);
+        (await DescribeAsync(There)).ShouldBe(await DescribeAsync(Here));
+    }
+
+    [Fact]
+    public async Task A_resync_uncovers_a_key_that_only_the_destination_hides()
+    {
+        await ConfigureAsync(stores.Here, "");
+        await PutAsync(Here, "a", "kept");
+        string marker = (await Here.DeleteObjectAsync(_bucket, "a")).VersionId;
+        await WaitForIdsAsync(There, 2);
+        await Here.DeleteObjectAsync(_bucket, "a", marker);
+
+        await FeedStores.ControlAsync(stores.Here, 0, "replication", "resync", _bucket);
+
+        await WaitForIdsAsync(There, 1);
+        (await DescribeAsync(There)).ShouldBe(await DescribeAsync(Here));
+    }
+
     [Fact]
     public async Task Two_stores_that_replicate_to_each_other_send_nothing_back()
     {

@@ -32,7 +32,7 @@ internal static class ReplicationCommand
             }),
         FeedVerbs.Printing(
             io,
-            new("resync", "Scan the buckets of a target now, and try their failed versions again.") { Target },
+            new("resync", "Scan the buckets of a target now, for failed versions and hidden keys.") { Target },
             TargetApi.Resync,
             parsed => new(parsed.GetValue(Target)!)),
         FeedVerbs.Printing(
