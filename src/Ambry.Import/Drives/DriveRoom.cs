@@ -20,6 +20,9 @@ internal enum CopyPurpose
 
     /// <summary>All of it, because the reserve is for clients.</summary>
     Request,
+
+    /// <summary>The part above the usual reserve, because deletions must not fill the disks.</summary>
+    Undo,
 }
 
 /// <summary>Keeps copies from taking the space that clients need. Thread safe, under <c>_gate</c>.</summary>
@@ -118,6 +121,8 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         }
     }
 
+    private static long UsualReserveOf(long diskBytes) => Math.Min(diskBytes / 10, UsualReserveBytesMax);
+
     /// <summary>The content that still fits. A disk set spreads it evenly.</summary>
     private long FindBytes(CopyPurpose purpose)
     {
@@ -126,6 +131,7 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         {
             CopyPurpose.Bulk => disk.ReserveBytes,
             CopyPurpose.Freeing => disk.ReserveBytes / FreeingDivisor,
+            CopyPurpose.Undo => Math.Min(disk.ReserveBytes, UsualReserveOf(disk.SizeBytes)),
             _ => 0,
         }).DefaultIfEmpty().Min();
         return (long)(Math.Max(least, 0) * disks.Length / Expansion);
@@ -136,7 +142,7 @@ internal sealed class DriveRoom(IReadOnlyList<string> paths, long reserveBytes, 
         try
         {
             (long total, long free, long used) = VolumeSpace.OfPool(datasets.Select(VolumeSpace.Of));
-            long reserve = reserveBytes > 0 ? reserveBytes : Math.Min(total / 10, UsualReserveBytesMax);
+            long reserve = reserveBytes > 0 ? reserveBytes : UsualReserveOf(total);
             return new DiskRoom(drives, Math.Max(used + free, 1), free, reserve);
         }
         catch (Exception fault) when (Drive.IsFault(fault))

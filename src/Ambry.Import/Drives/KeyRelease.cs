@@ -3,6 +3,7 @@ using Ambry.Import.Repair;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
+using Ambry.Metadata.Undo;
 using Ambry.S3.Errors;
 
 namespace Ambry.Import.Drives;
@@ -98,6 +99,8 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
             // No check recognises the wrong bytes in a copy in parts, which is how clients move a large object.
             return receipt?.Version != Receipt.OfVersion(version)
                     ? "it has no copy here, as after a conflict with a change here or after a lifecycle rule"
+                : await IsMissedByUndoAsync(version, token)
+                    ? "a client removed it and undo has no copy, so it stays for the time of 'ambryctl undo retain'"
                 : receipt.IsFromServer || !IsRenumbered(version) ? null
                 : receipt.Check == ContentCheck.WrongETag
                     ? "release 0.4.0 served wrong bytes of it until it was moved, changed or deleted here; "
@@ -112,6 +115,15 @@ internal sealed class KeyRelease(ImportServices services, KeyCopier copier, bool
             : !HasLabels(version.Stored!.Record.ToLabels(Pair.There), state.Find(version)!, receipt)
                 ? "its tags or lock differ"
             : await CompareContentAsync(version, state.Find(version)!, token);
+    }
+
+    /// <summary>A record may name a whole folder, in which other keys have rows.</summary>
+    private async Task<bool> IsMissedByUndoAsync(SourceVersion version, CancellationToken token)
+    {
+        var key = new TrashRange(Pair.Here, version.Key.Bytes, IsKey: true);
+        return version.Id is null && await MissedRemovals.ListAsync(services.Metadata, key, null, token) is [_, ..]
+            && !await services.Metadata.Trash.WalkAsync(key, token)
+                .AnyAsync(row => version.Matches(row.Version), token);
     }
 
     /// <summary>A version that a client replaced before its copy has the same receipt as an unchecked copy.</summary>

@@ -10,7 +10,7 @@ namespace Ambry.Import.Fallback;
 
 /// <summary>
 /// The object store of a gateway. In a bucket that falls back to a source, it first brings here what an operation
-/// depends on, and marks a key before a version of it is removed or changed. A write needs neither, because imported
+/// depends on, and marks a key before a version of it is removed or changed. A write needs no mark, because imported
 /// versions go below it. All other buckets pass through. Thread safe.
 /// </summary>
 internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
@@ -21,13 +21,14 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     private readonly FallbackSources _sources;
     private readonly Pulls _pulls;
     private readonly FallbackKeys _keys;
+    private readonly UndoCopies _undo;
 
     public FallbackStore(ImportServices services)
     {
         _misreads = services.Misreads;
         (_services, _store, _metadata) = (services, services.Store, services.Metadata);
         (_sources, _pulls) = (new FallbackSources(services), new Pulls(services.Time));
-        _keys = new FallbackKeys(services, _pulls);
+        (_keys, _undo) = (new FallbackKeys(services, _pulls), new UndoCopies(services, _sources, _pulls));
     }
 
     public ValueTask<Outcome<StoredObject>> FindObjectAsync(
@@ -61,9 +62,8 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
             : await _store.ListVersionsAsync(bucket, query, token);
 
     public ValueTask<Outcome<StoredObject>> PutObjectAsync(
-        ObjectPath path, PutObjectRequest request, CancellationToken token) => request.Condition == default
-        ? _store.PutObjectAsync(path, request, token)
-        : WithCurrentAsync(path, request.Condition, () => _store.PutObjectAsync(path, request, token), token);
+        ObjectPath path, PutObjectRequest request, CancellationToken token) =>
+        WithCurrentAsync(path, request.Condition, () => _store.PutObjectAsync(path, request, token), token);
 
     public ValueTask<Outcome<StoredObject>> CompleteUploadAsync(
         ObjectPath path, string uploadId, CompleteUploadRequest request, CancellationToken token) =>
@@ -166,6 +166,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
     {
         await _pulls.DisposeAsync();
         _sources.Dispose();
+        _undo.Dispose();
     }
 
     /// <summary>A listing stores nothing, so it may read drives on which a MinIO runs for their import.</summary>
@@ -212,15 +213,16 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
         {
             // The delete marker hides the source's versions.
             return await WithCurrentAsync(
-                path, request.Condition, () => _store.DeleteObjectAsync(path, request, token), token);
+                path, request.Condition, () => _store.DeleteObjectAsync(path, request, token), isDeletion: true, token);
         }
 
-        // An object that is deleted whatever it is need not be copied first. But a copy from an earlier run may be
+        // An object that is deleted whatever it is goes also without a copy. But a copy from an earlier run may be
         // outdated, and must not be left over if the delete fails after the mark.
         if (request.VersionId is null && request.Condition == default
             && await copier.FindCurrentAsync(key, token) is not { IsImported: true }
             && !await _keys.TryTakeOverForEventAsync(copier, key, token))
         {
+            await _undo.TryBringAsync(copier.Pair.Here, key, isReplaced: false, token);
             await copier.MarkAsync(key, KeyMark.Changed, token);
         }
         else
@@ -231,17 +233,46 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
         return await _store.DeleteObjectAsync(path, request, token);
     }
 
-    /// <summary>Runs a write once the version that its condition tests is here.</summary>
+    private ValueTask<Outcome<StoredObject>> WithCurrentAsync(
+        ObjectPath path,
+        WriteCondition condition,
+        Func<ValueTask<Outcome<StoredObject>>> write,
+        CancellationToken token) => WithCurrentAsync(path, condition, write, isDeletion: false, token);
+
+    /// <summary>Runs a write once the versions that it tests or displaces are here.</summary>
     private async ValueTask<Outcome<StoredObject>> WithCurrentAsync(
         ObjectPath path,
         WriteCondition condition,
         Func<ValueTask<Outcome<StoredObject>>> write,
+        bool isDeletion,
         CancellationToken token)
     {
-        if (condition == default || await OpenAsync(path.Bucket, token) is not { } copier)
+        if (await FindFallingBackAsync(path.Bucket, token) is not { } bucket)
         {
             return await write();
         }
+
+        if (condition != default && await BringTestedAsync(bucket, path, condition, token) is { } refusal)
+        {
+            return refusal;
+        }
+
+        bool isKept = await _undo.TryBringAsync(bucket, new(path.Key), !isDeletion, token);
+        Outcome<StoredObject> written = await write();
+        if (!isKept && written.Error == ObjectError.None)
+        {
+            // The source's object stayed visible while the body arrived.
+            await _undo.NoteMissedAsync(bucket, new(path.Key), !isDeletion);
+        }
+
+        return written;
+    }
+
+    /// <summary>Returns null if the write may go on.</summary>
+    private async ValueTask<ObjectError?> BringTestedAsync(
+        BucketRecord bucket, ObjectPath path, WriteCondition condition, CancellationToken token)
+    {
+        KeyCopier copier = await _sources.OpenAsync(bucket, token);
 
         // A condition that fails needs no copy.
         Outcome<StoredObject> found = await _keys.FindAsync(copier, path, null, mayStream: true, token);
@@ -252,7 +283,7 @@ internal sealed partial class FallbackStore : IObjectStore, IAsyncDisposable
                 : await _keys.FindAsync(copier, path, null, mayStream: false, token);
         }
 
-        return found.Error is ObjectError.None or ObjectError.NoSuchKey ? await write() : found.Error;
+        return found.Error is ObjectError.None or ObjectError.NoSuchKey ? null : found.Error;
     }
 
     private async ValueTask TakeOverAsync(ObjectPath path, CancellationToken token)

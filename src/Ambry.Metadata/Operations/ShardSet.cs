@@ -1,5 +1,6 @@
 using Ambry.Metadata.Commands;
 using Ambry.Metadata.Feed;
+using Ambry.Metadata.Importing;
 using Ambry.Metadata.Quotas;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Sites;
@@ -79,8 +80,12 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
         string metadata = ChangeOrigin.Current is { KeepsMetadata: true } && EventMetadata.Encode(command) is { } json
             ? await Cipher.EncryptAsync(json, token)
             : "";
+
+        // Clients have seen such a version before its arrival, so it must get no install time. It removes nothing.
+        bool fallsBack = command is ImportVersionCommand import
+            && import.Fallback != Guid.Empty && import.Replaces == Guid.Empty;
         command = Feed.Wrap(command, bucket.Name, Feed.IsOn && ModeOf(bucket) != VersioningMode.Off, metadata);
-        command = Undo.Wrap(command);
+        command = fallsBack ? command : Undo.Wrap(command);
         if (command is RetainCommand retain && ModeOf(bucket) is not VersioningMode.Off and var mode)
         {
             var refusal = UndoSwitch.MayRemoveMarker(retain, mode) ? await Undo.RaiseAsync(settings, token) : default;

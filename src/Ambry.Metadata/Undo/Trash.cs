@@ -57,6 +57,10 @@ public sealed class Trash
     /// </summary>
     public void KeepAs(Attribution removal) => _shards.Undo.KeepAs(removal);
 
+    /// <summary>Undo owes no earlier removal of the bucket.</summary>
+    internal DateTimeOffset FindRetentionStart(BucketRecord bucket) =>
+        _time.GetUtcNow() - (Policy?.RetentionOf(bucket) ?? TimeSpan.Zero);
+
     /// <summary>Whether no bucket was ever created.</summary>
     public async ValueTask<bool> IsStoreNewAsync(CancellationToken token) =>
         await GetAsync(_shards.All[0], StateKeys.NextBucket, token) is null;
@@ -245,8 +249,11 @@ public sealed class Trash
     }
 
     /// <summary>Removes a shard's empty tally of a deleted bucket. Shard 0 also removes the bucket's record.</summary>
-    public async ValueTask ForgetAsync(int shard, BucketId bucket, CancellationToken token) =>
+    public async ValueTask ForgetAsync(int shard, BucketId bucket, CancellationToken token)
+    {
+        await _shards.Settings.UpdateAsync(MissedRemovals.SettingOf(bucket), _ => (byte[]?)null, token);
         await SubmitAsync(_shards.All[shard], new ForgetTrashCommand(bucket), token);
+    }
 
     /// <summary>The sequence of the newest item that a shard's garbage queue has ever had.</summary>
     public async ValueTask<ulong> FindGarbageEndAsync(int shard, CancellationToken token) =>

@@ -64,10 +64,11 @@ internal sealed class KeyHistory
             ? !(row.Removal.At + RunSlack < plan.Since) && !(row.Removal.At - RunSlack > plan.Until)
             : plan.Selects(row.Removal);
 
-    /// <summary>A marker does not name its caller.</summary>
+    /// <summary>A marker does not name its caller. An import reports the removal of its own as a conflict.</summary>
     private static bool IsAskedFor(RestorePlan plan, ObjectVersion marker) => marker.IsDeleteMarker && plan.By is null
         && marker.LastModified >= plan.MarkersSince && marker.LastModified <= plan.StartedAt
-        && !(marker.LastModified > plan.Until);
+        && !(marker.LastModified > plan.Until)
+        && !(marker.IsImported && plan.Source.Bucket.HasSetting(BucketSettingNames.Fallback));
 
     private void ChooseDeletions(IReadOnlyList<ObjectVersion> live, IReadOnlyList<TrashRow> rows)
     {

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Metadata.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -57,7 +58,7 @@ public sealed class ObjectUndo
             }
         }
 
-        return new(rows, next, await _metadata.Trash.FindHorizonAsync(range.Bucket, token));
+        return new(rows, next, await MissedKeys.FindHorizonAsync(_metadata, range, token));
     }
 
     /// <summary>Returns for each row what its key has now.</summary>
@@ -92,7 +93,9 @@ public sealed class ObjectUndo
             return new RestoreStep([], Next: null) { MissedHorizon = erased };
         }
 
-        return new RestoreStep(await RunAllAsync(choice.Work, run => run()), next);
+        ChangeOrigin.Current = (ChangeOrigin.Current ?? new(ChangeCause.Other)).AsUndo();
+        var missed = next is null ? await MissedKeys.ListAsync(_metadata, plan, token) : [];
+        return new RestoreStep([.. await RunAllAsync(choice.Work, run => run()), .. missed], next);
     }
 
     /// <summary>Releases rows of a range now. Returns those whose content other references may still hold.</summary>

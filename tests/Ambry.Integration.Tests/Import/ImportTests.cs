@@ -96,6 +96,31 @@ public sealed class ImportTests(ImportTests.Stores stores) : IClassFixture<Impor
             .ShouldBe([$"a{large.Length}", "b1", "d/13", "e4"]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Undo_restores_keys_that_had_not_arrived(bool isVersioned)
+    {
+        string bucket = await NewBucketAsync(isVersioned);
+        await PutAsync(Old, bucket, "a", new string('a', 1 << 20));
+        await PutAsync(Old, bucket, "b", "deleted");
+        await PutAsync(Old, bucket, "c", "overwritten");
+        string job = await StartSlowFallbackAsync(bucket);
+        string moment = $"{TimeProvider.System.GetUtcNow():O}";
+        await RunAsync(0, "undo", "list", bucket);
+        await New.DeleteObjectAsync(bucket, "b");
+        await (isVersioned ? New.DeleteObjectAsync(bucket, "c") : (Task)PutAsync(New, bucket, "c", "wrong"));
+
+        (await RunAsync(0, "undo", "restore", bucket, isVersioned ? "--since" : "--at", moment))
+            .ShouldContain("restored 2");
+
+        await CancelAsync(job);
+        await ImportAsync(bucket, 0, "--wait");
+        await ControlAsync(0, "finish", bucket);
+        (await ReadAsync(await New.GetObjectAsync(bucket, "b"))).ShouldBe(TestContent.Text("deleted"));
+        (await ReadAsync(await New.GetObjectAsync(bucket, "c"))).ShouldBe(TestContent.Text("overwritten"));
+    }
+
     [Fact]
     public async Task A_hold_that_was_set_after_an_earlier_run_binds_during_the_fallback()
     {
