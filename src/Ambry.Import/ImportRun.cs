@@ -298,8 +298,10 @@ internal sealed class ImportRun
         {
             await GoOnAsync(bucket.Name, SetUpOneAsync, token);
 
+            // After a crash, this stage may run again although clients have been served since.
             async Task SetUpOneAsync(CancellationToken stop) => ready.AddRange(
-                await _setup.ApplyAsync(await _source.ReadSettingsAsync(bucket.Name, stop), _job, stop)
+                !(Options.HasAllBuckets && await _end.WasDeletedAsync(_import, bucket.Name, stop))
+                && await _setup.ApplyAsync(await _source.ReadSettingsAsync(bucket.Name, stop), _job, stop)
                     ? [bucket]
                     : []);
         }
