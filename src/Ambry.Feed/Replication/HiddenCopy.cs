@@ -31,23 +31,25 @@ internal static class HiddenCopy
                 return false;
             }
 
-            if (!to.Known.HoldsDeletions && await TryRemoveMarkerAsync(to, current, token))
-            {
-                return true;
-            }
+            return (!to.Known.HoldsDeletions && await TryRemoveMarkerAsync(to, current, token))
+                || await ReopenAsync();
         }
         catch (Exception fault) when (fault is IOException or HttpRequestException or S3ClientException
             or RejectedException && copy is not null && !TargetAwayException.IsShownBy(fault))
         {
             // The keys of a backup may neither list nor delete versions. The pending version records any other fault.
+            return await ReopenAsync();
         }
 
-        if (copy is { IsSkipped: false })
+        async Task<bool> ReopenAsync()
         {
-            await to.StoreAsync(current, new(to.Hash, null, ~ReplicationRules.AttributesOf(current), null), token);
-        }
+            if (copy is { IsSkipped: false })
+            {
+                await to.StoreAsync(current, new(to.Hash, null, ~ReplicationRules.AttributesOf(current), null), token);
+            }
 
-        return false;
+            return false;
+        }
     }
 
     /// <summary>An absent key gets no marker, so only one directly above the version's copy is from here.</summary>

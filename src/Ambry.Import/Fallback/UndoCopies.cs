@@ -19,7 +19,7 @@ namespace Ambry.Import.Fallback;
 /// </summary>
 internal sealed class UndoCopies(ImportServices services, FallbackSources sources, Pulls pulls) : IDisposable
 {
-    /// <summary>For all keys of a request. AWS's and MinIO's clients give up after a minute without an answer.</summary>
+    /// <summary>For all keys of a request. Common clients give up after a minute without an answer.</summary>
     private static readonly TimeSpan RequestWaitMax = TimeSpan.FromSeconds(30);
 
     /// <summary>A source that takes longer to list a key counts as away.</summary>
