@@ -145,9 +145,10 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
         HashSet<ObjectKey> keys = [];
         foreach (var (key, version) in looks == ScanLooks.None ? [] : page.Versions.DistinctBy(one => one.Key))
         {
-            if (!version.IsDeleteMarker && (looks == ScanLooks.All
-                || await Services.Metadata.Trash.WalkAsync(new(source.Bucket, key.Bytes, IsKey: true), token)
-                    .AnyAsync(row => row.Version.IsDeleteMarker, token)))
+            var rows = Services.Metadata.Trash.WalkAsync(
+                new(source.Bucket, key.Bytes, IsKey: true) { HasMarkers = true }, token);
+            if (!version.IsDeleteMarker
+                && (looks == ScanLooks.All || await rows.AnyAsync(row => row.Version.IsDeleteMarker, token)))
             {
                 keys.Add(key);
             }
