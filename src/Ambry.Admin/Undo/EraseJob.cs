@@ -48,7 +48,7 @@ internal sealed class EraseJob(
                 await RetryAsync(() => ReportGapAsync(job, range.Bucket, token), token);
             }
 
-            await EraseAsync(job, range, token);
+            await EraseAsync(job, range with { HasMarkers = id is null }, token);
         }
 
         if (request.Overwrite || !request.All)
@@ -132,8 +132,8 @@ internal sealed class EraseJob(
             var page = await RestoreJob.RetryAsync(
                 () => undo.ListAsync(range, since: null, ObjectUndo.PageRowsMax, token).AsTask(), view.Time, token);
             var wrong = view.Time.GetUtcNow() + TrashSweep.SkewMax;
-            var chosen = page.Rows.Where(row => id is null || row.Id == id)
-                .ToLookup(row => row.Removal.At <= job.Record.StartedAt || row.Removal.At > wrong);
+            var chosen = page.Rows.Where(row => !row.Version.IsDeleteMarker && (id ?? row.Id) == row.Id)
+                .ToLookup(IsDue);
             TrashRow[] rows = [.. chosen[true]];
             if (rows.Any(row => ReplicationState.Of(row.Version).Copies.Count > 0))
             {
@@ -143,6 +143,7 @@ internal sealed class EraseJob(
             if (!request.DryRun)
             {
                 await RetryAsync(() => ReleaseAsync(range, rows, token), token);
+                await RetryAsync(() => undo.EraseMarkersAsync(range, page.Rows, IsDue, token), token);
             }
 
             foreach (TrashRow row in rows.TakeWhile(_ => request.DryRun && job.FindingCount < 100))
@@ -159,6 +160,8 @@ internal sealed class EraseJob(
             }
 
             range = range with { AfterKey = last.Key.Bytes, AfterId = last.Id };
+
+            bool IsDue(TrashRow row) => row.Removal.At <= job.Record.StartedAt || row.Removal.At > wrong;
         }
     }
 

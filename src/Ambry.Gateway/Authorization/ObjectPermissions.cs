@@ -65,13 +65,19 @@ internal static class ObjectPermissions
         RequireKept(call, version);
     }
 
-    /// <summary>A restore reads the deleted version, and writes under its attributes but without its ACL.</summary>
-    public static void RequireRestore(OperationCall call, StoredObject source)
+    /// <summary>A restore reads the deleted version, and writes under its attributes.</summary>
+    public static void RequireRestore(OperationCall call, StoredObject source, bool restoresAcl)
     {
         var deleted = call.TargetFor(call.Target.Key) with { Version = source.Version, VersionId = source.VersionId };
         call.Permissions.Require(call, ConditionReads.ActionFor(source.VersionId), deleted);
-        var fields = source.Version.Fields.With(VersionFields.Access, null).With(VersionFields.Lock, null);
-        RequireKept(call, source.Version with { Fields = fields });
+        var fields = source.Version.Fields.With(VersionFields.Lock, null);
+        var kept = source.Version with { Fields = restoresAcl ? fields : fields.With(VersionFields.Access, null) };
+        RequireKept(call, kept);
+        if (restoresAcl && !kept.IsDeleteMarker)
+        {
+            var target = call.TargetFor(call.Target.Key) with { Stored = StoredAttributes.Of(kept), Version = kept };
+            call.Permissions.Require(call, "s3:PutObjectAcl", target);
+        }
     }
 
     /// <summary>For tags or an ACL that the source got during its rename, which can no longer fail.</summary>

@@ -97,14 +97,28 @@ internal sealed record UndoResultDocument(string Root, int Count, IEnumerable<Re
         output.Element("Count", Count);
         output.Element("Denied", Denied > 0 ? $"{Denied}" : null);
         output.Element("NextMarker", NextMarker);
-        foreach (var key in Keys.Where(key => key.Problem is not null))
+        foreach (var key in Keys)
         {
-            output.Open(key.Outcome.ToString());
-            output.Key("Key", key.Key.Span, urlEncoded: true);
-            output.Element("Message", key.Problem);
-            output.Close(key.Outcome.ToString());
+            if (key.Problem is { } problem)
+            {
+                Write(key.Outcome, key, code: null, problem);
+            }
+
+            foreach (string omission in key.Omissions)
+            {
+                Write(RestoreOutcome.Left, key, Omissions.CodeOf(omission), omission);
+            }
         }
 
         output.Close(Root);
+
+        void Write(RestoreOutcome outcome, RestoredKey key, string? code, string message)
+        {
+            output.Open(outcome.ToString());
+            output.Key("Key", key.Key.Span, urlEncoded: true);
+            output.Element("Code", code);
+            output.Element("Message", message);
+            output.Close(outcome.ToString());
+        }
     }
 }

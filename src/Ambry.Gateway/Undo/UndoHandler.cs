@@ -97,7 +97,12 @@ internal sealed class UndoHandler(
         {
             Id = ReadId(call, range),
             Since = ReadTime(call, "since"),
+            Until = ReadTime(call, "until"),
+            By = call.Target.Query["by"],
             At = ReadTime(call, "at"),
+            RestoresAcls = bool.TryParse(call.Target.Query["acls"] ?? "false", out bool acls)
+                ? acls
+                : throw Invalid("The parameter acls must be true or false."),
         };
         return plan.FindFault() is { } fault ? throw Invalid($"The restore is refused: {fault}.") : plan;
     }
@@ -147,6 +152,7 @@ internal sealed class UndoHandler(
         ulong now = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
         ulong start = range.AfterKey.IsEmpty ? now : Math.Min(range.AfterId, now);
         var plan = ReadPlan(call, range, DateTimeOffset.FromUnixTimeMilliseconds((long)start));
+        plan = await rules.CompleteAsync(plan, call.Approved, call.Aborted);
         var (items, rights, named) = (itemsOf(call), new KeyRights(call), new ConcurrentDictionary<ObjectKey, bool>());
         var step = await Undo.RestoreAsync(
             plan, new RestoreCursor(IsAtRows: true, range.AfterKey.ToArray()), CheckAsync, call.Aborted);
@@ -179,18 +185,19 @@ internal sealed class UndoHandler(
 
         async Task<string?> CheckAsync(StoredObject source, ObjectKey key) =>
             (named[key] = MayName(key, source.Version)) && rights.Allows(UndoActions.Restore, key, source.Version)
-                ? await RestoreRules.FindRefusalAsync(RequireRestoreAsync(call, items, source, $"{key}"))
+                ? await RestoreRules.FindRefusalAsync(RequireRestoreAsync(call, items, source, $"{key}", plan))
                 : $"It needs {UndoActions.Restore}.";
     }
 
     /// <summary>Like a rename, a restore is authorized with the attributes of a stored version.</summary>
-    private async Task RequireRestoreAsync(S3Call call, ItemCalls items, StoredObject source, string key)
+    private async Task RequireRestoreAsync(
+        S3Call call, ItemCalls items, StoredObject source, string key, RestorePlan plan)
     {
         var item = await items.AuthorizeAsync(new(S3OperationKind.RenameObject, call.BucketName, key)
         {
             Headers = [new(RenameSource.HeaderName, $"/{call.BucketName}/{Uri.EscapeDataString(key)}")],
         });
-        ObjectPermissions.RequireRestore(item, source);
+        ObjectPermissions.RequireRestore(item, source, plan.RestoresAcls);
         await (call.Rates?.WaitAsync(call.Aborted) ?? default);
         await rules.RequireContentAsync(item, source);
     }
@@ -203,14 +210,14 @@ internal sealed class UndoHandler(
             throw Invalid("An erasure takes no time and no caller.");
         }
 
+        range = range with { HasMarkers = id is null };
         var page = await Undo.ListAsync(range, since: null, ObjectUndo.PageRowsMax, call.Aborted);
         var rights = new KeyRights(call);
-        var chosen = page.Rows.Where(row => id is null || row.Id == id).ToLookup(MayName);
+        var chosen = page.Rows.Where(row => !row.Version.IsDeleteMarker && (id ?? row.Id) == row.Id).ToLookup(MayName);
         (List<TrashRow> allowed, List<RestoredKey> denied) = ([], []);
         foreach (var row in chosen[true])
         {
-            string[] actions = [UndoActions.Erase, row.Version.IsNull ? "s3:DeleteObject" : "s3:DeleteObjectVersion"];
-            if (Array.Find(actions, action => !rights.Allows(action, row.Key, row.Version)) is { } missing)
+            if (FindMissing(row) is { } missing)
             {
                 denied.Add(new(row.Key, RestoreOutcome.Failed, Problem: $"It needs {missing}."));
                 continue;
@@ -221,8 +228,13 @@ internal sealed class UndoHandler(
 
         string? marker = MarkerAfter(call, page.Last, MayName);
         await Undo.EraseAsync(range, allowed, call.Aborted);
+        await Undo.EraseMarkersAsync(range, page.Rows, row => FindMissing(row) is null, call.Aborted);
         return new("EraseDeletedObjectsResult", allowed.Count, denied, marker) { Denied = chosen[false].Count() };
 
         bool MayName(TrashRow row) => rights.MayName(UndoActions.Erase, row.Key, row.Version);
+
+        string? FindMissing(TrashRow row) => Array.Find(
+            [UndoActions.Erase, row.Version.IsNull ? "s3:DeleteObject" : "s3:DeleteObjectVersion"],
+            action => !rights.Allows(action, row.Key, row.Version));
     }
 }

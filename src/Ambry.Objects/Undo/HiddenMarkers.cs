@@ -16,7 +16,8 @@ public sealed class HiddenMarkers(Trash trash)
 
     /// <exception cref="IOException">The key's rows were released just now; the step may be repeated.</exception>
     public async Task<string> HideAsync(BucketRecord bucket, byte[] key, ulong number, CancellationToken token) =>
-        await trash.WalkAsync(new(bucket, key, IsKey: true), token).FirstOrDefaultAsync(token) is { } row
+        await trash.WalkAsync(new(bucket, key, IsKey: true) { HasMarkers = true }, token)
+            .FirstOrDefaultAsync(token) is { } row
             ? Hide(bucket, row, number)
             : throw new IOException("the last key of the page is no longer kept");
 

@@ -107,6 +107,36 @@ public sealed class ObjectUndo
         return [.. rows.Where((_, at) => areShared[at])];
     }
 
+    /// <summary>
+    /// Releases the kept delete markers of a page's keys, after its versions were erased. A key that still has a kept
+    /// version keeps its markers, because a restore would otherwise show an object that was hidden.
+    /// </summary>
+    /// <param name="range">The range of the page. Without its markers, nothing is released.</param>
+    public async Task EraseMarkersAsync(
+        TrashRange range, IReadOnlyList<TrashRow> page, Func<TrashRow, bool> mayErase, CancellationToken token)
+    {
+        // The markers of the first key may have been on an earlier page.
+        var keys = page.Where((row, at) => range.HasMarkers && (at == 0 || row.Version.IsDeleteMarker))
+            .Select(row => row.Key).Distinct();
+        var markers = await RunAllAsync(keys, async key =>
+        {
+            List<TrashRow> found = [];
+            var whole = new TrashRange(range.Bucket, key.Bytes, IsKey: true) { HasMarkers = true };
+            await foreach (var row in _metadata.Trash.WalkAsync(whole, token))
+            {
+                if (!row.Version.IsDeleteMarker)
+                {
+                    return [];
+                }
+
+                found.Add(row);
+            }
+
+            return found;
+        });
+        await EraseAsync(range, [.. markers.SelectMany(rows => rows).Where(mayErase)], token);
+    }
+
     /// <summary>Returns the blobs of other objects that a row's version has as shared parts.</summary>
     public async Task<List<BlobId>> ListSourcesAsync(TrashRow row, CancellationToken token)
     {

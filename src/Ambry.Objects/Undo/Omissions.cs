@@ -15,4 +15,13 @@ public static class Omissions
     public const string Marker = "a removed delete marker, which would hide the present object; use --at";
     public const string NullVersion = "a null version, because the key has another; use --id";
     public const string Versions = "its other versions, which return only to their own or a restored bucket";
+
+    /// <summary>Names the omissions that a second request can restore; null for the others.</summary>
+    public static string? CodeOf(string omission) => omission switch
+    {
+        Acl => nameof(Acl),
+        Overwritten => nameof(Overwritten),
+        NotPublic => nameof(NotPublic),
+        _ => null,
+    };
 }

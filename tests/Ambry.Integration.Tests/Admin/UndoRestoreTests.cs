@@ -134,6 +134,107 @@ public sealed class UndoRestoreTests(AmbryFixture fixture) : SharedStoreTest(fix
         (await ReadAsStrangerAsync("key")).ShouldBe(200);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_names_an_acl_and_restores_it_with_acls(bool isVersioned)
+    {
+        await (isVersioned ? SetAsync("versioning", Versioning) : Task.CompletedTask);
+        await SetAsync("ownershipControls", Ownership);
+        (await PutAsync("key", [1], ("x-amz-acl", "public-read"))).Status.ShouldBe(200);
+        await EmptyAsync();
+
+        var first = await UndoAsync("POST");
+        (first.Element("Count"), first.Element("Key"), first.Element("Code")).ShouldBe(("1", "key", "Acl"));
+        (await ReadAsStrangerAsync("key")).ShouldBe(403);
+
+        (await UndoAsync("POST", ("acls", "true"))).Values("Left").ShouldBeEmpty();
+        (await ReadAsStrangerAsync("key")).ShouldBe(200);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_leaves_out_what_was_deleted_before_the_bucket_became_public(bool isVersioned)
+    {
+        await (isVersioned ? SetAsync("versioning", Versioning) : Task.CompletedTask);
+        await WriteAsync("secret");
+        await EmptyAsync();
+        await PublishAsync();
+        await WriteAsync("open");
+        await EmptyAsync();
+
+        var answer = await UndoAsync("POST");
+
+        (await ReadAsStrangerAsync("open"), await ReadAsStrangerAsync("secret")).ShouldBe((200, 404));
+        (answer.Element("Count"), answer.Element("Key"), answer.Element("Code")).ShouldBe(("1", "secret", "NotPublic"));
+    }
+
+    [Fact]
+    public async Task A_request_keeps_the_owner_of_a_strangers_object()
+    {
+        await SetAsync("ownershipControls", Ownership);
+        (await Client.SendAsync("PUT", $"/{Bucket}", [("acl", "")], [("x-amz-acl", "public-read-write")]))
+            .Status.ShouldBe(200);
+        using var stranger = new HttpClient();
+        stranger.DefaultRequestHeaders.Add("x-amz-acl", "bucket-owner-full-control");
+        using var put = await stranger.PutAsync(new Uri($"http://{Client.Host}/{Bucket}/key"), content: null);
+        put.EnsureSuccessStatusCode();
+        var before = await Client.SendAsync("GET", $"/{Bucket}/key", [("acl", "")]);
+        await EmptyAsync();
+
+        (await UndoAsync("POST")).Element("Count").ShouldBe("1");
+
+        before.Values("ID").Distinct().Count().ShouldBe(2);
+        (await Client.SendAsync("GET", $"/{Bucket}/key", [("acl", "")])).Text.ShouldBe(before.Text);
+    }
+
+    [Fact]
+    public async Task A_request_restores_only_the_deletions_of_a_span_and_a_caller()
+    {
+        await WriteAsync("early", "late");
+        await DeleteAsync("early");
+        string until = await NowAsync();
+        await DeleteAsync("late");
+        string by = (await UndoAsync("GET")).Values("DeletedBy")[0];
+
+        (await UndoAsync("POST", ("by", "another"))).Element("Count").ShouldBe("0");
+        await UndoAsync("POST", ("by", by), ("until", until));
+
+        (await KeysAsync()).ShouldBe(["early"]);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_erasure_releases_the_kept_delete_markers(bool isOperator)
+    {
+        await SetAsync("versioning", Versioning);
+        await WriteAsync("key");
+        await DeleteAsync("key");
+        await DeleteAsync("only-a-marker");
+        await EmptyAsync();
+
+        if (isOperator)
+        {
+            (await ControlAsync($"undo erase {Bucket} --yes", 0)).ShouldContain("erased 1");
+        }
+        else
+        {
+            (await UndoAsync("DELETE")).Element("Count").ShouldBe("1");
+        }
+
+        await UndoAsync("POST");
+        (await ListVersionsAsync("Key")).ShouldBeEmpty();
+    }
+
+    private async Task<RawResponse> UndoAsync(string method, params (string, string)[] query)
+    {
+        var answer = await Client.SendAsync(method, $"/{Bucket}", [("undo", ""), .. query]);
+        answer.Status.ShouldBe(200, answer.Text);
+        return answer;
+    }
+
     private async Task SetAsync(string selector, string document)
     {
         byte[] body = Encoding.UTF8.GetBytes(document);

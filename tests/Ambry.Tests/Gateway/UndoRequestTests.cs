@@ -89,6 +89,36 @@ public sealed class UndoRequestTests : GatewayTest
         (answer.Value("Count"), answer.Value("Key")).ShouldBe(("2", "b"));
     }
 
+    [Theory]
+    [InlineData("", "3", null)]
+    [InlineData("acls=true", "2", "b")]
+    public async Task Acls_need_the_right_to_set_them_for_each_key(string query, string count, string? failed)
+    {
+        AddUser(
+            isMinio: false,
+            Everything,
+            """ "Effect": "Deny", "Action": "s3:PutObjectAcl", "Resource": "arn:aws:s3:::bucket/b" """);
+
+        var answer = await AskAsync("POST", query, "user");
+
+        (answer.Value("Count"), answer.Value("Key")).ShouldBe((count, failed));
+    }
+
+    [Fact]
+    public async Task An_erasure_leaves_the_marker_above_a_version_that_it_may_not_erase()
+    {
+        AddUser(isMinio: false, Everything, """ "Effect": "Deny", "Action": "s3:DeleteObject", "Resource": "*" """);
+        var enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray();
+        (await World.SendAsync("PUT", "/bucket", [("versioning", "")], body: enabled)).Status.ShouldBe(200);
+        string marker = (await World.SendAsync("DELETE", "/bucket/b"))["x-amz-version-id"]!;
+        await World.SendAsync("DELETE", "/bucket/b", [("versionId", marker)]);
+
+        (await AskAsync("DELETE", "key=b", "user")).Value("Count").ShouldBe("0");
+
+        await AskAsync("POST", "key=b");
+        (await World.QueryAsync("/bucket", ("versions", ""))).Values("VersionId").ShouldBe([marker, "null"], true);
+    }
+
     [Fact]
     public async Task A_bucket_policy_grants_undo_only_within_the_owners_account()
     {
@@ -107,6 +137,7 @@ public sealed class UndoRequestTests : GatewayTest
     [InlineData("GET", "marker=!")]
     [InlineData("GET", "since=soon")]
     [InlineData("POST", "id=1")]
+    [InlineData("POST", "acls=yes")]
     [InlineData("POST", "at=2020-01-01")]
     [InlineData("POST", "at=2090-01-01")]
     [InlineData("DELETE", "key=a&prefix=b")]
