@@ -15,4 +15,5 @@ export default {
     publishing: ["a link lasts"],
     sessions: ["a link is revoked"],
     targets: ["a watcher", "a stream of the feed"],
+    undo: ["a folder of 10,000"],
 };

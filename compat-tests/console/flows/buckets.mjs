@@ -148,7 +148,7 @@ export default {
         await assert.rejects(submit(page, "Delete", { [`Type ${Bucket} to confirm`]: Bucket }), /not empty/);
         await click(page, "Cancel");
         await click(page, "Empty bucket");
-        await submit(page, "Empty", { "Type permanently delete to confirm": "permanently delete" });
+        await submit(page, "Empty", { "Type delete all to confirm": "delete all" });
         await finished(page, "Deleted 6 items");
         await click(page, "Delete bucket");
         await submit(page, "Delete", { [`Type ${Bucket} to confirm`]: Bucket });

@@ -92,12 +92,12 @@ export default {
         await page.keyboard.press("Escape");
         await press(page, "checkbox", "Select all on this page", "End");
         await page.keyboard.press("Space");
-        // The dialog opens although the server has not said yet whether undo is on.
+        // The dialog opens although the server has not said yet whether this user can undo.
         let answer;
         const confirmed = new Promise((resolve) => (answer = resolve));
-        await page.route(/[?&]undo/, (route) => confirmed.then(() => route.continue()));
+        await page.route(/api\/allowed/, (route) => confirmed.then(() => route.continue()));
         await press(page, "button", "Delete");
-        await see(page, "You may not be able to undo this");
+        await see(page, "An administrator can restore this");
         await press(page, "button", "Delete");
         answer();
         await finished(page, "Deleted 1 item");

@@ -285,7 +285,7 @@ export default {
         await put("history", { same: "only copy" });
         await open(page, "same", "history");
         await page.getByRole("button", { name: /^Restore the version/ }).click();
-        await see(page, "the present content is lost");
+        await see(page, "the present content is replaced. An administrator can restore it");
         await submit(page, "Restore", { "Type overwrite to confirm": "overwrite" });
         assert.equal(await textOf("history", "same"), "then");
     },
@@ -302,7 +302,7 @@ export default {
         assert.deepEqual(await listed(page), ["quiet"]);
         await visit(page, "buckets/churn/settings");
         await click(page, "Empty bucket");
-        await submit(page, "Empty", { "Type permanently delete to confirm": "permanently delete" });
+        await submit(page, "Empty", { "Type delete all to confirm": "delete all" });
         await finished(page, "Deleted 1,002 items");
         await s3.deleteBucket({ Bucket: "churn" });
     },

@@ -136,7 +136,11 @@ public sealed record RetainRequest(string Bucket, string? Retention = null);
 public sealed record DeletedBucketList(IReadOnlyList<DeletedBucketLine> Buckets);
 
 public sealed record DeletedBucketLine(
-    string Name, uint Id, string Account, DateTimeOffset DeletedAt, string DeletedBy, long Objects, long KeptBytes);
+    string Name, uint Id, string Account, DateTimeOffset DeletedAt, string DeletedBy, long Objects, long KeptBytes)
+{
+    /// <summary>When it was restored, or its account created a bucket of this name; null for neither.</summary>
+    public DateTimeOffset? RecreatedAt { get; init; }
+}
 
 public sealed record RestoreBucketRequest(string Bucket, string? Since = null, string? At = null, bool DryRun = false)
 {

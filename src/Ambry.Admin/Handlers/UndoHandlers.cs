@@ -81,6 +81,7 @@ internal static class UndoHandlers
     public static readonly AdminHandler ListBuckets = AdminHandler.Of(UndoApi.ListBuckets, async (call, _) =>
     {
         var (tallies, isComplete) = await TrashSweep.ReadAsync(call.Process.Store, call.Token);
+        var live = (await call.Process.Store.ListBucketsAsync(call.Token)).ToLookup(one => (one.Name, one.Owner));
         var byBucket = tallies.ToLookup(one => one.Bucket);
         var lines = (await call.Process.Store.Trash.ListBucketsAsync(call.Token)).Select(one => new DeletedBucketLine(
             one.Record.Name,
@@ -89,7 +90,10 @@ internal static class UndoHandlers
             one.Removal.At,
             one.Removal.By,
             byBucket[one.Record.Id].Sum(shard => shard.Tally.Rows),
-            SpaceReports.KeptBytesOf(byBucket[one.Record.Id])));
+            SpaceReports.KeptBytesOf(byBucket[one.Record.Id]))
+        {
+            RecreatedAt = live[(one.Record.Name, one.Record.Owner)].FirstOrDefault()?.CreatedAt,
+        });
         return isComplete
             ? new DeletedBucketList([.. lines.OrderByDescending(line => line.DeletedAt)])
             : AdminError.Unavailable("a shard of the metadata store does not answer");

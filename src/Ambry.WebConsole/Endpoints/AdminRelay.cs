@@ -37,6 +37,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
         "POST /sites/peers/{name}/address", "POST /sites/peers/{name}/retry", "POST /sites/peers/{name}/give-up",
         "DELETE /sites/peers/{name}", "DELETE /sites/invitations/{name}", "POST /buckets/{name}/replication/confirm",
         "POST /undo/enable", "POST /undo/erase", "GET /undo/buckets", "POST /undo/buckets/{bucket}/restore",
+        "POST /buckets/{bucket}/undo/retention",
         "POST /kms/keys/{name}/create", "POST /kms/keys/{name}/rotate", "POST /kms/keys/{name}/enable",
         "POST /kms/keys/{name}/disable", "POST /kms/keys/{name}/schedule-deletion",
         "POST /kms/keys/{name}/cancel-deletion",

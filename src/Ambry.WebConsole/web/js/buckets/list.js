@@ -42,7 +42,9 @@ function create(existing) {
                 pattern: "[^\\/]+",
                 help: "3 to 63 lower-case letters, digits, dots and hyphens.",
             }),
-            check("Keep versions", "versioning", { help: "Overwritten and deleted objects can be restored." }),
+            check("Keep versions", "versioning", {
+                help: "Overwritten and deleted objects stay until you remove them.",
+            }),
             check("Object lock", "lock", {
                 help: "Versions can be protected from deletion. This cannot be turned off.",
             }),

@@ -1,3 +1,4 @@
+import { RESTORE_BUCKET } from "../health/space.js";
 import { admin, allowed, mayAdmin, orNull } from "../kit/api.js";
 import { button, check, field, select } from "../kit/controls.js";
 import { change, dialog, typedConfirmation } from "../kit/dialogs.js";
@@ -7,6 +8,7 @@ import { actions, card, columns, facts } from "../kit/layout.js";
 import { go, href } from "../kit/routes.js";
 import { getSetting, putSetting, s3 } from "../kit/s3.js";
 import { emptyBucket } from "../objects/delete.js";
+import { undoNotice, undoText } from "../objects/keeping.js";
 import { MODES, MODES_HELP } from "../objects/lock.js";
 import { tagsCard } from "../objects/tags.js";
 import { eventsCard } from "./events.js";
@@ -14,6 +16,7 @@ import { inventoryCard } from "./inventory.js";
 import { allowLogDelivery } from "./log-delivery.js";
 import { usageCard } from "./quota.js";
 import { replicationCard } from "./replication.js";
+import { retentionCard } from "./retention.js";
 import { scanCard } from "./scan.js";
 import { slashesCard } from "./slashes.js";
 import { tierCard } from "./tier.js";
@@ -26,13 +29,13 @@ async function versioningCard({ name, may, isLocked }) {
     const { Status } = await s3("GET", name, { query: { versioning: "" } });
     const texts = {
         Enabled: "Overwritten and deleted objects stay as versions, which take space until they are removed.",
-        Suspended: "Existing versions stay, but new objects can be overwritten and deleted for good.",
+        Suspended: "Existing versions stay, but an overwrite or a deletion leaves no new one.",
     };
     const [next, label] = Status === "Enabled" ? ["Suspended", "Suspend"] : ["Enabled", "Enable"];
     const submit = () => putSetting(name, "versioning", { VersioningConfiguration: { Status: next } });
     return editable(
         "Versioning",
-        [h("strong", Status ?? "Off", ". "), texts[Status] ?? "An overwrite or a deletion is final."],
+        [h("strong", Status ?? "Off", ". "), texts[Status] ?? "An overwrite or a deletion leaves no version."],
         may.PutBucketVersioning && !isLocked,
         () => change(`${label} versioning`, h("p", texts[next]), { label, submit }),
         label,
@@ -163,7 +166,7 @@ async function loggingCard({ name, may }) {
     );
 }
 
-async function deletionCard({ name, may }) {
+async function deletionCard({ name, may, keeps }) {
     const rights = await allowed({
         list: ["s3:ListBucketVersions", name],
         remove: ["s3:DeleteObjectVersion", `${name}/*`],
@@ -174,14 +177,20 @@ async function deletionCard({ name, may }) {
             `Empty ${name}`,
             [
                 h("p", "All objects, versions and unfinished uploads are deleted."),
-                typedConfirmation("permanently delete"),
+                undoNotice({ bucket: name, keeps }, [{ key: "", isFolder: true }], "the objects and versions"),
+                h("p", "Unfinished uploads cannot be restored."),
+                typedConfirmation("delete all"),
             ],
             { label: "Empty", danger: true, submit: () => void emptyBucket(name) },
         );
     const confirmDelete = () =>
         void dialog(
             `Delete ${name}`,
-            [h("p", "Its settings are deleted too, and any account can take its name."), typedConfirmation(name)],
+            [
+                h("p", "Its settings are deleted too, and any account can take its name."),
+                h("p", undoText(keeps, "the bucket", mayAdmin(RESTORE_BUCKET) ? "You" : undefined)),
+                typedConfirmation(name),
+            ],
             { label: "Delete", danger: true, submit: () => s3("DELETE", name).then(() => go(href(["buckets"]))) },
         );
     return (
@@ -213,6 +222,7 @@ export function settingsPage(bucket) {
         ),
         group(
             "Protection",
+            retentionCard(bucket),
             may.GetBucketVersioning && versioningCard(bucket),
             may.GetBucketObjectLockConfiguration && lockCard(bucket),
             may.GetEncryptionConfiguration && encryptionCard(bucket),

@@ -34,7 +34,12 @@ async function partsOf(bucket, { key, uploadId }, signal) {
 const abort = (bucket, { key, uploadId }) =>
     change(
         "Abort the upload",
-        h("p", "The parts of ", userText(key), " are deleted. A client that still sends them fails."),
+        h(
+            "p",
+            "The parts of ",
+            userText(key),
+            " are deleted, and nobody can restore them. A client that still sends them fails.",
+        ),
         { label: "Abort", danger: true, submit: () => s3("DELETE", `${bucket}/${key}`, { query: { uploadId } }) },
     );
 

@@ -1,6 +1,6 @@
 // Why the disks are not empty, and the operators' part of undo.
 import { admin, ApiError, mayAdmin, orNull } from "../kit/api.js";
-import { button, rowButton } from "../kit/controls.js";
+import { button } from "../kit/controls.js";
 import { change, dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
 import { bytes, count, duration, number, time } from "../kit/format.js";
@@ -8,12 +8,14 @@ import { card, empty, facts, heading, muted, table } from "../kit/layout.js";
 import { href, reload } from "../kit/routes.js";
 import { runTask } from "../kit/tasks.js";
 
-const [ENABLE, ERASE, RESTORE] = ["POST /undo/enable", "POST /undo/erase", "POST /undo/buckets/{bucket}/restore"];
+const [ENABLE, ERASE] = ["POST /undo/enable", "POST /undo/erase"];
+export const RESTORE_BUCKET = "POST /undo/buckets/{bucket}/restore";
 export const DELETED_BUCKETS = "GET /undo/buckets";
+const FINDINGS_SHOWN = 5;
 
 /** Shows a job until it ends. Behind a load balancer, another gateway may answer and not know the job. */
 const follow = (title, job, describe) =>
-    void runTask(title, async ({ signal, progress }) => {
+    void runTask(title, async ({ signal, progress, remark }) => {
         signal.addEventListener("abort", () => admin("DELETE /jobs/{id}", { id: job.id }).catch(() => null));
         while (job.state === "running") {
             progress(describe(job.counters));
@@ -21,7 +23,9 @@ const follow = (title, job, describe) =>
             if (!next) return "The job goes on; see Health, Jobs.";
             job = next;
         }
-        if (job.state !== "done") throw new ApiError(409, job.findings[0] ?? job.line);
+        job.findings.slice(0, FINDINGS_SHOWN).forEach((finding) => remark(userText(finding)));
+        if (job.findings.length > FINDINGS_SHOWN) remark("For the rest, see Health, Jobs.");
+        if (job.state !== "done") throw new ApiError(409, job.line);
         return `${describe(job.counters)} ${job.line && `${job.line}.`}`;
     }).then(reload);
 
@@ -103,14 +107,14 @@ const restore = ({ name, id }) =>
         h(
             "p",
             userText(name),
-            " comes back with the objects that were deleted last, its policy and its settings. Rules for lifecycle, replication and events do not.",
+            " comes back with its policy, its settings, and the objects that were deleted last. Lifecycle and replication rules return disabled. Rules for events and the objects' ACLs do not return.",
         ),
         {
             label: "Restore",
             submit: async () =>
                 follow(
                     ["Restore ", userText(name)],
-                    await admin(RESTORE, { bucket: `${name}@${id}` }),
+                    await admin(RESTORE_BUCKET, { bucket: `${name}@${id}` }),
                     (done) => `Restored ${count(done.restored ?? 0, "object")}.`,
                 ),
         },
@@ -125,15 +129,35 @@ export async function deletedBucketsPage() {
         ["Objects", (row) => number(row.objects), "number"],
         [
             "",
-            (row) => mayAdmin(RESTORE) && rowButton(`Restore ${row.name}`, "trash-arrow-up", () => restore(row)),
+            (row) =>
+                mayAdmin(RESTORE_BUCKET) &&
+                !row.recreatedAt &&
+                button("Restore", () => restore(row), { small: true, "aria-label": `Restore ${row.name}` }),
             "number",
         ],
     ];
     const { buckets } = await admin(DELETED_BUCKETS);
+    const [gone, back] = [buckets.filter((row) => !row.recreatedAt), buckets.filter((row) => row.recreatedAt)];
     return [
         heading("Deleted buckets", { above: [["Buckets", href(["buckets"])]] }),
-        card(null, table("Deleted buckets", definitions, buckets, empty("trash", "Undo keeps no deleted bucket.")), {
-            flush: true,
-        }),
+        card(
+            null,
+            table("Deleted buckets", definitions, gone, empty("trash", "No deleted bucket is waiting to be restored.")),
+            {
+                flush: true,
+            },
+        ),
+        back.length > 0 &&
+            h(
+                "details",
+                h("summary.mb-2", `${count(back.length, "bucket")} restored or created again`),
+                h(
+                    "p",
+                    "Undo still keeps their earlier objects. ",
+                    h("code", "ambryctl undo buckets"),
+                    " lists their ids.",
+                ),
+                card(null, table("Buckets that exist again", definitions, back), { flush: true }),
+            ),
     ];
 }

@@ -27,6 +27,16 @@ export function localInput(value) {
 
 export const time = (value) => localInput(value).replace("T", " ");
 
+/** Such as "Today, 16:25:03". Within a sentence it has no capital. */
+export function dayAndTime(value, isInSentence) {
+    const [day, clock] = localInput(value).split("T");
+    const daysAgo = (Date.parse(localInput(Date.now()).slice(0, 10)) - Date.parse(day)) / 86_400_000;
+    const name = ["Today", "Yesterday"][daysAgo] ?? day;
+    return `${isInSentence ? name.toLowerCase() : name}, ${clock}`;
+}
+
+export const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+
 /** Rounds to the largest unit that the duration holds twice. */
 export function duration(seconds) {
     const [unit, length] = SPANS.find(([, own]) => seconds >= 2 * own) ?? ["second", 1];

@@ -18,6 +18,9 @@ const ACTIONS = new Map([
     ["s3:listbucketmultipartuploads", "list unfinished uploads"],
     ["s3:listmultipartuploadparts", "list parts"],
     ["s3:abortmultipartupload", "cancel uploads"],
+    ["undo:list", "list deleted objects"],
+    ["undo:restore", "restore deleted objects"],
+    ["undo:erase", "erase deleted objects"],
     ["sts:assumerole", "take this role"],
     ["sts:assumerolewithwebidentity", "take this role with an ID token"],
 ]);

@@ -7,6 +7,7 @@ import { meter } from "./layout.js";
 
 const FAILURES_SHOWN = 20;
 const running = new Set();
+let lastOffer;
 
 addEventListener("beforeunload", (event) => running.size > 0 && event.preventDefault());
 
@@ -18,14 +19,15 @@ export function cancelTasks() {
 /**
  * Runs work({ signal, progress(text, fraction), fail(name, fault) }), which returns a sentence about its result. The
  * promise never rejects: it resolves with whether everything succeeded. The work may call offer(label, action) for a
- * button beside its result.
+ * button beside its result, and remark(content) for a line that stays until the user dismisses it.
  */
 export async function runTask(title, work) {
     const stop = new AbortController();
-    const [status, bar, faults] = [
+    const [status, bar, faults, remarks] = [
         h(".text-body-secondary", "Starting…"),
         h(".mt-1"),
         h("ul.text-danger-emphasis.ps-3.mb-0"),
+        h("ul.ps-3.mb-0"),
     ];
     const [control, outcome] = [
         h(
@@ -43,6 +45,7 @@ export async function runTask(title, work) {
             bar,
             outcome,
             faults,
+            remarks,
         ),
     );
     let [failures, offered] = [0, null];
@@ -62,9 +65,11 @@ export async function runTask(title, work) {
             faults.append(h("li", name && [userText(name), ": "], userText(fault.message)));
     };
 
+    const remark = (content) => remarks.append(h("li.mt-1", content));
+
     document.getElementById("tasks").append(element);
     running.add(stop);
-    const result = await work({ signal: stop.signal, progress, fail, offer }).catch((fault) => fail("", fault));
+    const result = await work({ signal: stop.signal, progress, fail, offer, remark }).catch((fault) => fail("", fault));
     running.delete(stop);
     outcome.textContent = [
         stop.signal.aborted && "Cancelled.",
@@ -74,13 +79,18 @@ export async function runTask(title, work) {
         .filter(Boolean)
         .join(" ");
     bar.remove();
-    if (offered) faults.after(offered);
+    if (offered) {
+        // Offers stay long, so a pile of them would cover the page.
+        lastOffer?.remove();
+        lastOffer = failures === 0 ? element : null;
+        faults.after(offered);
+    }
     if (result) status.remove();
     fill(
         control,
         closeButton(() => element.remove(), "Dismiss"),
     );
-    if (failures === 0) setTimeout(() => element.remove(), offered ? 15_000 : 6_000);
+    if (failures === 0 && !remarks.firstChild) setTimeout(() => element.remove(), offered ? 15_000 : 6_000);
     return failures === 0 && !stop.signal.aborted;
 }
 

@@ -8,6 +8,7 @@ import { count } from "../kit/format.js";
 import { s3, s3Response } from "../kit/s3.js";
 import { inParallel, runTask } from "../kit/tasks.js";
 import { namesOf } from "./delete.js";
+import { undoText } from "./keeping.js";
 import { expand, listVersions } from "./listing.js";
 import { reloadIfIn } from "./paths.js";
 
@@ -126,10 +127,10 @@ async function undelete(bucket, key) {
         await s3("DELETE", `${bucket}/${key}`, { query: { versionId } });
 }
 
-/** While versioning is suspended, a restore replaces the present version for good. */
-export const lossWarning = (isVersioned) =>
-    !isVersioned && [
-        note("danger", "Unless versioning is enabled, the present content is lost."),
+/** While versioning is suspended, a restore replaces the present version. */
+export const lossWarning = (keeps) =>
+    !keeps?.versions && [
+        note("warning", "Unless versioning is enabled, the present content is replaced. ", undoText(keeps, "it")),
         typedConfirmation("overwrite"),
     ];
 
@@ -152,7 +153,7 @@ export function askToRestore(place, selection) {
         );
     dialog(
         `Restore ${count(selection.length, "item")}`,
-        [namesOf(selection), h("p", text), view.at && lossWarning(place.isVersioned)],
+        [namesOf(selection), h("p", text), view.at && lossWarning(place.keeps)],
         {
             label: "Restore",
             submit,

@@ -1,12 +1,13 @@
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { count, duration } from "../kit/format.js";
+import { count } from "../kit/format.js";
 import { s3 } from "../kit/s3.js";
 import { runTask } from "../kit/tasks.js";
 import { list } from "../kit/xml.js";
+import { undoNotice } from "./keeping.js";
 import { expand, listUploads, listVersions, pagesOf } from "./listing.js";
-import { folderOf, reloadIfIn } from "./paths.js";
-import { findUndo, undoDeletion } from "./undo.js";
+import { reloadIfIn } from "./paths.js";
+import { prepareUndo } from "./undo.js";
 
 const NAMES_SHOWN = 5;
 
@@ -31,11 +32,16 @@ async function deleteItems(bucket, items, fail) {
     return items.length - failures.length;
 }
 
-/** With the `selection`, the result offers to undo the deletion. */
-const deleteAll = (bucket, pages, selection) =>
-    runTask(["Delete from ", userText(bucket)], async ({ signal, progress, fail, offer }) => {
-        const undo = selection && (await findUndo(bucket, folderOf(selection[0].key)));
-        if (undo) offer("Undo", () => undoDeletion(bucket, selection, undo.Now));
+const titleOf = (bucket, [first, ...others] = []) =>
+    first
+        ? ["Delete ", userText(first.key), others.length > 0 && ` and ${others.length} more`]
+        : ["Empty ", userText(bucket)];
+
+/** With `mayOffer`, the result offers to undo the deletion of the selection. */
+const deleteAll = (bucket, pages, selection, mayOffer) =>
+    runTask(titleOf(bucket, selection), async ({ signal, progress, fail, offer }) => {
+        const undo = mayOffer && (await prepareUndo(bucket, selection));
+        if (undo) offer("Undo", undo);
         let done = 0;
         for await (const items of pages(signal)) {
             done += await deleteItems(bucket, items, fail);
@@ -59,35 +65,25 @@ export const namesOf = (selection) =>
         selection.length > NAMES_SHOWN && h("li", `and ${selection.length - NAMES_SHOWN} more`),
     );
 
-/** The dialog does not wait for this answer, because a second press would then open a second dialog. */
-function undoNotice(place, selection) {
-    if (place.isVersioned) return h("p", "The versions stay, so you can restore them.");
-    const notice = h("p", { "aria-live": "polite" }, "You may not be able to undo this.");
-    findUndo(place.bucket, folderOf(selection[0].key)).then(
-        (undo) => {
-            notice.textContent = undo
-                ? `You can undo this for ${duration(Number(undo.RetentionSeconds))}, or less if the disks fill up.`
-                : "You cannot undo this.";
-        },
-        (fault) => notice.append(" ", fault.message),
-    );
-    return notice;
-}
-
 export function askToDelete(place, selection, onDone = () => reloadIfIn(place.bucket)) {
-    const undoable = !place.isVersioned && selection;
+    const isVersioned = place.keeps?.versions;
     dialog(
         `Delete ${count(selection.length, "item")}`,
         [
             namesOf(selection),
-            undoNotice(place, selection),
-            !place.isVersioned && selection.some((item) => item.isFolder) && typedConfirmation("delete"),
+            isVersioned ? h("p", "The versions stay, so this can be restored.") : undoNotice(place, selection),
+            !isVersioned && selection.some((item) => item.isFolder) && typedConfirmation("delete"),
         ],
         {
             label: "Delete",
             danger: true,
             submit: () =>
-                void deleteAll(place.bucket, (signal) => expand(place, selection, signal), undoable).then(onDone),
+                void deleteAll(
+                    place.bucket,
+                    (signal) => expand(place, selection, signal),
+                    selection,
+                    !isVersioned,
+                ).then(onDone),
         },
     );
 }

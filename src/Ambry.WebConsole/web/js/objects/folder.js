@@ -1,4 +1,4 @@
-// One folder of a bucket. A `place` is { bucket, folder, view, may, isVersioned }.
+// One folder of a bucket. A `place` is { bucket, folder, view, may, keeps }.
 import { deletionsItem } from "../activity/log.js";
 import { allowed } from "../kit/api.js";
 import { button, field, form, menu, submitButton } from "../kit/controls.js";
@@ -190,7 +190,7 @@ export async function folderPage(bucket, described, { prefix = "", at, deleted, 
         `${bucket}/${prefix}*`,
     ];
     const read = (cursor) => listView(bucket, view, { prefix, delimiter: "/", ...cursor }, signal);
-    const [first, { prefixes, isVersioned }, may] = await Promise.all([
+    const [first, { prefixes, keeps }, may] = await Promise.all([
         !isSearch && read({}).catch((fault) => ({ fault })),
         described,
         allowed({
@@ -201,7 +201,7 @@ export async function folderPage(bucket, described, { prefix = "", at, deleted, 
             versions: ["s3:ListBucketVersions", bucket, prefix],
         }),
     ]);
-    const place = { bucket, folder, view, may, isVersioned };
+    const place = { bucket, folder, view, may, keeps };
     if (isSearch) return searchPage(place, search, signal);
     const page = h(
         "div",

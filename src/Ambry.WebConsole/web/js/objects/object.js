@@ -106,7 +106,7 @@ async function content(bucket, path, version, headers, may) {
 export async function objectPage(bucket, { key, version }) {
     if (!key) return null;
     const path = `${bucket.name}/${key}`;
-    const place = { bucket: bucket.name, folder: folderOf(key), view: {}, isVersioned: bucket.isVersioned };
+    const place = { bucket: bucket.name, folder: folderOf(key), view: {}, keeps: bucket.keeps };
     const [{ headers, status }, may] = await Promise.all([
         s3Response("HEAD", path, { query: { versionId: version } }).catch((fault) =>
             fault.status in UNREADABLE ? fault : Promise.reject(fault),

@@ -6,6 +6,7 @@ import { bytes, count, number } from "../kit/format.js";
 import { crc32, s3, s3Response } from "../kit/s3.js";
 import { inParallel, runTask } from "../kit/tasks.js";
 import { toXml } from "../kit/xml.js";
+import { undoNotice } from "./keeping.js";
 import { reloadIfIn } from "./paths.js";
 
 const PART_BYTES = 8 * 1024 * 1024;
@@ -87,14 +88,18 @@ async function sendParts(path, headers, file, transfer) {
     }
 }
 
-const askToReplace = (name) =>
+const askToReplace = (place, name) =>
     dialog(
         "Replace existing objects?",
-        h("p", h("strong", userText(name)), " exists already. Your answer holds for all files of this upload."),
+        [
+            h("p", h("strong", userText(name)), " exists already. Your answer holds for all files of this upload."),
+            undoNotice(place, [{ key: place.folder + name }], "a replaced object"),
+        ],
         { label: "Replace", cancel: "Skip them", danger: true, submit: () => true },
     );
 
-async function sendAll({ bucket, folder, isVersioned, may }, source, { signal, progress, fail }) {
+async function sendAll(place, source, { signal, progress, fail }) {
+    const { bucket, folder, keeps, may } = place;
     const files = [];
     for await (const one of source) {
         signal.throwIfAborted();
@@ -112,10 +117,10 @@ async function sendAll({ bucket, folder, isVersioned, may }, source, { signal, p
         const path = `${bucket}/${folder}${name}`;
         const headers = { "Content-Type": file.type || "application/octet-stream" };
         const exists =
-            !isVersioned &&
+            !keeps?.versions &&
             may.read &&
             (await retrying(() => s3Response("HEAD", path, { signal }).catch(orNull(403, 404))));
-        if (exists && !(await (replaces ??= askToReplace(name)))) {
+        if (exists && !(await (replaces ??= askToReplace(place, name)))) {
             skipped++;
             return advance(file.size);
         }

@@ -7,11 +7,12 @@ import { go } from "../kit/routes.js";
 import { s3 } from "../kit/s3.js";
 import { copyObject, lossWarning } from "./copy.js";
 import { download } from "./download.js";
+import { undoNotice } from "./keeping.js";
 import { listVersions } from "./listing.js";
 import { bypassCheck, bypassHeaders } from "./lock.js";
 import { objectHref } from "./paths.js";
 
-function rowActions({ name: bucket, isLocked, isVersioned }, may, version) {
+function rowActions({ name: bucket, isLocked, keeps }, may, version) {
     const { key, versionId, isMarker } = version;
     const [path, label] = [
         `${bucket}/${key}`,
@@ -19,14 +20,19 @@ function rowActions({ name: bucket, isLocked, isVersioned }, may, version) {
     ];
     const ask = (...parts) => void dialog(...parts).then((isDone) => isDone && go(objectHref(bucket, key)));
     const restore = () =>
-        ask(`Restore ${label}`, [h("p", "A copy of it becomes the current version."), lossWarning(isVersioned)], {
+        ask(`Restore ${label}`, [h("p", "A copy of it becomes the current version."), lossWarning(keeps)], {
             label: "Restore",
             submit: () => copyObject(path, versionId, path),
         });
     const remove = () =>
         ask(
             `Delete ${label}`,
-            [h("p", "It is deleted for good."), isLocked && may.bypass && !isMarker && bypassCheck()],
+            [
+                isMarker
+                    ? h("p", "If it is the current one, the version below it becomes current.")
+                    : undoNotice({ bucket, keeps }, [version], "this version"),
+                isLocked && may.bypass && !isMarker && bypassCheck(),
+            ],
             {
                 label: "Delete",
                 danger: true,

@@ -44,6 +44,10 @@ export const identityEditor = (text, kind = "identity") =>
             "Read one bucket": objectRights("BUCKET", "", false),
             "Read and write one bucket": objectRights("BUCKET", "", true),
             "A home folder for each user": objectRights("BUCKET", "${aws:username}/", true),
+            "Restore deleted objects in one bucket": [
+                ...objectRights("BUCKET", "", true),
+                allow(["undo:List", "undo:Restore"], "arn:aws:s3:::BUCKET/*"),
+            ],
             ...(kind === "identity" && {
                 "Manage own access keys": [
                     allow(OWN_KEYS, [arnOf("User", "${aws:username}"), arnOf("User", "*/${aws:username}")]),
