@@ -46,6 +46,7 @@ ELSEWHERE = [
     ("sessions", "revoke 'URL'", "tests/Ambry.Integration.Tests/WebConsole/LockoutTests.cs", "session revoke {links"),
     ("troubleshooting", "cancel-moves", f"{CONTROL}/ControlClusterTests.cs", "cluster cancel-moves"),
     ("upgrade", "mc mirror --preserve", "compat-tests/behaviour/client_jobs.py", "mc mirror -a s3/writer"),
+    ("undo", "attach-user-policy", "compat-tests/console/flows/undo.mjs", "policy/AmbryUndoAccess"),
 ]
 
 NO_ENGINE = "The tests have no container engine; the suite packages runs the image with runc."
