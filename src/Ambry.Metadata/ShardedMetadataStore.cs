@@ -50,6 +50,7 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         Feed = new ChangeFeed(_shards, ids, time, CatchUpAsync);
         Sites = new SiteOperations(_shards, Feed);
         Trash = new Trash(_shards, time, isShared: gate is not null);
+        Deletions = new DeletionSource(_shards);
         Control = new ControlRouting(_shards, new LocalControl(_buckets, settings, Quotas, Feed), CatchUpAsync);
     }
 
@@ -67,6 +68,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public ChangeFeed Feed { get; }
 
     public Trash Trash { get; }
+
+    public DeletionSource Deletions { get; }
 
     public int ShardCount => _shards.Count;
 

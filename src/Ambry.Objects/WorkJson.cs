@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
 using Ambry.Objects.Losses;
+using Ambry.Objects.Undo;
 
 namespace Ambry.Objects;
 
@@ -15,6 +16,7 @@ namespace Ambry.Objects;
 [JsonSerializable(typeof(BackupLabel))]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(BackupCatalog))]
+[JsonSerializable(typeof(DeletionLogState))]
 [JsonSerializable(typeof(GarbageScanPass))]
 [JsonSerializable(typeof(KeyCheckState))]
 [JsonSerializable(typeof(LostKey[]))]

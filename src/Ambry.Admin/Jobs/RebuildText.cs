@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ambry.Objects.Consistency;
+using Ambry.Protocol;
 
 namespace Ambry.Admin.Jobs;
 
@@ -9,9 +10,16 @@ namespace Ambry.Admin.Jobs;
 /// </summary>
 internal static class RebuildText
 {
+    private const string UnknownDeletions =
+        "warning: a part of the deletion log cannot be read, so the deleted objects that undo kept are back";
+
     public static IEnumerable<string> Of(RebuildReport report) =>
         report.Buckets.SelectMany(LinesOf)
             .Concat(report.LostBuckets.Select(name => $"{name}: not recovered; it had only parts of uploads"))
+            .Concat(report.DeletedBuckets.Select(name => $"{name}: stays deleted; see 'ambryctl undo buckets'"))
+            .Concat(report.StillLive.Select(key => $"{(PlainText)key}: was deleted or replaced, and is back because a "
+                + "copy, a rename or an undo still used its content"))
+            .Concat(report.AreDeletionsUnknown ? [UnknownDeletions] : [])
             .Concat(RebuildReport.NotKnown.Select(line => $"not recorded in blobs: {line}"))
             .Concat(report.Listed.Select(blob => $"{blob.Id}: {blob.Reason}, bucket {blob.Bucket}"));
 
@@ -29,6 +37,8 @@ internal static class RebuildText
         [
             (bucket.Unused.GetValueOrDefault(UnusedBlob.OlderVersion), "older versions were not recovered"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.Older), "blobs of replaced or deleted objects are left over"),
+            (bucket.Unused.GetValueOrDefault(UnusedBlob.Deleted),
+                "deleted or replaced objects have no key; 'ambryctl undo list' shows them if undo is on"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.EarlierBucket),
                 "blobs of an earlier bucket of that name have no key; copies or undo may have kept them live"),
             (bucket.LooseParts, "parts belong to no object: of uploads under way, or of replaced objects"),

@@ -52,8 +52,8 @@ public sealed class Trash
     public void StopKeeping() => _shards.Undo.Forget();
 
     /// <summary>
-    /// For a tool that repeats earlier writes after <see cref="StopKeeping"/>: until the calling asynchronous method
-    /// returns, its removals make rows with this attribution.
+    /// For a tool that repeats earlier writes, with undo on or after <see cref="StopKeeping"/>: until the calling
+    /// asynchronous method returns, its removals make rows with this attribution.
     /// </summary>
     public void KeepAs(Attribution removal) => _shards.Undo.KeepAs(removal);
 

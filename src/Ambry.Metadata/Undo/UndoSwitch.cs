@@ -72,7 +72,7 @@ internal sealed class UndoSwitch(TimeProvider time)
 
     public Command Wrap(Command command)
     {
-        if (_policy is null && _repeated.Value is { } removal && TrashCodec.MayRetain(command))
+        if (_policy is not { Since: null } && _repeated.Value is { } removal && TrashCodec.MayRetain(command))
         {
             return new RetainCommand(removal, command);
         }

@@ -60,6 +60,12 @@ internal sealed class MetadataMaintenance(
             node.Drive("backups", BackUpAsync, PollOf(_settings.BackupInterval));
         }
 
+        if (metadata.Place is MetadataPlace.Local or MetadataPlace.Member)
+        {
+            var log = node.Lifetime.Own(new DeletionLogWorker(metadata, router, listing, local, node.Time));
+            node.Drive("deletion log", log.RunOnceAsync, DeletionLogWorker.Interval);
+        }
+
         if (local.Reunion is { } reunion)
         {
             node.Drive(

@@ -44,6 +44,12 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
                 + "'ambryctl undo list' or the key's versions show the earlier object, if that is kept.");
         }
 
+        foreach (PlainText key in report.StillLive)
+        {
+            await print($"warning: check {key}: it was deleted or replaced, and stays because it is locked or because "
+                + "a later copy, rename or undo still used its content.");
+        }
+
         foreach (PlainText key in report.UncertainLeftOut)
         {
             await print($"warning: check {key}: a write is left out, because it was probably refused or replaced.");
@@ -80,8 +86,14 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         (1, $"{report.Added} later object(s) were found on the disks and added. {report.Removed} version(s) were "
             + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "
             + "recent deletes, copies, renames, tags, ACLs, changed locks, users or settings."),
-        (IsOfBackup ? report.Added + report.Removed : 0, "So this is not the state of the backup. To go back to before "
-            + "an accident, restore again with --backup-only, before the server starts."),
+        (report.Deleted, $"{report.Deleted} more version(s) stay deleted, as the deletion log shows. "
+            + "'ambryctl undo list' has them if undo is on."),
+        (report.DeletedBuckets.Count, $"these buckets stay deleted: {string.Join(", ", report.DeletedBuckets)}."),
+        (report.AreDeletionsUnknown ? 1 : 0,
+            "warning: a part of the deletion log cannot be read, so the deleted objects that undo kept are back."),
+        (IsOfBackup ? report.Added + report.Removed + report.Deleted + report.DeletedBuckets.Count : 0,
+            "So this is not the state of the backup. To go back to before an accident, restore again with "
+            + "--backup-only, before the server starts."),
         (report.CreatedBuckets.Count, "warning: these later buckets have default settings, and belong to the writer "
             + $"of their first object: {string.Join(", ", report.CreatedBuckets)}."),
         (report.ChangedBuckets.Count, "versioning or object lock is enabled, as the later objects show, in: "

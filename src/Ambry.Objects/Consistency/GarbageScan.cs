@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects.Backups;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -180,7 +181,8 @@ public sealed class GarbageScan
 
             bool isReplaced = page.Next.Token.Incarnation != position.Token.Incarnation;
             end = end < 0 || isReplaced ? page.LastLsn : end;
-            foreach (var blob in page.Blobs.Where(blob => !BackupBlobs.Contains(blob.Id)))
+            foreach (var blob in page.Blobs
+                .Where(blob => !BackupBlobs.Contains(blob.Id) && !DeletionLog.Contains(blob.Id)))
             {
                 await ExamineAsync(run, blob, token);
             }

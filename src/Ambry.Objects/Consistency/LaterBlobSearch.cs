@@ -46,6 +46,8 @@ internal sealed class LaterBlobSearch(
     private readonly HashSet<Guid> _own = [.. point.Generations];
     private readonly HashSet<Guid> _suspect = [];
 
+    public KnownDeletions Deletions { get; init; } = KnownDeletions.None;
+
     /// <summary>All blobs since the restore point, also those that the store has or that are outdated.</summary>
     public IReadOnlyList<LaterBlob> Found => _found;
 
@@ -176,6 +178,7 @@ internal sealed class LaterBlobSearch(
                     .FirstOrDefaultAsync(token);
         }
 
+        blobs = WithoutUndone(blobs, current);
         HashSet<Guid> writes =
             [.. blobs.Where(blob => used.Contains(blob.Id) || point.Garbage.Contains(blob.Id)).Select(b => b.Write)];
 
@@ -217,6 +220,16 @@ internal sealed class LaterBlobSearch(
         return keepsReplaced && chosen is [var newest]
             ? WithReplaced(newest, unknown.Where(blob => IsNewer(blob, current, removed)))
             : chosen;
+    }
+
+    /// <summary>Undo may have put an object back over a write that is deleted now, which must not replace it.</summary>
+    private List<LaterBlob> WithoutUndone(List<LaterBlob> blobs, ObjectVersion? current)
+    {
+        int needed = blobs.FindLastIndex(blob => Deletions.IsNeeded(blob.Id, blob.Root.ReferenceId));
+        return needed < 0 && (current is null || !Deletions.IsNeeded(current.Blob.Id, current.ReferenceId))
+            ? blobs
+            : [.. blobs.Where((blob, at) =>
+                at <= needed || blob.Root.Mode == VersionMode.On || Deletions.Find(blob.Id) is null)];
     }
 
     /// <summary>An undo since the source may have made any of a key's overwritten objects current again.</summary>

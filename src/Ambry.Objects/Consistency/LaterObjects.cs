@@ -5,7 +5,7 @@ namespace Ambry.Objects.Consistency;
 
 /// <summary>
 /// Brings a restored metadata store up to the blobs: adds the objects that were written after its source, and removes
-/// the versions whose blobs were deleted since. It changes no blob and leaves none queued for deletion. The rules:
+/// the versions that were deleted since. It changes no blob and leaves none queued for deletion. The rules:
 /// docs/adr/0089-restore-from-survivors.md. Used once, with no other writer and no garbage collection.
 /// </summary>
 /// <param name="progress">Receives a line after each small step.</param>
@@ -29,7 +29,9 @@ public sealed class LaterObjects(
     {
         var undo = await metadata.Trash.RefreshAsync(token);
         metadata.Trash.StopKeeping();
-        var keys = await new LaterBlobSearch(listing, router, metadata, undo, point, _report).RunAsync(progress, token);
+        var deletions = await KnownDeletions.ReadAsync(listing, router, point.BornAt, token);
+        var keys = await new LaterBlobSearch(listing, router, metadata, undo, point, _report) { Deletions = deletions }
+            .RunAsync(progress, token);
         var buckets = ChooseBuckets(keys, keepsEarlier: undo?.Since is not null);
         foreach (var bucket in await metadata.ListBucketsAsync(token))
         {
@@ -56,6 +58,7 @@ public sealed class LaterObjects(
         }
 
         await new LaterSharedParts(router, metadata).AddReferencesAsync(added.Select(blob => blob.Id), token);
+        await new LaterDeletions(metadata, deletions, undo?.Since is not null, time, _report).RunAsync(progress, token);
         await KeepBlobsAsync(token);
         return _report;
 

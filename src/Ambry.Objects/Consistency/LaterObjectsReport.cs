@@ -11,6 +11,17 @@ public sealed class LaterObjectsReport
     /// <summary>The versions that were removed, because their blobs are deleted.</summary>
     public long Removed { get; internal set; }
 
+    /// <summary>The versions that were removed, because the deletion log has them.</summary>
+    public long Deleted { get; internal set; }
+
+    /// <summary>The keys of such versions that stay, for a lock or because a lost key shares their content.</summary>
+    public ISet<string> StillLive { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    public ISet<string> DeletedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    /// <summary>Whether a part of the deletion log could not be read, so that none of it was used.</summary>
+    public bool AreDeletionsUnknown { get; internal set; }
+
     /// <summary>The versions that stay although their blobs are not found, or deleted under a lock.</summary>
     public long WithoutContent { get; internal set; }
 

@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects.Backups;
+using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -45,18 +46,25 @@ public sealed class MetadataRebuilder
             return RebuildReport.Refused(RebuildError.NotEmpty, options.IsDryRun);
         }
 
-        var run = new RebuildRun(options, new RateLimit(_time, options.BlobsPerSecond));
+        var run = new RebuildRun(options, new RateLimit(_time, options.BlobsPerSecond))
+        {
+            Deletions = await KnownDeletions.ReadAsync(_listing, _router, since: default, token),
+        };
+        var deleted = new RebuiltDeletions(_metadata, _router, run);
         await WalkAsync(run, CountInStatistics, token);
         run.Statistics.NameEarlierBuckets();
-        var error = options.IsDryRun || await _metadata.MarkRebuiltAsync(token) == MetadataError.None
+        var error = options.IsDryRun
+            || (await deleted.HoldLogAsync(_time.GetUtcNow(), token) == MetadataError.None
+                && await _metadata.MarkRebuiltAsync(token) == MetadataError.None)
             ? await CreateBucketsAsync(run, token)
             : RebuildError.MetadataUnavailable;
         int passes = (int)Math.Max(1, (run.Statistics.Roots + options.KeysPerPass - 1) / options.KeysPerPass);
         for (int pass = 0; pass < passes && error == RebuildError.None; pass++)
         {
-            var winners = new RebuildWinners(pass, passes);
+            var winners = new RebuildWinners(pass, passes, run.Deletions);
             run.BeginPass(isFirst: false);
             await WalkAsync(run, (root, blob) => Compete(run, winners, root, blob), token);
+            await deleted.AddRowsAsync(winners.Deleted, token);
             error = await InstallAsync(run, winners, token);
         }
 
@@ -64,6 +72,11 @@ public sealed class MetadataRebuilder
         {
             run.BeginSharedParts();
             await WalkAsync(run, (_, _) => { }, token);
+        }
+
+        if (error == RebuildError.None)
+        {
+            await deleted.FinishAsync(token);
         }
 
         var report = run.ToReport(error);
@@ -161,7 +174,7 @@ public sealed class MetadataRebuilder
     {
         // Chunks are reached through their composite.
         bool isOfUse = run.IsOfSharedParts ? blob.Id.Kind == BlobKind.Loan : blob.Id.Kind != BlobKind.Chunk;
-        if (!isOfUse || BackupBlobs.Contains(blob.Id) || !run.IsNew(blob.Id))
+        if (!isOfUse || BackupBlobs.Contains(blob.Id) || DeletionLog.Contains(blob.Id) || !run.IsNew(blob.Id))
         {
             return;
         }
@@ -282,7 +295,7 @@ public sealed class MetadataRebuilder
             return;
         }
 
-        run.CountObject(blobMetadata.BucketName, made.Version, made.ETag);
+        run.CountObject(blobMetadata.BucketName, new(blobMetadata.Key), made.Version, made.ETag);
     }
 
     /// <summary>Commits without replacing any version, because that would delete its blob.</summary>

@@ -70,6 +70,9 @@ public enum UnusedBlob
 
     /// <summary>The metadata store refused the key.</summary>
     Refused,
+
+    /// <summary>The deletion log has its object. It is a row of undo, if the new store has undo.</summary>
+    Deleted,
 }
 
 /// <param name="ETagsComputed">Objects whose ETag was computed from their content.</param>
@@ -105,6 +108,15 @@ public sealed record RebuildReport(
     IReadOnlyList<PartitionId> SkippedPartitions,
     bool IsComplete)
 {
+    /// <summary>The buckets that stay deleted. <see cref="Buckets"/> lacks them.</summary>
+    public IReadOnlyList<string> DeletedBuckets { get; init; } = [];
+
+    /// <summary>A sample of the keys that were deleted, and are back because a lost key shares their content.</summary>
+    public IReadOnlyList<string> StillLive { get; init; } = [];
+
+    /// <summary>Whether a part of the deletion log could not be read, so that none of it was used.</summary>
+    public bool AreDeletionsUnknown { get; init; }
+
     /// <summary>The information that no rebuild can recover from blobs.</summary>
     public static IReadOnlyList<string> NotKnown { get; } =
     [
@@ -112,8 +124,8 @@ public sealed record RebuildReport(
         "Keys given by renaming: such an object is back under the key it was first written with.",
         "Versions: of each key the newest blob became the object; older ones are there, but have no key.",
         "Deletions: a key deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
-        "Undo: the deleted objects and buckets that it still kept are back, by default those of seven days.",
-        "Restores by undo: an undone overwrite is back if undo still kept it, and the restored object has no key.",
+        "Undo: the deleted objects that it kept are back if the store has removed none since release 0.4.0.",
+        "Restores by undo: such an object is back under the key it was first written with.",
         "Puts that were refused or never answered: one may be back as an object.",
         "Tags, settings of buckets, owners of buckets: the owner of the oldest object was taken for the latter.",
         "ACLs: every object is private. Encryption is as it was when the object was first written.",

@@ -12,7 +12,11 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     private readonly Dictionary<string, Dictionary<UnusedBlob, long>> _unusedOf = new(StringComparer.Ordinal);
     private readonly HashSet<PartitionId> _skipped = [];
     private readonly HashSet<BlobId> _seen = [];
+    private readonly List<string> _deleted = [];
+    private readonly List<string> _stillLive = [];
     private bool _isComplete = true;
+
+    public KnownDeletions Deletions { get; init; } = KnownDeletions.None;
 
     public RebuildOptions Options => options;
 
@@ -80,7 +84,8 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     /// <summary>Older blobs are found by the pass that their key belongs to, all others by the first.</summary>
     public void CountUnused(BlobId blob, UnusedBlob reason, string bucket)
     {
-        bool isOfOnePass = reason is UnusedBlob.Older or UnusedBlob.OlderVersion or UnusedBlob.Refused;
+        bool isOfOnePass = reason is UnusedBlob.Older or UnusedBlob.OlderVersion or UnusedBlob.Refused
+            or UnusedBlob.Deleted;
         if (IsCounting || !(isOfOnePass || _counts))
         {
             return;
@@ -93,7 +98,7 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
         }
 
         if (reason is not (UnusedBlob.Older or UnusedBlob.OlderVersion or UnusedBlob.Part or UnusedBlob.Foreign)
-            && _listed.Count < options.ListMax)
+            && reason != UnusedBlob.Deleted && _listed.Count < options.ListMax)
         {
             _listed.Add(new UnusedBlobLine(blob, reason, bucket));
         }
@@ -102,8 +107,17 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     public void AddBucket(RebuildStatistics.BucketFacts facts) =>
         _buckets[facts.Name] = new(facts.Name, facts.Owner, 0, 0, 0, 0, 0) { FormerName = facts.FormerName };
 
-    public void CountObject(string bucket, ObjectVersion version, ETagSource etag)
+    public bool IsEmpty(string bucket) => _buckets.GetValueOrDefault(bucket) is { Objects: 0 };
+
+    public void NoteDeleted(string bucket) => _deleted.Add(bucket);
+
+    public void CountObject(string bucket, ObjectKey key, ObjectVersion version, ETagSource etag)
     {
+        if (Deletions.Find(version) is not null && _stillLive.Count < options.ListMax)
+        {
+            _stillLive.Add($"{bucket}/{key}");
+        }
+
         var before = _buckets[bucket];
         _buckets[bucket] = before with
         {
@@ -118,12 +132,18 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     public RebuildReport ToReport(RebuildError error) => new(
         error,
         options.IsDryRun,
-        [.. _buckets.Values.Select(WithUnused).OrderBy(bucket => bucket.Name, StringComparer.Ordinal)],
+        [.. _buckets.Values.ExceptBy(_deleted, bucket => bucket.Name).Select(WithUnused)
+            .OrderBy(bucket => bucket.Name, StringComparer.Ordinal)],
         [.. _unusedOf.Keys.Where(name => !_buckets.ContainsKey(name)).Order(StringComparer.Ordinal)],
         new Dictionary<UnusedBlob, long>(_unused),
         [.. _listed],
         [.. _skipped.OrderBy(partition => partition.Value)],
-        _isComplete && error == RebuildError.None);
+        _isComplete && error == RebuildError.None)
+    {
+        DeletedBuckets = _deleted,
+        StillLive = _stillLive,
+        AreDeletionsUnknown = Deletions.IsUnknown,
+    };
 
     private void CountUnusedOf(string bucket, UnusedBlob reason)
     {

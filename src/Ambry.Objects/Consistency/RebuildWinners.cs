@@ -8,12 +8,18 @@ namespace Ambry.Objects.Consistency;
 /// The newest blob of each key in this pass. Keys are stored as 128-bit hashes, so long keys take no extra memory. Not
 /// thread safe.
 /// </summary>
-internal sealed class RebuildWinners(int pass, int passes)
+internal sealed class RebuildWinners(int pass, int passes, KnownDeletions deletions)
 {
     private readonly Dictionary<(UInt128 Key, Guid Version), Candidate> _newest = [];
+    private readonly Dictionary<UInt128, Candidate> _needed = [];
+    private readonly Dictionary<UInt128, DateTimeOffset> _appendedAt = [];
+    private readonly Dictionary<Guid, BlobId> _deleted = [];
+
+    /// <summary>The blobs of deleted objects, which win no key.</summary>
+    public IEnumerable<BlobId> Deleted => _deleted.Values;
 
     /// <summary>Oldest first, which is the order of a key's versions.</summary>
-    public IEnumerable<BlobId> Blobs => _newest.Values
+    public IEnumerable<BlobId> Blobs => _newest.SelectMany(one => Choose(one.Key.Key, one.Value))
         .OrderBy(candidate => (candidate.ShownAt, candidate.CreatedAt))
         .Select(candidate => candidate.Blob);
 
@@ -33,7 +39,24 @@ internal sealed class RebuildWinners(int pass, int passes)
         }
 
         var shown = root.LastModified == default ? createdAt : root.LastModified;
-        var candidate = new Candidate(shown, createdAt, blob, root.Mode);
+        var candidate = new Candidate(shown, createdAt, blob, root.Mode, version);
+        if (deletions.Find(blob) is not null)
+        {
+            _deleted[version] = blob;
+            if (root.IsAppended && createdAt > _appendedAt.GetValueOrDefault(name.Key))
+            {
+                _appendedAt[name.Key] = createdAt;
+            }
+
+            return null;
+        }
+
+        if (deletions.IsNeeded(blob, root.ReferenceId)
+            && (!_needed.TryGetValue(name.Key, out var other) || candidate.IsNewerThan(other)))
+        {
+            _needed[name.Key] = candidate;
+        }
+
         if (!_newest.TryGetValue(name, out var best))
         {
             _newest[name] = candidate;
@@ -54,6 +77,13 @@ internal sealed class RebuildWinners(int pass, int passes)
         return best.Mode;
     }
 
+    /// <summary>A deleted object may own the content of a live blob: an earlier append, or a second list.</summary>
+    private Candidate[] Choose(UInt128 key, Candidate newest) =>
+        !_deleted.ContainsKey(newest.Write)
+        && (newest.Mode == VersionMode.On || newest.CreatedAt > _appendedAt.GetValueOrDefault(key))
+            ? [newest]
+            : _needed.TryGetValue(key, out var needed) && needed.Mode != VersionMode.On ? [needed] : [];
+
     private static UInt128 HashOf(ObjectBlobMetadata root)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -66,7 +96,7 @@ internal sealed class RebuildWinners(int pass, int passes)
     }
 
     private readonly record struct Candidate(
-        DateTimeOffset ShownAt, DateTimeOffset CreatedAt, BlobId Blob, VersionMode Mode)
+        DateTimeOffset ShownAt, DateTimeOffset CreatedAt, BlobId Blob, VersionMode Mode, Guid Write)
     {
         public bool IsNewerThan(in Candidate other)
         {

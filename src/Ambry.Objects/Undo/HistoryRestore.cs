@@ -109,9 +109,7 @@ internal sealed class HistoryRestore(
         }
 
         SetCause(row.Version, isTop);
-        var result = plan.IsDryRun
-            ? default
-            : await metadata.Trash.ReturnAsync(plan.Target!, row, plan.AccessOf(row.Version), replaced, token);
+        var result = plan.IsDryRun ? default : await keys.ReturnAsync(plan, row, replaced, token);
         return Count(row.Version, result.Error);
     }
 

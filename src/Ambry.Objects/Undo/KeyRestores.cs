@@ -29,6 +29,8 @@ internal sealed class KeyRestores(
     private const string NotUpgraded =
         "its history returns only once every metadata replica is up and runs this release";
 
+    private readonly DeletionLog _log = new(metadata, router);
+
     /// <summary>Returns the current version, which may be a delete marker.</summary>
     public async ValueTask<ObjectVersion?> FindAsync(BucketRecord? bucket, ObjectKey key, CancellationToken token) =>
         (bucket is null ? default : await metadata.FindObjectAsync(bucket, key, token)) switch
@@ -112,6 +114,16 @@ internal sealed class KeyRestores(
         return target.Bytes.Length is 0 or > ObjectKey.MaxBytes ? "its new key would be empty or too long"
             : await check(StoredObject.Of(new(bucket.Ref, key.Bytes), bucket, source), target)
                 ?? (source.IsDeleteMarker ? null : await CheckContentAsync(source, token));
+    }
+
+    /// <summary>Puts a row's version back at its place.</summary>
+    public async ValueTask<ObjectResult> ReturnAsync(
+        RestorePlan plan, TrashRow row, ObjectVersion? replaced, CancellationToken token)
+    {
+        await _log.NoteReturnAsync(row);
+        var result = await metadata.Trash.ReturnAsync(plan.Target!, row, plan.AccessOf(row.Version), replaced, token);
+        await (result.Error == MetadataError.None ? _log.NoteReturnAsync(row) : Task.CompletedTask);
+        return result;
     }
 
     /// <summary>Adds a copy of a row's version to the target, below all versions that its key has there.</summary>
@@ -244,7 +256,13 @@ internal sealed class KeyRestores(
 
         var referenceId = SharingId.Create(ids, clock.Now());
         var owningKey = source.Blob.OwningKey ?? new OwningKey(bucket, key, source.ReferenceId);
-        return await metadata.AddReferenceAsync(bucket, key, source, referenceId, token) switch
+        var added = await metadata.AddReferenceAsync(bucket, key, source, referenceId, token);
+        if (added == MetadataError.None && row is not null)
+        {
+            await _log.NoteRestoreAsync(new(source.Blob.Id, referenceId));
+        }
+
+        return added switch
         {
             MetadataError.None => new(bucket, key, source, new(source.Blob.Id, owningKey, referenceId)),
             MetadataError.NoSuchKey or MetadataError.NoSuchBucket => null,

@@ -43,7 +43,8 @@ public sealed class UndoHistoryTests : IAsyncLifetime
         done.ShouldNotContain("Failed");
         await UndoTests.SweepAsync(_world, Store, 2 * Day);
         (await DescribeAsync(hasIds: true)).ShouldBe(before);
-        _world.LiveBlobs.Count.ShouldBe((await ListAsync()).Count(item => !item.Version!.IsDeleteMarker));
+        _world.LiveBlobs.Count(blob => !DeletionLog.Contains(blob))
+            .ShouldBe((await ListAsync()).Count(item => !item.Version!.IsDeleteMarker));
     }
 
     [Theory]
@@ -87,7 +88,8 @@ public sealed class UndoHistoryTests : IAsyncLifetime
 
         await UndoTests.SweepAsync(_world, Store, 2 * Day);
         (await DescribeAsync(hasIds: false)).ShouldBe(before);
-        _world.LiveBlobs.Count.ShouldBe((await ListAsync()).Count(item => !item.Version!.IsDeleteMarker));
+        _world.LiveBlobs.Count(blob => !DeletionLog.Contains(blob))
+            .ShouldBe((await ListAsync()).Count(item => !item.Version!.IsDeleteMarker));
 
         RestorePlan FromFirst(RestorePlan plan) =>
             plan with { Source = new(first, default), IsSourceDeleted = true, Since = since };
