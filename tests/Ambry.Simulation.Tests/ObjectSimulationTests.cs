@@ -23,6 +23,7 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
         int blobs = 0;
         int compactions = 0;
         int restores = 0;
+        int returns = 0;
         var (from, to) = Seeds();
         for (int seed = from; seed <= to; seed++)
         {
@@ -34,14 +35,17 @@ public sealed class ObjectSimulationTests(ITestOutputHelper output)
             blobs += result.Blobs;
             compactions += result.Compactions;
             restores += result.Restores;
+            returns += result.Returns;
         }
 
         output.WriteLine(
             $"seeds {from} to {to}: {operations} operations, {stops} stops, {open} open outcomes, "
-                + $"{leaks} leaks explained by stops among {blobs} blobs, {compactions} compactions");
+                + $"{leaks} leaks explained by stops among {blobs} blobs, {compactions} compactions, "
+                + $"{returns} returns");
         stops.ShouldBeGreaterThan(to - from);
         open.ShouldBeGreaterThan(to - from);
         restores.ShouldBeGreaterThan(to - from);
+        returns.ShouldBeGreaterThan((to - from) / 4);
         compactions.ShouldBeGreaterThan((to - from) / 10);
     }
 

@@ -23,6 +23,7 @@ public sealed class SiteSimulationTests(ITestOutputHelper output)
         results.Count(one => one.Revivals > 0).ShouldBeGreaterThan(Seeds / 10);
         results.Count(one => one.Restores > 0).ShouldBeGreaterThan(Seeds / 10);
         results.Count(one => one.Undos > 0).ShouldBeGreaterThan(Seeds / 3);
+        results.Count(one => one.Returns > 0).ShouldBeGreaterThan(Seeds / 10);
         results.Count(one => one.Rollbacks > 0).ShouldBeGreaterThan(Seeds / 10);
     }
 

@@ -43,6 +43,9 @@ public sealed record SimulationResult(
 {
     /// <summary>The objects that undo has restored.</summary>
     public int Restores { get; init; }
+
+    /// <inheritdoc cref="SimVersions.Returns"/>
+    public int Returns { get; init; }
 }
 
 /// <summary>
@@ -131,6 +134,7 @@ public sealed class ObjectSimulation
             _compactions)
         {
             Restores = _model.Restores,
+            Returns = _model.Versions.Returns,
         };
     }
 
@@ -327,7 +331,9 @@ public sealed class ObjectSimulation
         await check.EverythingAsync();
         await check.LeaksAsync(_durables);
         await new SimClient(world, _model, () => false, _random).RemoveEverythingAsync();
-        _durables.Time.Advance(2 * UndoRetention);
+
+        // The row of a delete marker stays ten minutes longer.
+        _durables.Time.Advance((2 * UndoRetention) + TimeSpan.FromMinutes(10));
         await SimUndo.SweepAsync(world.Metadata, _durables.Time);
         SimModel.Demand(await SimUndo.ListAsync(world.Metadata) is [], "rows outlast their retention");
         await DrainAsync(world);

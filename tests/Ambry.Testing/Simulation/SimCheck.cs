@@ -63,7 +63,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
         int leaks = 0;
         foreach (var (id, operation) in durables.Written)
         {
-            if (_reachable.Contains(id) || !await world.IsLiveAsync(id))
+            if (_reachable.Contains(id) || DeletionLog.Contains(id) || !await world.IsLiveAsync(id))
             {
                 continue;
             }
@@ -82,7 +82,7 @@ internal sealed class SimCheck(SimWorld world, SimModel model)
     {
         foreach (var (bucket, row) in await SimUndo.ListAsync(world.Metadata))
         {
-            if (!row.Version.IsDeleteMarker)
+            if (row is { IsReturned: false, Version.IsDeleteMarker: false })
             {
                 await HoldAsync(new StoredObject(new(bucket.Ref, row.Key.Bytes), row.Version, null));
             }

@@ -13,7 +13,8 @@ internal sealed partial class SimClient
 
     private async Task UndoAsync(int operation)
     {
-        string name = _session.PickBucket();
+        string name = random.Next(3) == 0 ? SimVersions.Bucket : _session.PickBucket();
+        await (name == SimVersions.Bucket ? DeleteOlderVersionAsync() : Task.CompletedTask);
         var listed = await _session.CallAsync($"list the rows of {name}", async () =>
             await world.Metadata.FindBucketAsync(name, default) is { } bucket
                 ? new Outcome<Kept>(
@@ -23,8 +24,26 @@ internal sealed partial class SimClient
         if (rows is { Count: > 0 })
         {
             var (bucket, row) = (listed.Value!.Bucket, _session.Pick(rows));
-            await (random.Next(4) == 0 ? EraseAsync(bucket, row) : RestoreAsync(operation, bucket, row));
+            await (random.Next(4) switch
+            {
+                0 => EraseAsync(bucket, row),
+                > 1 when name == SimVersions.Bucket => ReturnAsync(bucket, row.Key),
+                _ => RestoreAsync(operation, bucket, row),
+            });
         }
+    }
+
+    /// <summary>No client deletes a current version, so the returning ones leave the key's object as it is.</summary>
+    private async Task ReturnAsync(BucketRecord bucket, ObjectKey key)
+    {
+        var plan = new RestorePlan(new(bucket, key.Bytes, IsKey: true), bucket, world.Durables.Time.GetUtcNow())
+        {
+            Since = DateTimeOffset.UnixEpoch,
+        };
+        model.Versions.BeginReturn(key);
+        await _session.CallAsync(
+            $"return the versions of {key}",
+            async () => new Outcome<List<RestoredKey>>(ObjectError.None, await SimUndo.RestoreAsync(Undo, plan)));
     }
 
     private async Task EraseAsync(BucketRecord bucket, TrashRow row)

@@ -42,7 +42,9 @@ internal static class SimUndo
         foreach (var ofBucket in tallies.GroupBy(one => one.Bucket))
         {
             var bucket = await store.Trash.FindBucketAsync(ofBucket.Key, default);
-            var rows = bucket is null ? [] : await store.Trash.WalkAsync(new(bucket, default), default).ToListAsync();
+            var rows = bucket is null
+                ? []
+                : await store.Trash.WalkAsync(new(bucket, default) { HasMarkers = true }, default).ToListAsync();
             long counted = ofBucket.Sum(one => one.Tally.Rows);
             SimModel.Demand(counted == rows.Count, $"{bucket?.Name} counts {counted} rows and lists {rows.Count}");
             all.AddRange(rows.Select(row => (bucket!, row)));

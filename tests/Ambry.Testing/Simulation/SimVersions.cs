@@ -6,7 +6,7 @@ namespace Ambry.Testing.Simulation;
 
 /// <summary>
 /// What the clients know of the versions of the one bucket that keeps them: one that was acknowledged is there until
-/// somebody begins to delete it, and one that was seen to be gone never comes back. For one thread only.
+/// somebody begins to delete it, and one that was seen to be gone comes back only through undo. For one thread only.
 /// </summary>
 internal sealed class SimVersions
 {
@@ -19,6 +19,10 @@ internal sealed class SimVersions
     private readonly HashSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly HashSet<string> _gone = new(StringComparer.Ordinal);
     private readonly HashSet<string> _locked = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _returningKeys = new(StringComparer.Ordinal);
+
+    /// <summary>The deleted versions that were listed again, with their ids, after a restore of their key.</summary>
+    public int Returns { get; private set; }
 
     /// <summary>All of them, a few at a time.</summary>
     public static async Task<List<StoredObject>> ListAsync(SimWorld world, int pageItems)
@@ -62,6 +66,8 @@ internal sealed class SimVersions
 
     public void EndDeletion(StoredObject version) => _gone.Add(NameOf(version));
 
+    public void BeginReturn(ObjectKey key) => _returningKeys.Add($"{key}");
+
     /// <summary>While nothing runs: what is listed is what there is from now on.</summary>
     public void Settle(List<StoredObject> listed)
     {
@@ -75,6 +81,8 @@ internal sealed class SimVersions
             _gone.Add(name);
         }
 
+        Returns += _gone.RemoveWhere(name => there.Contains(name) && _returningKeys.Contains(name.Split(' ')[0]));
+        _returningKeys.Clear();
         SimModel.Demand(!there.Overlaps(_gone), "a version that was deleted is back");
         _written.Clear();
         _written.UnionWith(there);

@@ -98,7 +98,7 @@ public sealed class UndoSimulation
 
         var (tallies, _) = await TrashSweep.ReadAsync(_world.Metadata, default);
         SimModel.Demand(tallies.All(one => one.Tally is (0, 0, 0, _, _, _)), "a tally is not empty");
-        foreach (var blob in _durables.Written.Keys)
+        foreach (var blob in _durables.Written.Keys.Where(blob => !DeletionLog.Contains(blob)))
         {
             SimModel.Demand(!await _world.IsLiveAsync(blob), $"the blob {blob} is left over: {_verdicts}");
         }

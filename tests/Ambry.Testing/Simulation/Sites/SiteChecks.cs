@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Objects;
+using Ambry.Objects.Undo;
 using static Ambry.Testing.Simulation.Sites.SiteWorld;
 
 namespace Ambry.Testing.Simulation.Sites;
@@ -80,7 +81,8 @@ internal sealed class SiteChecks(SiteWorld world)
                 done = await site.CollectGarbageAsync();
             }
 
-            Demand(site.Router.Live.Count == 0, $"{site.Name} leaks {site.Router.Live.Count} blobs");
+            int leaks = site.Router.Live.Count(blob => !DeletionLog.Contains(blob));
+            Demand(leaks == 0, $"{site.Name} leaks {leaks} blobs");
             Demand(site.Router.OpenReaders == 0, $"{site.Name} leaves {site.Router.OpenReaders} readers open");
         }
     }
@@ -113,10 +115,13 @@ internal sealed class SiteChecks(SiteWorld world)
         return lines;
     }
 
-    /// <summary>A value that a client has overwritten must not be the last one.</summary>
+    /// <summary>
+    /// A value that a client has overwritten must not be the last one. A revived or returned version lacks the changes
+    /// that only a deleting site had.
+    /// </summary>
     private static void CheckAttribute(VersionHistory history, ObjectVersion last, Func<ObjectVersion, string> read) =>
         Demand(
-            !history.Updates.Exists(
+            history.Returns.Count > 0 || !history.Updates.Exists(
                 one => !one.Change.MayBeLost && read(one.Before) == read(last) && read(one.After) != read(last)),
             $"an overwritten attribute has won: {history}");
 
@@ -138,11 +143,17 @@ internal sealed class SiteChecks(SiteWorld world)
                 Demand(
                     history.Written.MayBeLost || history.Removals.Count > 0 || isReplaced,
                     $"a version that nobody deleted is lost: {history}");
+                Demand(
+                    isReplaced || history.Returns.TrueForAll(
+                        back => back.Change.MayBeLost || history.Removals.Exists(one => one.Life >= back.Life)),
+                    $"a version that undo has returned is lost: {history}");
             }
             else if (!history.IsRevived)
             {
-                // A revived version lacks the changes that only the deleting site had.
-                Demand(history.Removals.TrueForAll(one => one.MayBeLost), $"a deleted version exists: {history}");
+                Demand(
+                    history.Removals.TrueForAll(
+                        one => one.Change.MayBeLost || history.Returns.Exists(back => back.Life > one.Life)),
+                    $"a deleted version exists: {history}");
                 CheckAttribute(history, last, SiteHistory.TagsOf);
                 CheckAttribute(history, last, SiteHistory.AclOf);
             }

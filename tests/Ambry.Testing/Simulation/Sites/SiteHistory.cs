@@ -44,11 +44,14 @@ internal sealed class SiteHistory(SiteWorld world)
     public static string AclOf(ObjectVersion version) =>
         Encoding.UTF8.GetString(version.Fields.Find(VersionFields.Access).GetValueOrDefault().Span);
 
+    public static ulong LifeOf(ObjectVersion version) => VersionStamps.Of(version).Life;
+
     /// <summary>The versions that a site's undo keeps at this moment.</summary>
     public static List<ObjectVersion> RowsOf(SimulatedSite site) =>
     [
         .. site.Store.States.SelectMany(state => state.Items()).Where(item => item.Key.Span[0] == StateKeys.TrashTable)
-            .Select(item => TrashCodec.Row(item.Key.Span, item.Value).Version),
+            .Select(item => TrashCodec.Row(item.Key.Span, item.Value))
+            .Where(row => !row.IsReturned).Select(row => row.Version),
     ];
 
     /// <summary>The versions of each key of a site, newest first.</summary>
@@ -117,8 +120,6 @@ internal sealed class SiteHistory(SiteWorld world)
         before.Until <= now || (after is { } next && (next.IsCompliance == before.IsCompliance
             ? next.Until >= before.Until
             : next.IsCompliance && next.Until > now));
-
-    private static ulong LifeOf(ObjectVersion version) => VersionStamps.Of(version).Life;
 
     private static void CheckRename(View view, string name, ObjectVersion[] before)
     {
@@ -221,6 +222,16 @@ internal sealed class SiteHistory(SiteWorld world)
         View view, string name, (ObjectVersion? Old, ObjectVersion? Next) states, ClientChange change, Command command)
     {
         var (old, next) = states;
+        if (old is null && command is ReturnVersionCommand)
+        {
+            var returned = Versions[next!.ReferenceId];
+            Demand(
+                (returned.Name, returned.Version.Number) == (name, next.Number),
+                $"a version returns to another place at {view.Site.Name}: {returned}");
+            returned.Returns.Add((change, LifeOf(next)));
+            return;
+        }
+
         if (old is null)
         {
             Demand(
@@ -235,7 +246,7 @@ internal sealed class SiteHistory(SiteWorld world)
             or DeleteVersionCommand { Check.BypassesGovernance: true };
         if (next is null)
         {
-            history.Removals.Add(change);
+            history.Removals.Add((change, LifeOf(old)));
         }
         else
         {
@@ -265,7 +276,8 @@ internal sealed class SiteHistory(SiteWorld world)
             before.Retention is not { } retention || IsKept(retention, after.Retention, now)
             || (!retention.IsCompliance && history.IsBypassed),
             $"{what} {(next is null ? "removes a locked version" : "weakens a retention")}: {history}");
-        if (next is not null && LifeOf(next) > LifeOf(old) && !history.IsRevived)
+        if (next is not null && LifeOf(next) > LifeOf(old) && !history.IsRevived
+            && !history.Returns.Exists(one => one.Life == LifeOf(next)))
         {
             Demand(after.Protects(new LockCheck(now)), $"{what} keeps a deleted version without a lock: {history}");
             history.IsRevived = true;

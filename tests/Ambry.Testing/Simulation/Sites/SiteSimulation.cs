@@ -16,6 +16,7 @@ public sealed record SiteSimulationOptions(int Seed)
 /// <param name="Purges">Tombstones that a site has purged.</param>
 /// <param name="Revivals">Versions that a lock has kept after another site had deleted them.</param>
 /// <param name="Undos">Objects that undo has restored.</param>
+/// <param name="Returns">Versions and delete markers that undo has put back at their places.</param>
 public sealed record SiteSimulationResult(
     ulong TraceHash,
     int Operations,
@@ -26,7 +27,8 @@ public sealed record SiteSimulationResult(
     int Revivals,
     int Restores,
     int Rollbacks,
-    int Undos);
+    int Undos,
+    int Returns);
 
 /// <summary>
 /// Three sites with clients at each, through cuts, wrong clocks, expired feeds, restarts, restores, rollbacks and
@@ -115,7 +117,8 @@ public sealed class SiteSimulation
             history.Revivals,
             _world.Sites.Sum(site => site.Restores) - _rollbacks,
             _rollbacks,
-            _workload.Undos);
+            _workload.Undos,
+            history.Versions.Values.Sum(one => one.Returns.Count));
     }
 
     private async Task JoinThirdAsync()

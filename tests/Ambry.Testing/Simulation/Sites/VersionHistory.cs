@@ -7,8 +7,11 @@ namespace Ambry.Testing.Simulation.Sites;
 /// <param name="Version">As it was written.</param>
 internal sealed record VersionHistory(string Name, ObjectVersion Version, ClientChange Written)
 {
-    /// <summary>Deletions, and replacements of a null version.</summary>
-    public List<ClientChange> Removals { get; } = [];
+    /// <summary>Deletions, and replacements of a null version, with the life that each has ended.</summary>
+    public List<(ClientChange Change, ulong Life)> Removals { get; } = [];
+
+    /// <summary>Restores by undo that have put it back at its place, with the life that each has begun.</summary>
+    public List<(ClientChange Change, ulong Life)> Returns { get; } = [];
 
     public List<(ClientChange Change, ObjectVersion Before, ObjectVersion After)> Updates { get; } = [];
 
