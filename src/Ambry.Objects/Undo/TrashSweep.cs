@@ -78,7 +78,7 @@ public sealed class TrashSweep(ShardedMetadataStore metadata, TimeProvider time,
             due.RemoveAll(one => one.Before <= start);
         }
 
-        if (due.Count > 0 || tallies.Sum(one => one.Tally.StoredBytes) > storedBytesMax)
+        if (due.Count > 0 || pressed is not null || tallies.Sum(one => one.Tally.StoredBytes) > storedBytesMax)
         {
             var held = await FindHeldAsync(tallies, policy, now, token);
             due.RemoveAll(one => held.Contains(one.Of));
