@@ -8,8 +8,6 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlencode
 
-from processes import run
-
 
 def _encode(data):
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
@@ -22,17 +20,22 @@ class Neighbour(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.url, self.events, self._key = f"http://127.0.0.1:{self.server_port}", [], f"provider-{self.server_port}.key"
         self.discovery = f"{self.url}/.well-known/openid-configuration"
-        run("openssl", "genrsa", "-out", self._key, "2048")
-        modulus = bytes.fromhex(run("openssl", "rsa", "-in", self._key, "-noout", "-modulus").partition("=")[2])
+        subprocess.run(["openssl", "genrsa", "-out", self._key, "2048"], check=True, capture_output=True)
+        text = subprocess.check_output(["openssl", "rsa", "-in", self._key, "-noout", "-modulus"], text=True)
+        modulus = bytes.fromhex(text.partition("=")[2])
         self.document = {"issuer": self.url, "jwks_uri": f"{self.url}/keys",
                          "keys": [{"kty": "RSA", "kid": "1", "alg": "RS256", "use": "sig", "n": _encode(modulus), "e": "AQAB"}]}
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
-    def sign_in(self, server, subject, client, role=None, **claims):
+    def token(self, subject, client, **claims):
         claims |= {"iss": self.url, "sub": subject, "aud": client, "iat": int(time.time()), "exp": int(time.time()) + 3600}
         text = ".".join(_encode(json.dumps(part).encode()) for part in ({"alg": "RS256", "kid": "1", "typ": "JWT"}, claims))
         signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", self._key], input=text.encode())
-        return session_of(server, "WebIdentity", WebIdentityToken=f"{text}.{_encode(signature)}", **{"RoleArn": role} if role else {})
+        return f"{text}.{_encode(signature)}"
+
+    def sign_in(self, server, subject, client, role=None, **claims):
+        token = self.token(subject, client, **claims)
+        return session_of(server, "WebIdentity", WebIdentityToken=token, **{"RoleArn": role} if role else {})
 
 
 class _Handler(BaseHTTPRequestHandler):

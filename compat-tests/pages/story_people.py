@@ -156,6 +156,7 @@ def limits_are_set_and_removed():
 @reads("users")
 def people_are_locked_out_and_an_account_is_removed():
     ann, acme = connect(S3, "ann", "the-long-secret-of-ann"), holder(sh("ambryctl user add --id acme --name Acme"))[1]
+    run("user people", "root/ann")
     run("disable root/ann")
     run("disable acme")
     run("user disabled", "acme")

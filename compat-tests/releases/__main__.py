@@ -19,6 +19,8 @@ SAMPLES = Path(os.environ["COMPAT_ROOT"], f"tests/Ambry.Integration.Tests/Format
 # A later release may add fields to these JSON documents.
 MAY_GROW = ("/admin/", "/accounts/", "/delivered/events/")
 SHOWN_MAX = 20
+# The recorded and the present value of answers that have changed on purpose. Two people of OIDC hold this policy.
+CHANGED = {f"/stored/accounts/root/entities/9/{field}": (1, 3) for field in ("AttachmentCount", "Policy/AttachmentCount")}
 
 
 def differences(where, recorded, actual):
@@ -36,7 +38,7 @@ def differences(where, recorded, actual):
         for place, (one, other) in enumerate(zip(recorded, actual, strict=False)):
             key = f" {decode(one['key'])!a:.60}" if where.endswith(("/versions", "/uploads")) else ""
             yield from differences(f"{where}/{place}{key}", one, other)
-    elif recorded != actual:
+    elif recorded != actual and CHANGED.get(where) != (recorded, actual):
         yield f"{where}: {actual!r:.160} instead of {recorded!r:.160}"
 
 

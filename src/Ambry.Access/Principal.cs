@@ -22,6 +22,12 @@ public sealed record Principal(PrincipalKind Kind, string Account, string Name)
     /// <summary>The permission level. Only operators have one.</summary>
     public OperatorRight Right { get; init; }
 
+    /// <summary>
+    /// Set for an operator whose right stands for an "admin:" action of this user. Such a caller reaches only the root
+    /// account's people, and no account.
+    /// </summary>
+    public Principal? Administrator { get; init; }
+
     /// <summary>The expiry time; null for never. The authenticating code checks it.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 

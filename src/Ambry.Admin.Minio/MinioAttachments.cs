@@ -1,6 +1,7 @@
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Ldap;
+using Ambry.Identity.People;
 
 namespace Ambry.Admin.Minio;
 
@@ -42,6 +43,12 @@ internal static class MinioAttachments
     {
         call.Authorize(action: call.IsAllowed("UpdatePolicyAssociation") ? "UpdatePolicyAssociation" : null);
         (string owner, bool isGroup, string[] names) = await ReadChangeAsync(call);
+        if (await IsOfDirectoryAsync(call, owner, isGroup))
+        {
+            MappingChange how = isAttach ? MappingChange.Attach : MappingChange.Detach;
+            return DescribeChange(call, await MinioLdap.ChangeAsync(call, owner, isGroup, names, how), isAttach);
+        }
+
         string[] changed = await call.ChangeAsync(edit =>
         {
             IamAccount account = edit.Account;
@@ -66,8 +73,7 @@ internal static class MinioAttachments
         (string name, bool isGroup) = (call["userOrGroup"], call["isGroup"] == "true");
         string[] policies =
             call["policyName"].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (call.Iam.Ldap is not null && DistinguishedNames.TryNormalize(name) is not null
-            && (await call.ReadAccountAsync()).Find(isGroup ? EntityKind.Group : EntityKind.User, name) is null)
+        if (await IsOfDirectoryAsync(call, name, isGroup))
         {
             await MinioLdap.ChangeAsync(call, name, isGroup, policies, MappingChange.Replace);
             return null;
@@ -83,6 +89,15 @@ internal static class MinioAttachments
         return null;
     }
 
+    private static async Task<bool> IsOfDirectoryAsync(MinioCall call, string name, bool isGroup)
+    {
+        IamAccount account = await call.ReadAccountAsync();
+        return call.Iam.Ldap is not null && (isGroup
+            ? DistinguishedNames.TryNormalize(name) is not null && account.Find<IamGroup>(name) is null
+            : account.FindPerson(name) is { } person ? person.Identity is { IsLdap: true }
+            : PersonNames.ToDirectoryName(name) is not null);
+    }
+
     /// <summary>Without any name, lists all attachments by policy.</summary>
     private static async Task<object?> ListAsync(MinioCall call)
     {
@@ -95,18 +110,19 @@ internal static class MinioAttachments
         return new
         {
             timestamp = call.Iam.Time.GetUtcNow(),
-            userMappings = users.Select(account.FindExactly<IamUser>).OfType<IamUser>().Select(user => new
+            userMappings = users.Select(account.FindPersonExactly).OfType<Person>().Select(person => new
             {
-                user = user.Name,
-                policies = OrNull(account.PolicyNames(user)),
-                memberOfMappings = OfGroups(account.GroupsOf(user)),
+                user = person.NameInMinio,
+                policies = OrNull(LdapMappings.NamesOf(
+                    account, person.Identity is null ? person.User.AttachedPolicyIds : person.PolicyIds)),
+                memberOfMappings = OfGroups(person.Groups),
             }).Where(mapping => mapping.policies is not null || mapping.memberOfMappings.Length > 0),
             groupMappings = OfGroups(groups.Select(account.FindExactly<IamGroup>).OfType<IamGroup>()),
             policyMappings = policies.OfType<ManagedPolicy>().Select(policy => new
             {
                 policy = policy.Name,
-                users = Attached<IamUser>(policy),
-                groups = Attached<IamGroup>(policy),
+                users = OrNull([.. ListHolders(account, policy, isGroup: false)]),
+                groups = OrNull([.. ListHolders(account, policy, isGroup: true)]),
             }).Where(mapping => (mapping.users ?? mapping.groups) is not null),
         };
 
@@ -115,11 +131,20 @@ internal static class MinioAttachments
             .. found.Where(group => group.AttachedPolicyIds.Count > 0)
                 .Select(group => new { group = group.Name, policies = account.PolicyNames(group) }),
         ];
-
-        string[]? Attached<T>(ManagedPolicy policy)
-            where T : IamIdentity => OrNull(MinioEntities.Names(
-            account.ListReferrers(policy.Id).OfType<T>().Where(one => one.AttachedPolicyIds.Contains(policy.Id))));
     }
+
+    /// <summary>Also the DNs that have the policy, and the people of OIDC who have it by a claim or a role.</summary>
+    private static IEnumerable<string> ListHolders(IamAccount account, ManagedPolicy policy, bool isGroup) =>
+        account.ListReferrers(policy.Id).Where(one => one.AttachedPolicyIds.Contains(policy.Id))
+            .Concat(account.Externals.ListClaimants(policy.Id))
+            .Select(holder => holder switch
+            {
+                IamUser or ExternalUser when !isGroup => new Person(account, holder).NameInMinio,
+                IamGroup when isGroup => holder.Name,
+                PolicyMapping mapping when mapping.IsGroup == isGroup => mapping.Dn,
+                _ => null,
+            })
+            .OfType<string>().Order(StringComparer.Ordinal);
 
     private static string[]? OrNull(string[] names) => names.Length == 0 ? null : names;
 

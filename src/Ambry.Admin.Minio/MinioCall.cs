@@ -9,6 +9,7 @@ using Ambry.Gateway;
 using Ambry.Gateway.Documents;
 using Ambry.Gateway.InProcess;
 using Ambry.Identity.Iam;
+using Ambry.Identity.People;
 using Ambry.Identity.Query;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
@@ -51,6 +52,9 @@ internal sealed class MinioCall(MinioOperation operation, HttpContext http, S3Cr
 
     /// <summary>The IAM user or external user behind the key; null for the root account.</summary>
     public string? CallerUserId => Caller.Kind == PrincipalKind.User ? Caller.UniqueId : null;
+
+    /// <summary>Only the root's own keys are an operator's.</summary>
+    public PersonResolver People => new(Iam, CallerId.Of(Caller).IsRoot ? null : Caller);
 
     public string Host => http.Request.Host.Value ?? "";
 

@@ -1,7 +1,6 @@
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
-using Ambry.Identity.Sts;
 
 namespace Ambry.Admin.Minio;
 
@@ -42,17 +41,11 @@ internal static class MinioLdap
         }
 
         DateTimeOffset askedAt = call.Iam.Time.GetUtcNow();
-        var identity = await LdapMappings.AskAsync(call.Iam, lookup => lookup.FindUser(name ?? ""), call.Token)
+        string login = LdapMappings.ToLookupName(account, name ?? "");
+        var identity = await LdapMappings.AskAsync(call.Iam, lookup => lookup.FindUser(login), call.Token)
             ?? throw MinioErrors.NoSuchUser(name is null or "" ? call.Caller.Name : name);
-        if (await WebPersons.IsDisabledAsync(call.Iam.Settings, identity.Names.Select(WebPersons.SourceOf), call.Token))
-        {
-            throw WebPersons.Disabled();
-        }
-
-        return account.PolicyIdsOf(identity).Any()
-            && await new ExternalUsers(call.Iam).AdmitAsync(identity, askedAt, call.Token) is { } person
-                ? person.Id
-                : throw MinioErrors.Of("XMinioAdminNoSuchUser", 404, $"No policy applies to {identity.FullName}.");
+        return (await call.People.AdmitAsync(identity, askedAt, call.Token))?.User.Id
+            ?? throw MinioErrors.Of("XMinioAdminNoSuchUser", 404, $"No policy applies to {identity.FullName}.");
     }
 
     private static MinioOperation Sealed(string route, string action, Func<MinioCall, Task<object?>> run) =>
@@ -81,6 +74,7 @@ internal static class MinioLdap
         call.Authorize(action: Array.Find(["ListUsers", "ListGroups"], call.IsAllowed));
         IamAccount account = await call.ReadAccountAsync();
         (string[] users, string[] groups, string[] names) = (call.All("user"), call.All("group"), call.All("policy"));
+        users = Array.ConvertAll(users, name => LdapMappings.ToLookupName(account, name));
         ExternalIdentity[] people = users is [] ? [] : await LdapMappings.AskAsync(
             call.Iam,
             lookup => Array.ConvertAll(users, name => lookup.FindUser(name) ?? ExternalIdentity.OfLdap(name, name, [])),

@@ -4,7 +4,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
-using Ambry.Identity.Ldap;
+using Ambry.Identity.People;
 
 namespace Ambry.Admin.Minio;
 
@@ -192,15 +192,7 @@ internal static class MinioServiceAccounts
                 && (keys.Contains(id) || call["listType"] != "svcacc-only"))
             {
                 var listed = keys[id].Select(key => Describe(call, account, key, isListed: true));
-
-                // Two external users may have one login.
-                string shown = NameOf(call, account, id);
-                if (found.ContainsKey(shown) && IamArn.IsArn(name))
-                {
-                    shown = name;
-                }
-
-                found[shown] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
+                found[NameOf(call, account, id)] = new { serviceAccounts = hasKeys && listed.Any() ? listed : null };
             }
         }
 
@@ -268,24 +260,14 @@ internal static class MinioServiceAccounts
     {
         bool isSelf = name is null or "" || name == call.Credential.AccessKey
             || (call.Caller.External is not null && name == call.Caller.Name);
-        id = isSelf ? call.CallerUserId : account.FindExactly<IamUser>(name!)?.Id ?? FindExternal(account, name!)?.Id;
+        id = isSelf ? call.CallerUserId : account.FindPersonExactly(name!)?.User.Id;
         bool exists = isSelf || id is not null || call.Iam.Keys.IsConfigured(name!);
         call.Authorize(isOwn: exists && id == call.CallerUserId);
         return exists;
     }
 
     public static string NameOf(MinioCall call, IamAccount account, string? userId) =>
-        userId is null ? call.RootUser : account.FindUser(userId) switch
-        {
-            ExternalUser { Identity: var identity } => identity.IsLdap ? identity.Subject : identity.FullName,
-            var user => user?.Name ?? userId,
-        };
-
-    /// <param name="name">An ARN, PROVIDER#NAME or a DN.</param>
-    private static ExternalUser? FindExternal(IamAccount account, string name) =>
-        account.FindByArn<ExternalUser>(name)
-        ?? (DistinguishedNames.TryNormalize(name) is null ? null : LdapMappings.FindPerson(account, name))
-        ?? account.FindExternal(name);
+        userId is null ? call.RootUser : account.FindPersonById(userId)?.NameInMinio ?? userId;
 
     /// <summary>MinIO writes "never" as the start of 1970.</summary>
     private static DateTime ExpiryOf(ServiceAccount service) => service.ExpiresAt?.UtcDateTime ?? DateTime.UnixEpoch;

@@ -1,6 +1,9 @@
 using Ambry.Identity.Accounts;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
+using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
 
@@ -107,37 +110,67 @@ internal static class MinioUsers
     {
         call.Authorize();
         IamAccount account = await call.ReadAccountAsync();
-        return account.List<IamUser>().ToDictionary(user => user.Name, user => Describe(account, user));
+        return account.List<IamUser>().ToDictionary(user => user.Name, user => Describe(new Person(account, user)));
     }
 
     private static async Task<object?> DescribeAsync(MinioCall call)
     {
-        call.Authorize(isOwn: call.CallerUserId is not null && call["accessKey"] == call.Caller.Name);
-        IamAccount account = await call.ReadAccountAsync();
-        return Describe(account, account.RequireUser(call["accessKey"]));
+        Person? named = (await call.ReadAccountAsync()).FindPersonExactly(call["accessKey"]);
+        call.Authorize(isOwn: named is not null && named.User.Id == call.CallerUserId);
+        return Describe(await RequireAsync(call));
     }
 
-    private static object Describe(IamAccount account, IamUser user) => new
+    /// <summary>An external user has no policies of its own, so it shows all that apply.</summary>
+    private static object Describe(Person person) => new
     {
-        policyName = string.Join(',', account.PolicyNames(user)),
-        status = MinioEntities.StatusOf(user),
-        memberOf = MinioEntities.Names(account.GroupsOf(user)),
-        updatedAt = user.CreatedAt,
+        policyName = string.Join(',', LdapMappings.NamesOf(
+            person.Account, person.Identity is null ? person.User.AttachedPolicyIds : person.PolicyIds)),
+        status = MinioEntities.StatusOf(person.User),
+        memberOf = person.Identity?.Groups ?? MinioEntities.Names(person.Groups),
+        updatedAt = person.User.CreatedAt,
     };
 
+    /// <summary>Unlike a lock-out by an operator, it bars no unknown name: `mc` would print no warning.</summary>
     private static async Task<object?> SetStatusAsync(MinioCall call)
     {
         call.Authorize(action: call["status"] == "disabled" ? "DisableUser" : null);
         bool? isDisabled = MinioEntities.ReadStatus(call["status"]);
-        await call.ChangeAsync(edit => edit.Put(RequireOther(call, edit) with { IsDisabled = isDisabled }));
+        if ((await RequireAsync(call)).User is IamUser)
+        {
+            await call.ChangeAsync(edit => edit.Put(RequireOther(call, edit) with { IsDisabled = isDisabled }));
+        }
+        else
+        {
+            call.Note = await new Lockouts(call.Iam, call.People.Administrator)
+                .SwitchAsync(call["accessKey"], isDisabled == true, call.Token);
+        }
+
         await (call.Process.Node.Access?.ApplyOwnAsync([SessionState.SettingName], call.Token) ?? default);
         return null;
+    }
+
+    /// <summary>Call it after the authorization, because it may ask the directory and names similar people.</summary>
+    private static async Task<Person> RequireAsync(MinioCall call)
+    {
+        string name = call["accessKey"];
+        IamAccount account = await call.ReadAccountAsync();
+        return account.FindPersonExactly(name)
+            ?? (PersonNames.AccountOf(name) == account.Owner.Label
+                && await call.People.FindOneAsync(name, call.Token) is { Identity: not null } person
+                ? person
+                : throw MinioErrors.NoSuchUser(name, PersonNames.DescribeNearest([account], name)));
     }
 
     /// <summary>The transaction revokes all of the user's keys at once; their records follow.</summary>
     private static async Task<object?> RemoveAsync(MinioCall call)
     {
         call.Authorize();
+        if ((await call.ReadAccountAsync()).FindPersonExactly(call["accessKey"]) is { User: ExternalUser external })
+        {
+            await RemoveAsync(call, external);
+            return null;
+        }
+
         IamUser removed = await call.ChangeAsync(edit =>
         {
             IamUser user = RequireOther(call, edit);
@@ -155,10 +188,24 @@ internal static class MinioUsers
         return null;
     }
 
+    /// <summary>A later sign-in makes a new user, so the removal must not take the only trace of a lock-out.</summary>
+    private static async Task RemoveAsync(MinioCall call, ExternalUser user)
+    {
+        await call.ChangeAsync(_ => user.Id != call.CallerUserId ? user : throw OwnUser());
+        if (user.IsDisabled == true && !await call.People.IsBarredAsync(user.Identity, call.Token))
+        {
+            throw MinioErrors.Invalid("The removal would end this lock-out. Ask an operator to repeat the lock-out.");
+        }
+
+        await new ExternalUsers(call.Iam).RemoveAsync(user, call.Token);
+    }
+
+    private static QueryException OwnUser() => MinioErrors.Invalid("A user cannot disable or remove itself.");
+
     private static IamUser RequireOther(MinioCall call, IamEdit edit) =>
         edit.Account.RequireUser(call["accessKey"]) is var user && user.Id != call.CallerUserId
             ? user
-            : throw MinioErrors.Invalid("A user cannot disable or remove itself.");
+            : throw OwnUser();
 
     private sealed record NewUser(string? SecretKey, string? Status);
 }

@@ -61,6 +61,22 @@ internal sealed class AdminTarget : IDisposable
         AdminOperation<TRequest, TextLine> operation, TRequest request, CancellationToken token)
         where TRequest : class => await _io.Output.WriteLineAsync((await CallAsync(operation, request, token)).Text);
 
+    /// <summary>Like <see cref="PrintAsync"/>, but a warning at the end of the line goes to standard error.</summary>
+    /// <inheritdoc cref="CallAsync"/>
+    public async Task ReportAsync<TRequest>(
+        AdminOperation<TRequest, TextLine> operation, TRequest request, CancellationToken token)
+        where TRequest : class
+    {
+        string[] parts = (await CallAsync(operation, request, token)).Text.Split("; warning: ", 2);
+        await _io.Output.WriteLineAsync(parts[0]);
+        _io.Result.Set("effect", parts[0]);
+        if (parts is [_, var warning])
+        {
+            await _io.Error.WriteLineAsync($"warning: {warning}");
+            _io.Result.Set("warning", warning);
+        }
+    }
+
     /// <summary>Returns the response in an answer, for a caller that had to see the status first.</summary>
     /// <inheritdoc cref="CallAsync"/>
     public TResponse Read<TRequest, TResponse>(AdminOperation<TRequest, TResponse> operation, AdminAnswer answer)

@@ -50,7 +50,7 @@ public static class AccessApi
         };
 }
 
-/// <param name="Principal">An account, ACCOUNT/USER, the ARN of a user or role, an access key, or "anonymous".</param>
+/// <param name="Principal">An account, any name of a person, the ARN of a role, an access key, or "anonymous".</param>
 /// <param name="Context">Condition keys, each as KEY=VALUE.</param>
 public sealed record ExplainAccessRequest(
     [property: JsonPropertyName("user")] string Principal,

@@ -64,6 +64,10 @@ public sealed record ListedAccessKey(
     /// </summary>
     public string? State { get; init; }
 
+    /// <summary>The <see cref="ListedPerson.Name"/> of its owner; null for an account's own key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Person { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsServiceAccount { get; init; }
 
@@ -72,7 +76,7 @@ public sealed record ListedAccessKey(
 }
 
 /// <summary>The server generates a key that is absent or empty.</summary>
-/// <param name="Account">An account's id, or ACCOUNT/USER for an IAM user; null for the root account.</param>
+/// <param name="Account">An account's id, or any name of a person; null for the root account.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record CreateAccessKeyRequest(
     string? Note, [property: JsonPropertyName("user")] string? Account, string? AccessKey, string? SecretKey)

@@ -33,7 +33,7 @@ public static class AccountApi
         "POST /users/disable",
         "ambry:DisableUser",
         OperatorRight.Operate,
-        "Locks out an account, an IAM user or a person of an OIDC provider; gateways only.")
+        "Locks out an account or a person, and returns whom the name has matched; gateways only.")
     {
         Page = "users.md#lock-a-person-out",
     };
@@ -69,10 +69,14 @@ public sealed record ListedAccount(
     public bool? IsDisabled { get; init; }
 }
 
-/// <param name="Name">An account, ACCOUNT/USER, the ARN of either, or PROVIDER#NAME.</param>
+/// <param name="Name">An account, its ARN, or any name of a person.</param>
 public sealed record IdentityRequest(string Name);
 
-public sealed record DisabledIdentities(IReadOnlyList<string> Names);
+public sealed record DisabledIdentities(IReadOnlyList<string> Names)
+{
+    /// <summary>Those of the names that stop the keys of no stored person.</summary>
+    public IReadOnlyList<string>? Unmatched { get; init; }
+}
 
 /// <summary>The server generates the ids and keys that are absent or empty.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]

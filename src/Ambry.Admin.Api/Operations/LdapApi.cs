@@ -46,10 +46,10 @@ public static class LdapApi
         "Ends a person's sessions and deletes the person's keys, without asking the directory.");
 }
 
-/// <param name="Name">A login name or a DN.</param>
+/// <param name="Name">A login name, a DN, or another name of the person.</param>
 public sealed record LdapPersonRequest(string Name = "");
 
-/// <param name="User">A login name or a DN.</param>
+/// <param name="User">A login name, a DN, or another name of the person.</param>
 /// <param name="Group">A DN, instead of the user.</param>
 public sealed record LdapPolicyRequest(string Policy = "", string? User = null, string? Group = null);
 

@@ -37,7 +37,7 @@ public sealed record ListedRateLimit(
 
 /// <summary>A rate that is left out is lifted.</summary>
 /// <param name="Scope">key, user, account or bucket.</param>
-/// <param name="Name">A user outside the root account is ACCOUNT/USER.</param>
+/// <param name="Name">For a user, any name of a person.</param>
 /// <param name="Upload">A whole number, or a size such as 10MiB.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record SetRateLimitRequest(

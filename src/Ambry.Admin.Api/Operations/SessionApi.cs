@@ -10,7 +10,7 @@ public static class SessionApi
         "POST /sessions/revoke",
         "ambry:RevokeSessions",
         OperatorRight.Operate,
-        "Ends the sessions of an account, user, role or access key; gateways only.")
+        "Ends the sessions of an account, person, role or access key; gateways only.")
     {
         Page = "../sessions.md#end-sessions-early",
     };

@@ -4,6 +4,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
 
@@ -23,7 +24,7 @@ internal static class AccessKeyHandlers
         return new AccessKeyList([.. keys.Select(key => ToListed(
             key,
             KeyUse.LatestOf(key, stored.GetValueOrDefault(key.AccessKey), pending[key.AccessKey]),
-            directory,
+            directory.FindAccount(key.UserId ?? directory.Root.Id)?.FindPersonById(key.IamUserId),
             iam?.StateOf(key) ?? KeyStates.Of(
                 key, directory, blocked.Contains(key.AccessKey), hasSecret: true, call.Process.Time.GetUtcNow())))]);
     });
@@ -43,12 +44,12 @@ internal static class AccessKeyHandlers
         }
 
         IamServices? iam = call.Process.Node.Iam;
-        (CredentialRecord? key, ServiceResult answer) = owner.Split('/', 2) switch
-        {
-            [_, _] when iam is null => (null, new ServiceResult(AccessHandlers.NoIam)),
-            [var account, var user] => await new UserKeys(iam!).CreateNamedAsync(account, user, wanted, call.Token),
-            _ => await service.CreateAsync(wanted, call.Token),
-        };
+        bool isPerson = owner.AsSpan().ContainsAny("/#")
+            || (iam is not null && await iam.FindAccountAsync(owner, call.Token) is null
+                && (await new PersonResolver(iam).FindAsync(owner, call.Token)).People is not []);
+        (CredentialRecord? key, ServiceResult answer) = !isPerson ? await service.CreateAsync(wanted, call.Token)
+            : iam is null ? (null, new ServiceResult(AccessHandlers.NoIam))
+            : await new UserKeys(iam).CreateNamedAsync(owner, wanted, call.Token);
         if (key is null)
         {
             return ToError(answer);
@@ -106,14 +107,10 @@ internal static class AccessKeyHandlers
         return directory;
     }
 
-    private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, IamDirectory iam, KeyState state) => new(
+    private static ListedAccessKey ToListed(CredentialRecord key, KeyUse? use, Person? owner, KeyState state) => new(
         key.AccessKey,
         key.UserId ?? UserService.RootName,
-        key.IamUserId is not { } id ? null : iam.FindAccount(key.UserId ?? iam.Root.Id)?.FindUser(id) switch
-        {
-            ExternalUser external => external.Identity.FullName,
-            var user => user?.Name ?? id,
-        },
+        owner is null ? key.IamUserId : owner.Identity is null ? owner.User.Name : owner.Name,
         key.IsEnabled,
         key.CreatedAt,
         key.Note,
@@ -121,6 +118,7 @@ internal static class AccessKeyHandlers
         use?.Service)
     {
         State = state.ToWord(),
+        Person = owner?.Name,
         IsServiceAccount = key.Service is null ? null : true,
         ExpiresAt = key.Service?.ExpiresAt,
     };

@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Identity.Accounts;
-using Ambry.Identity.Query;
+using Ambry.Identity.Iam;
+using Ambry.Identity.People;
 using Ambry.Identity.Sts;
 using static Ambry.Admin.Handlers.AccessKeyHandlers;
 
@@ -46,35 +47,30 @@ internal static class AccountHandlers
         return new TextLine($"{request.Id} removed");
     });
 
-    public static readonly AdminHandler Disable =
-        AdminHandler.Of(AccountApi.Disable, (call, request) => SwitchAsync(call, request.Name, disables: true));
+    public static readonly AdminHandler Disable = PeopleHandlers.Of(
+        AccountApi.Disable, (call, people, request) => SwitchAsync(call, people, request.Name, disables: true));
 
-    public static readonly AdminHandler Enable =
-        AdminHandler.Of(AccountApi.Enable, (call, request) => SwitchAsync(call, request.Name, disables: false));
+    public static readonly AdminHandler Enable = PeopleHandlers.Of(
+        AccountApi.Enable, (call, people, request) => SwitchAsync(call, people, request.Name, disables: false));
 
-    public static readonly AdminHandler ListDisabled = AdminHandler.Of(AccountApi.ListDisabled, async (call, _) =>
-        new DisabledIdentities(await LockoutsOf(call).ListAsync(call.Token)));
+    public static readonly AdminHandler ListDisabled = PeopleHandlers.Of(
+        AccountApi.ListDisabled,
+        async (call, people, _) =>
+        {
+            var (names, unmatched) = await new Lockouts(people.Iam, people.Administrator).ListAsync(call.Token);
+            return new DisabledIdentities(names) { Unmatched = unmatched };
+        });
 
-    private static async Task<AdminResult<TextLine>> SwitchAsync(AdminContext call, string name, bool disables)
+    private static async Task<TextLine> SwitchAsync(
+        AdminContext call, PersonResolver people, string name, bool disables)
     {
-        try
-        {
-            // A client that disconnects must not leave a disabled person with its sessions.
-            await LockoutsOf(call).SwitchAsync(name, disables, CancellationToken.None);
-        }
-        catch (QueryException fault)
-        {
-            return fault.Error == QueryErrors.NoSuchEntity
-                ? AdminError.NotFound(fault.Message)
-                : ToError(new ServiceResult(fault.Message, fault.Error == QueryErrors.ConcurrentModification));
-        }
-
+        // A client that disconnects must not leave a disabled person with its sessions.
+        string line =
+            await new Lockouts(people.Iam, people.Administrator).SwitchAsync(name, disables, CancellationToken.None);
+        call.Note = IamErrors.Quote(line);
         await call.ApplyAccessAsync([SessionState.SettingName]);
-        return new TextLine(disables ? $"{name} disabled, with its keys, sessions and share links" : $"{name} enabled");
+        return new TextLine(line);
     }
-
-    private static Lockouts LockoutsOf(AdminContext call) =>
-        new(call.Process.OfGateway(node => node.Iam, AccessHandlers.NoIam));
 
     private static UserService ServiceOf(AdminContext call) =>
         new(call.Process.Store.Settings, call.Process.Store, call.Process.Node.Seal, call.Process.Time);

@@ -38,8 +38,9 @@ internal static class ActivityHandlers
         try
         {
             AccessLog log = LogOf(call);
+            AccessFilter filter = Resolve(call, request);
             LogPage page = await log.SearchAsync(
-                new LogQuery(request, request.Limit ?? 100, request.Cursor, request.Since, request.Until), call.Token);
+                new LogQuery(filter, request.Limit ?? 100, request.Cursor, request.Since, request.Until), call.Token);
             return new LogSearchPage(page.Records, page.Cursor, $"{log.Mode}".ToLowerInvariant(), log.DroppedCount);
         }
         catch (FormatException fault)
@@ -48,10 +49,15 @@ internal static class ActivityHandlers
         }
     });
 
+    private static AccessFilter Resolve(AdminContext call, AccessFilter filter) =>
+        PeopleHandlers.FindForRecords(call, filter.Principal) is { } person
+            ? filter with { Principal = person.Arn }
+            : filter;
+
     private static AccessLog LogOf(AdminContext call) =>
         call.Process.Node.AccessLog ?? throw new AdminException(AdminError.Unavailable("starting"));
 
     private static TraceBatch Poll(AdminContext call, string? cursor, AccessFilter filter, string? grouping) =>
-        LogOf(call).Traces.Poll(CallerId.Of(call.Caller), cursor, filter, grouping)
+        LogOf(call).Traces.Poll(CallerId.Of(call.Caller), cursor, Resolve(call, filter), grouping)
         ?? throw new AdminException(AdminError.Unavailable("too many traces are running already"));
 }

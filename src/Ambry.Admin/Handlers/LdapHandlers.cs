@@ -3,7 +3,6 @@ using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Ldap;
-using Ambry.Identity.Query;
 
 namespace Ambry.Admin.Handlers;
 
@@ -20,9 +19,13 @@ internal static class LdapHandlers
     });
 
     public static readonly AdminHandler Find = Of(LdapApi.Find, async (call, iam, request) =>
-        await LdapMappings.AskAsync(iam, lookup => lookup.FindUser(request.Name), call.Token) is { } found
-            ? Describe(await ReadAsync(call, iam), found) with { Groups = found.Groups }
-            : throw MinioErrors.NoSuchUser(request.Name));
+    {
+        IamAccount account = await ReadAsync(call, iam);
+        string name = LdapMappings.ToLookupName(account, request.Name);
+        return await LdapMappings.AskAsync(iam, lookup => lookup.FindUser(name), call.Token) is { } found
+            ? Describe(account, found) with { Groups = found.Groups }
+            : throw MinioErrors.NoSuchUser(request.Name);
+    });
 
     public static readonly AdminHandler Attach =
         Of(LdapApi.Attach, (call, iam, request) => ChangeAsync(call, iam, request, MappingChange.Attach));
@@ -41,7 +44,8 @@ internal static class LdapHandlers
 
     public static readonly AdminHandler Remove = Of(LdapApi.Remove, async (call, iam, request) =>
     {
-        ExternalUser person = LdapMappings.FindPerson(await ReadAsync(call, iam), request.Name)
+        IamAccount account = await ReadAsync(call, iam);
+        ExternalUser person = LdapMappings.FindPerson(account, LdapMappings.ToLookupName(account, request.Name))
             ?? throw MinioErrors.NoSuchUser(request.Name);
         await new ExternalUsers(iam).RemoveAsync(person, CancellationToken.None);
         return new TextLine($"the sessions and keys of {person.Identity.Subject} are removed");
@@ -50,18 +54,7 @@ internal static class LdapHandlers
     private static AdminHandler Of<TRequest, TResponse>(
         AdminOperation<TRequest, TResponse> operation, Func<AdminContext, IamServices, TRequest, Task<TResponse>> run)
         where TRequest : class
-        where TResponse : class => AdminHandler.Of<TRequest, TResponse>(operation, async (call, request) =>
-    {
-        try
-        {
-            return await run(call, call.Process.OfGateway(node => node.Iam, AccessHandlers.NoIam), request);
-        }
-        catch (QueryException refusal)
-        {
-            var status = (AdminStatus)refusal.Error.Status;
-            return new AdminError(Enum.IsDefined(status) ? status : AdminStatus.Conflict, refusal.Message);
-        }
-    });
+        where TResponse : class => PeopleHandlers.Of(operation, (call, people, one) => run(call, people.Iam, one));
 
     private static ValueTask<IamAccount> ReadAsync(AdminContext call, IamServices iam) =>
         iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, call.Token);

@@ -3,15 +3,16 @@ using Ambry.Admin.Api;
 using Ambry.Admin.Api.Operations;
 using Ambry.Configuration;
 using Ambry.Gateway.Limits;
-using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
-using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
 using Ambry.Metadata;
 
 namespace Ambry.Admin.Handlers;
 
 internal static class RateLimitHandlers
 {
+    private const string NoGateway = "no S3 gateway here: ask a process with one";
+
     /// <summary>A slower transfer would hold its buffer for longer than others wait for one.</summary>
     private const long BytesMin = 16 * 1024;
 
@@ -28,9 +29,14 @@ internal static class RateLimitHandlers
         return new RateLimitList([.. limits.OrderBy(one => $"{one.Scope} {one.Name}", StringComparer.Ordinal)]);
     });
 
-    public static readonly AdminHandler Set = AdminHandler.Of(RateLimitApi.Set, async (call, request) =>
+    public static readonly AdminHandler Set = Of(RateLimitApi.Set, async (call, request) =>
     {
         RateRule rule = Parse(request) ?? throw new AdminException(RateLimitApi.Set.Malformed);
+        if (rule.Scope == RateRule.User)
+        {
+            rule = rule with { Name = await AdmitAsync(call, rule.Name) };
+        }
+
         string id = await FindIdAsync(call, rule.Scope, rule.Name)
             ?? throw new AdminException(AdminError.NotFound($"there is no {rule.Scope} {rule.Name}"));
         await ChangeAsync(call, rules => Without(call, rules, rule.Scope, rule.Name, id)
@@ -42,7 +48,7 @@ internal static class RateLimitHandlers
         return new TextLine($"{call.Note}, each a second at every gateway");
     });
 
-    public static readonly AdminHandler Remove = AdminHandler.Of(RateLimitApi.Remove, async (call, request) =>
+    public static readonly AdminHandler Remove = Of(RateLimitApi.Remove, async (call, request) =>
     {
         (string scope, string name) = request is { Scope: not null, Name: not null }
             ? request
@@ -54,8 +60,23 @@ internal static class RateLimitHandlers
         return new TextLine(call.Note = $"{scope} {name}: unlimited");
     });
 
+    private static AdminHandler Of<TRequest>(
+        AdminOperation<TRequest, TextLine> operation, Func<AdminContext, TRequest, Task<TextLine>> run)
+        where TRequest : class => PeopleHandlers.Of(operation, (call, _, request) => run(call, request), NoGateway);
+
+    /// <summary>A rule needs a stored person. Returns its name, and that of a local user as typed.</summary>
+    private static async Task<string> AdmitAsync(AdminContext call, string name)
+    {
+        var people = new PersonResolver(IamOf(call));
+        Person found = await people.FindOneAsync(name, call.Token)
+            ?? throw IamErrors.NoSuchEntity($"there is no user {name}{people.DescribeNearest(name)}");
+        return found.Identity is null && !IamArn.IsArn(name) ? name
+            : (await people.AdmitAsync(found, call.Token))?.Name
+                ?? throw IamErrors.NoSuchEntity($"{found.Name} has no policy, or the directory refuses that person");
+    }
+
     private static IamServices IamOf(AdminContext call) =>
-        call.Process.OfGateway(node => node.S3 is null ? null : node.Iam, "no S3 gateway here: ask a process with one");
+        call.Process.OfGateway(node => node.S3 is null ? null : node.Iam, NoGateway);
 
     private static string Show(long? bytes) => bytes is { } rate ? Quantity.Format(rate) : "unlimited";
 
@@ -90,15 +111,14 @@ internal static class RateLimitHandlers
     private static async Task<string?> FindIdAsync(AdminContext call, string scope, string name)
     {
         (IamServices iam, CancellationToken token) = (IamOf(call), call.Token);
-        string[] path = name.Contains('/') ? name.Split('/', 2) : [UserService.RootName, name];
         return scope switch
         {
             RateRule.Key when iam.Keys.IsConfigured(name) => name,
             RateRule.Key => (await iam.Credentials.FindAsync(name, token))?.AccessKey,
             RateRule.Bucket => (await call.Process.Store.FindBucketAsync(name, token))?.Name,
             RateRule.Account => (await iam.FindAccountAsync(name, token))?.Number,
-            RateRule.User when await iam.FindAccountAsync(path[0], token) is { } account =>
-                (await iam.Store.ReadAsync(account.Id, token)).Find<IamUser>(path[1])?.Id,
+            RateRule.User =>
+                PersonNames.Choose(await new PersonResolver(iam).FindStoredAsync(name, token), name)?.User.Id,
             _ => null,
         };
     }
@@ -116,8 +136,8 @@ internal static class RateLimitHandlers
         return rule.Scope switch
         {
             RateRule.Account when directory.FindAccountByNumber(rule.Id) is not null => rule.Name,
-            RateRule.User when directory.FindNamedAccount(prefix is "" ? UserService.RootName : prefix[..^1])
-                ?.FindById<IamUser>(rule.Id) is { } user => prefix + user.Name,
+            RateRule.User when directory.FindNamedAccount(PersonNames.AccountOf(rule.Name))?.FindPersonById(rule.Id)
+                is { } person => person.Identity is null ? prefix + person.User.Name : person.Name,
             _ => null,
         };
     }

@@ -92,7 +92,7 @@ internal static class RestoreHandlers
             Id = ToId(request.Id, prefix),
             Since = since,
             Until = ToTime(call, request.Until),
-            DeletedBy = request.By,
+            DeletedBy = PeopleHandlers.FindForRecords(call, request.By)?.Principal.LogName ?? request.By,
             At = at,
             MarkersSince = source.Versioning == VersioningMode.Off ? null : since ?? at,
             DeletesNewer = request.DeleteNewer,

@@ -1,29 +1,44 @@
+using Ambry.Access;
 using Ambry.Admin.Api;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
+using Ambry.Identity.People;
 using Ambry.Identity.Sts;
 
 namespace Ambry.Admin.Handlers;
 
 internal static class SessionHandlers
 {
-    public static readonly AdminHandler Revoke = AdminHandler.Of(SessionApi.Revoke, async (call, request) =>
+    public static readonly AdminHandler Revoke =
+        PeopleHandlers.Of(SessionApi.Revoke, RevokeAsync, AccessHandlers.NoGateway);
+
+    public static readonly AdminHandler RevokeAll = AdminHandler.Of(SessionApi.RevokeAll, async (call, _) =>
     {
         IamServices iam = call.Process.OfGateway(node => node.Iam, AccessHandlers.NoGateway);
-        string name = request.Of;
+        await new SessionStore(iam.Settings, iam.Seal).RevokeAllAsync(call.Token);
+        await call.ApplyAccessAsync([SessionState.SettingName]);
+        return new TextLine("all sessions are revoked");
+    });
 
-        // An imported access key may have an account's name. Both are then revoked.
+    private static async Task<TextLine> RevokeAsync(
+        AdminContext call, PersonResolver people, RevokeSessionsRequest request)
+    {
+        (IamServices iam, string name) = (people.Iam, request.Of);
+        Principal? other = people.Administrator is null && SessionArn.TryParse(name) is null
+            && iam.Keys.Iam.FindPrincipal(name) is { Kind: not PrincipalKind.User } found
+                ? found
+                : null;
+
+        // An imported access key may have the name of an account or a user. Both are then revoked.
         string?[] sources =
-        [
-            await IsKeyAsync(name, iam, call.Token) ? name : null,
-            SessionArn.TryParse(name) is null ? iam.Keys.Iam.FindPrincipal(name)?.UniqueId : null,
-            WebPersons.TryParse(name) is { } person && WebPersons.HasProvider(person, iam.Keys.Iam)
-                ? WebPersons.SourceOf(person)
-                : null,
-        ];
-        if (sources is [null, null, null])
+            [people.Administrator is null && await IsKeyAsync(name, iam, call.Token) ? name : null, other?.UniqueId];
+        var lockouts = new Lockouts(iam, people.Administrator);
+        string? line = other is null ? await lockouts.RevokeAsync(name, call.Token) : null;
+        if (line is null && sources is [null, null])
         {
-            return AdminError.NotFound($"there is no account, user, role or access key '{name}'");
+            throw IamErrors.NoSuchEntity(people.Administrator is null
+                ? $"there is no account, user, role or access key '{name}'{people.DescribeNearest(name)}"
+                : $"the root account has no person '{name}'{people.DescribeNearest(name)}");
         }
 
         call.Note = name;
@@ -33,16 +48,8 @@ internal static class SessionHandlers
         }
 
         await call.ApplyAccessAsync([SessionState.SettingName]);
-        return new TextLine($"the sessions of {name} are revoked");
-    });
-
-    public static readonly AdminHandler RevokeAll = AdminHandler.Of(SessionApi.RevokeAll, async (call, _) =>
-    {
-        IamServices iam = call.Process.OfGateway(node => node.Iam, AccessHandlers.NoGateway);
-        await new SessionStore(iam.Settings, iam.Seal).RevokeAllAsync(call.Token);
-        await call.ApplyAccessAsync([SessionState.SettingName]);
-        return new TextLine("all sessions are revoked");
-    });
+        return new TextLine(line ?? $"the sessions of {name} are revoked");
+    }
 
     /// <summary>Sessions are not stored, so any name in the form of their keys counts. Disabled keys do too.</summary>
     private static async Task<bool> IsKeyAsync(string name, IamServices iam, CancellationToken token) =>

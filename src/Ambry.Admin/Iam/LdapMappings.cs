@@ -2,6 +2,7 @@ using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Ldap;
+using Ambry.Identity.People;
 using Ambry.Identity.Query;
 
 namespace Ambry.Admin;
@@ -34,6 +35,7 @@ internal static class LdapMappings
         IamServices iam, string name, bool isGroup, bool grants, CancellationToken token)
     {
         IamAccount account = await iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, token);
+        name = isGroup ? name : ToLookupName(account, name);
         return (grants ? null : Find(account, name, isGroup)?.Dn)
             ?? await AskAsync(iam, lookup => lookup.FindDn(name, isGroup), token)
             ?? throw (isGroup ? MinioErrors.NoSuchGroup(name) : MinioErrors.NoSuchUser(name));
@@ -42,11 +44,20 @@ internal static class LdapMappings
     public static PolicyMapping? Find(IamAccount account, string dn, bool isGroup) =>
         DistinguishedNames.TryNormalize(dn) is { } normal ? account.FindMapping(normal, isGroup) : null;
 
-    /// <summary>Finds a stored person by DN or login name.</summary>
+    /// <summary>Finds a stored person of the directory. Here, a bare name is a login of the directory.</summary>
     public static ExternalUser? FindPerson(IamAccount account, string name) =>
-        DistinguishedNames.TryNormalize(name) is { } dn
-            ? account.Find<ExternalUser>(ExternalIdentity.OfLdap(dn, dn, []).Key)
-            : account.FindExternal($"{ExternalIdentity.Ldap}#{name}");
+        (account.FindPerson($"{ExternalIdentity.Ldap}#{name}") ?? account.FindPerson(name))
+            is { User: ExternalUser { Identity.IsLdap: true } user }
+            ? user
+            : null;
+
+    /// <summary>Returns the login or DN under which the directory has the person of a name.</summary>
+    /// <exception cref="QueryException">The name is that of a local user, or of a person of OIDC.</exception>
+    public static string ToLookupName(IamAccount account, string name) =>
+        !name.AsSpan().ContainsAny("/#") ? name
+        : account.FindPerson(name) is not { } person ? PersonNames.ToDirectoryName(name) ?? name
+        : person.Identity is { IsLdap: true } identity ? identity.Subject
+        : throw MinioErrors.OtherKind(person, "this is only for people of the directory");
 
     /// <summary>Returns the names of the policies that it has added or removed.</summary>
     /// <param name="blank">The mapping to start from if none is stored.</param>

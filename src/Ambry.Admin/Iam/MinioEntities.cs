@@ -1,5 +1,6 @@
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
 
 namespace Ambry.Admin;
 
@@ -12,8 +13,20 @@ internal static class MinioEntities
     public static T? FindExactly<T>(this IamAccount account, string name)
         where T : IamEntity => account.Find<T>(name) is { } found && found.Name == name ? found : null;
 
+    /// <summary>Like <see cref="PersonNames.FindPerson"/>, but the name of a local user has case.</summary>
+    public static Person? FindPersonExactly(this IamAccount account, string name) =>
+        account.FindPerson(name) is { } person
+        && (person.Identity is not null || name.EndsWith(person.User.Name, StringComparison.Ordinal))
+            ? person
+            : null;
+
+    public static Person RequirePerson(this IamAccount account, string name) =>
+        account.FindPersonExactly(name) ?? throw MinioErrors.NoSuchUser(name);
+
     public static IamUser RequireUser(this IamAccount account, string name) =>
-        account.FindExactly<IamUser>(name) ?? throw MinioErrors.NoSuchUser(name);
+        account.RequirePerson(name) is var person && person.User is IamUser user
+            ? user
+            : throw MinioErrors.OtherKind(person, "its provider decides on its groups, or names its policies");
 
     public static IamGroup RequireGroup(this IamAccount account, string name) =>
         account.FindExactly<IamGroup>(name) ?? throw MinioErrors.NoSuchGroup(name);
@@ -23,9 +36,6 @@ internal static class MinioEntities
 
     public static string[] PolicyNames(this IamAccount account, IamIdentity identity) =>
         Names(identity.AttachedPolicyIds.Select(account.FindById<ManagedPolicy>));
-
-    public static IEnumerable<IamGroup> GroupsOf(this IamAccount account, IamUser user) =>
-        user.GroupIds.Select(account.FindById<IamGroup>).OfType<IamGroup>();
 
     public static string[] Names(IEnumerable<IamEntity?> entities) =>
         [.. entities.OfType<IamEntity>().Select(entity => entity.Name).Order(StringComparer.Ordinal)];

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Identity.Iam;
+using Ambry.Identity.People;
 using Ambry.Identity.Query;
 
 namespace Ambry.Admin;
@@ -9,7 +10,12 @@ internal static class MinioErrors
 {
     public static QueryException Denied() => Of("AccessDenied", 403, "Access Denied.");
 
-    public static QueryException NoSuchUser(string name) => Missing("XMinioAdminNoSuchUser", "user", name);
+    public static QueryException NoSuchUser(string name, string nearest = "") =>
+        Missing("XMinioAdminNoSuchUser", "user", name, nearest);
+
+    /// <summary>MinIO has no such user either, so the code is the same.</summary>
+    public static QueryException OtherKind(Person person, string rule) =>
+        Of("XMinioAdminNoSuchUser", 404, $"{person.Name} is of the kind {person.Kind}: {rule}.");
 
     public static QueryException NoSuchGroup(string name) => Missing("XMinioAdminNoSuchGroup", "group", name);
 
@@ -34,6 +40,6 @@ internal static class MinioErrors
     public static T Require<T>(AdminResult<T> result)
         where T : class => result.Value ?? throw Of(result.Error!);
 
-    private static QueryException Missing(string code, string kind, string name) =>
-        Of(code, 404, $"The {kind} '{IamErrors.Quote(name)}' does not exist.");
+    private static QueryException Missing(string code, string kind, string name, string more = "") =>
+        Of(code, 404, $"The {kind} '{IamErrors.Quote(name)}' does not exist{more}.");
 }

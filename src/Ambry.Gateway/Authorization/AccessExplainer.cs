@@ -12,7 +12,14 @@ namespace Ambry.Gateway.Authorization;
 /// <param name="User">A name that <see cref="IPrincipalDirectory"/> knows, or "anonymous".</param>
 /// <param name="Resource">An ARN, "bucket", "bucket/key", the same after "s3://", or "*".</param>
 /// <param name="Context">The condition keys of the imagined request.</param>
-public sealed record AccessQuestion(string User, string Action, string Resource, ConditionValues Context);
+public sealed record AccessQuestion(string User, string Action, string Resource, ConditionValues Context)
+{
+    /// <summary>The person of that name, if the caller has found one that the directory of principals lacks.</summary>
+    public Principal? Person { get; init; }
+
+    /// <summary>The clause that follows "denied", if that person cannot authenticate.</summary>
+    public string? Refusal { get; init; }
+}
 
 /// <summary>Decides an imagined request with the gateway's own rules and caches, for operators. Thread safe.</summary>
 public sealed class AccessExplainer
@@ -45,7 +52,7 @@ public sealed class AccessExplainer
     public async Task<(AccessExplanation? Explanation, string? Fault)> ExplainAsync(
         AccessQuestion question, CancellationToken token)
     {
-        var who = FindPrincipal(question.User);
+        var who = question.Person ?? FindPrincipal(question.User);
         if (who is { IsServiceAccount: true })
         {
             // Its policy may not be in memory.
@@ -53,7 +60,8 @@ public sealed class AccessExplainer
         }
 
         var ask = new Ask(question.Action, ReadResource(question.Resource));
-        if (Check(ask) is null && FindRefused(question.User) is var (principal, cause))
+        var refused = question.Refusal is { } refusal ? (question.User, refusal) : FindRefused(question.User);
+        if (Check(ask) is null && refused is var (principal, cause))
         {
             return (new(principal, ask.Action, ask.Resource.ToArn(), IsAllowed: false, cause, [], []), null);
         }
@@ -80,10 +88,16 @@ public sealed class AccessExplainer
 
     /// <summary>Decides one request for each principal. Returns a page, or the fault in the question.</summary>
     /// <param name="resource">As in <see cref="AccessQuestion"/>.</param>
+    /// <param name="mappings">Imagined members of the directory, by name. They follow the stored principals.</param>
     /// <param name="position">The number of principals that earlier pages have examined.</param>
     /// <exception cref="IOException">The metadata store is unavailable.</exception>
     public async Task<(AllowedPrincipals? Page, string? Fault)> ListAllowedAsync(
-        string action, string resource, ConditionValues keys, int position, CancellationToken token)
+        string action,
+        string resource,
+        ConditionValues keys,
+        IEnumerable<(string Name, Func<Principal?> Create)> mappings,
+        int position,
+        CancellationToken token)
     {
         var ask = new Ask(action, ReadResource(resource));
         if (Check(ask) is { } fault)
@@ -92,27 +106,30 @@ public sealed class AccessExplainer
         }
 
         var target = await FindTargetAsync(ask, keys, token);
-        var found = new List<AllowedPrincipal>();
+        var (found, mapped) = (new List<AllowedPrincipal>(), new List<AllowedPrincipal>());
         var start = _time.GetTimestamp();
-        foreach (var name in _directory.ListPrincipals().Prepend(Principal.Anonymous.Name).Skip(position))
+        var all = _directory.ListPrincipals().Prepend(Principal.Anonymous.Name)
+            .Select(name => (name, new Func<Principal?>(() => FindAdmitted(name)), found))
+            .Concat(mappings.Select(one => (one.Name, one.Create, mapped)));
+        foreach (var (name, create, list) in all.Skip(position))
         {
             token.ThrowIfCancellationRequested();
             var trace = new List<StatementResult>();
-            if (FindPrincipal(name) is { } who && FindRefused(name) is null
+            if (create() is { } who
                 && Decide(who, ask, target, FactsOf(target, resource, ask), keys, trace) is { Grant: not null } allowed)
             {
                 var policies = trace.Where(one => one.Applies && one.PolicyName != "").Select(one => one.PolicyName);
-                found.Add(new AllowedPrincipal(name, who.Name, CauseOf(allowed, action), [.. policies.Distinct()]));
+                list.Add(new AllowedPrincipal(name, who.Name, CauseOf(allowed, action), [.. policies.Distinct()]));
             }
 
             position++;
-            if (found.Count == PageLengthMax || _time.GetElapsedTime(start) > PageTimeMax)
+            if (found.Count + mapped.Count == PageLengthMax || _time.GetElapsedTime(start) > PageTimeMax)
             {
-                return (new AllowedPrincipals(found, $"{position}"), null);
+                return (new AllowedPrincipals(found, $"{position}") { Mappings = mapped }, null);
             }
         }
 
-        return (new AllowedPrincipals(found, NextMarker: null), null);
+        return (new AllowedPrincipals(found, NextMarker: null) { Mappings = mapped }, null);
     }
 
     /// <summary>Decides an imagined request of a known caller. An ARN counts as one of the caller's account.</summary>
@@ -133,6 +150,8 @@ public sealed class AccessExplainer
 
     private Principal? FindPrincipal(string name) =>
         name == Principal.Anonymous.Name ? Principal.Anonymous : _directory.FindPrincipal(name);
+
+    private Principal? FindAdmitted(string name) => FindRefused(name) is null ? FindPrincipal(name) : null;
 
     private (string Principal, string Cause)? FindRefused(string name) =>
         name == Principal.Anonymous.Name ? null : _directory.FindRefused(name, _time.GetUtcNow());

@@ -25,6 +25,11 @@ internal sealed record Account(string Id, string Name, string Number, DateTimeOf
     /// <summary>Only the root account has any.</summary>
     public IReadOnlyList<ExternalProvider> Providers { get; init; } = [];
 
+    public bool IsRoot => Scope == RootScope;
+
+    /// <summary>The name by which lists show the account, and operators name it.</summary>
+    public string Label => IsRoot ? UserService.RootName : Id;
+
     public static Account Root(string id, string name) =>
         new(id, name, GatewayOptions.DefaultAccountId, DateTimeOffset.UnixEpoch) { Scope = RootScope };
 

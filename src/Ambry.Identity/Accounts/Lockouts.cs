@@ -1,8 +1,7 @@
-using System.Text;
 using Ambry.Access;
-using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
 using Ambry.Identity.Query;
 using Ambry.Identity.Sts;
 using Ambry.Metadata;
@@ -10,55 +9,93 @@ using Ambry.Metadata;
 namespace Ambry.Identity.Accounts;
 
 /// <summary>
-/// Disables and enables accounts, IAM users and external people. Their sessions and share links end for good.
-/// Methods throw an IOException while the settings are unavailable, and can be repeated. Thread safe.
+/// Disables and enables accounts and people, and ends their sessions. Each change returns a line that names whom it
+/// has reached. Methods throw an IOException while the settings are unavailable, and can be repeated. Thread safe.
 /// </summary>
-internal sealed class Lockouts(IamServices iam)
+/// <param name="administrator">See <see cref="PersonResolver"/>.</param>
+internal sealed class Lockouts(IamServices iam, Principal? administrator = null)
 {
+    private static readonly QueryError Conflict = new("XMinioAdminConflict", 409);
+
+    private readonly PersonResolver _people = new(iam, administrator);
+
     private SessionStore Sessions => new(iam.Settings, iam.Seal);
 
-    /// <summary>Returns the disabled identities under the names that <see cref="SwitchAsync"/> takes.</summary>
-    public async ValueTask<IReadOnlyList<string>> ListAsync(CancellationToken token)
+    /// <summary>Returns the disabled identities under names that <see cref="SwitchAsync"/> takes.</summary>
+    /// <returns>All names, and those of them by which no stored person is disabled.</returns>
+    public async ValueTask<(string[] Names, string[] Unmatched)> ListAsync(CancellationToken token)
     {
         IamDirectory directory = iam.Keys.Iam;
         await directory.RefreshAsync(iam.Settings, names: null, token);
-        IEnumerable<string> users =
-            from account in directory.Accounts
-            from user in account.List<IamUser>()
-            where user.IsDisabled == true
-            select $"{(account.Owner.Id == directory.Root.Id ? UserService.RootName : account.Owner.Id)}/{user.Name}";
-        return [.. directory.Accounts.Select(account => account.Owner.Id).Where(directory.IsDisabled).Concat(users)
-            .Concat(await WebPersons.ListDisabledAsync(iam.Settings, token)).Order(StringComparer.Ordinal)];
+        string[] barred = await new BarredNames(_people).ListAsync(token);
+        ILookup<string, ExternalUser> held = barred
+            .SelectMany(name => _people.Root.Externals.FindExactly([name]), (name, user) => (name, user))
+            .Where(pair => pair.user.IsDisabled == true).ToLookup(pair => pair.name, pair => pair.user);
+        HashSet<string> listed = [.. held.SelectMany(users => users).Select(user => user.Id)];
+        IEnumerable<string> people = _people.Accounts.SelectMany(PersonNames.ListPeople)
+            .Where(one => one.User.IsDisabled == true && !listed.Contains(one.User.Id)).Select(one => one.Name);
+        IEnumerable<string> accounts = _people.Accounts.Select(one => one.Owner.Id).Where(directory.IsDisabled);
+        return (
+            [.. accounts.Concat(people).Concat(barred).Distinct().Order(StringComparer.Ordinal)],
+            [.. barred.Where(name => !held.Contains(name))]);
     }
 
-    /// <param name="name">An account, ACCOUNT/USER, the ARN of either, or PROVIDER#NAME.</param>
-    /// <exception cref="QueryException">There is no such identity, or it is the root account.</exception>
-    public async ValueTask SwitchAsync(string name, bool disables, CancellationToken token)
+    /// <param name="name">An account, or a name of <see cref="PersonNames"/>.</param>
+    /// <exception cref="QueryException">The name is unknown, or the caller may not change that identity.</exception>
+    public async ValueTask<string> SwitchAsync(string name, bool disables, CancellationToken token)
     {
-        if (!IamArn.IsArn(name) && WebPersons.TryParse(name) is { } person)
+        if (await FindAccountAsync(name, token) is { } account)
         {
-            await SwitchPersonAsync(person, disables, token);
-            return;
+            return await SwitchAccountAsync(account, name, disables, token);
         }
 
-        // Another gateway may have created the identity a moment ago.
-        if (await iam.FindAccountAsync(IamArn.TryParse(name)?.Account ?? name.Split('/')[0], token) is { } account)
+        PersonMatch match = await _people.FindAsync(name, token);
+        CheckAdministrator(match, disables);
+        if (match.People is [{ User: IamUser } local])
         {
-            await iam.Store.ReadAsync(account.Id, token);
+            // The transaction revokes the sessions.
+            await iam.Store.ChangeAsync(
+                local.Account.Owner.Id,
+                edit => edit.Account.FindById<IamUser>(local.User.Id) is { } user
+                    ? edit.Put(user with { IsDisabled = disables ? true : null })
+                    : throw Missing(name),
+                token);
+            return await DescribeAsync([local], disables, token);
         }
 
-        await (iam.Keys.Iam.FindPrincipal(name) switch
-        {
-            { External: not null } when iam.Keys.Iam.FindByArn<ExternalUser>(name) is var (_, user) =>
-                SwitchPersonAsync(user.Identity.Names.First(), disables, token),
-            { Kind: PrincipalKind.User } user => SwitchUserAsync(user, disables, token),
-            { Kind: PrincipalKind.Account } owner => SwitchAccountAsync(owner, disables, token),
-            _ => throw Missing(name),
-        });
+        return await SwitchExternalAsync(match, disables, token);
     }
 
-    private static QueryException Missing(string name) => IamErrors.NoSuchEntity(
-        $"there is no account or user '{IamErrors.Quote(name)}'; a user of the root account is root/NAME");
+    /// <summary>Ends the sessions that stem from the people of a name. Returns null for a name of nobody.</summary>
+    /// <exception cref="QueryException">The caller may not reach those sessions.</exception>
+    public async ValueTask<string?> RevokeAsync(string name, CancellationToken token)
+    {
+        PersonMatch match = await _people.FindAsync(name, token);
+        var barred = new BarredNames(_people);
+        string[] names = await barred.SelectAsync(match, token);
+        if (match.People is [] && names is [])
+        {
+            return null;
+        }
+
+        // A person's sessions of IAM roles carry names, and no id.
+        foreach (string source in match.People.Where(one => one.IsStored).Select(one => one.User.Id)
+            .Concat(names.Select(WebPersons.SourceOf)))
+        {
+            await Sessions.RevokeAsync(source, iam.Time.GetUtcNow(), token);
+        }
+
+        return match.People is []
+            ? $"the sessions under the name {name} are revoked{Warn(match)}"
+            : $"the sessions of {PersonMatch.Join(match.People)} are revoked; not revoked: "
+                + await CountKeysAsync(key => match.People.Any(person => person.Owns(key)), token)
+                + NoteRoles(match, names);
+    }
+
+    private static string NoteRoles(PersonMatch match, string[] names) =>
+        names is [] && match.People.Any(person => person.Identity is not null)
+            ? "; warning: another account uses this provider, so only an operator can end sign-ins to IAM roles"
+            : "";
 
     private static void Require(MetadataError error)
     {
@@ -68,26 +105,51 @@ internal sealed class Lockouts(IamServices iam)
         }
     }
 
-    /// <summary>The transaction revokes the sessions.</summary>
-    private async ValueTask SwitchUserAsync(Principal who, bool disables, CancellationToken token) =>
-        await iam.Store.ChangeAsync(
-            who.Account,
-            edit => edit.Account.FindById<IamUser>(who.UniqueId!) is { } user
-                ? edit.Put(user with { IsDisabled = disables ? true : null })
-                : throw Missing(who.Name),
-            token);
-
-    private async ValueTask SwitchAccountAsync(Principal who, bool disables, CancellationToken token)
+    /// <summary>A caller that another gateway has just disabled must not undo that.</summary>
+    private void CheckAdministrator(PersonMatch match, bool disables)
     {
-        string name = who.Account != iam.Keys.Iam.Root.Id
-            ? UserRecord.Prefix + who.Account
-            : throw IamErrors.InvalidInput("the root account cannot be disabled; rotate its key");
+        if (administrator is { Kind: PrincipalKind.User, UniqueId: { } id }
+            && _people.Root.FindUser(id) is not { IsDisabled: not true })
+        {
+            throw new QueryException(QueryErrors.AccessDenied, "The caller is disabled.");
+        }
+
+        if (disables && match.People.Any(person => person.User.Id == administrator?.UniqueId))
+        {
+            throw IamErrors.InvalidInput("A user cannot disable itself.");
+        }
+    }
+
+    private QueryException Missing(string name) => IamErrors.NoSuchEntity(
+        $"there is no account or user '{IamErrors.Quote(name)}'; a user of the root account is root/NAME"
+        + _people.DescribeNearest(name));
+
+    private string Warn(PersonMatch match) => (match.DirectoryFault is { } fault
+        ? $"; warning: nobody who has signed in has this name, and the directory is unusable ({fault})"
+        : "; warning: nobody known to this store has this name") + _people.DescribeNearest(match.Typed);
+
+    /// <summary>Another gateway may have created the account a moment ago.</summary>
+    private async ValueTask<Account?> FindAccountAsync(string name, CancellationToken token) =>
+        administrator is not null || name.Contains('#') || (name.Contains('/') && !IamArn.IsArn(name))
+            ? null
+            : await iam.FindAccountAsync(name.Split(':') is ["arn", _, "iam", "", var id, "root"] ? id : name, token);
+
+    private async ValueTask<string> SwitchAccountAsync(
+        Account account, string typed, bool disables, CancellationToken token)
+    {
+        string name = !account.IsRoot
+            ? UserRecord.Prefix + account.Id
+            : throw new QueryException(Conflict, "the root account cannot be disabled; rotate its key");
         Require(await iam.Settings.UpdateAsync(name, ChangeAsync, token));
         await iam.Keys.RefreshAsync(iam.Settings, [name], token);
+        return disables
+            ? $"{typed} disabled, with its sessions, share links and "
+                + await CountKeysAsync(key => key.UserId == account.Id, token)
+            : $"{typed} enabled";
 
         async ValueTask<byte[]?> ChangeAsync(Setting? setting)
         {
-            var record = (setting is null ? null : UserRecord.TryParse(name, setting.Value)) ?? throw Missing(who.Name);
+            var record = (setting is null ? null : UserRecord.TryParse(name, setting.Value)) ?? throw Missing(typed);
             if (record.IsDisabled != disables)
             {
                 await Sessions.RevokeForSwitchAsync(record.AccountId, disables, iam.Time.GetUtcNow(), token);
@@ -97,34 +159,89 @@ internal sealed class Lockouts(IamServices iam)
         }
     }
 
-    /// <summary>The mark stops new sessions. Only the revocation after it ends the existing ones.</summary>
-    private async ValueTask SwitchPersonAsync(string person, bool disables, CancellationToken token)
+    /// <summary>A barred name stops new sessions. Only the revocation after it ends the existing ones.</summary>
+    private async ValueTask<string> SwitchExternalAsync(PersonMatch match, bool disables, CancellationToken token)
     {
-        string name = WebPersons.SettingOf(person);
-        await iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, token);
-        if (!WebPersons.HasProvider(person, iam.Keys.Iam) && await iam.Settings.FindAsync(name, token) is null)
+        var barred = new BarredNames(_people);
+        string[] names = await barred.SelectAsync(match, token);
+        if (match.People is [] && names is [])
         {
-            throw IamErrors.NoSuchEntity($"no account has the OIDC provider of '{IamErrors.Quote(person)}'");
+            throw !match.Typed.Contains('#') ? Missing(match.Typed) : IamErrors.NoSuchEntity(
+                $"no account has the OIDC provider of '{IamErrors.Quote(match.Typed)}'"
+                + _people.DescribeNearest(match.Typed));
         }
 
-        Require(await iam.Settings.UpdateAsync(name, _ => disables ? Encoding.UTF8.GetBytes(person) : null, token));
-        await iam.Store.ChangeAsync(iam.Keys.Iam.Root.Id, source: null, FollowMarksAsync, token);
-        if (disables)
+        string[] changed = await (disables ? barred.AddAsync(names, token) : barred.RemoveAsync(match, names, token));
+        Person[] people = await FollowAsync(match, changed, disables, token);
+        foreach (string name in disables ? names : [])
         {
-            await Sessions.RevokeAsync(WebPersons.SourceOf(person), iam.Time.GetUtcNow(), token);
+            await Sessions.RevokeAsync(WebPersons.SourceOf(name), iam.Time.GetUtcNow(), token);
         }
 
-        // The entity decides on the keys. It stays disabled while any of its names has a mark.
-        async ValueTask<bool> FollowMarksAsync(IamEdit edit)
+        return people is not [] ? await DescribeAsync(people, disables, token) + NoteRoles(match, names)
+            : disables ? $"{match.Typed} is barred as typed{Warn(match)}"
+            : changed is [] ? $"{match.Typed} was not barred{Warn(match)}"
+            : $"{match.Typed} enabled";
+    }
+
+    /// <summary>
+    /// The entity decides on the keys. It stays disabled while any of its names is barred. Returns the present state of
+    /// the matched people, and of all others who have one of the names.
+    /// </summary>
+    private async ValueTask<Person[]> FollowAsync(
+        PersonMatch match, string[] names, bool disables, CancellationToken token)
+    {
+        string[] ids = await iam.Store.ChangeAsync(iam.Keys.Iam.Root.Id, source: null, ChangeAsync, token);
+        return [.. ids.Select(_people.Root.FindPersonById).OfType<Person>(), .. match.People.Where(p => !p.IsStored)];
+
+        async ValueTask<string[]> ChangeAsync(IamEdit edit)
         {
-            foreach (ExternalUser user in edit.Before.ListExternal(person))
+            ExternalUser[] users =
+            [
+                .. match.People.Select(person => edit.Before.FindById<ExternalUser>(person.User.Id))
+                    .OfType<ExternalUser>().Concat(edit.Before.Externals.FindExactly(names)).DistinctBy(one => one.Id),
+            ];
+            foreach (ExternalUser user in users)
             {
-                IEnumerable<string> sources = user.Identity.Names.Select(WebPersons.SourceOf);
-                bool isMarked = await WebPersons.IsDisabledAsync(iam.Settings, sources, token);
-                edit.Put(user with { IsDisabled = isMarked ? true : null });
+                bool isDisabled = disables || await _people.IsBarredAsync(user.Identity, token);
+                edit.Put(user with { IsDisabled = isDisabled ? true : null });
             }
 
-            return true;
+            return [.. users.Select(user => user.Id)];
         }
     }
+
+    private async ValueTask<string> DescribeAsync(Person[] people, bool disables, CancellationToken token)
+    {
+        List<string> lines = [];
+        int stillDisabled = 0;
+        foreach (Person person in people)
+        {
+            if (disables)
+            {
+                lines.Add(person.IsStored
+                    ? $"{person.Name} disabled, with its sessions, share links and "
+                        + await CountKeysAsync(person.Owns, token)
+                    : $"{person.Name} disabled; the directory has this person, who has not signed in and has 0 keys");
+            }
+            else if (person.Identity is { } identity
+                && await new BarredNames(_people).FindAsync(identity.Names, token) is [_, ..] left)
+            {
+                stillDisabled++;
+                lines.Add($"{person.Name} stays disabled by the lock-out of {string.Join(" and ", left)}");
+            }
+            else
+            {
+                lines.Add($"{person.Name} enabled");
+            }
+        }
+
+        string line = string.Join("; ", lines);
+        return stillDisabled < people.Length ? line : throw new QueryException(Conflict, line);
+    }
+
+    private async ValueTask<string> CountKeysAsync(Func<CredentialRecord, bool> isCounted, CancellationToken token) =>
+        (await iam.Credentials.ListAsync(isCounted, token)).Count is var count && count == 1
+            ? "1 key"
+            : $"{count} keys";
 }

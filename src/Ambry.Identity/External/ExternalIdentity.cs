@@ -48,9 +48,10 @@ internal sealed record ExternalIdentity
         string.Concat(Login.Take(128).Select(c => char.IsControl(c) || char.IsWhiteSpace(c) || c == '"' ? '_' : c)));
 
     /// <summary>Every PROVIDER#NAME by which an operator can name the user, first that of its subject.</summary>
-    internal IEnumerable<string> Names =>
-        (Claims.GetValueOrDefault("email") ?? []).Take(1).Prepend(Subject).Append(Login).Select(Qualify)
-        .Append(FullName).Select(WebPersons.TryParse).OfType<string>().Distinct();
+    internal IEnumerable<string> Names => new[] { Subject, Email, Login }.OfType<string>().Select(Qualify)
+        .Append(FullName).SelectMany(WebPersons.SpellingsOf).Distinct();
+
+    internal string? Email => Claims.GetValueOrDefault("email")?.FirstOrDefault();
 
     /// <summary>MinIO's name of the user, which scripts and the keys of objects may contain.</summary>
     internal string MinioName => IsLdap
@@ -69,6 +70,8 @@ internal sealed record ExternalIdentity
     /// <summary>A valid name of an entity for any texts.</summary>
     public static string KeyOf(params string[] parts) => Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => $"{part.Length}:{part}")))), 0, 16);
+
+    public bool HasSpelling(string name) => name == Subject || name == Email || name == Login;
 
     private string Qualify(string name) => $"{OidcProvider.NameOf(Issuer)}#{name}";
 }

@@ -3,11 +3,10 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Oidc;
-using Ambry.Identity.Sts;
 
 namespace Ambry.Identity.External;
 
-/// <summary>Finds external users, and gives them the policies that apply now. Pure.</summary>
+/// <summary>Gives external users the policies that apply now. Pure.</summary>
 internal static class ExternalRights
 {
     /// <summary>Null if this process's configuration lacks the provider.</summary>
@@ -31,16 +30,6 @@ internal static class ExternalRights
         && !(key?.ExpiresAt < end)
             ? end
             : key?.ExpiresAt;
-
-    /// <summary>Lists the users that PROVIDER#NAME stands for. It reads all of them.</summary>
-    public static IEnumerable<ExternalUser> ListExternal(this IamAccount account, string name) =>
-        WebPersons.TryParse(name) is { } wanted
-            ? account.List<ExternalUser>().Where(user => user.Identity.Names.Contains(wanted))
-            : [];
-
-    /// <summary>Finds the only user of a PROVIDER#NAME.</summary>
-    public static ExternalUser? FindExternal(this IamAccount account, string name) =>
-        account.ListExternal(name).Take(2).ToArray() is [var only] ? only : null;
 
     public static PolicyMapping? FindMapping(this IamAccount account, string dn, bool isGroup) =>
         account.Find<PolicyMapping>(PolicyMapping.NameOf(dn, isGroup));

@@ -4,6 +4,7 @@ using Ambry.Access;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
+using Ambry.Identity.People;
 
 namespace Ambry.Identity.Iam;
 
@@ -53,6 +54,8 @@ internal sealed class IamAccount
 
     /// <summary>In no particular order, without the built-in policies.</summary>
     public IEnumerable<IamEntity> All => _byId.Values;
+
+    public ExternalIndex Externals => field ??= new ExternalIndex(this);
 
     /// <summary>The sort key of an entity, which lists use as their marker.</summary>
     public static string KeyOf(IamEntity entity) => KeyOf(entity.Kind, entity.Name);

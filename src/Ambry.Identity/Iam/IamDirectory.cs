@@ -5,6 +5,7 @@ using Ambry.Identity.Accounts;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Iam.Storage;
+using Ambry.Identity.People;
 using Ambry.Metadata;
 
 namespace Ambry.Identity.Iam;
@@ -76,16 +77,10 @@ internal sealed class IamDirectory : IPrincipalDirectory
                 : null;
         }
 
-        if (FindAccount(Root.Id) is { } root && root.FindExternal(name) is { } external)
-        {
-            return root.PrincipalOf(external);
-        }
-
-        string[] parts = name.Split('/', 2);
-        IamAccount? account = FindNamedAccount(parts[0]);
-        return parts.Length == 1 ? account?.Owner.Principal
-            : account?.Find<IamUser>(parts[1]) is { } user ? account.PrincipalOf(user)
-            : null;
+        // A bare name may be an access key, and so is no user here.
+        return name.Contains('/') || name.Contains('#')
+            ? PersonNames.Choose(this.FindPeople(name), name)?.Principal
+            : FindNamedAccount(name)?.Owner.Principal;
     }
 
     public Policy? FindTrustPolicy(string roleArn) => FindByArn<IamRole>(roleArn)?.Entity.TrustPolicy;

@@ -1,5 +1,6 @@
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.People;
 using Ambry.Identity.Query;
 using Ambry.Metadata;
 
@@ -30,7 +31,7 @@ internal sealed class UserKeys(IamServices services)
     /// <summary>Returns the key with its secret.</summary>
     /// <param name="user">Null for a key of the account itself.</param>
     /// <param name="wanted">Must be valid.</param>
-    public async ValueTask<CredentialRecord> CreateAsync(Account account, IamUser? user, NewCredential wanted)
+    public async ValueTask<CredentialRecord> CreateAsync(Account account, IamIdentity? user, NewCredential wanted)
     {
         // A client that disconnects must not leave half a key.
         CancellationToken token = CancellationToken.None;
@@ -48,7 +49,7 @@ internal sealed class UserKeys(IamServices services)
 
         try
         {
-            if (user is not null)
+            if (user is IamUser)
             {
                 await services.Store.ChangeAsync(account.Id, null, edit => AddAsync(edit, record, token), token);
             }
@@ -63,21 +64,32 @@ internal sealed class UserKeys(IamServices services)
         return record;
     }
 
-    /// <summary>Creates a key for a user that an operator names. Returns null and the reason for a refusal.</summary>
+    /// <summary>
+    /// Creates a key for a person that an operator names. An external user can have only service accounts. Returns null
+    /// and the reason for a refusal.
+    /// </summary>
     /// <param name="wanted">Must be valid.</param>
     public async ValueTask<(CredentialRecord? Record, ServiceResult Answer)> CreateNamedAsync(
-        string accountName, string userName, NewCredential wanted, CancellationToken token)
+        string name, NewCredential wanted, CancellationToken token)
     {
+        var people = new PersonResolver(services);
         try
         {
-            return await services.FindAccountAsync(accountName, token) is { } account
-                && (await services.Store.ReadAsync(account.Id, token)).Find<IamUser>(userName) is { } user
-                    ? (await CreateAsync(account, user, wanted), ServiceResult.Done)
-                    : (null, new ServiceResult($"there is no IAM user {userName} in the account {accountName}"));
+            if (await people.FindOneAsync(name, token) is not { } found)
+            {
+                return (null, new ServiceResult($"there is no user {name}{people.DescribeNearest(name)}"));
+            }
+
+            wanted = found.Identity is null ? wanted : wanted with { Service = new ServiceAccount("", null, null) };
+            return await people.AdmitAsync(found, token) is { } person
+                ? (await CreateAsync(person.Account.Owner, person.User, wanted), ServiceResult.Done)
+                : (null, new ServiceResult($"{found.Name} has no policy, or the directory refuses that person"));
         }
         catch (QueryException fault)
         {
-            return (null, new ServiceResult(fault.Message, fault.Error == QueryErrors.ConcurrentModification));
+            return (null, new ServiceResult(
+                fault.Message,
+                fault.Error == QueryErrors.ConcurrentModification || fault.Error == QueryErrors.ServiceUnavailable));
         }
     }
 

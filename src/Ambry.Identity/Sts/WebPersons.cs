@@ -4,6 +4,7 @@ using System.Text;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Ldap;
 using Ambry.Identity.Query;
 using Ambry.Metadata;
 
@@ -29,17 +30,36 @@ internal static class WebPersons
         _ => null,
     };
 
+    /// <summary>
+    /// Returns the result of <see cref="TryParse"/>, and then its usual form if that differs: a DN normalized, and a
+    /// mail address in lower case. Empty if the text has another form.
+    /// </summary>
+    public static string[] SpellingsOf(string text)
+    {
+        if (TryParse(text) is not { } typed)
+        {
+            return [];
+        }
+
+        string[] parts = typed.Split('#', 2);
+        string usual = parts[0] == ExternalIdentity.Ldap
+            ? (DistinguishedNames.TryNormalize(parts[1]) ?? parts[1]).ToLowerInvariant()
+            : parts[1].Contains('@') ? parts[1].ToLowerInvariant()
+            : parts[1];
+        return usual == parts[1] ? [typed] : [typed, $"{parts[0]}#{usual}"];
+    }
+
+    /// <summary>Drops the case, spaces around the name, and the slash with which some issuers end.</summary>
+    /// <param name="person">From <see cref="TryParse"/>.</param>
+    public static string ToLooseName(string person) =>
+        $"{person.Split('#')[0].TrimEnd('/')}#{person.Split('#', 2)[1].Trim()}".ToUpperInvariant();
+
     /// <summary>Reduces a name to the characters and the length that ARNs take.</summary>
     public static string ToPlainName(string name) =>
         string.Concat(name.Take(64).Select(c => char.IsAsciiLetterOrDigit(c) || "+=,.@-".Contains(c) ? c : '_'))
             .PadRight(2, '_');
 
     public static QueryException Disabled() => new(QueryErrors.AccessDenied, "This person is disabled in this store.");
-
-    public static bool HasProvider(string person, IamDirectory iam) => person.Split('#')[0] is var name
-        && iam.Accounts.Any(account => account.Find<OidcProvider>(name)?.Name == name
-            || (name == ExternalIdentity.Ldap && account.Owner.Providers.Any(provider => provider.Id == name))
-            || account.List<ExternalUser>().Any(user => OidcProvider.NameOf(user.Identity.Issuer) == name));
 
     /// <summary>The person's name in lineages and revocations.</summary>
     public static string SourceOf(string person) =>
@@ -48,8 +68,9 @@ internal static class WebPersons
     /// <summary>Empty unless the session is the first of a chain that a web identity started.</summary>
     public static IEnumerable<string> SourcesOf(Session session) =>
         session is { Claims: { } claims, ProviderArn: { } arn }
-            ? NamingClaims.SelectMany(claim => claims.GetValueOrDefault(claim)?.Take(1) ?? []).Distinct()
-                .Select(name => SourceOf($"{IamArn.TryParse(arn)!.Name}#{name}"))
+            ? NamingClaims.SelectMany(claim => claims.GetValueOrDefault(claim)?.Take(1) ?? [])
+                .Select(name => $"{IamArn.TryParse(arn)!.Name}#{name}")
+                .SelectMany(name => SpellingsOf(name).Prepend(name)).Distinct().Select(SourceOf)
             : [];
 
     public static string SettingOf(string person) => Prefix + SourceOf(person);

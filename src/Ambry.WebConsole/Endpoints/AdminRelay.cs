@@ -79,10 +79,11 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
             return;
         }
 
+        bool isOperator = OperatorRules.Allows(call.Caller, operation.Action, call.Keys, call.State);
         Task<AdminResult> running = dispatcher.RunAsync(
             operation,
             new HttpExchange(call.Http, operation) { Machine = gateway },
-            AdminAccess.ToOperator(name, right),
+            AdminAccess.ToOperator(name, right) with { Administrator = isOperator ? null : call.Caller },
             call.Origin.Address,
             call.Aborted);
         if (HttpMethods.IsGet(operation.Method))

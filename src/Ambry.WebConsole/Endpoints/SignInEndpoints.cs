@@ -69,9 +69,10 @@ internal sealed class SignInEndpoints(
         S3Credential? found = await FindKeyAsync(call, accessKey, secretKey);
         S3Credential? proven = HasSecret(found, secretKey) ? found
 
-            // Users choose the names of service accounts, and must not be able to hide a person of the directory.
-            : found?.Principal.IsServiceAccount != false ? await AskDirectoryAsync(call, accessKey, secretKey)
-            : null;
+            // A user or a service account must not hide a person of the directory. A mistyped secret of an account,
+            // such as the root's, stays here; that person signs in as ldap#NAME.
+            : found?.Principal is { Kind: PrincipalKind.Account, IsServiceAccount: false } ? null
+            : await AskDirectoryAsync(call, accessKey, secretKey);
         if (proven is null || proven.ExpiresAt <= call.Now)
         {
             // An unknown key may be a secret in the wrong field.

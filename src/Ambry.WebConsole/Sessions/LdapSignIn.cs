@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Ambry.Identity.Ldap;
+using Ambry.Identity.People;
 using Ambry.S3.Auth;
 using Microsoft.AspNetCore.Http;
 
@@ -22,7 +23,7 @@ internal static class LdapSignIn
         XElement answer = await RoleSignIn.CallStsAsync(call, user: null, new Dictionary<string, string?>
         {
             ["Action"] = LdapSessions.Action,
-            ["LDAPUsername"] = name,
+            ["LDAPUsername"] = name.Contains('#') ? PersonNames.ToDirectoryName(name) ?? name : name,
             ["LDAPPassword"] = password,
             ["DurationSeconds"] = $"{(int)life.TotalSeconds}",
         });

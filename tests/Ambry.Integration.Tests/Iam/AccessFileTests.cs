@@ -125,7 +125,7 @@ public sealed class AccessFileTests
         await _gateway.ChangeAsync(edit => edit.Put(NewUser("by-hand")));
         await ApplyAsync("name: second\nusers: {bob: }");
         await ApplyAsync(Team + "\naccounts: {other: {users: {eve: }}}");
-        await new UserKeys(_gateway.Services).CreateNamedAsync("root", "ann", new NewCredential(null, null), default);
+        await new UserKeys(_gateway.Services).CreateNamedAsync("root/ann", new NewCredential(null, null), default);
         (await ApplyAsync(Team)).ShouldBe(["delete user eve"]);
 
         (await ApplyAsync("{}")).Length.ShouldBe(7);
@@ -197,7 +197,7 @@ public sealed class AccessFileTests
     {
         await ApplyAsync(Team);
         var wanted = new NewCredential("extra", "the-secret-of-extra");
-        await new UserKeys(_gateway.Services).CreateNamedAsync("root", "ann", wanted, default);
+        await new UserKeys(_gateway.Services).CreateNamedAsync("root/ann", wanted, default);
         await _gateway.Services.Credentials.DeleteAsync("extra", default);
 
         await ApplyAsync(Team.Replace("keys:", "keys:\n      - {accessKey: second, secretKey: the-second-secret}"));

@@ -231,7 +231,7 @@ public sealed class IamStoreTests
     }
 
     private static async Task<CredentialRecord> CreateKeyAsync(IamGateway gateway, string account) =>
-        (await new UserKeys(gateway.Services).CreateNamedAsync(account, "ann", new NewCredential(null, null), default))
+        (await new UserKeys(gateway.Services).CreateNamedAsync($"{account}/ann", new(null, null), default))
         .Record.ShouldNotBeNull();
 
     /// <summary>Creates, deletes and swaps the names of a few users.</summary>

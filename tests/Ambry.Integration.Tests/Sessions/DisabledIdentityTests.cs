@@ -27,7 +27,7 @@ public sealed class DisabledIdentityTests : WebIdentityWorld
 
         await SwitchAsync(name, disables: true);
         (await Task.WhenAll(all.Select(ReadAsync))).ShouldBe([Unknown, Invalid, Invalid, Invalid]);
-        (await new Lockouts(Gateway.Iam).ListAsync(default)).ShouldBe([name]);
+        (await new Lockouts(Gateway.Iam).ListAsync(default)).Names.ShouldBe([name]);
 
         await SwitchAsync(name, disables: false);
         (await Task.WhenAll(all.Select(ReadAsync))).ShouldBe([Denied, Invalid, Invalid, Invalid]);

@@ -19,7 +19,7 @@ public sealed class ExternalUserTests : WebIdentityWorld
 
     private IamAccount RootAccount => _own.Iam.Keys.Iam.FindAccountByNumber(Number)!;
 
-    private ExternalUser Ann => RootAccount.FindExternal($"{Provider}#ann")!;
+    private ExternalUser Ann => RootAccount.Externals.Find($"{Provider}#ann").Single();
 
     public override async Task InitializeAsync()
     {

@@ -36,7 +36,7 @@ public sealed class IamOperatorTests : IAsyncLifetime
         string second = Write("second.json", """{"name": "second", "users": {"bob": {"tags": {"team": "red"}}}}""");
         (await ControlAsync(0, "access", "plan", second))
             .ShouldBe("create user bob in root\n    + tag team=red\n1 change planned\n");
-        (await ImportAsync(1, "root/bob", "bob-key")).ShouldContain("there is no IAM user bob");
+        (await ImportAsync(1, "root/bob", "bob-key")).ShouldContain("there is no user root/bob");
         await ControlAsync(0, "access", "apply", second);
         await ImportAsync(0, "root/bob", "bob-key");
         (await ImportAsync(1, "root/bob", AmbryProcess.AccessKey)).ShouldContain("already");

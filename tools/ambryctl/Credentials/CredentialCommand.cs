@@ -113,7 +113,7 @@ internal static class CredentialCommand
             foreach (ListedAccessKey key in list.Keys)
             {
                 string state = key.State ?? (key.IsEnabled ? "enabled" : "disabled");
-                string user = $"{key.Account ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
+                string user = key.Person ?? $"{key.Account ?? "root"}{(key.IamUser is null ? "" : "/")}{key.IamUser}";
                 string[] use = showsUse ? [Formats.Time(key.LastUsedAt), key.LastUsedService ?? "-"] : [];
                 table.Add([key.AccessKey, user, state, Formats.Time(key.CreatedAt), .. use, key.Note]);
             }

@@ -10,7 +10,7 @@ internal static class SessionCommand
 {
     private static readonly Argument<string?> Name = new("name")
     {
-        Description = "An account, ACCOUNT/USER, the ARN of a user or role, PROVIDER#NAME, a share link, or an access "
+        Description = "An account, a person as `user people` prints it, the ARN of a role, a share link, or an access "
             + "key, also a session's.",
         Arity = ArgumentArity.ZeroOrOne,
     };
@@ -39,7 +39,7 @@ internal static class SessionCommand
             using AdminTarget target = AdminTarget.Of(parsed, io);
             if (WithoutSignature(parsed.GetValue(Name)) is { } name)
             {
-                await target.PrintAsync(SessionApi.Revoke, new RevokeSessionsRequest(name), token);
+                await target.ReportAsync(SessionApi.Revoke, new RevokeSessionsRequest(name), token);
                 io.Result.Set("name", name);
             }
             else

@@ -53,6 +53,7 @@ internal static class UserCommand
             "Owners of buckets beside the root owner; each reaches only its own.");
         command.Subcommands.Add(Add(io));
         command.Subcommands.Add(List(io));
+        command.Subcommands.Add(ListPeople(io));
         command.Subcommands.Add(Remove(io));
         command.Subcommands.Add(Switch(
             io, "disable", "Lock out: refuse all keys, and end all sessions and share links.", AccountApi.Disable));
@@ -126,18 +127,46 @@ internal static class UserCommand
         return command;
     }
 
+    private static Command ListPeople(ControlStreams io)
+    {
+        var name = new Argument<string?>("NAME")
+        {
+            Description = "Shows only the people that this name stands for.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("people", "Show the local, LDAP and OIDC people under the names that all verbs take.")
+        {
+            name, AdminTarget.Admin, ClusterOptions.Token,
+        };
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminTarget target = AdminTarget.Of(parsed, io);
+            (PeopleList list, _) = await target.CallAsync(PeopleApi.List, new(parsed.GetValue(name)), token);
+            var table = new TextTable("NAME", "KIND", "STATE", "KEYS", "POLICIES");
+            foreach (ListedPerson one in list.People)
+            {
+                table.Add(one.Name, one.Kind, one.State, $"{one.Keys}", string.Join(", ", one.Policies));
+            }
+
+            await table.PrintAsync(io.Output);
+            io.Result.Set("people", list.People);
+            return 0;
+        });
+        return command;
+    }
+
     private static Command Switch(
         ControlStreams io, string verb, string description, AdminOperation<IdentityRequest, TextLine> operation)
     {
         var name = new Argument<string>("NAME")
         {
-            Description = "An account, ACCOUNT/USER such as root/ann, an ARN, or PROVIDER#NAME for a person of OIDC.",
+            Description = "An account, or a person: root/ann, ldap#ann, a DN, ISSUER#NAME or an ARN.",
         };
         var command = new Command(verb, description) { name, AdminTarget.Admin, ClusterOptions.Token };
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            await target.PrintAsync(operation, new IdentityRequest(parsed.GetValue(name)!), token);
+            await target.ReportAsync(operation, new IdentityRequest(parsed.GetValue(name)!), token);
             io.Result.Set("name", parsed.GetValue(name)!);
             return 0;
         });
@@ -146,7 +175,7 @@ internal static class UserCommand
 
     private static Command ListDisabled(ControlStreams io)
     {
-        var command = new Command("disabled", "Show the accounts, IAM users and people of OIDC that are locked out.")
+        var command = new Command("disabled", "Show the accounts, people and names that are locked out.")
         {
             AdminTarget.Admin, ClusterOptions.Token,
         };
@@ -158,6 +187,12 @@ internal static class UserCommand
             foreach (PlainText name in all.Names)
             {
                 await io.Output.WriteLineAsync(name.ToString());
+            }
+
+            io.Result.Set("unmatched", all.Unmatched ?? []);
+            foreach (PlainText name in all.Unmatched ?? [])
+            {
+                await io.Error.WriteLineAsync($"warning: {name} stops the keys of no stored person");
             }
 
             return 0;

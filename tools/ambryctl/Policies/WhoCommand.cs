@@ -26,6 +26,8 @@ internal static class WhoCommand
                 parsed.GetValue(ExplainCommand.Context),
                 Marker: null);
             List<JsonElement> all = [];
+            List<AllowedPrincipal> mappings = [];
+            string? gap;
             do
             {
                 (AllowedPrincipals page, string json) = await target.CallAsync(AccessApi.ListAllowed, request, token);
@@ -35,12 +37,26 @@ internal static class WhoCommand
                     await io.Output.WriteLineAsync(line.ToString());
                 }
 
+                mappings.AddRange(page.Mappings ?? []);
+                gap = page.Gap;
                 request = request with { Marker = page.NextMarker };
             }
             while (request.Marker is not null);
 
             io.Result.Set("principals", JsonElement.Parse($"[{string.Join(',', all)}]"));
-            await io.Output.WriteLineAsync($"{all.Count} allowed");
+            io.Result.Set("mappings", mappings);
+            foreach (PlainText line in mappings.Select(one => Describe(one with { Principal = $"LDAP {one.Name}" })))
+            {
+                await io.Output.WriteLineAsync(line.ToString());
+            }
+
+            await io.Output.WriteLineAsync($"{all.Count + mappings.Count} allowed");
+            if (gap is not null)
+            {
+                io.Result.Set("gap", gap);
+                await io.Error.WriteLineAsync(gap);
+            }
+
             return 0;
         });
         return command;

@@ -30,7 +30,10 @@ internal static class EntityResults
         {
             IamIdentity[] users = [.. call.Account.ListReferrers(policy.Id)];
             result.Add("DefaultVersionId", VersionId(policy.DefaultVersion));
-            result.Add("AttachmentCount", users.Count(identity => identity.AttachedPolicyIds.Contains(policy.Id)));
+            result.Add(
+                "AttachmentCount",
+                users.Count(identity => identity.AttachedPolicyIds.Contains(policy.Id))
+                + call.Account.Externals.ListClaimants(policy.Id).Count());
             result.Add("PermissionsBoundaryUsageCount", users.Count(identity => identity.BoundaryId == policy.Id));
             result.Add("IsAttachable", true);
             result.Add("UpdateDate", policy.Versions[^1].CreatedAt);

@@ -73,8 +73,10 @@ internal static class PolicyActions
             KeyOf,
             from);
 
-        bool IsWanted(ManagedPolicy policy) =>
-            isInPath(policy) && (!mustBeUsed || call.Account.ListReferrers(policy.Id).Any(ReadUsage(call, policy.Id)));
+        bool IsWanted(ManagedPolicy policy) => isInPath(policy) && (!mustBeUsed
+            || call.Account.ListReferrers(policy.Id).Any(ReadUsage(call, policy.Id))
+            || (call.Parameters["PolicyUsageFilter"] != "PermissionsBoundary"
+                && call.Account.Externals.ListClaimants(policy.Id).Any()));
     }
 
     private static void Delete(IamCall call)

@@ -41,6 +41,9 @@ export function notify(...content) {
     setTimeout(() => element.remove(), 4_000);
 }
 
+/** It stays until it is dismissed. */
+export const warn = (...content) => toast("circle-exclamation", "warning", content).setAttribute("role", "alert");
+
 /** The message stays until it is dismissed. An open dialog shows it, because it covers the page. */
 export function report(fault) {
     const inDialog = [...document.querySelectorAll("dialog[open] .failure")].at(-1);

@@ -21,7 +21,9 @@ const REVOKE = "POST /sessions/revoke";
 const revoke = (url) =>
     call("DELETE", "share", { body: { url } }).catch((fault) =>
         url && [403, 409].includes(fault.status) && mayAdmin(REVOKE)
-            ? admin(REVOKE, { of: new URL(url).searchParams.get("X-Amz-Credential").split("/")[0] })
+            ? admin(REVOKE, { of: new URL(url).searchParams.get("X-Amz-Credential").split("/")[0] }).catch((refusal) =>
+                  Promise.reject(refusal.status === 404 ? fault : refusal),
+              )
             : Promise.reject(fault),
     );
 

@@ -3,10 +3,11 @@ import { admin, mayAdmin, mayMinio, minio } from "../kit/api.js";
 import { button, field } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
+import { notify } from "../kit/feedback.js";
 import { badge, card, empty, table } from "../kit/layout.js";
 import { reload } from "../kit/routes.js";
 import { paged } from "./paged.js";
-import { confirmStep } from "./parts.js";
+import { confirmStep, showWarning } from "./parts.js";
 
 export const DISABLED = "GET /users/disabled";
 const [DISABLE, ENABLE] = ["POST /users/disable", "POST /users/enable"];
@@ -15,8 +16,10 @@ const EFFECT =
 
 export const disabledBadge = (isDisabled) => Boolean(isDisabled) && [" ", badge("Disabled", "warning")];
 
+const showEffect = (line) => void (showWarning(line) || notify(userText(line)));
+
 const enableButton = (label, name, options) =>
-    mayAdmin(ENABLE) && button(label, () => admin(ENABLE, { name }).then(reload), options);
+    mayAdmin(ENABLE) && button(label, () => admin(ENABLE, { name }).then(showWarning).then(reload), options);
 
 /** `name` is the one that the operations take. Returns false without the right. */
 export const switchButton = (noun, title, name, isDisabled) =>
@@ -44,14 +47,14 @@ function askForName() {
     change("Disable somebody", [field("Name", "name", { required: true, help }), h("p", EFFECT)], {
         label: "Disable",
         danger: true,
-        submit: ({ name }) => admin(DISABLE, { name: name.trim() }),
+        submit: ({ name }) => admin(DISABLE, { name: name.trim() }).then(showEffect),
     });
 }
 
 export async function disabledTab() {
-    const { names } = await admin(DISABLED);
+    const { names, unmatched } = await admin(DISABLED);
     const definitions = [
-        ["Name", userText],
+        ["Name", (name) => [userText(name), unmatched?.includes(name) && [" ", badge("Stops no keys", "warning")]]],
         ["", (name) => enableButton("Enable", name, { small: true, "aria-label": `Enable ${name}` }), "number"],
     ];
     const show = (rows) => table("Locked out", definitions, rows, empty("user-lock", "Nobody is locked out."));

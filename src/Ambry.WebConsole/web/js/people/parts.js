@@ -3,7 +3,7 @@ import { admin, ApiError, mayAdmin, orNull } from "../kit/api.js";
 import { field, select } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { notify } from "../kit/feedback.js";
+import { notify, warn } from "../kit/feedback.js";
 import { muted } from "../kit/layout.js";
 import { indented } from "../kit/policy-editor.js";
 import { policyInWords } from "../kit/policy-words.js";
@@ -51,11 +51,18 @@ export async function allOrNothing(name, steps) {
     }
 }
 
+/** Keeps a lock-out's or a revocation's line on the screen if it has a warning, and returns whether it has. */
+export function showWarning(line) {
+    const hasWarning = line.includes("; warning: ");
+    if (hasWarning) warn(userText(line));
+    return hasWarning;
+}
+
 const REVOKE = "POST /sessions/revoke";
 
 /** An item for a menu; false without the right. */
 export function endSessionsItem(name, of) {
-    const submit = () => admin(REVOKE, { of }).then(() => notify("The sessions have ended."));
+    const submit = () => admin(REVOKE, { of }).then((line) => showWarning(line) || notify("The sessions have ended."));
     const text =
         "Its temporary credentials, sign-ins and share links end. Access keys and service accounts stay valid.";
     const ask = () =>

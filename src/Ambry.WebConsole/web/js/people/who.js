@@ -16,13 +16,15 @@ const ACTIONS = [
     ["s3:DeleteObject", "Delete"],
     ["s3:ListBucket", "List"],
 ];
+const KINDS = { root: "Account", user: "User", external: "User", role: "Role" };
 
-function nameCell({ principal, name }, question) {
+function nameCell({ principal, name, isMapping }, question) {
+    if (isMapping) return [h("span.fw-semibold.me-2", userText(name)), badge("LDAP")];
     const [, account, kind] = /^arn:aws:iam::(\d+):(\w+)/.exec(principal) ?? [];
     const address = explainHref({ user: principal, ...question });
     return [
         h("a.fw-semibold.me-2", { href: address }, account ? userText(name) : "Anyone"),
-        account ? badge({ root: "Account", user: "User", role: "Role" }[kind]) : badge("Public", "warning"),
+        account ? badge(KINDS[kind]) : badge("Public", "warning"),
         account && account !== session.accountNumber && h(".small", muted(`account ${account}`)),
     ];
 }
@@ -36,7 +38,7 @@ function answers(questionOf) {
     };
     const element = region(async () => {
         const question = questionOf();
-        const { principals, nextMarker } = await admin(WHO, { ...question, marker: markers.at(-1) });
+        const { principals, mappings, gap, nextMarker } = await admin(WHO, { ...question, marker: markers.at(-1) });
         const definitions = [
             ["Who", (one) => nameCell(one, question), "w-50"],
             ["Allowed", (one) => [one.cause, h(".small", muted(userText(one.policies.map(nameOf).join(", "))))]],
@@ -49,12 +51,12 @@ function answers(questionOf) {
             table(
                 "Allowed callers",
                 definitions,
-                principals,
+                [...principals, ...(mappings ?? []).map((one) => ({ ...one, isMapping: true }))],
                 none(turns.some(Boolean) ? "Nobody on this page." : "Nobody."),
             ),
             h(
                 ".actions.justify-content-between.border-top.px-3.py-2.small",
-                muted("For a request now, over TLS, from no particular address. Share links also give access."),
+                muted("For a request now, over TLS, from no particular address. Share links also give access. ", gap),
                 actions(turns),
             ),
         ];
