@@ -51,6 +51,9 @@ public sealed class ServiceRequest : IDisposable
 
     public IPAddress? Address => Origin.Address;
 
+    /// <inheritdoc cref="ForwardingHeaders.Nearest"/>
+    public IPAddress? ClaimedAddress => Origin.Claimed.Nearest;
+
     /// <summary>The name in logs and metrics, from a closed set.</summary>
     public string Operation { get; set; } = "UnknownAction";
 

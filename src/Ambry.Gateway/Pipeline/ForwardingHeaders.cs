@@ -27,6 +27,13 @@ public readonly record struct ForwardingHeaders(string? ForwardedFor, string? Re
 
     public static IReadOnlyList<string> Names { get; } = ["X-Forwarded-For", "X-Real-IP", "Forwarded"];
 
+    /// <summary>The address that the peer names as its own client; null if it names none.</summary>
+    public IPAddress? Nearest =>
+        (FromLast(ForwardedFor ?? RealIp).FirstOrDefault() ?? FromLast(Forwarded).Select(ClientOf).FirstOrDefault())
+        is { } entry
+            ? AddressOf(entry)
+            : null;
+
     /// <summary>Empty if a listed proxy has named the client in X-Forwarded-For.</summary>
     public static ForwardingHeaders Of(HttpContext http, IReadOnlyList<IPNetwork> trustedProxies)
     {

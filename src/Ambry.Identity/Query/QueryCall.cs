@@ -37,6 +37,9 @@ internal sealed class QueryCall(
     /// <summary>The client's, also behind a trusted proxy.</summary>
     public IPAddress? Address { get; init; }
 
+    /// <summary>The client's according to a proxy that is not trusted.</summary>
+    public IPAddress? ClaimedAddress { get; init; }
+
     public Principal Caller => Credential?.Principal ?? Principal.Anonymous;
 
     /// <summary>The action as policies name it, such as "iam:CreateUser".</summary>

@@ -93,6 +93,7 @@ internal sealed class QueryEndpoint(
             Now = time.GetUtcNow(),
             Aborted = http.RequestAborted,
             Address = request.Address,
+            ClaimedAddress = request.ClaimedAddress,
         };
         request.IsAuthorized = () => call.IsChecked;
         QueryResult? result = await action.Handle(call);

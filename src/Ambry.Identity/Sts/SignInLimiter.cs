@@ -12,6 +12,10 @@ internal sealed class SignInLimiter
 {
     public const int FailuresOfKeyMax = 5;
     public const int FailuresOfAddressMax = 30;
+
+    /// <summary>Anybody in the inner network can claim to be a proxy, so all its clients count as this many.</summary>
+    public const int ClientsOfProxy = 10;
+
     public const int CountersMax = 20_000;
 
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -20,32 +24,35 @@ internal sealed class SignInLimiter
     private readonly Dictionary<string, Counter> _counters = [];
     private DateTimeOffset _sweptAt;
 
-    public bool TryBegin(IPAddress? address, string accessKey, DateTimeOffset now)
+    /// <param name="claimed">The client that an unlisted proxy at the address names.</param>
+    public bool TryBegin(IPAddress? address, string accessKey, DateTimeOffset now, IPAddress? claimed = null)
     {
-        (string ofAddress, string ofKey) = NamesOf(address, accessKey);
+        (string Name, int CountMax)[] bounds = BoundsOf(address, claimed, accessKey);
         lock (_gate)
         {
             SweepLocked(now);
-            Counter all = _counters.GetValueOrDefault(ofAddress, new Counter(0, now));
-            Counter same = _counters.GetValueOrDefault(ofKey, new Counter(0, now));
-            if (all.Count >= FailuresOfAddressMax || same.Count >= FailuresOfKeyMax)
+            if (bounds.Any(bound => _counters.GetValueOrDefault(bound.Name).Count >= bound.CountMax))
             {
                 return false;
             }
 
-            _counters[ofAddress] = all with { Count = all.Count + 1 };
-            _counters[ofKey] = same with { Count = same.Count + 1 };
+            foreach ((string name, _) in bounds)
+            {
+                Counter counter = _counters.GetValueOrDefault(name, new Counter(0, now));
+                _counters[name] = counter with { Count = counter.Count + 1 };
+            }
+
             return true;
         }
     }
 
     /// <summary>Takes back the one attempt, and no failure before it.</summary>
-    public void Succeed(IPAddress? address, string accessKey)
+    public void Succeed(IPAddress? address, string accessKey, IPAddress? claimed = null)
     {
-        (string ofAddress, string ofKey) = NamesOf(address, accessKey);
+        (string Name, int CountMax)[] bounds = BoundsOf(address, claimed, accessKey);
         lock (_gate)
         {
-            foreach (string name in (string[])[ofAddress, ofKey])
+            foreach ((string name, _) in bounds)
             {
                 if (_counters.Remove(name, out Counter counter) && counter.Count > 1)
                 {
@@ -55,14 +62,21 @@ internal sealed class SignInLimiter
         }
     }
 
-    /// <summary>One IPv6 client usually has a whole /64.</summary>
-    private static (string OfAddress, string OfKey) NamesOf(IPAddress? address, string accessKey)
+    private static (string Name, int CountMax)[] BoundsOf(IPAddress? address, IPAddress? claimed, string accessKey)
     {
-        string network = address?.AddressFamily == AddressFamily.InterNetworkV6
-            ? Convert.ToHexString(address.GetAddressBytes(), 0, 8)
-            : $"{address}";
-        return (network, $"{network} {ExternalIdentity.KeyOf(accessKey)}");
+        (string peer, string key) = (NetworkOf(address), ExternalIdentity.KeyOf(accessKey));
+        return claimed is null
+            ? Of(peer, 1)
+            : [.. Of($"{peer} for {NetworkOf(claimed)}", 1), .. Of($"{peer} for all", ClientsOfProxy)];
+
+        (string, int)[] Of(string name, int clients) =>
+            [(name, clients * FailuresOfAddressMax), ($"{name} {key}", clients * FailuresOfKeyMax)];
     }
+
+    /// <summary>One IPv6 client usually has a whole /64.</summary>
+    private static string NetworkOf(IPAddress? address) => address?.AddressFamily == AddressFamily.InterNetworkV6
+        ? Convert.ToHexString(address.GetAddressBytes(), 0, 8)
+        : $"{address}";
 
     private void SweepLocked(DateTimeOffset now)
     {

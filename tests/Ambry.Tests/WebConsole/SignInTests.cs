@@ -1,4 +1,5 @@
 using System.Net;
+using Ambry.Gateway.Pipeline;
 using Ambry.Identity.Sts;
 using Ambry.WebConsole.Sessions;
 using Shouldly;
@@ -21,6 +22,19 @@ public sealed class SignInTests
         _limiter.TryBegin(IPAddress.Parse("192.0.2.2"), "key", Now).ShouldBeTrue();
         _limiter.TryBegin(Guesser, "key", Now.AddSeconds(59)).ShouldBeFalse();
         _limiter.TryBegin(Guesser, "key", Now.AddSeconds(60)).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void The_clients_of_an_unlisted_proxy_count_apart_and_invented_ones_are_bounded()
+    {
+        var proxy = IPAddress.Parse("10.0.0.1");
+        IPAddress? Claim(string forwarded) => new ForwardingHeaders(forwarded, "192.0.2.9", null).Nearest;
+        Enumerable.Range(0, 100).Count(i => _limiter.TryBegin(proxy, "root", Now, Claim($"10.0.1.{i}, {Guesser}")))
+            .ShouldBe(5);
+
+        _limiter.TryBegin(proxy, "root", Now, Claim("10.0.0.7")).ShouldBeTrue();
+
+        Enumerable.Range(0, 100).Count(i => _limiter.TryBegin(proxy, "root", Now, Claim($"10.0.1.{i}"))).ShouldBe(44);
     }
 
     [Fact]
