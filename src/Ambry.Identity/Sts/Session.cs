@@ -70,8 +70,10 @@ internal sealed record Session
     /// </summary>
     public bool? OfServiceAccount { get; init; }
 
-    /// <summary>The lineage, and the person that the claims name, who joined the chain at its start.</summary>
-    public IEnumerable<KeyValuePair<string, long>> ListSources() => Lineage.Concat(
+    /// <summary>
+    /// The lineage, the maker of a share link, and the person that the claims name, who joined the chain at its start.
+    /// </summary>
+    public IEnumerable<KeyValuePair<string, long>> ListSources() => Lineage.Concat(ShareLinks.ListPersons(this)).Concat(
         WebPersons.SourcesOf(this).Select(person => KeyValuePair.Create(person, Lineage.Values.Min())));
 
     /// <summary>Uses whole seconds, as the response and aws:TokenIssueTime show them.</summary>

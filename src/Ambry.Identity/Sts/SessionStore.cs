@@ -11,11 +11,11 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
 {
     public const int RevocationsMax = 10_000;
 
-    /// <summary>Longer than the longest session, with half a day for wrong clocks.</summary>
-    private static readonly TimeSpan RevocationLife = TimeSpan.FromHours(48);
+    /// <summary>Release 0.3.0 drops an entry after this time, as 0.4.0 does that of a session.</summary>
+    private static readonly TimeSpan EarlierLife = TimeSpan.FromHours(48);
 
-    /// <summary>The same for share links, which last up to seven days.</summary>
-    private static readonly TimeSpan LinkRevocationLife = TimeSpan.FromDays(8);
+    /// <summary>Longer than the longest share link, with a day for wrong clocks.</summary>
+    private static readonly TimeSpan RevocationLife = ShareLinks.LifeMax + TimeSpan.FromDays(1);
 
     /// <summary>Creates the first key. A store that never issues a session has none.</summary>
     public ValueTask EnsureKeyAsync(CancellationToken token) =>
@@ -70,21 +70,17 @@ internal sealed class SessionStore(ISystemSettings settings, SecretSeal seal)
             : state;
 
     /// <summary>
-    /// Null if the list is full or unreadable. Release 0.3.0 drops an entry after 48 hours, so one that may end a share
-    /// link is dated ahead. That release's own entries are not, and therefore get the longer life here.
+    /// Null if the list is full or unreadable. An entry is dated ahead, so that earlier releases keep it long enough.
+    /// Their own entries are not, and therefore get the longer life here.
     /// </summary>
     private static SessionState? TryRevoke(SessionState state, string source, DateTimeOffset now)
     {
-        var revoked = state.Revoked.Where(pair => now - pair.Value.At < LifeOf(pair.Key)).ToDictionary();
-        revoked[source] = new Revocation(state.Serial + 1, now + LifeOf(source) - RevocationLife);
+        var revoked = state.Revoked.Where(pair => now - pair.Value.At < RevocationLife).ToDictionary();
+        revoked[source] = new Revocation(state.Serial + 1, now + RevocationLife - EarlierLife);
         return state.Generation > 0 && revoked.Count <= RevocationsMax
             ? state with { Serial = state.Serial + 1, Revoked = revoked }
             : null;
     }
-
-    /// <summary>A link ends with the session that made it.</summary>
-    private static TimeSpan LifeOf(string source) =>
-        SessionTokens.IsAccessKey(source) && !ShareLinks.IsAccessKey(source) ? RevocationLife : LinkRevocationLife;
 
     private static IOException Full() =>
         new($"the list of revocations is unreadable or has {RevocationsMax} entries; revoke all sessions");

@@ -1,6 +1,8 @@
 using System.Text;
 using Ambry.Access;
+using Ambry.Identity.External;
 using Ambry.Identity.Iam;
+using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Query;
 using Ambry.Identity.Secrets;
 using Ambry.S3.Auth;
@@ -12,7 +14,7 @@ namespace Ambry.Identity.Sts;
 /// signature confines it to that object and version, and no policy has to spell the key. It has its maker's present
 /// rights. Links are not stored. Methods throw an IOException while the settings are unavailable. Immutable.
 /// </summary>
-internal sealed class ShareLinks(SessionKeys keys, S3Credential maker, DateTimeOffset now)
+internal sealed class ShareLinks(SessionKeys keys, IamDirectory iam, S3Credential maker, DateTimeOffset now)
 {
     public const int RevocationsOfIdentityMax = 100;
     private const int RevocationsOfAccountMax = 2_000;
@@ -22,15 +24,46 @@ internal sealed class ShareLinks(SessionKeys keys, S3Credential maker, DateTimeO
 
     private const string Prefix = "link:";
 
+    /// <summary>No access key has a space, so this name begins no other.</summary>
+    private const string AnyKey = " all";
+
+    public static readonly TimeSpan LifeMax = TimeSpan.FromDays(7);
+
     private string OfAccount => $"{Prefix}{maker.Principal.AccountNumber}:";
 
     private string OfIdentity => $"{OfAccount}{maker.Principal.UniqueId}:";
 
-    private string OfKey => $"{OfIdentity}{maker.AccessKey}:";
+    /// <summary>A person's sign-ins count as one key, so that any of them can clear the others' revocations.</summary>
+    private string OfKey => $"{OfIdentity}{(maker.SessionToken is null ? maker.AccessKey : " session")}:";
 
     public static bool IsAccessKey(string text) => text.StartsWith(AccessKeyPrefix, StringComparison.Ordinal);
 
     public static bool IsLink(Session session) => session.Lineage.Keys.Any(name => Begins(name, Prefix));
+
+    /// <summary>
+    /// The name by which all links of a link's identity are revoked. It follows from the name of the maker's key, so
+    /// the links of earlier releases have it too.
+    /// </summary>
+    public static IEnumerable<KeyValuePair<string, long>> ListPersons(Session session) =>
+        from source in session.Lineage
+        where Begins(source.Key, Prefix) && source.Key.EndsWith(':')
+        let key = session.ParentKey is { } own && source.Key.EndsWith($":{own}:", StringComparison.Ordinal)
+            ? own
+            : source.Key.Split(':')[^2]
+        select KeyValuePair.Create(source.Key[..^(key.Length + 1)] + AnyKey, source.Value);
+
+    /// <summary>
+    /// When the maker's links end at the latest; null if they last their whole time. An external user's links outlast
+    /// the sign-in as its keys do. A role has no person that could be checked later.
+    /// </summary>
+    public static DateTimeOffset? EndOf(S3Credential maker, IamDirectory iam)
+    {
+        Principal who = maker.Principal;
+        return maker.SessionToken is null || iam.FindAccount(who.Account) is not { } account
+            || account.FindById<ExternalUser>(who.UniqueId ?? "") is not { } user
+            ? who.ExpiresAt
+            : account.ExpiryOf(user, key: null) is var end && end < who.ExpiresAt ? who.ExpiresAt : end;
+    }
 
     /// <summary>Returns the path and query of the link, and the access key of its session.</summary>
     /// <exception cref="QueryException">The maker's own session has ended, or is too large.</exception>
@@ -66,42 +99,65 @@ internal sealed class ShareLinks(SessionKeys keys, S3Credential maker, DateTimeO
             .FirstOrDefault(name => Begins(name, OfIdentity) && name.EndsWith(accessKey, StringComparison.Ordinal));
         if (source is not null)
         {
-            await RevokeAsync(source, token);
+            Require(await TryRevokeAsync(source, RevocationsOfIdentityMax, token));
         }
 
         return source is not null;
     }
 
-    /// <summary>Ends all links that the maker's access key has made.</summary>
+    /// <summary>Ends all links of the maker's identity. A service account ends only its own.</summary>
     /// <exception cref="QueryException">Too many links are revoked.</exception>
-    public ValueTask RevokeAllAsync(CancellationToken token) => RevokeAsync(OfKey, token);
+    public async ValueTask RevokeAllAsync(CancellationToken token)
+    {
+        // This replaces the key's single revocations, and gateways of release 0.4.0 know only this name.
+        bool isRevoked = await TryRevokeAsync(OfKey, RevocationsOfIdentityMax, token);
+        Require(maker.Principal.IsServiceAccount
+            ? isRevoked
+            : await TryRevokeAsync(OfIdentity + AnyKey, RevocationsOfAccountMax, token));
+    }
 
     private static bool Begins(string name, string prefix) => name.StartsWith(prefix, StringComparison.Ordinal);
 
-    private Session Start(byte[] key, int seconds) => maker.SessionToken is { } own
-        ? SessionTokens.TryOpen(own, maker.AccessKey, key)
-            ?? throw new QueryException(QueryErrors.InvalidClientTokenId, "Your session has ended.")
-        : Session.Start(SessionKind.Caller, maker.Principal.Account, now, seconds) with
-        {
-            ParentKey = maker.AccessKey,
-            ParentProof = SessionTokens.ProofOf(maker, key),
-            OfServiceAccount = maker.Principal.IsServiceAccount ? true : null,
-        };
-
-    /// <summary>Users get at most half of the list, so that operators can always revoke.</summary>
-    private async ValueTask RevokeAsync(string source, CancellationToken token)
+    private static void Require(bool isRevoked)
     {
-        (string, int)[] limits =
-        [
-            (OfIdentity, RevocationsOfIdentityMax),
-            (OfAccount, RevocationsOfAccountMax),
-            (Prefix, SessionStore.RevocationsMax / 2),
-        ];
-        if (!await new SessionStore(keys.Settings(), SecretSeal.None).TryRevokeWithinAsync(source, limits, now, token))
+        if (!isRevoked)
         {
             throw IamErrors.LimitExceeded("Too many links are revoked. Revoke all of yours, or ask an operator.");
         }
+    }
 
+    private Session Start(byte[] key, int seconds)
+    {
+        var fresh = Session.Start(SessionKind.Caller, maker.Principal.Account, now, seconds);
+        if (maker.SessionToken is not { } text)
+        {
+            return fresh with
+            {
+                ParentKey = maker.AccessKey,
+                ParentProof = SessionTokens.ProofOf(maker, key),
+                OfServiceAccount = maker.Principal.IsServiceAccount ? true : null,
+            };
+        }
+
+        Session own = SessionTokens.TryOpen(text, maker.AccessKey, key)
+            ?? throw new QueryException(QueryErrors.InvalidClientTokenId, "Your session has ended.");
+        return own.Kind != SessionKind.External
+            ? own
+            : own with { ExpiresAt = EndOf(maker, iam) is { } end && end < fresh.ExpiresAt ? end : fresh.ExpiresAt };
+    }
+
+    /// <summary>Users get at most half of the list, so that operators can always revoke.</summary>
+    private async ValueTask<bool> TryRevokeAsync(string source, int ofIdentityMax, CancellationToken token)
+    {
+        (string, int)[] limits =
+        [
+            (OfIdentity, ofIdentityMax),
+            (OfAccount, RevocationsOfAccountMax),
+            (Prefix, SessionStore.RevocationsMax / 2),
+        ];
+        var store = new SessionStore(keys.Settings(), SecretSeal.None);
+        bool isRevoked = await store.TryRevokeWithinAsync(source, limits, now, token);
         await keys.ReadAsync(token);
+        return isRevoked;
     }
 }

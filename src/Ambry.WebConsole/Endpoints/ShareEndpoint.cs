@@ -48,16 +48,16 @@ internal static class ShareEndpoint
         // The link is newer than the revocations that were just read, so it would outlive one of this sign-in.
         _ = await call.Session.RefreshAsync(call.Backend, call.Now, call.Aborted) ?? throw ConsoleException.SignedOut();
         DateTimeOffset end = call.Now.AddSeconds(link.Seconds);
-        if (call.Caller.ExpiresAt < end)
+        if (EndOfLinks(call) is { } latest && latest < end)
         {
-            end = call.Caller.ExpiresAt.Value;
+            end = latest;
         }
 
         Log.LinkCreated(audit, call.Caller.Arn!, accessKey, end, request.Path);
         await call.AnswerAsync(new { Url = origin + target, ExpiresAt = end });
     }
 
-    /// <summary>Ends one link of the caller, or without a URL all that its key has made.</summary>
+    /// <summary>Ends one link of the caller, or without a URL all of them.</summary>
     public static async Task RevokeAsync(ConsoleCall call, ILogger audit)
     {
         string? url = (await call.ReadAsync<Revoked>()).Url;
@@ -81,8 +81,12 @@ internal static class ShareEndpoint
         call.Http.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
+    /// <inheritdoc cref="ShareLinks.EndOf"/>
+    public static DateTimeOffset? EndOfLinks(ConsoleCall call) =>
+        ShareLinks.EndOf(call.Session.Credential, call.Backend.Iam);
+
     private static ShareLinks LinksOf(ConsoleCall call) =>
-        new(call.Backend.SessionKeys, call.Session.Credential, call.Now);
+        new(call.Backend.SessionKeys, call.Backend.Iam, call.Session.Credential, call.Now);
 
     private sealed record Revoked(string? Url);
 

@@ -100,7 +100,7 @@ internal sealed class SignInEndpoints(
             throw new ConsoleException(StatusCodes.Status403Forbidden, "The current password is wrong.");
         }
 
-        _limiter.Succeed(call.Origin.Address, own.AccessKey);
+        _limiter.Succeed(call.Origin.Address, own.AccessKey, call.Origin.Claimed.Nearest);
         await MinioRelay.SetPasswordAsync(call, next);
     }
 
@@ -118,7 +118,7 @@ internal sealed class SignInEndpoints(
         try
         {
             string url = await client.BeginAsync(verifier, CallbackOf(call, client), call.Aborted);
-            _limiter.Succeed(call.Origin.Address, verifier);
+            _limiter.Succeed(call.Origin.Address, verifier, call.Origin.Claimed.Nearest);
             call.Http.Response.Cookies.Append(
                 SessionCookies.NameOf(call, FlowCookie), verifier, cookies.OptionsOf(call, SameSiteMode.Lax));
             StoredPages.MarkBrowser(call.Http);
@@ -237,7 +237,7 @@ internal sealed class SignInEndpoints(
 
     private void Admit(ConsoleCall call, string attempt)
     {
-        if (!_limiter.TryBegin(call.Origin.Address, attempt, call.Now))
+        if (!_limiter.TryBegin(call.Origin.Address, attempt, call.Now, call.Origin.Claimed.Nearest))
         {
             metrics.CountSignIn("limited");
             call.Http.Response.Headers.RetryAfter = $"{SignInLimiter.Window.TotalSeconds}";
@@ -249,7 +249,7 @@ internal sealed class SignInEndpoints(
     private async Task AcceptAsync(ConsoleCall call, S3Credential credential, string attempt, string id)
     {
         await cookies.BeginAsync(call, credential, id);
-        _limiter.Succeed(call.Origin.Address, attempt);
+        _limiter.Succeed(call.Origin.Address, attempt, call.Origin.Claimed.Nearest);
         metrics.CountSignIn("accepted");
         await call.OnSignedIn();
         call.Backend.Credentials.NoteUse(credential, "console", call.Backend.Options.Gateway.Region, call.Now);
@@ -275,6 +275,7 @@ internal sealed class SignInEndpoints(
         IsRootAccount = call.Caller.Account == call.Backend.Options.Gateway.OwnerId,
         call.Backend.Options.Gateway.Region,
         S3Url = ShareEndpoint.FindPublicOrigin(call, settings),
+        LinksEndAt = ShareEndpoint.EndOfLinks(call),
         Operations = admin.ListAllowed(call),
         IamActions = await RightsEndpoints.ListIamActionsAsync(call),
         MinioActions = MinioRelay.ListAllowed(call),

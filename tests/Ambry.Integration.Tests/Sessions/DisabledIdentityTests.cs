@@ -108,7 +108,7 @@ public sealed class DisabledIdentityTests : WebIdentityWorld
         await (await LinksOfAsync(Root)).RevokeAllAsync(default);
 
         (await OpenAsync(last)).ShouldBe(Invalid);
-        Gateway.SessionKeys.State!.Revoked.Count.ShouldBe(1);
+        Gateway.SessionKeys.State!.Revoked.Count.ShouldBe(2);
         await ShareAsync(Root);
     }
 
@@ -148,7 +148,7 @@ public sealed class DisabledIdentityTests : WebIdentityWorld
         (await Gateway.Credentials.FindAsync(keys.AccessKey, keys.Token, default))!;
 
     private async Task<ShareLinks> LinksOfAsync(Keys maker) =>
-        new(Gateway.SessionKeys, await FindAsync(maker), Time.GetUtcNow());
+        new(Gateway.SessionKeys, Gateway.Iam.Keys.Iam, await FindAsync(maker), Time.GetUtcNow());
 
     private async Task<string> ShareAsync(Keys maker)
     {

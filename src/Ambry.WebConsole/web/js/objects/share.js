@@ -1,4 +1,4 @@
-import { admin, call, mayAdmin } from "../kit/api.js";
+import { admin, call, mayAdmin, session } from "../kit/api.js";
 import { check, copyField, field, select } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
@@ -33,21 +33,26 @@ export function askToRevokeLinks() {
         "Revoke share links",
         [
             field("Link to revoke", "url", { type: "url", required: true }),
-            check("All links made with the key of this sign-in", "all", { onchange }),
+            check("All my links", "all", { onchange }),
         ],
         { label: "Revoke", danger: true, submit: ({ url = null }) => revoke(url).then(() => notify("Revoked.")) },
     );
 }
 
 export function share(bucket, { key, versionId }) {
-    let seconds = 86_400;
+    // A role's session or a key may end earlier. The longest choice then names that time.
+    const left = session.linksEndAt ? Math.ceil((new Date(session.linksEndAt) - Date.now()) / 1000) : Infinity;
+    const possible = LIVES.filter(([life]) => life === 0 || life < left);
+    if (possible.length < LIVES.length)
+        possible.splice(-1, 0, [Math.min(Math.max(left, 1), 604_800), `Until ${time(session.linksEndAt)}`]);
+    let seconds = Math.min(86_400, Math.max(left, 1));
     const link = region(async () => {
         const { url, expiresAt } = await call("POST", "share", { body: { bucket, key, versionId, seconds } });
         return [
             copyField("Link", url),
             h(
                 "p",
-                `Anyone with this link can download the object until ${time(expiresAt)}, as long as your own key can. The menu under your name revokes it.`,
+                `Anyone with this link can download the object until ${time(expiresAt)}, as long as you can. The menu under your name revokes it.`,
             ),
             /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname) &&
                 note(
@@ -73,6 +78,6 @@ export function share(bucket, { key, versionId }) {
     );
     dialog(
         ["Share ", userText(nameOf(key))],
-        [select("Valid for", "life", LIVES, { value: seconds, onchange }), other, link],
+        [select("Valid for", "life", possible, { value: seconds, onchange }), other, link],
     );
 }
