@@ -33,11 +33,11 @@ public static class LdapApi
         OperatorRight.Operate,
         "Detaches a policy, also if its user or group is gone.");
 
-    public static readonly AdminOperation<NoRequest, LdapCheckReport> Check = new(
+    public static readonly AdminOperation<LdapCheckRequest, LdapCheckReport> Check = new(
         "POST /ldap/check",
         "ambry:CheckLdapUsers",
         OperatorRight.Operate,
-        "Tests the directory, updates the groups of its people, and removes those who have left.");
+        "Tests the directory, updates its people, suspends the absent ones, and deletes those absent for 30 days.");
 
     public static readonly AdminOperation<LdapPersonRequest, TextLine> Remove = new(
         "POST /ldap/remove",
@@ -62,14 +62,33 @@ public sealed record LdapMapping(string Dn, bool IsGroup, IReadOnlyList<string> 
 
 /// <param name="Groups">Null in a list.</param>
 public sealed record LdapPerson(
-    string Login, string Dn, IReadOnlyList<string> Policies, IReadOnlyList<string>? Groups = null);
+    string Login, string Dn, IReadOnlyList<string> Policies, IReadOnlyList<string>? Groups = null)
+{
+    /// <summary>Null unless the person is suspended.</summary>
+    public DateTimeOffset? SuspendedAt { get; init; }
+}
 
+/// <param name="Adopt">Takes the entry at each person's DN as that person, whatever its lasting id is.</param>
+public sealed record LdapCheckRequest(bool Adopt = false);
+
+/// <param name="Removed">The people whom this check has suspended.</param>
 /// <param name="Unconfirmed">The people who keep their rights without an answer.</param>
 /// <param name="Fault">The first failure.</param>
-public sealed record LdapCheckReport(int Confirmed, int Removed, int Unconfirmed, string? Fault = null);
+public sealed record LdapCheckReport(int Confirmed, int Removed, int Unconfirmed, string? Fault = null)
+{
+    /// <summary>The suspended people who are back.</summary>
+    public int Resumed { get; init; }
+
+    /// <summary>The suspended people whose keys this check has deleted.</summary>
+    public int Deleted { get; init; }
+
+    /// <summary>Sentences about suspended and unconfirmed people.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}
 
 [JsonSerializable(typeof(LdapPersonRequest))]
 [JsonSerializable(typeof(LdapPolicyRequest))]
 [JsonSerializable(typeof(LdapOverview))]
+[JsonSerializable(typeof(LdapCheckRequest))]
 [JsonSerializable(typeof(LdapCheckReport))]
 internal sealed partial class LdapJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Status;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
@@ -13,8 +14,9 @@ internal static class LdapHandlers
         IamAccount account = await ReadAsync(call, iam);
         IEnumerable<LdapMapping> mappings = account.List<PolicyMapping>().OrderBy(one => one.Label)
             .Select(one => new LdapMapping(one.Dn, one.IsGroup, account.PolicyNames(one)));
-        IEnumerable<LdapPerson> people = new ExternalUsers(iam).ListActive(ExternalIdentity.Ldap)
-            .Select(user => Describe(account, user.Identity)).OrderBy(person => person.Login);
+        IEnumerable<LdapPerson> people = new ExternalUsers(iam).ListChecked()
+            .Select(user => Describe(account, user.Identity) with { SuspendedAt = user.AbsentSince })
+            .OrderBy(person => person.Login);
         return new LdapOverview([.. mappings], [.. people], iam.Ldap?.Fault);
     });
 
@@ -33,13 +35,18 @@ internal static class LdapHandlers
     public static readonly AdminHandler Detach =
         Of(LdapApi.Detach, (call, iam, request) => ChangeAsync(call, iam, request, MappingChange.Detach));
 
-    public static readonly AdminHandler Check = Of(LdapApi.Check, async (call, iam, _) =>
+    public static readonly AdminHandler Check = Of(LdapApi.Check, async (call, iam, request) =>
     {
         // Another gateway may have admitted a person a moment ago.
         await ReadAsync(call, iam);
-        var check = new LdapCheck(iam, LdapMappings.RequireDirectory(iam));
+        var check = new LdapCheck(iam, LdapMappings.RequireDirectory(iam), request.Adopt);
         await check.RunAsync(call.Token);
-        return new LdapCheckReport(check.Confirmed, check.Removed, check.Unconfirmed, check.Fault);
+        return new LdapCheckReport(check.Confirmed, check.Removed, check.Unconfirmed, check.Fault)
+        {
+            Resumed = check.Resumed,
+            Deleted = check.Deleted,
+            Notes = [.. PeopleRules.ListNotes(iam).Prepend(PeopleRules.FindMassLoss(iam)).OfType<string>()],
+        };
     });
 
     public static readonly AdminHandler Remove = Of(LdapApi.Remove, async (call, iam, request) =>

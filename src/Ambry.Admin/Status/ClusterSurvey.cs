@@ -94,6 +94,7 @@ internal sealed class ClusterSurvey(ProcessView view, ProcessReporter reporter, 
             .. CheckRunner.Run("the layout", () => ClusterRules.CheckLayout(layout, tolerance, progress)),
             .. CheckRunner.Run("the tiers", () => TierRules.Check(_tiers)),
             .. CheckRunner.Run("the identities", () => IdentityRules.Check(view.Node.Iam?.Keys.Iam)),
+            .. CheckRunner.Run("the people", () => PeopleRules.Check(view.Node.Iam)),
             .. metadata is null && view.Node.MetadataStore.Store is not null ? [ClusterRules.MetadataUnknown] : None,
         ];
 

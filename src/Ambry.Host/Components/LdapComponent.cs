@@ -43,7 +43,7 @@ internal static class LdapComponent
 
         async ValueTask<int> RunAsync(CancellationToken token)
         {
-            if (isSound && directory.Fault is null && new ExternalUsers(iam).ListActive(ExternalIdentity.Ldap) is [])
+            if (isSound && directory.Fault is null && new ExternalUsers(iam).ListChecked() is [])
             {
                 return 0;
             }
@@ -56,7 +56,7 @@ internal static class LdapComponent
                 WorkerStatus.Fail(fault);
             }
 
-            return check.Removed;
+            return check.Removed + check.Resumed + check.Deleted;
         }
     }
 

@@ -15,6 +15,9 @@ internal enum KeyState
 
     UserDisabled,
 
+    /// <summary>The directory does not show its external user; see <see cref="External.Absence"/>.</summary>
+    Suspended,
+
     /// <summary>This process's configuration lacks the provider of its external user.</summary>
     ProviderMissing,
 

@@ -30,6 +30,7 @@ internal static class KeyStates
     public static KeyState OfOwner(IamDirectory iam, string accountId, IamIdentity? user) =>
         iam.IsDisabled(accountId) ? KeyState.AccountDisabled
         : user is { IsDisabled: true } ? KeyState.UserDisabled
+        : user is ExternalUser { AbsentSince: not null } ? KeyState.Suspended
         : user is ExternalUser { Identity: var identity } && iam.FindAccount(accountId)?.ProviderOf(identity) is null
             ? KeyState.ProviderMissing
         : user is ExternalUser external && iam.Outdated.Contains(external) ? KeyState.Outdated
@@ -45,6 +46,7 @@ internal static class KeyStates
         KeyState.OwnerDeleted => "because the access key's owner is deleted",
         KeyState.AccountDisabled => "because the account is disabled",
         KeyState.UserDisabled => "because the user is disabled",
+        KeyState.Suspended => "because the user is absent from the directory, or disabled there",
         KeyState.ProviderMissing => "because this gateway's configuration lacks the user's identity provider",
         KeyState.Outdated => "because the user has lost rights at its provider, which cannot be stored now",
         KeyState.Blocked => "because this site blocks the access key",

@@ -3,6 +3,7 @@ using System.Collections.ObjectModel;
 using System.Security.Cryptography;
 using System.Text;
 using Ambry.Identity.Iam.Entities;
+using Ambry.Identity.Oidc;
 using Ambry.Identity.Sts;
 
 namespace Ambry.Identity.External;
@@ -37,6 +38,15 @@ internal sealed record ExternalIdentity
 
     /// <summary>Further condition keys, without "jwt:" or "ldap:".</summary>
     public IReadOnlyDictionary<string, string[]> Claims { get; init; } = ReadOnlyDictionary<string, string[]>.Empty;
+
+    /// <summary>The lasting ids of the directory's entry. Only a fresh statement has them.</summary>
+    internal IReadOnlyList<string> EntryIds { get; init; } = [];
+
+    /// <summary>Why a fresh statement cannot confirm that the directory's account is enabled.</summary>
+    internal string? Doubt { get; init; }
+
+    /// <summary>Whether the token of a fresh statement had the policy claim.</summary>
+    internal ClaimState PolicyClaim { get; init; }
 
     internal bool IsLdap => Provider == Ldap;
 

@@ -22,7 +22,7 @@ internal static class IamPrincipals
             UniqueId = identity.Id,
             Policies = [.. PoliciesOf(account, identity), .. GroupPoliciesOf(account, identity)],
             Boundary = identity.BoundaryId is { } boundary ? FindManaged(account, boundary) : null,
-            Tags = identity.Tags.ToDictionary(tag => tag.Key, tag => tag.Value),
+            Tags = (identity is ExternalUser ? [] : identity.Tags).ToDictionary(tag => tag.Key, tag => tag.Value),
         };
         if (identity is ExternalUser user)
         {

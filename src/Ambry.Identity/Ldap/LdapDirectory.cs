@@ -31,31 +31,39 @@ internal sealed class LdapDirectory(
     /// <summary>Why the latest call failed; null after a success.</summary>
     public string? Fault => Volatile.Read(ref _fault);
 
+    /// <summary>The people whose expiry the latest complete check could not read.</summary>
+    public int HiddenExpiries { get; set; }
+
     /// <summary>Returns null for a wrong name or password.</summary>
-    /// <exception cref="QueryException">The address has failed too often.</exception>
+    /// <exception cref="QueryException">The address has failed too often, or there are too many groups.</exception>
     public async Task<ExternalIdentity?> AuthenticateAsync(
-        IPAddress? address, string login, string password, CancellationToken token)
+        IPAddress? address, IPAddress? claimed, string login, string password, CancellationToken token)
     {
         // Directories ignore case and spaces, so these spellings share a counter.
         string attempt = string.Concat(login.Where(char.IsLetterOrDigit)).ToUpperInvariant();
         await EnterAsync(_signIns, token);
         try
         {
-            ExternalIdentity? identity = _limiter.TryBegin(address, attempt, time.GetUtcNow())
+            ExternalIdentity? identity = _limiter.TryBegin(address, attempt, time.GetUtcNow(), claimed)
                 ? await RunAsync(lookup => lookup.Authenticate(login, password), token)
                 : throw new QueryException(
                     QueryErrors.Throttling, "Too many sign-ins have failed. Try again in a minute.");
             if (identity is not null)
             {
-                _limiter.Succeed(address, attempt);
+                _limiter.Succeed(address, attempt, claimed);
             }
 
             return identity;
         }
         catch (IOException)
         {
-            _limiter.Succeed(address, attempt);
+            _limiter.Succeed(address, attempt, claimed);
             throw;
+        }
+        catch (TooManyGroupsException many)
+        {
+            _limiter.Succeed(address, attempt, claimed);
+            throw new QueryException(QueryErrors.InvalidParameterValue, $"The password is right, but {many.Message}.");
         }
         finally
         {
@@ -69,6 +77,10 @@ internal sealed class LdapDirectory(
         try
         {
             return await RunAsync(question, token);
+        }
+        catch (TooManyGroupsException many)
+        {
+            throw new IOException(many.Message, many);
         }
         finally
         {

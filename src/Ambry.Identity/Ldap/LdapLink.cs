@@ -54,17 +54,50 @@ internal sealed class LdapLink : IDisposable
     public void BindAnonymously() => Bind(AuthType.Anonymous, new NetworkCredential());
 
     /// <summary>Null if the entry is missing, hidden, or does not match.</summary>
-    public SearchResultEntry? Read(string dn, string filter, params string[] types) =>
-        Send(new SearchRequest(dn, filter, SearchScope.Base, ["1.1", .. types]), ResultCode.NoSuchObject)
-            .FirstOrDefault();
+    public LdapEntry? Read(string dn, string filter, params string[] types) =>
+        EntriesOf(Send(new(dn, filter, SearchScope.Base, ["1.1", .. types]), ResultCode.NoSuchObject)).FirstOrDefault();
 
-    public SearchResultEntry[] Search(string root, string filter, int countMax, params string[] types) =>
-        Send(new SearchRequest(root, filter, SearchScope.Subtree, ["1.1", .. types]) { SizeLimit = countMax });
+    public LdapEntry[] Search(string root, string filter, int countMax, params string[] types) =>
+        EntriesOf(Send(new(root, filter, SearchScope.Subtree, ["1.1", .. types]) { SizeLimit = countMax }));
 
-    public bool HasAny(string root, string filter) =>
-        Send(new(root, filter, SearchScope.Subtree, "1.1") { SizeLimit = 1 }, ResultCode.SizeLimitExceeded).Length > 0;
+    /// <summary>Returns some of the matching entries.</summary>
+    public LdapEntry[] Sample(string root, string filter, int count, params string[] types) => EntriesOf(Send(
+        new(root, filter, SearchScope.Subtree, ["1.1", .. types]) { SizeLimit = count }, ResultCode.SizeLimitExceeded));
+
+    /// <summary>
+    /// Returns null if there are more entries, or more than the directory gives. It asks for pages (RFC 2696) only when
+    /// one answer is too short, because small directories lack them.
+    /// </summary>
+    public LdapEntry[]? TrySearchAll(string root, string filter, int countMax)
+    {
+        var request = new SearchRequest(root, filter, SearchScope.Subtree, "1.1") { SizeLimit = countMax };
+        SearchResponse response = Send(request, ResultCode.SizeLimitExceeded);
+        if (response.ResultCode == ResultCode.Success)
+        {
+            return EntriesOf(response);
+        }
+
+        var page = new PageResultRequestControl(Math.Max(1, response.Entries.Count)) { IsCritical = false };
+        request.Controls.Add(page);
+        List<LdapEntry> all = [];
+        for (int pages = 0; pages <= countMax && all.Count <= countMax; pages++)
+        {
+            response = Send(request, ResultCode.SizeLimitExceeded);
+            all.AddRange(EntriesOf(response));
+            page.Cookie = response.Controls.OfType<PageResultResponseControl>().FirstOrDefault()?.Cookie ?? [];
+            if (response.ResultCode != ResultCode.Success || page.Cookie is [])
+            {
+                return response.ResultCode == ResultCode.Success && all.Count <= countMax ? [.. all] : null;
+            }
+        }
+
+        return null;
+    }
 
     public void Dispose() => _connection.Dispose();
+
+    private static LdapEntry[] EntriesOf(SearchResponse response) =>
+        [.. response.Entries.Cast<SearchResultEntry>().Select(entry => new LdapEntry(entry))];
 
     private void Bind(AuthType type, NetworkCredential credential)
     {
@@ -73,7 +106,7 @@ internal sealed class LdapLink : IDisposable
         _connection.Bind(credential);
     }
 
-    private SearchResultEntry[] Send(SearchRequest request, ResultCode accepted = ResultCode.Success)
+    private SearchResponse Send(SearchRequest request, ResultCode accepted = ResultCode.Success)
     {
         _onRequest();
         SearchResponse response;
@@ -88,7 +121,7 @@ internal sealed class LdapLink : IDisposable
         }
 
         return response.ResultCode == ResultCode.Success || response.ResultCode == accepted
-            ? [.. response.Entries.Cast<SearchResultEntry>()]
+            ? response
             : throw new InvalidDataException(
                 $"the search in {request.DistinguishedName} ended with {response.ResultCode}");
     }

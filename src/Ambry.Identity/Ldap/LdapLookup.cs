@@ -1,26 +1,34 @@
 using System.DirectoryServices.Protocols;
-using System.Text;
 using Ambry.Identity.External;
+using Ambry.Identity.Iam.Entities;
 
 namespace Ambry.Identity.Ldap;
 
 /// <summary>The store's questions to the directory. Calls block and throw as the link's do. Not thread safe.</summary>
 internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? lookupPassword, DateTimeOffset now)
 {
-    /// <summary>Active Directory's own limit for one answer.</summary>
-    public const int GroupsMax = 1000;
+    /// <summary>Twice the groups with which a person can log on to Windows.</summary>
+    public const int GroupsMax = 2000;
 
     public const int LoginLengthMax = 256;
 
-    private const int AccountDisabledFlag = 2;
+    private const int NamesakesMax = 1000;
+
+    /// <summary>Active Directory's rule for nested groups.</summary>
+    private const string InChain = ":1.2.840.113556.1.4.1941:";
 
     private readonly string _anybody = LdapFilters.ForAnybody(options.UserFilter);
 
     private readonly string[] _types =
     [
-        "userAccountControl", "accountExpires", "nsAccountLock", "pwdAccountLockedTime",
-        .. LdapFilters.ListLogins(options.UserFilter).Select(login => login.Type).Distinct(),
+        .. LdapEntry.Types.Union(
+            LdapFilters.ListLogins(options.UserFilter).Select(login => login.Type), StringComparer.OrdinalIgnoreCase),
     ];
+
+    /// <summary>By the SID of a primary group: it and the groups that contain it.</summary>
+    private readonly Dictionary<string, string[]> _primaryGroups = [];
+
+    private bool _seesUsers;
 
     public void BindLookupAccount()
     {
@@ -35,49 +43,68 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
     }
 
     /// <summary>Returns null for a wrong name or password.</summary>
+    /// <exception cref="TooManyGroupsException">The password is right.</exception>
     public ExternalIdentity? Authenticate(string login, string password)
     {
-        if (FindOnly(login) is not { } entry || !HasPassword(entry, password) || IsDisabled(entry))
+        if (FindOnly(login) is not { } entry || !HasPassword(entry, password) || entry.IsDisabled(now))
         {
             return null;
         }
 
+        // The bind has shown that the account is enabled.
         BindLookupAccount();
-        return Describe(entry, login);
+        return Describe(entry, login) with { Doubt = null };
     }
 
     /// <param name="name">A login name or a DN.</param>
     public ExternalIdentity? FindUser(string name)
     {
         string? dn = DistinguishedNames.TryNormalize(name);
-        SearchResultEntry? entry = dn is null ? FindOnly(name) : ReadWithin(options.UserBases, dn, _anybody);
-        return entry is null || IsDisabled(entry) ? null : Describe(entry, dn is null ? name : null);
+        LdapEntry? entry = dn is null ? FindOnly(name) : ReadWithin(options.UserBases, dn, _anybody);
+        return entry is null || entry.IsDisabled(now) ? null : Describe(entry, dn is null ? name : null);
     }
 
     /// <summary>Returns the directory's spelling of an entry's DN; null if the bases hold no such entry.</summary>
     public string? FindDn(string name, bool isGroup)
     {
-        SearchResultEntry? entry = DistinguishedNames.TryNormalize(name) is { } dn
+        LdapEntry? entry = DistinguishedNames.TryNormalize(name) is { } dn
             ? ReadWithin(isGroup ? options.GroupBases : options.UserBases, dn, LdapFilters.Any)
             : isGroup ? null : FindOnly(name);
-        return entry is null ? null : DnOf(entry);
+        return entry?.Dn;
     }
 
-    /// <summary>Returns a known person's present state, and null only if the person has certainly left.</summary>
-    public ExternalIdentity? Review(string dn, string login)
+    /// <summary>Looks for a known person at its DN, and then by its lasting id.</summary>
+    /// <param name="adopts">Whether the entry at the DN counts as the person, unless the id is found elsewhere.</param>
+    public LdapReview Review(ExternalUser user, bool adopts)
     {
-        if (!options.UserBases.Any(root => DistinguishedNames.IsWithin(dn, root)))
+        (string dn, string login) = (user.Identity.Subject, user.Identity.Login);
+        LdapEntry? atDn = link.Read(dn, $"(|{LdapFilters.Fill(options.UserFilter, login)}{_anybody})", _types);
+        LdapEntry? entry = atDn is not null && user.MayBeEntry(atDn.Ids) ? atDn : null;
+        bool isSearched = entry is not null || TryFindById(user.EntryId, out entry);
+        entry ??= adopts && isSearched ? atDn : null;
+        if (entry is null)
         {
-            throw new InvalidDataException("the entry lies outside the configured bases of users");
+            RequireUsers();
+            Absence why = !isSearched ? Absence.Unsearched
+                : atDn is null ? Absence.Gone
+                : user.IsOtherEntry(atDn.Ids) ? Absence.Replaced
+                : atDn.IsDisabled(now) ? Absence.Disabled
+                : Absence.Unproven;
+            return new LdapReview.Absent(why, []);
         }
 
-        if (link.Read(dn, $"(|{LdapFilters.Fill(options.UserFilter, login)}{_anybody})", _types) is { } entry)
+        if (entry.IsDisabled(now))
         {
-            return IsDisabled(entry) ? null : Describe(entry, login);
+            return new LdapReview.Absent(Absence.Disabled, entry.Ids);
         }
 
-        RequireUsers();
-        return null;
+        ExternalIdentity stated = IsWithin(options.UserBases, entry.Dn)
+            ? Describe(entry, login)
+            : throw new InvalidDataException("the entry lies outside the configured bases of users");
+
+        // The directory may take spellings of a DN as equal that the store keeps apart.
+        bool isRespelt = entry == atDn && stated.Key != user.Identity.Key;
+        return new LdapReview.Present(isRespelt ? stated with { Subject = dn } : stated, entry.HidesExpiry);
     }
 
     /// <summary>Throws unless all bases exist and the filters work.</summary>
@@ -88,30 +115,52 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
         return true;
     }
 
-    private static string DnOf(SearchResultEntry entry) => DistinguishedNames.TryNormalize(entry.DistinguishedName)
-        ?? throw new InvalidDataException("the directory has returned a malformed or overlong DN");
+    private static bool IsWithin(IReadOnlyList<string> roots, string dn) =>
+        roots.Any(root => DistinguishedNames.IsWithin(dn, root));
 
-    private static IEnumerable<string> TextsOf(SearchResultEntry entry, string type) =>
-        entry.Attributes[type]?.GetValues(typeof(byte[])).Select(one => Encoding.UTF8.GetString((byte[])one)) ?? [];
-
-    private static long NumberOf(SearchResultEntry entry, string type) =>
-        long.TryParse(TextsOf(entry, type).FirstOrDefault(), out long number) ? number : 0;
-
-    /// <summary>A wrong filter or a lookup account without rights makes everybody look absent.</summary>
-    private void RequireUsers()
-    {
-        bool[] found = [.. options.UserBases.Select(root => link.HasAny(root, _anybody))];
-        if (!found.Contains(true))
-        {
-            throw new InvalidDataException("the lookup account finds nobody with the filter and bases of users");
-        }
-    }
-
-    private bool HasPassword(SearchResultEntry entry, string password)
+    /// <summary>Returns false if the directory refuses the search, as some do without an index.</summary>
+    private bool TryFindById(string? id, out LdapEntry? entry)
     {
         try
         {
-            return link.TryBind(entry.DistinguishedName, password);
+            entry = id is null ? null : options.UserBases
+                .SelectMany(root => link.Search(root, $"(&{LdapEntry.FilterOf(id)}{_anybody})", NamesakesMax, _types))
+                .FirstOrDefault(found => found.Ids.Contains(id));
+            return true;
+        }
+        catch (InvalidDataException)
+        {
+            entry = null;
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// A wrong filter or a lookup account without rights makes everybody look absent. Such an account often still sees
+    /// itself.
+    /// </summary>
+    private void RequireUsers()
+    {
+        _seesUsers = _seesUsers || options.UserBases.SelectMany(root => link.Sample(root, _anybody, 2, _types))
+            .ToArray().Any(entry => !IsLookupAccount(entry));
+        if (!_seesUsers)
+        {
+            throw new InvalidDataException("the lookup account finds nobody else with the filter and bases of users");
+        }
+    }
+
+    /// <summary>Active Directory also takes NAME@DOMAIN and DOMAIN\NAME for a bind.</summary>
+    private bool IsLookupAccount(LdapEntry entry) => options.BindDn is { } name
+        && (DistinguishedNames.TryNormalize(name) is { } dn
+            ? dn.Equals(entry.Dn, StringComparison.OrdinalIgnoreCase)
+            : entry.TextsOf("sAMAccountName")
+                .Contains(name.Split('@')[0].Split('\\')[^1], StringComparer.OrdinalIgnoreCase));
+
+    private bool HasPassword(LdapEntry entry, string password)
+    {
+        try
+        {
+            return link.TryBind(entry.RawDn, password);
         }
         catch (DirectoryOperationException)
         {
@@ -120,21 +169,14 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
         }
     }
 
-    /// <summary>A lock after wrong passwords does not count, because a stranger can cause it.</summary>
-    private bool IsDisabled(SearchResultEntry entry) =>
-        (NumberOf(entry, "userAccountControl") & AccountDisabledFlag) != 0
-        || (NumberOf(entry, "accountExpires") is > 0 and var end && end < now.ToFileTime())
-        || TextsOf(entry, "nsAccountLock").Contains("true", StringComparer.OrdinalIgnoreCase)
-        || TextsOf(entry, "pwdAccountLockedTime").Contains("000001010000Z");
-
-    private SearchResultEntry? ReadWithin(IReadOnlyList<string> roots, string dn, string filter) =>
-        roots.Any(root => DistinguishedNames.IsWithin(dn, root)) ? link.Read(dn, filter, _types) : null;
+    private LdapEntry? ReadWithin(IReadOnlyList<string> roots, string dn, string filter) =>
+        IsWithin(roots, dn) ? link.Read(dn, filter, _types) : null;
 
     /// <summary>A name that several entries share belongs to none.</summary>
-    private SearchResultEntry? FindOnly(string login) => login.Length is > 0 and <= LoginLengthMax
+    private LdapEntry? FindOnly(string login) => login.Length is > 0 and <= LoginLengthMax
         && options.UserBases
-            .SelectMany(root => link.Search(root, LdapFilters.Fill(options.UserFilter, login), GroupsMax, _types))
-            .DistinctBy(DnOf).ToArray() is [var only]
+            .SelectMany(root => link.Search(root, LdapFilters.Fill(options.UserFilter, login), NamesakesMax, _types))
+            .DistinctBy(entry => entry.Dn).ToArray() is [var only]
             ? only
             : null;
 
@@ -143,25 +185,55 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
     /// group that lists names exactly.
     /// </summary>
     /// <param name="known">A name that has led to this entry alone.</param>
-    private ExternalIdentity Describe(SearchResultEntry entry, string? known)
+    private ExternalIdentity Describe(LdapEntry entry, string? known)
     {
         IEnumerable<string> logins =
             from item in LdapFilters.ListLogins(options.UserFilter)
-            from text in TextsOf(entry, item.Type)
+            from text in entry.TextsOf(item.Type)
             where text.Length > item.Before.Length + item.After.Length
                 && text.StartsWith(item.Before, StringComparison.OrdinalIgnoreCase)
                 && text.EndsWith(item.After, StringComparison.OrdinalIgnoreCase)
             select text[item.Before.Length..^item.After.Length];
-        string dn = DnOf(entry);
-        string login = logins.FirstOrDefault(name => name == known || (FindOnly(name) is { } one && DnOf(one) == dn))
+        string dn = entry.Dn;
+        string login = logins.FirstOrDefault(name => name == known || FindOnly(name)?.Dn == dn)
             ?? throw new InvalidDataException($"the lookup account can read no unique login name of {dn}");
-        return ExternalIdentity.OfLdap(dn, login, ListGroups(login, entry.DistinguishedName));
+        return ExternalIdentity.OfLdap(dn, login, [.. ListGroups(login, entry.RawDn), .. ListPrimaryGroups(entry)]) with
+        {
+            EntryIds = entry.Ids,
+            Doubt = entry.HidesState
+                ? "the lookup account cannot read userAccountControl; let it read the account restrictions of users"
+                : null,
+        };
+    }
+
+    private string[] ListPrimaryGroups(LdapEntry person)
+    {
+        if (options.GroupBases is [] || person.PrimaryGroup is not { } sid)
+        {
+            return [];
+        }
+
+        if (!_primaryGroups.TryGetValue(sid, out string[]? groups))
+        {
+            LdapEntry? own = link.Read($"<SID={sid}>", LdapFilters.Any);
+            bool nests = own is not null && options.GroupFilter!.Contains(InChain, StringComparison.Ordinal);
+            groups = _primaryGroups[sid] =
+            [
+                .. own is not null && IsWithin(options.GroupBases, own.Dn) ? [own.Dn] : (string[])[],
+                .. nests ? ListGroups(login: "-", own!.RawDn) : [],
+            ];
+        }
+
+        return groups;
     }
 
     private string[] ListGroups(string login, string dn) =>
     [
         .. options.GroupBases
-            .SelectMany(root => link.Search(root, LdapFilters.Fill(options.GroupFilter!, login, dn), GroupsMax))
-            .Select(DnOf),
+            .SelectMany(root => link.TrySearchAll(root, LdapFilters.Fill(options.GroupFilter!, login, dn), GroupsMax)
+                ?? throw new TooManyGroupsException(
+                    $"{login} has more than {GroupsMax} groups in {root}, or more than the directory's size limit for "
+                    + "the lookup account (SizeLimitExceeded)"))
+            .Select(group => group.Dn),
     ];
 }

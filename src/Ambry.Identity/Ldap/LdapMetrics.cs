@@ -11,7 +11,9 @@ internal sealed class LdapMetrics(Meter meter)
         "ambry.ldap.sign_ins", "{attempt}", "Sign-ins by LDAP: accepted, refused, limited or failed.");
 
     private readonly Counter<long> _checks = meter.CreateCounter<long>(
-        "ambry.ldap.checks", "{person}", "Checks of people against the directory: confirmed, removed or failed.");
+        "ambry.ldap.checks",
+        "{person}",
+        "Checks of people against the directory: confirmed, removed (suspended), resumed, deleted or failed.");
 
     public void CountSignIn(string result) => _signIns.Add(1, new KeyValuePair<string, object?>("result", result));
 

@@ -56,7 +56,7 @@ internal sealed class LdapSessions(LdapDirectory directory, ExternalSessions ses
 
         try
         {
-            return await directory.AuthenticateAsync(call.Address, login, password, call.Aborted)
+            return await directory.AuthenticateAsync(call.Address, call.ClaimedAddress, login, password, call.Aborted)
                 ?? throw new QueryException(QueryErrors.InvalidParameterValue, WrongPassword);
         }
         catch (IOException)

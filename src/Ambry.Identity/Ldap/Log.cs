@@ -14,4 +14,10 @@ internal static partial class Log
 
     [LoggerMessage(7602, LogLevel.Information, "{Dn} has left the LDAP directory; its sessions and keys are removed")]
     public static partial void PersonRemoved(ILogger logger, PlainText dn);
+
+    [LoggerMessage(7603, LogLevel.Information, "{Dn} is absent from the LDAP directory; its keys are suspended")]
+    public static partial void PersonSuspended(ILogger logger, PlainText dn);
+
+    [LoggerMessage(7604, LogLevel.Information, "{Dn} is back in the LDAP directory; its keys work again")]
+    public static partial void PersonResumed(ILogger logger, PlainText dn);
 }

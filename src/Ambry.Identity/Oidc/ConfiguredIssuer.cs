@@ -10,11 +10,14 @@ namespace Ambry.Identity.Oidc;
 internal sealed class ConfiguredIssuer(
     OpenIdProvider settings, IssuerDocuments documents, TimeProvider time, ILogger logger)
 {
+    /// <summary>Some of its tokens name the issuer without a scheme.</summary>
+    private const string Google = "accounts.google.com";
+
     /// <summary>These differ at every sign-in, and would make each one a write.</summary>
     private static readonly string[] OfOneSignIn =
         ["auth_time", "sid", "session_state", "rat", "aio", "rh", "uti", "origin_jti", "event_id", "rt_hash"];
 
-    private static readonly string[] LoginClaims = ["preferred_username", "email", "sub"];
+    private static readonly string[] LoginClaims = ["preferred_username", "email", "upn", "sub"];
 
     private readonly IssuerKeys _keys = new(documents, time, logger);
 
@@ -43,19 +46,25 @@ internal sealed class ConfiguredIssuer(
 
         // The tenants of a large provider share its keys.
         Discovery discovery = documents.Latest!;
-        if (token.Issuer != discovery.Issuer && token.Issuer != settings.Issuer)
+        if (token.Issuer != discovery.Issuer && token.Issuer != settings.Issuer
+            && (token.Issuer, discovery.Issuer) != (Google, $"https://{Google}"))
         {
             throw WebToken.Invalid($"The token's issuer is {token.Issuer}, but the provider's is {discovery.Issuer}.");
         }
 
         Dictionary<string, string[]> claims = WebClaims.Flatten(token.Claims, settings.ClientId);
-        if (settings.ReadsUserInfo
-            && (await FindClaimsAsync(discovery, call))?.TryAddTo(claims, token.Subject, settings.ClientId) != true)
+        UserClaims? user = settings.ReadsUserInfo ? await FindClaimsAsync(discovery, call) : null;
+        if (settings.ReadsUserInfo && user?.TryAddTo(claims, token.Subject, settings.ClientId) != true)
         {
             throw WebToken.Invalid("The provider has no UserInfo of the token's subject for this access token.");
         }
 
-        return ToIdentity(settings, settings.Issuer ?? discovery.Issuer, token.Subject, claims);
+        return ToIdentity(settings, settings.Issuer ?? discovery.Issuer, token.Subject, claims) with
+        {
+            PolicyClaim = settings.RolePolicies is []
+                ? PolicyClaims.StateOf(settings.Claim, token.Claims, user?.Document ?? default)
+                : ClaimState.Stated,
+        };
     }
 
     /// <param name="claims">Verified and flattened.</param>
@@ -65,6 +74,13 @@ internal sealed class ConfiguredIssuer(
         // With case, unlike condition keys: a claim "Policy" that users can set must name no policy.
         var exact = new SortedDictionary<string, string[]>(claims, StringComparer.Ordinal);
         Array.ForEach(OfOneSignIn, name => exact.Remove(name));
+
+        // Authentik sends the image itself.
+        if (ValuesOf("picture") is [var picture] && picture.StartsWith("data:", StringComparison.Ordinal))
+        {
+            exact.Remove("picture");
+        }
+
         IEnumerable<string> policies = ValuesOf(settings.Claim).SelectMany(
             text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
         return new ExternalIdentity
@@ -83,7 +99,7 @@ internal sealed class ConfiguredIssuer(
     /// <summary>A failure refuses the sign-in, because the missing claims may name a policy with a Deny.</summary>
     private async Task<UserClaims?> FindClaimsAsync(Discovery discovery, QueryCall call)
     {
-        string accessToken = call.Parameters.Required("WebIdentityAccessToken", 1, WebToken.LengthMax);
+        string accessToken = call.Parameters.Required("WebIdentityAccessToken", 1, WebToken.ConfiguredLengthMax);
         try
         {
             return await documents.FindClaimsAsync(discovery, accessToken.Trim(), call.Aborted);

@@ -12,7 +12,11 @@ namespace Ambry.Identity.Oidc;
 /// </summary>
 internal sealed class WebToken
 {
+    /// <summary>AWS's limit.</summary>
     public const int LengthMax = 20_000;
+
+    /// <summary>For a configured provider. Keycloak and Authentik send any number of groups.</summary>
+    public const int ConfiguredLengthMax = 100_000;
 
     /// <summary>The difference between the provider's clock and the gateway's that is tolerated.</summary>
     public static readonly TimeSpan Leeway = TimeSpan.FromMinutes(1);

@@ -15,7 +15,7 @@ internal sealed class OpenIdSessions(IReadOnlyList<ConfiguredIssuer> issuers, Ex
     /// <param name="parameter">The name of the token's parameter.</param>
     public async ValueTask<QueryResult?> AssumeAsync(QueryCall call, string parameter)
     {
-        var token = WebToken.Parse(call.Parameters.Required(parameter, 4, WebToken.LengthMax));
+        var token = WebToken.Parse(call.Parameters.Required(parameter, 4, WebToken.ConfiguredLengthMax));
         ConfiguredIssuer issuer = Choose(call.Parameters["RoleArn"], token);
         ExternalIdentity identity = await issuer.IdentifyAsync(token, call);
         long now = call.Now.ToUnixTimeSeconds();

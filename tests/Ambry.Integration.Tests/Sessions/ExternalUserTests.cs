@@ -1,9 +1,14 @@
+using Ambry.Admin.Status;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.External;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Iam.Entities;
 using Ambry.Identity.Oidc;
 using Ambry.Identity.Query;
+using Ambry.Identity.Secrets;
+using Ambry.Identity.Sts;
+using Ambry.S3.Auth;
+using Ambry.S3.Requests;
 
 namespace Ambry.Integration.Tests.Sessions;
 
@@ -56,10 +61,111 @@ public sealed class ExternalUserTests : WebIdentityWorld
         (await SignInAsync($"'sid':'2',{Writer},'iat':{now - 8}")).Succeeded();
         (Ann.Revision, await PutAsync(key)).ShouldBe((0L, "200"));
 
-        (await SignInAsync($"'iat':{now}")).ShouldFail("400 InvalidParameterValue", "No policy");
+        (await SignInAsync($"'preferred_username':'anna','iat':{now}"))
+            .ShouldFail("400 InvalidParameterValue", "No policy");
         (await SignInAsync($"{Writer},'iat':{now - 8}")).Status.ShouldBe(400);
 
         (await PutAsync(session), await PutAsync(key)).ShouldBe((Denied, Denied));
+    }
+
+    [Theory]
+    [InlineData("'typ':'Bearer','scope':'openid groups'", "'typ':'Bearer','scope':'openid'", "200")]
+    [InlineData("'typ':'Bearer','scope':'openid'", "'typ':'ID'", "200")]
+    [InlineData("'email':'a@b.test'", "'acr':'1'", "200")]
+    [InlineData("'scp':'a b'", "'scp':'b a'", Denied)]
+    [InlineData("'typ':'Bearer'", "'typ':'ID','policy':[]", Denied)]
+    public async Task An_absent_claim_is_empty_only_in_a_token_of_the_same_type_and_scopes(
+        string first, string second, string expected)
+    {
+        (await SignInAsync($"'policy':['readwrite'],{first}")).Succeeded();
+        Keys key = await CreateKeyAsync();
+
+        (await SignInAsync(second)).ShouldFail("400 InvalidParameterValue", "claim policy");
+
+        (await PutAsync(key)).ShouldBe(expected);
+    }
+
+    [Theory]
+    [InlineData("'_claim_names':{'groups':'src1'},'_claim_sources':{'src1':{'endpoint':'https://graph.test'}}")]
+    [InlineData("'hasgroups':true")]
+    public async Task An_overage_changes_nothing_and_the_status_names_it(string overage)
+    {
+        _own = await StartGatewayAsync(null, Configured with { Claim = "groups" });
+        (await SignInAsync("'groups':['readwrite']")).Succeeded();
+        Keys key = await CreateKeyAsync();
+
+        (await SignInAsync($"'groups':null,{overage}")).ShouldFail("400 InvalidParameterValue", "200 groups");
+
+        (await PutAsync(key)).ShouldBe("200");
+        PeopleRules.Check(_own.Iam).ShouldHaveSingleItem().Problem.ShouldContain(Ann.Identity.FullName);
+        (await SignInAsync("'groups':['readwrite']")).Succeeded();
+        PeopleRules.Check(_own.Iam).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_refusal_names_the_claim_and_its_values()
+    {
+        (await SignInAsync("'policy':['/readwrite']")).ShouldFail("400 InvalidParameterValue", "has '/readwrite'");
+        (await SignInAsync("'groups':['readwrite']")).ShouldFail("400 InvalidParameterValue", "'groups'");
+    }
+
+    [Fact]
+    public async Task Keys_return_at_the_first_sign_in_through_a_client_that_is_registered_anew()
+    {
+        (await SignInAsync(Writer)).Succeeded();
+        Keys key = await CreateKeyAsync();
+        var renewed = new OpenIdProvider("new", Configured.ConfigUrl, "renewed");
+        _own = await StartGatewayAsync(null, renewed);
+        (await PutAsync(key)).ShouldBe(Unknown);
+
+        (await SignInAsync($"{Writer},'aud':'renewed'")).Succeeded();
+
+        (await PutAsync(key)).ShouldBe("200");
+        RootAccount.List<ExternalUser>().ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task A_token_with_a_thousand_groups_and_a_picture_gives_a_session_and_a_link()
+    {
+        var random = new Random(1);
+        string groups = string.Concat(Enumerable.Range(0, 1000).Select(_ => $"'/unit/{random.NextInt64():x}',"));
+        string picture = $"'picture':'data:image/png;base64,{new string('A', 30_000)}'";
+
+        Keys session = (await SignInAsync($"'policy':[{groups}'readwrite'],{picture}")).Keys;
+
+        (await PutAsync(session), await OpenAsync(await ShareAsync(session))).ShouldBe(("200", "200"));
+        Ann.Identity.Claims.Keys.ShouldNotContain("picture");
+    }
+
+    [Fact]
+    public async Task A_link_outlasts_its_sign_in_and_a_later_sign_in_revokes_all()
+    {
+        string link = await ShareAsync((await SignInAsync(Writer)).Keys);
+        Time.Advance(TimeSpan.FromDays(6.9));
+        (await OpenAsync(link)).ShouldBe("200");
+
+        Keys later = (await SignInAsync(Writer)).Keys;
+        await (await LinksOfAsync(later)).RevokeAllAsync(default);
+
+        (await OpenAsync(link), await OpenAsync(await ShareAsync(later))).ShouldBe((Invalid, "200"));
+    }
+
+    [Fact]
+    public async Task A_link_ends_with_the_life_of_keys_and_for_good_with_its_revoked_session()
+    {
+        _own = await StartGatewayAsync(null, Configured with { KeyLife = TimeSpan.FromDays(5) });
+        Keys[] sessions = [(await SignInAsync(Writer)).Keys, (await SignInAsync(Writer)).Keys];
+        string[] links = [await ShareAsync(sessions[0]), await ShareAsync(sessions[1])];
+        var store = new SessionStore(Settings, SecretSeal.None);
+        await store.RevokeAsync(sessions[0].AccessKey, Time.GetUtcNow(), default);
+
+        Time.Advance(TimeSpan.FromDays(4));
+        await store.RevokeAsync("another", Time.GetUtcNow(), default);
+        await _own.FollowAsync();
+        (await OpenAsync(links[0]), await OpenAsync(links[1])).ShouldBe((Invalid, "200"));
+
+        Time.Advance(TimeSpan.FromDays(2));
+        (await OpenAsync(links[1])).ShouldBe("400 ExpiredToken");
     }
 
     [Fact]
@@ -182,6 +288,18 @@ public sealed class ExternalUserTests : WebIdentityWorld
         (await _own.CallAsync(session, "sts", "AssumeRole", $"RoleArn={RoleArn("next")}", "RoleSessionName=on")).Keys;
 
     private Task<string> PutAsync(Keys keys, TestGateway? at = null) => (at ?? _own).S3Async(keys, "PUT /bucket/y");
+
+    private async Task<ShareLinks> LinksOfAsync(Keys maker) => new(
+        _own.SessionKeys,
+        _own.Iam.Keys.Iam,
+        (await _own.Credentials.FindAsync(maker.AccessKey, maker.Token, default))!,
+        Time.GetUtcNow());
+
+    private async Task<string> ShareAsync(Keys maker) => (await (await LinksOfAsync(maker))
+        .CreateAsync(new UnsignedRequest("GET", _own.Host, "bucket/x"), 604_800, "us-east-1", default)).Target;
+
+    private async Task<string> OpenAsync(string link) =>
+        (await _own.SendAsync(new S3Request("GET", link, _own.Host, new S3Headers()))).Outcome;
 
     private async Task<Keys> CreateKeyAsync()
     {

@@ -16,6 +16,11 @@ internal static class LdapCommand
 
     private static readonly Option<string> Group = new("--group") { Description = "A group.", HelpName = "DN" };
 
+    private static readonly Option<bool> Adopt = new("--adopt")
+    {
+        Description = "After the directory was rebuilt: give each person's keys to the entry that now has the DN.",
+    };
+
     [TopLevelVerb("ldap")]
     public static Command Create(ControlStreams io) => new("ldap", "The people and groups of an LDAP directory.")
     {
@@ -23,7 +28,7 @@ internal static class LdapCommand
         Change(io, "detach", "Take a policy from a user or group.", LdapApi.Detach),
         Verb(io, new("list", "List the attached policies, and the people who have signed in."), ListAsync),
         Verb(io, new("find", "Ask the directory for a person's groups, and show the policies.") { Person }, FindAsync),
-        Verb(io, new("check", "Test the directory, and remove the people who have left; 1 for a fault."), CheckAsync),
+        Verb(io, new("check", "Test the directory, and suspend absent people; 1 for a fault.") { Adopt }, CheckAsync),
         Verb(io, new("remove", "End a person's sessions and delete the person's keys.") { Person }, RemoveAsync),
     };
 
@@ -58,7 +63,8 @@ internal static class LdapCommand
         await run.PrintAsync(all.Mappings
             .Select(one => $"{(one.IsGroup ? "group" : "user")} {one.Dn}: {Join(one.Policies)}")
             .DefaultIfEmpty("No policy is attached.")
-            .Concat(all.People.Select(person => $"signed in: {Describe(person)}")));
+            .Concat(all.People.Select(
+                one => $"{(one.SuspendedAt is null ? "signed in" : "suspended")}: {Describe(one)}")));
         run.Io.Result.Set("mappings", all.Mappings);
         run.Io.Result.Set("people", all.People);
         return 0;
@@ -74,9 +80,13 @@ internal static class LdapCommand
 
     private static async Task<int> CheckAsync(Run run)
     {
-        var (check, _) = await run.Target.CallAsync(LdapApi.Check, new(), run.Token);
+        var (check, _) = await run.Target.CallAsync(LdapApi.Check, new(run.Parsed.GetValue(Adopt)), run.Token);
         await run.PrintAsync(
-            [$"{check.Confirmed} confirmed, {check.Removed} removed, {check.Unconfirmed} unconfirmed"]);
+        [
+            $"{check.Confirmed} confirmed, {check.Removed} removed, {check.Unconfirmed} unconfirmed",
+            .. check.Resumed + check.Deleted > 0 ? [$"{check.Resumed} resumed, {check.Deleted} deleted"] : (string[])[],
+            .. check.Notes ?? [],
+        ]);
         if (check.Fault is not null)
         {
             await run.Target.FailAsync(check.Fault);

@@ -25,9 +25,10 @@ async function find() {
 }
 
 async function check() {
-    const { confirmed, removed, unconfirmed, fault } = await admin(CHECK);
-    const counts = `${confirmed} confirmed, ${removed} removed, ${unconfirmed} unconfirmed.`;
-    if (fault) await dialog("The check is incomplete", [h("p", counts), h("p", userText(fault))]);
+    const { confirmed, removed, unconfirmed, fault, notes = [] } = await admin(CHECK);
+    const counts = `${confirmed} confirmed, ${removed} suspended, ${unconfirmed} unconfirmed.`;
+    const texts = [counts, fault, ...notes].filter(Boolean).map((text) => h("p", userText(text)));
+    if (texts.length > 1) await dialog(fault ? "The check is incomplete" : "The check is done", texts);
     else notify(counts);
     reload();
 }
