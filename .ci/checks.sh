@@ -21,7 +21,7 @@ drives      1.5   55    shared  the start on MinIO's drives, imports
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
-ldap        0.5   3     shared  LDAP, external users
+ldap        0.5   6     shared  LDAP, external users
 published   0.2   1     shared  the access to the admin listener and the handle API
 rejections  -     12    shared  the delivery of events, purges and versions
 cluster     -     5     shared  the router, the metadata client
@@ -158,11 +158,12 @@ run_samples() {
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/suites/{earlier,everyday,published,ldap,people,miniosdks,release4}.sh compat-tests/lib/releases.sh \
+    compat-tests/suites/{earlier,everyday,published,ldap,domain,people,miniosdks,release4}.sh compat-tests/lib/releases.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
       compat-tests/{behaviour,differential,disks,import,feed,mixed,pages,sites,releases} compat-tests/packages/{compose,maintenance}.py \
-      compat-tests/suites/{inventory,scan,scan_boot,ldap,people,miniosdks}_suite.py compat-tests/lib
+      compat-tests/suites/{inventory,scan,scan_boot,ldap,leavers,domain,people,miniosdks}_suite.py \
+      compat-tests/suites/directory_store.py compat-tests/lib
 }
 
 alert_rules() { promtool check config tools/monitoring/prometheus.yml && promtool test rules tools/monitoring/alerts.test.yml; }
@@ -249,7 +250,10 @@ run_proxies() { PATH=$programs/proxies/bin:$PATH suites proxies --suite proxies;
 
 run_published() { PATH=$PATH:$programs/proxies/bin suites published --suite published; }
 
-run_ldap() { suites ldap --suite ldap --suite people; }
+run_ldap() {
+  suites ldap --suite ldap --suite people
+  ! is_long || suites domain --suite domain
+}
 
 run_scan() { suites scan --suite scan; }
 

@@ -19,6 +19,13 @@ MANAGER, LOOKUP = f"cn=manager,{SUFFIX}", f"cn=lookup,{SUFFIX}"
 # Two more lookup accounts: one sees the units but no person, and one gets a single entry of each answer.
 BLIND, LIMITED = f"cn=blind,{SUFFIX}", f"cn=limited,{SUFFIX}"
 
+# Two that a test may add among the people: one sees only itself, and one sees no lasting id.
+LONELY, NAIVE = f"uid=lonely,{PEOPLE}", f"uid=naive,{PEOPLE}"
+
+# Attributes of FreeIPA and Authentik, under the number that RFC 5612 reserves for examples.
+FOREIGN = [f"attributetype ( 1.3.6.1.4.1.32473.{number} NAME '{name}' SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 )"
+           for number, name in enumerate(["nsAccountLock", "krbPrincipalExpiration", "ak-active"])]
+
 # Debian's package may be installed or only unpacked.
 PROGRAM = Path(shutil.which("slapd") or "/usr/sbin/slapd").resolve()
 TREE = PROGRAM.parents[2]
@@ -49,6 +56,11 @@ def group(name, *members):
 
 def deletion(dn):
     return entry(dn, changetype="delete")
+
+
+def move(dn, to):
+    name, parent = to.split(",", 1)
+    return entry(dn, changetype="modrdn", newrdn=name, deleteoldrdn="1", newsuperior=parent)
 
 
 def replacement(dn, name, *values):
@@ -96,9 +108,13 @@ class Slapd:
                             "-out", self.certificate], cwd=self.folder, check=True, capture_output=True)
             lines += [f"TLSCertificateFile {self.certificate}", f"TLSCertificateKeyFile {self.folder}/private.key"]
         # Like Active Directory, it lets a name without a password bind as anonymous.
-        lines += ["allow bind_anon_dn", f"modulepath {TREE}/usr/lib/ldap", "moduleload back_mdb", "database mdb", "dbnosync",
-                  f"suffix {SUFFIX}", f"rootdn {MANAGER}", "rootpw manager-password", f"directory {self.folder}/data",
-                  f'limits dn.exact="{LIMITED}" size=1', "access to attrs=userPassword by * auth",
+        lines += [*FOREIGN, "allow bind_anon_dn", f"modulepath {TREE}/usr/lib/ldap", "moduleload back_mdb", "moduleload ppolicy",
+                  "database mdb", "dbnosync", f"suffix {SUFFIX}", f"rootdn {MANAGER}", "rootpw manager-password",
+                  f"directory {self.folder}/data", f'limits dn.exact="{LIMITED}" size=1',
+                  # Like Active Directory, it gives more than 1,000 entries only in pages.
+                  "limits * size=1000 size.prtotal=unlimited", "access to attrs=userPassword by * auth",
+                  f'access to attrs=entryUUID by dn.exact="{NAIVE}" none by * break',
+                  f'access to filter=(objectClass=person) by self read by dn.exact="{LONELY}" none by * break',
                   f'access to filter=(objectClass=person) by dn.exact="{BLIND}" none by * read', "access to * by * read"]
         (self.folder / "slapd.conf").write_text("\n".join(lines) + "\n")
 

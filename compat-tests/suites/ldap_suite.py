@@ -2,61 +2,20 @@
 
     ldap_suite.py AMBRY AMBRYCTL
 """
-import json
 import signal
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
-from urllib.parse import urlencode
 
 import slapd
 from checks import check, long_check, run
-from directory import ALICE, BOB, DEV, INTERNS, JANE, MORE, SERVER, create_policies, sign_in
+from directory import ALICE, BOB, DEV, INTERNS, JANE, MORE, SERVER, create_policies
+from directory_store import DirectoryStore
 from ports import hold_port
 from starts import eventually
-from stores import ROOT, Program, send
+from stores import ROOT, Program
 
-AMBRY, AMBRYCTL = sys.argv[1:]
-TOKEN, ADMIN = "the-token-of-the-operator-for-tests", f"127.0.0.1:{hold_port()}"
 BOBS_KEY = ("bobs", "bobs-secret")
-
-
-def start(own=None, data="data", **changed):
-    """Restarts the store with other values of MinIO's variables."""
-    s3.stop()
-    variables = SERVER | directory.variables | {f"MINIO_IDENTITY_LDAP_{name}": value for name, value in changed.items()}
-    variables |= {"AMBRY_ADMIN_TOKEN": TOKEN, "AMBRY_LDAP_CHECK_INTERVAL": "1d"} | (own or {})
-    s3.launch(["server", data, "--address", f"127.0.0.1:{s3.port}", "--console-address", ADMIN], variables, s3.folder)
-    assert s3.serves(s3.url), s3.log.read_text()
-
-
-def admin(route, **query):
-    method, path = route.split()
-    status, _, text = send(f"http://{ADMIN}{path}?{urlencode(query)}", method, headers={"Authorization": f"Bearer {TOKEN}"})
-    assert status == 200, text
-    return json.loads(text) if text.startswith("{") else text
-
-
-def ctl(*words, code=0):
-    actual, text = s3.run([AMBRYCTL, *words, "--admin", ADMIN, "--token", TOKEN])
-    assert actual == code, text
-    return text
-
-
-def outcome(name, password=None):
-    return sign_in(s3, name, password)[0].outcome
-
-
-def session(name):
-    step, keys = sign_in(s3, name)
-    assert keys, (step, s3.log.read_text())
-    return keys
-
-
-def may_write(keys, folder="team"):
-    status = s3.send("PUT", f"/data/{folder}/1", keys)[0]
-    assert status in (200, 400, 403), status
-    return status == 200
 
 
 def removes_nobody(cause, keys=BOBS_KEY):
@@ -160,7 +119,7 @@ def tls_checks_the_name_unless_told_otherwise():
 
 
 @long_check
-def the_next_server_replaces_a_silent_one_and_the_worker_removes_keys():
+def the_next_server_replaces_a_silent_one_and_the_worker_suspends_keys():
     s3.write("password", "lookup-password\n")
     with slapd.Slapd(s3.folder / "silent", hold_port()) as silent:
         silent.process.send_signal(signal.SIGSTOP)
@@ -168,8 +127,7 @@ def the_next_server_replaces_a_silent_one_and_the_worker_removes_keys():
                "AMBRY_LDAP_CHECK_INTERVAL": "1s"}, LOOKUP_BIND_PASSWORD="", LOOKUP_BIND_PASSWORD_FILE="password")
         bob = session("bob")
         directory.change(slapd.deletion(BOB))
-        assert eventually(lambda: "bobs" not in str(admin("GET /credentials")))
-        assert not may_write(bob) and not may_write(BOBS_KEY)
+        assert eventually(lambda: not may_write(BOBS_KEY)) and not may_write(bob)
     directory.change(slapd.person("bob"))
 
 
@@ -195,7 +153,8 @@ def an_import_brings_mappings_and_keys_and_follows_a_detachment():
 
 
 with tempfile.TemporaryDirectory() as scratch, slapd.Slapd(f"{scratch}/slapd", hold_port(), hold_port()) as directory:
-    s3 = Program("Ambry", AMBRY, scratch, hold_port())
+    s3 = DirectoryStore(sys.argv[1:], scratch, directory.variables)
+    start, admin, ctl, outcome, session, may_write = s3.restart, s3.admin, s3.ctl, s3.outcome, s3.session, s3.may_write
     try:
         run()
     finally:
