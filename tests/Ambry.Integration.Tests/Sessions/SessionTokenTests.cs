@@ -147,9 +147,9 @@ public sealed class SessionTokenTests : SessionWorld
         (await ReadAsync(_session)).ShouldBe(Invalid);
     }
 
-    /// <summary>A name that is no key of a session may also end share links.</summary>
+    /// <summary>Any name may end share links, also the key of a session.</summary>
     [Theory]
-    [InlineData("ASIAAAAAAAAAAAAAA", 49)]
+    [InlineData("ASIAAAAAAAAAAAAAA", 337)]
     [InlineData("ASIA0AAAAAAAAAAAA", 337)]
     [InlineData("", 337)]
     public async Task Revocations_are_dropped_once_their_sessions_have_expired(string prefix, int hours)
