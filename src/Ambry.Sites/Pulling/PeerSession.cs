@@ -279,6 +279,31 @@ internal sealed class PeerSession
         }
 
         await MergeRemovalsAsync(page, token);
+        await MergeReturnedAsync(page, token);
+    }
+
+    /// <summary>
+    /// Undo can return a null version in the place of a newer one. The additions have dropped it while that one was
+    /// here, so it is looked up again after the tombstone.
+    /// </summary>
+    private async Task MergeReturnedAsync(SitePage page, CancellationToken token)
+    {
+        List<VersionKey> names = [];
+        foreach (var entry in page.Entries.Where(one => !one.IsMarker && SiteCodec.DecodeTombstone(one.State).IsNull))
+        {
+            if (await _services.FindBucketAsync(entry.Bucket, token) is { Versioning: not VersioningMode.Off })
+            {
+                names.Add(new(entry.Bucket, entry.Key, null));
+            }
+        }
+
+        while (names.Count > 0)
+        {
+            var found = await Peer.CallAsync(SiteCalls.Find, new FindRequest([.. names]), token);
+            var returned = found.Entries.Where(one => VersionStamps.Of(SiteCodec.DecodeVersion(one.State)).Life > 0);
+            await _copier.MergeAsync(_markerJob, [.. returned], token);
+            names.RemoveRange(0, Math.Max(1, found.Answered));
+        }
     }
 
     private async ValueTask<bool> IsDecidedAsync(BucketKey bucket, CancellationToken token) =>
