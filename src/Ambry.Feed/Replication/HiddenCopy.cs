@@ -9,7 +9,7 @@ using Ambry.S3.Client;
 namespace Ambry.Feed.Replication;
 
 /// <summary>
-/// Makes a key that has an object here visible at a destination, after undo has removed a delete marker that was sent
+/// Makes a destination show a key as it is here, after undo has removed a delete marker or an object that was sent
 /// there. It works from the present state of both sides, so a repetition does no harm; see ADR 0161. Stateless.
 /// </summary>
 internal static class HiddenCopy
@@ -50,6 +50,35 @@ internal static class HiddenCopy
 
             return false;
         }
+    }
+
+    /// <summary>
+    /// If the destination shows an object that undo keeps, makes the current version pending again, or else hides the
+    /// key there. Returns whether it has sent a marker.
+    /// </summary>
+    public static async Task<bool> CoverUndoneAsync(ReplicaDestination to, bool sendsMarkers, CancellationToken token)
+    {
+        var metadata = to.Services.Metadata;
+        var current = (await metadata.FindObjectAsync(to.Source, to.Key, token)).OrAbsent();
+        if ((await new VersionSender(to).FindCurrentAsync(token)).Answer?.Source is not { } mark
+            || (current is not null && ReplicaHeaders.MarkOf(current) == mark)
+            || !await metadata.Trash.WalkAsync(new(to.Source, to.Key.Bytes, IsKey: true), token)
+                .AnyAsync(row => ReplicaHeaders.MarkOf(row.Version) == mark, token))
+        {
+            return false;
+        }
+
+        if (current is not null && to.CopyOf(current) is { HasArrived: true, IsSkipped: false })
+        {
+            await to.StoreAsync(current, new(to.Hash, null, ~ReplicationRules.AttributesOf(current), null), token);
+        }
+        else if (current is null && sendsMarkers && !to.Known.HoldsDeletions)
+        {
+            await to.Target.SendAsync(new(HttpMethod.Delete, to.Path), token);
+            return true;
+        }
+
+        return false;
     }
 
     /// <summary>An absent key gets no marker, so only one directly above the version's copy is from here.</summary>

@@ -61,6 +61,11 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
                 Sent++;
             }
 
+            if (Replicator.IsUndoneWrite(item.Record) && await sender.CoverUndoneAsync(SendsMarkers(source), token))
+            {
+                Sent++;
+            }
+
             ulong? newest = await SendUnsentAsync(source, mode, known, token);
             foreach (VersionRef named in item.Versions.Where(one => !IsDeferred && !_handled.Contains(one)))
             {
@@ -101,6 +106,9 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         && source.Rules.Select(Key, current, route.Shard)
             .Any(rule => rule.SendsMarkers && (rule.Target, rule.Bucket) == (route.Known.Name, sender.Bucket))
         && await sender.UncoverAsync(current, token);
+
+    private bool SendsMarkers(ReplicatedBucket source) => source.Rules.Select(Key, [])
+        .Any(rule => rule.SendsMarkers && (rule.Target, rule.Bucket) == (route.Known.Name, sender.Bucket));
 
     private ReplicationRule? FindRule(ReplicatedBucket source, ObjectVersion version) =>
         source.ListCopies(route.Known, Key, version, route.Shard)
@@ -256,10 +264,10 @@ internal sealed class KeySender(ReplicaRoute route, ReplicaItem item, VersionSen
         return isThere;
     }
 
-    /// <summary>An import or another site can add a version below those that have arrived.</summary>
+    /// <summary>An import, undo or another site can add a version below those that have arrived.</summary>
     private bool IsLate(ObjectVersion version) => !HasCustomerKey(version) && (sender.CopyOf(version) is { } copy
         ? copy is { IsDemanded: true, IsSkipped: false } or { IsOwedByMinio: true }
-        : version.IsImported || Stamps.IsStamp(version.Number));
+        : version.IsImported || Stamps.IsStamp(version.Number) || item.Record is { Origin.IsOfUndo: true });
 
     /// <summary>
     /// Sends some late versions, and then the newest that had arrived. That is pending meanwhile, so it follows also

@@ -67,6 +67,12 @@ internal sealed class ReplicaItem(
         foreach (string destination in destinations.Where(one => !_senders.ContainsKey(one)))
         {
             ReplicaDestination to = new(route.Services, route.Target, route.Known, source!.Bucket, Id.Key, destination);
+            if (Record is { Kind: RecordKind.Added, Origin.IsOfUndo: true })
+            {
+                var lost = await LostCopies.ReopenReturnedAsync(to, source, Record.Version, token);
+                Versions = [.. Versions.Union(lost.Select(VersionRef.Of))];
+            }
+
             _senders[destination] = new KeySender(route, this, new(to));
         }
 

@@ -48,12 +48,12 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
                 items.Add(new VersionChangeItem(route, source.Bucket, record, change));
             }
 
-            if (source is not null && MayUncover(record))
+            if (source is not null && (MayUncover(record) || IsUndoneWrite(record)))
             {
                 items.Add(new ReplicaItem(route, _scans, source.Bucket, record.Key, record)
                 {
                     Versions = [],
-                    MayBeHidden = true,
+                    MayBeHidden = record.IsDeleteMarker,
                 });
             }
 
@@ -133,6 +133,10 @@ internal sealed class Replicator(ReplicaRoute route, ReadOnlyMemory<byte> note, 
     internal static bool MayNeedSending(FeedRecord record) => record.Origin.Cause != ChangeCause.Replication
         && record is { Kind: RecordKind.Added } or { Part: VersionPart.Tags or VersionPart.Lock }
             or { Part: VersionPart.Other, Origin.Cause: ChangeCause.Site };
+
+    /// <summary>Whether a restore with --delete-newer has removed an object.</summary>
+    internal static bool IsUndoneWrite(FeedRecord? record) =>
+        record is { Kind: RecordKind.Removed, IsDeleteMarker: false, Origin.IsOfUndo: true };
 
     /// <summary>A client's removal of a marker stays here, as at AWS. No tombstone shows who has made it.</summary>
     private static bool MayUncover(FeedRecord record) => record is { Kind: RecordKind.Removed, IsDeleteMarker: true }

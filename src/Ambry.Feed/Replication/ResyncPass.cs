@@ -1,8 +1,6 @@
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Targets;
-using Ambry.Gateway.Replication;
 using Ambry.Metadata;
-using Ambry.Metadata.Feed;
 
 namespace Ambry.Feed.Replication;
 
@@ -62,53 +60,13 @@ internal sealed class ResyncPass(ReplicaRoute route, MinioOrigin origin, ResyncP
             route.Services, route.Target, route.Known, source.Bucket, item.Id.Key, origin.Destination!);
         KeyHistories both = await KeyHistories.ReadAsync(to, token);
         item.MayBeHidden = both.There is [{ IsDeleteMarker: true }, ..];
-        List<(ObjectVersion Version, string? Id)> all = [];
-        foreach (ObjectVersion version in both.Here.Where(IsCovered))
-        {
-            all.Add((version, both.There.ElementAtOrDefault(await both.LocateAsync(version, token))?.Id));
-        }
-
-        // A marker without an id may well be there, unless an own copy shows in its place.
-        bool isUncovered = all is [(var newest, _), ..] && new CurrentCopy(to, FindRule(newest)!, both) is var current
-            && current.Version == newest && await current.FindObstacleAsync(token) == Obstacle.OwnCopy;
-        if (isUncovered)
-        {
-            all = [(all[0].Version, null), .. all[1..]];
-        }
-
-        // Lost versions above an old one go too, or it would be current.
-        int oldest = all.FindLastIndex(one => one.Id is null && one.Version.LastModified < origin.Resync!.Before
-            && (!one.Version.IsDeleteMarker || to.CopyOf(one.Version)?.VersionId is { Length: > 0 }));
-        all = all[..Math.Max(oldest + 1, isUncovered ? 1 : 0)];
-        bool isHidden = false;
-        foreach (var (version, id) in all)
-        {
-            ulong attributes = ReplicationRules.AttributesOf(version);
-            var pending = new RemoteCopy(to.Hash, null, ~attributes, null);
-            RemoteCopy copy = id is not null ? to.CopyOf(version) ?? new(to.Hash, id, attributes, null)
-                : isHidden ? pending.AsOvertaken().AsDemanded()
-                : pending;
-            if (copy != to.CopyOf(version))
-            {
-                await to.StoreAsync(version, copy, token);
-            }
-
-            isHidden |= id is not null;
-        }
-
-        var lost = all.Where(one => one.Id is null).Select(one => one.Version).ToList();
+        var lost = await LostCopies.ReopenAsync(to, source, both, origin.Resync!.Before, token);
         lock (_gate)
         {
             lost.ForEach(version => _open[item][version.ReferenceId] = version.SizeBytes);
         }
 
         return [.. lost.Select(VersionRef.Of)];
-
-        bool IsCovered(ObjectVersion version) => ReplicationState.Of(version).Exemption != ChangeCause.Lifecycle
-            && to.CopyOf(version)?.IsSkipped != true && FindRule(version) is not null;
-
-        ReplicationRule? FindRule(ObjectVersion version) => source.Rules.Select(to.Key, version, route.Shard)
-            .FirstOrDefault(rule => (rule.Target, rule.Bucket) == (to.Known.Name, to.Bucket));
     }
 
     public void Finish(TargetItem item, bool hasFailed)

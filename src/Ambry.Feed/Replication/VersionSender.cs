@@ -168,6 +168,10 @@ internal sealed class VersionSender(ReplicaDestination to)
     public Task<bool> UncoverAsync(ObjectVersion current, CancellationToken token) =>
         HiddenCopy.UncoverAsync(to, current, token);
 
+    /// <inheritdoc cref="HiddenCopy.CoverUndoneAsync"/>
+    public Task<bool> CoverUndoneAsync(bool sendsMarkers, CancellationToken token) =>
+        HiddenCopy.CoverUndoneAsync(to, sendsMarkers, token);
+
     /// <inheritdoc cref="VersionUpload.AbortAsync"/>
     public async Task AbortAsync()
     {

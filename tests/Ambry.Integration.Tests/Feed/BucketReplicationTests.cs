@@ -81,6 +81,41 @@ public sealed class BucketReplicationTests(FeedStores stores) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Versions_that_undo_returns_reach_a_destination_that_has_deleted_them()
+    {
+        await ConfigureAsync(stores.Here, Deletions);
+        string[] ids = [(await PutAsync(Here, "a", "old")).VersionId, (await PutAsync(Here, "a", "new")).VersionId];
+        await WaitForAsync("a", ReplicationStatus.Completed);
+        await Task.WhenAll(ids.Select(id => Here.DeleteObjectAsync(_bucket, "a", id)));
+        await WaitForIdsAsync(There, 0);
+
+        await FeedStores.ControlAsync(stores.Here, 0, "undo", "restore", _bucket, "--since", "1h");
+
+        await Poll.UntilAsync(
+            async () => (await There.ListVersionsAsync(_bucket)).Versions is { Count: > 1 }
+                && (await DescribeAsync(There)).Distinct().SequenceEqual(await DescribeAsync(Here)),
+            TimeSpan.FromMinutes(1),
+            "the versions do not return");
+    }
+
+    [Fact]
+    public async Task The_destination_stops_showing_the_writes_that_undo_has_deleted()
+    {
+        await ConfigureAsync(stores.Here, "");
+        string kept = (await PutAsync(Here, "a", "kept")).ETag;
+        await WaitForAsync("a", ReplicationStatus.Completed);
+        string moment = $"{TimeProvider.System.GetUtcNow():O}";
+        await FeedStores.ControlAsync(stores.Here, 0, "undo", "list", _bucket);
+        await Task.WhenAll(PutAsync(Here, "a", "wrong"), PutAsync(Here, "ab", "wrong"));
+        await WaitForIdsAsync(There, 3);
+
+        await FeedStores.ControlAsync(stores.Here, 0, "undo", "restore", _bucket, "--at", moment, "--delete-newer");
+
+        await WaitForIdsAsync(There, 5);
+        (await There.ListObjectsAsync(_bucket)).S3Objects.Select(one => (one.Key, one.ETag)).ShouldBe([("a", kept)]);
+    }
+
+    [Fact]
     public async Task A_resync_uncovers_a_key_that_only_the_destination_hides()
     {
         await ConfigureAsync(stores.Here, "");
