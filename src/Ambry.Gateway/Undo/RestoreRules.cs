@@ -1,6 +1,7 @@
 using Ambry.Access;
 using Ambry.Access.Acls;
 using Ambry.Gateway.Authorization;
+using Ambry.Gateway.Encryption;
 using Ambry.Gateway.InProcess;
 using Ambry.Gateway.Pipeline;
 using Ambry.Gateway.Scanning;
@@ -60,13 +61,18 @@ public sealed class RestoreRules
         async Task RunAsync(StoredObject source)
         {
             var call = await BeginAsync(target, token);
-            if (!isOwnBucket && !source.Version.IsDeleteMarker && !source.Version.IsEncrypted()
+            bool isOwn = isOwnBucket || source.Path.Bucket == target.Ref;
+            if (!isOwn && !source.Version.IsDeleteMarker && !source.Version.IsEncrypted()
                 && await _rules.Encryption.Document.FindEffectiveAsync(target, token) is { Algorithm: not null })
             {
                 throw new S3Exception(S3Errors.InvalidRequest, "It is unencrypted, and the bucket encrypts objects.");
             }
 
-            await RequireContentAsync(call, source);
+            // An operator has no customer's key, and a refusal would keep the object from its bucket for good.
+            if (!isOwn || Envelope.Of(source.Version.Fields)?.Kind != EncryptionKind.Customer)
+            {
+                await RequireContentAsync(call, source);
+            }
         }
     }
 

@@ -210,7 +210,8 @@ internal sealed class HistoryRestore(
     private MetadataError Count(ObjectVersion version, MetadataError error)
     {
         var done = new RestoredKey(_result.Key, RestoreOutcome.Restored, version.SizeBytes)
-            .Omit(plan.DropsGrants(version) ? Omissions.Acl : null);
+            .Omit(plan.DropsGrants(version) ? Omissions.Acl : null)
+            .Omit(!plan.IsInPlace && keys.AddsRetention(plan, version) ? Omissions.Retention : null);
         Add(error switch
         {
             MetadataError.NotUpgraded => new(_result.Key, RestoreOutcome.Unchanged),

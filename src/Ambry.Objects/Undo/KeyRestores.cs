@@ -69,7 +69,8 @@ internal sealed class KeyRestores(
         }
 
         var done = new RestoredKey(target, RestoreOutcome.Restored, source.SizeBytes)
-            .Omit(plan.DropsGrants(source) ? Omissions.Acl : null);
+            .Omit(plan.DropsGrants(source) ? Omissions.Acl : null)
+            .Omit(AddsRetention(plan, source) ? Omissions.Retention : null);
         if (plan.IsDryRun)
         {
             return done;
@@ -146,11 +147,6 @@ internal sealed class KeyRestores(
         }
 
         var copy = ToCopy(plan, sharing) with { LastModified = version.LastModified, IsNull = version.IsNull };
-        if (BucketLock.Of(bucket) is not null && version.Fields.Find(VersionFields.Lock) is { } own)
-        {
-            copy = copy with { Fields = copy.Fields.With(VersionFields.Lock, own) };
-        }
-
         return await shared.CommitSharedAsync(
             sharing, () => metadata.Trash.InsertOldestAsync(bucket, target, copy, below, CancellationToken.None));
     }
@@ -177,7 +173,9 @@ internal sealed class KeyRestores(
             return new RestoredKey(target, RestoreOutcome.Unchanged).Omit(Omissions.Acl);
         }
 
-        if (await FindProblemAsync(plan, key, source, check, token) is { } problem)
+        // The content is in the target already, so the rules for another bucket's objects do not apply.
+        var within = plan with { Source = plan.Source with { Bucket = plan.Target! }, TargetPrefix = null };
+        if (await FindProblemAsync(within, target, source with { Blob = present.Blob }, check, token) is { } problem)
         {
             return new(target, RestoreOutcome.Failed, Problem: problem);
         }
@@ -193,6 +191,10 @@ internal sealed class KeyRestores(
         BucketLock.Of(bucket) is null ? null : locks.Check(bypassesGovernance: false);
 
     public DateTimeOffset Now() => clock.Now();
+
+    /// <summary>Whether a copy that stands for a version gets a retention which the version lacked.</summary>
+    public bool AddsRetention(RestorePlan plan, ObjectVersion source) => KeepsLocks(plan) && !source.IsDeleteMarker
+        && ObjectLock.Of(source).Retention is null && BucketLock.Of(plan.Target!)?.RetentionFrom(Now()) is not null;
 
     /// <summary>An append may keep the install time of its object.</summary>
     public static bool IsLater(RestorePlan plan, ObjectVersion version) =>
@@ -220,6 +222,10 @@ internal sealed class KeyRestores(
         MetadataError.NoSuchBucket => new(done.Key, RestoreOutcome.Failed, Problem: "the bucket was deleted"),
         _ => throw Unavailable(error),
     };
+
+    /// <summary>Whether the copies stand for the history of a bucket, and not for single objects.</summary>
+    private static bool KeepsLocks(RestorePlan plan) => plan is { HasHistory: true, Target: { } target }
+        && (plan.IsSourceDeleted || plan.IsInPlace) && BucketLock.Of(target) is not null;
 
     private string? FindObstacle(RestorePlan plan, ObjectVersion source, ObjectVersion current)
     {
@@ -273,7 +279,11 @@ internal sealed class KeyRestores(
     private ObjectVersion ToCopy(RestorePlan plan, SharedBlobs.Sharing sharing)
     {
         var (bucket, source) = (plan.Target!, sharing.Source);
-        IReadOnlyList<VersionField> kept = [.. source.Fields.Where(field => field.Number == VersionFields.Encryption)];
+        IReadOnlyList<VersionField> kept =
+        [
+            .. source.Fields.Where(field =>
+                field.Number == VersionFields.Encryption || (field.Number == VersionFields.Lock && KeepsLocks(plan))),
+        ];
         return source with
         {
             Number = 0,

@@ -14,6 +14,7 @@ public static class Omissions
     public const string Covered = "it has a newer version, which stays current";
     public const string Marker = "a removed delete marker, which would hide the present object; use --at";
     public const string NullVersion = "a null version, because the key has another; use --id";
+    public const string Retention = "a version without retention returns with the bucket's default";
     public const string Versions = "its other versions, which return only to their own or a restored bucket";
 
     /// <summary>Names the omissions that a second request can restore; null for the others.</summary>
