@@ -102,6 +102,7 @@ const flows = {
             "Groups",
             "Policies",
             "LDAP",
+            "Locked out",
         ]);
         for (const name of await sections(admin)) {
             await follow(admin.getByRole("navigation", { name: "Main" }), name);
