@@ -46,12 +46,15 @@ ELSEWHERE = [
     ("sessions", "revoke 'URL'", "tests/Ambry.Integration.Tests/WebConsole/LockoutTests.cs", "session revoke {links"),
     ("troubleshooting", "cancel-moves", f"{CONTROL}/ControlClusterTests.cs", "cluster cancel-moves"),
     ("upgrade", "mc mirror --preserve", "compat-tests/behaviour/client_jobs.py", "mc mirror -a s3/writer"),
+    ("ldap", "sAMAccountName", "compat-tests/suites/domain_suite.py", "(sAMAccountName=%s)"),
+    ("ldap", "member:1.2.840", "compat-tests/suites/domain_suite.py", "member:1.2.840.113556.1.4.1941:=%d"),
+    ("ldap", "check --adopt", "compat-tests/suites/leavers_suite.py", '"--adopt"'),
+    ("undo", "import start --restore", "compat-tests/undo/missed.py", '"--restore"'),
     ("undo", "attach-user-policy", "compat-tests/console/flows/undo.mjs", "policy/AmbryUndoAccess"),
 ]
 
 NO_ENGINE = "The tests have no container engine; the suite packages runs the image with runc."
 NO_KUBELET = "The tests' Kubernetes has no kubelet, so no pod runs."
-NO_DIRECTORY = "It needs Active Directory; slapd lacks these attributes and this matching rule."
 A_DAY = "The server refuses it for a day after a restore. ForcedDeleteTests runs the operation on a simulated clock."
 
 CANNOT = [
@@ -69,8 +72,6 @@ CANNOT = [
     ("install", "kubectl exec", NO_KUBELET),
     ("install", "systemctl edit", "It opens an editor."),
     ("jobs", "import repair", "It is the name of a worker."),
-    ("ldap", "sAMAccountName", NO_DIRECTORY),
-    ("ldap", "member:1.2.840", NO_DIRECTORY),
     ("minio-repair", "aws s3 mv", "The page only names it as a maker of copies in parts."),
     ("minio-settings", "mc admin config export", "It is for a MinIO with KES, which the tests lack."),
 ]
