@@ -11,6 +11,15 @@ internal sealed class DocumentBuffer : IBufferWriter<byte>, IDisposable
     /// <summary>Fits an error document.</summary>
     private const int CapacityAtFirst = 2 * 1024;
 
+    /// <summary>Fits a usual listing.</summary>
+    private const int SharedBytesMax = 512 * 1024;
+
+    /// <summary>
+    /// The shared pool keeps a buffer of each size for every thread, for up to a minute and through full collections.
+    /// Listings of long keys left 16 MiB with each thread there. This one keeps at most 6 MiB.
+    /// </summary>
+    private static readonly ArrayPool<byte> Large = ArrayPool<byte>.Create(4 * SharedBytesMax, maxArraysPerBucket: 2);
+
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(CapacityAtFirst);
     private int _length;
 
@@ -42,9 +51,11 @@ internal sealed class DocumentBuffer : IBufferWriter<byte>, IDisposable
         (_bytes, _length) = ([], 0);
         if (bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            PoolOf(bytes.Length).Return(bytes);
         }
     }
+
+    private static ArrayPool<byte> PoolOf(int length) => length > SharedBytesMax ? Large : ArrayPool<byte>.Shared;
 
     private void MakeRoom(int length)
     {
@@ -53,9 +64,10 @@ internal sealed class DocumentBuffer : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(checked(_length + length), 2 * _bytes.Length));
+        var capacity = Math.Max(checked(_length + length), 2 * _bytes.Length);
+        var larger = PoolOf(capacity).Rent(capacity);
         _bytes.AsSpan(0, _length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_bytes);
+        PoolOf(_bytes.Length).Return(_bytes);
         _bytes = larger;
     }
 }
