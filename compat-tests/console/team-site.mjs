@@ -30,7 +30,7 @@ async function startProvider(port, ui) {
         ttl: { Interaction: 600, Session: 600, Grant: 600, AccessToken: 3600, IdToken: 3600 },
         findAccount: (_, sub) => ({
             accountId: sub,
-            claims: () => ({ sub, preferred_username: sub, policy: "readwrite" }),
+            claims: () => ({ sub, preferred_username: sub, policy: sub === "guest" ? `"><b>visitors` : "readwrite" }),
         }),
     });
     await once(
@@ -46,6 +46,10 @@ async function startProvider(port, ui) {
         MINIO_IDENTITY_OPENID_CLIENT_SECRET: "of-the-client",
         MINIO_IDENTITY_OPENID_DISPLAY_NAME: "Company SSO",
         MINIO_IDENTITY_OPENID_SCOPES: "openid",
+        MINIO_IDENTITY_OPENID_CONFIG_URL_OLD: `${issuer}/.well-known/openid-configuration`,
+        MINIO_IDENTITY_OPENID_CLIENT_ID_OLD: "unregistered",
+        MINIO_IDENTITY_OPENID_DISPLAY_NAME_OLD: "Partner SSO",
+        MINIO_IDENTITY_OPENID_ROLE_POLICY_OLD: "readonly",
     };
 }
 
@@ -100,5 +104,5 @@ export async function startSite() {
                 location / { proxy_pass http://s3; }
                 location /minio/ui/ { rewrite ^/minio/ui/(.*) /$1 break; proxy_pass http://console; } }`),
     );
-    return { origin, ui, machines };
+    return { origin, ui, machines, ldap: `ldap://127.0.0.1:${ldap}` };
 }

@@ -35,6 +35,7 @@ public static class MinioEquivalents
         (["SiteReplicationInfo"], ["GET /sites"]),
         (["KMSKeyStatus"], ["GET /kms/keys"]),
         (["KMSCreateKey"], ["POST /kms/keys/{name}/create"]),
+        (["ConfigUpdate"], ["sign-on"]),
         (["ConfigUpdate", "GetBucketTarget"], ["GET /targets", "GET /targets/{name}/items"]),
         (["ConfigUpdate", "SetBucketTarget"],
         [
@@ -46,7 +47,7 @@ public static class MinioEquivalents
         OfIam.TryGetValue(ask.Action, out var actions) && IsOpen(who, ask, context)
         && actions.Any(action => MinioAdminRules.Allows(who, action, context, state));
 
-    /// <param name="route">Such as "GET /status".</param>
+    /// <param name="route">Such as "GET /status", or "sign-on" for the console's own page.</param>
     public static bool AllowOperation(
         Principal who, string route, OperatorAction own, IRequestContext context, AccessState state) =>
         OfOperations.TryGetValue(route, out var actions) && IsOpen(who, new Ask(own.Name, Resource.Store), context)

@@ -29,6 +29,7 @@ internal sealed class ConsoleServer : IDisposable
     private readonly Meter _meter = new(ConsoleMetrics.MeterName);
     private readonly SessionCookies _cookies;
     private readonly SignInEndpoints _signIn;
+    private readonly SignOnEndpoints _signOn;
     private readonly List<OidcClient> _oidc;
     private readonly ListedGateways _gateways;
     private readonly AdminRelay _admin;
@@ -46,6 +47,7 @@ internal sealed class ConsoleServer : IDisposable
         _gateways = new ListedGateways(_settings.Gateways, options.Outbound);
         _admin = new AdminRelay(dispatcher, _gateways, time);
         _signIn = new SignInEndpoints(_settings, _cookies, _oidc, _admin, metrics, logs);
+        _signOn = new SignOnEndpoints(options, _oidc);
         _archives = new ArchiveEndpoints(time);
     }
 
@@ -159,6 +161,8 @@ internal sealed class ConsoleServer : IDisposable
             _ when route.StartsWith("minio/", StringComparison.Ordinal) =>
                 MinioRelay.CallAsync(call, route["minio/".Length..]),
             ("GET", "buckets") => RightsEndpoints.ListBucketsAsync(call),
+            ("GET", "sign-on") => _signOn.DescribeAsync(call),
+            ("POST", "sign-on") => _signOn.TestAsync(call),
             ("POST", "search") => SearchEndpoint.FindAsync(call),
             ("POST", "allowed") => RightsEndpoints.DecideAsync(call),
             ("POST", "policy-check") => RightsEndpoints.CheckPolicyAsync(call),

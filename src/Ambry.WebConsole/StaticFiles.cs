@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Net;
 using System.Reflection;
 using System.Text;
 using Ambry.Admin;
@@ -70,9 +71,12 @@ internal static class StaticFiles
 
     /// <summary>Sends the page from the folder of the API, where the session's cookie arrives.</summary>
     /// <param name="token">Null for a page that must sign in.</param>
-    public static Task SendPageAsync(HttpContext http, string? token)
+    /// <param name="refusal">Why the sign-in has failed.</param>
+    public static Task SendPageAsync(HttpContext http, string? token, string? refusal = null)
     {
-        string page = StartInApi.Text.Replace("<body>", $"<body data-token=\"{token}\">", StringComparison.Ordinal);
+        string reason = refusal is null ? "" : $" data-refusal=\"{WebUtility.HtmlEncode(refusal)}\"";
+        string page = StartInApi.Text.Replace(
+            "<body>", $"<body data-token=\"{token}\"{reason}>", StringComparison.Ordinal);
         ResponsePolicy.Apply(http.Response, ResponsePolicy.Page);
         StartInApi.AllowImportMap(http.Response);
         (http.Response.ContentType, http.Response.Headers.CacheControl) = (TypeOf("index.html"), "no-store");

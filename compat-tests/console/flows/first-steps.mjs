@@ -1,7 +1,19 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { content, credentials, endpoint, MIB } from "../../node/checks.mjs";
-import { click, consoleUrl, finished, follow, newPage, see, settled, signIn, tick, visit } from "../browser.mjs";
+import {
+    click,
+    consoleUrl,
+    finished,
+    follow,
+    inspect,
+    newPage,
+    see,
+    settled,
+    signIn,
+    tick,
+    visit,
+} from "../browser.mjs";
 import { choose, downloaded, folderWith, unzip } from "../files.mjs";
 import { createBucket, keysOf, s3As } from "../store.mjs";
 
@@ -72,6 +84,28 @@ export default {
         assert.equal(await page.evaluate(() => window.clicks), 10);
         assert.equal(await (await fetch(link)).text(), "hello");
         assert.equal((await program.headObject({ Bucket: "first", Key: "hello.txt" })).ContentLength, 5);
+    },
+
+    async "the start page has sizes without a click, and a phone shows the first file in its upper third"(page) {
+        await createBucket("pocket", { "notes/a.txt": "12345", "notes/b.txt": "12" });
+        await visit(page, "buckets");
+        await see(page.locator("tr", { hasText: "pocket" }), /^7 B/);
+        const cells = await page.locator("tr", { hasText: "pocket" }).locator("td").allInnerTexts();
+        assert.match(cells.join("|"), /\|2\|7 B\|Read and write\|[\d :-]+ UTC\+[12]$/);
+        await inspect(page, "start");
+        await page.setViewportSize({ width: 390, height: 800 });
+        await visit(page, "buckets/pocket", { prefix: "notes/" });
+        const { y, height } = await page.getByRole("link", { name: "a.txt" }).boundingBox();
+        assert.ok(y + height / 2 < 800 / 3, `the first file is at ${y}`);
+        const tabs = page.getByRole("navigation", { name: "Bucket" }).getByRole("link");
+        assert.equal(new Set(await tabs.evaluateAll((all) => all.map((one) => one.offsetTop))).size, 1);
+        const menu = page.getByRole("navigation", { name: "Main" });
+        assert.equal(await menu.count(), 0);
+        await click(page, "Menu");
+        await follow(menu, "Access keys");
+        await menu.waitFor({ state: "hidden" });
+        await visit(page, "buckets/pocket", { prefix: "notes/" });
+        await inspect(page, "phone-folder");
     },
 
     async "the keyboard alone signs in, creates, uploads, uses a menu and deletes"() {

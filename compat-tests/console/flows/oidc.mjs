@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import Provider from "oidc-provider";
-import { click, consoleUrl, finished, follow, newPage, see } from "../browser.mjs";
+import { click, consoleUrl, finished, follow, inspect, newPage, see, visit } from "../browser.mjs";
 import { choose } from "../files.mjs";
 import { allow, createBucket, iam, policy } from "../store.mjs";
 
@@ -52,9 +52,9 @@ async function createRoles() {
     }
 }
 
-async function signInAs(login, beforeReturn) {
+async function signInAs(login, beforeReturn, link = "") {
     const page = await newPage();
-    await page.goto(consoleUrl);
+    await page.goto(consoleUrl + link);
     await click(page, "Continue with localhost");
     await page.locator("[name=login]").fill(login);
     await page.locator("[name=password]").fill("any");
@@ -67,8 +67,8 @@ async function signInAs(login, beforeReturn) {
 const flows = {
     async "a person gets the role of the group, uploads and shares"() {
         await Promise.all([startProvider(), createRoles(), createBucket("staff")]);
-        const page = await signInAs("staff-1");
-        await follow(page, "staff-1/");
+        const page = await signInAs("staff-1", null, "#/buckets/staff?prefix=staff-1%2F");
+        await see(page, "This folder is empty");
         await choose(page, { memo: "by OIDC" });
         await finished(page, "Uploaded 1 file");
         await click(page, "Share memo");
@@ -83,7 +83,15 @@ const flows = {
     },
 
     async "a person without a role is told so"() {
-        await see(await signInAs("guests-1"), "no role of this store admits you");
+        await see(await signInAs("guests-1"), "sso-staff: ");
+    },
+
+    async "the root sees and tests the provider's settings"(page) {
+        await visit(page, "people/sign-on");
+        await see(page, `${consoleUrl}api/callback`);
+        await click(page, "Test");
+        await see(page, "The provider answers");
+        await inspect(page, "sign-on-of-roles");
     },
 
     async "a sign-in that this browser did not begin is refused"() {

@@ -12,6 +12,7 @@ const PolicyArn = `${IAM}:policy/payroll-read`;
 const READ = allow("s3:GetObject", `arn:aws:s3:::${Bucket}/*`);
 const DENIED = { name: "AccessDenied" };
 const MISSING = { name: "NoSuchEntityException" };
+const SELF_SERVICE = "Its users can create their own keys and change their password";
 let program, paula;
 
 const read = async (keys, Key = "may.csv") => (await s3As(keys).getObject({ Bucket, Key })).Body.transformToString();
@@ -102,7 +103,7 @@ export default {
         await see(page, "no members");
         await visit(page, "people/users");
         await act(page, "Create user", "Create", { Name: "paula", Group: "payroll-team" });
-        await act(page, "Add key", "Create");
+        await act(page, "Create key", "Create");
         paula = await takeKey(page);
         await soon(() => read(paula));
         await act(page, "Leave payroll-team", "Leave");
@@ -126,6 +127,7 @@ export default {
             (await iam.listPolicyVersions({ PolicyArn })).Versions.map((one) => one.VersionId).join();
         for (let i = 0; i < 4; i++) await iam.createPolicyVersion({ PolicyArn, PolicyDocument: policy(READ) });
         await visit(page, "people/policies");
+        await see(page, "Allows downloading objects whose names are known, but no listing.");
         await inspect(page, "policies");
         await follow(page, "payroll-read");
         await assert.rejects(
@@ -147,13 +149,45 @@ export default {
 
     async "a policy with MinIO's mark keeps it, and a built-in one cannot be edited"(page) {
         await visit(page, policyPath("arn:aws:iam::aws:policy/readwrite"));
-        await see(page, /^MinIO$/);
+        await see(page, "As at MinIO");
         assert.equal(await buttons(page, "Edit policy"), 0);
         await visit(page, "people/policies");
-        await act(page, "Create MinIO policy", "Create", { Name: "watchers", Policy: policy(READ) });
+        assert.equal(await buttons(page, /^Create/), 1);
+        await click(page, "Create policy");
+        await fillIn(page, { Name: "watchers", Policy: policy(READ), [SELF_SERVICE]: true });
+        await inspect(page, "create-policy");
+        await submit(page, "Create");
         await act(page, "Edit policy", "Save", { Policy: policy({ Effect: "Allow", Action: "admin:ServerInfo" }) });
         await see(card(page, "Document"), "admin:ServerInfo");
-        await see(page, /^MinIO$/);
+        await see(page, "As at MinIO");
+        await visit(page, "people/policies");
+        await act(page, "Create policy", "Create", { Name: "tracers", Policy: policy(allow("admin:ServerTrace")) });
+        await see(page, "As at MinIO");
+        await visit(page, policyPath(PolicyArn));
+        assert.equal(await page.getByText("As at MinIO").count(), 0);
+    },
+
+    async "a user with only AWS's policy for S3 is told what it lacks, and gets a named key"(root) {
+        const keys = { accessKeyId: "stella", secretAccessKey: "stella-password" };
+        await visit(root, "people/users");
+        await click(root, "Create user");
+        await fillIn(root, { Name: "stella", Password: keys.secretAccessKey, Policy: "AmazonS3FullAccess (built in)" });
+        await see(root, "it lets nobody create keys or change a password");
+        await submit(root, "Create");
+        await act(root, "Create key", "Create", { For: "This user, for one device or script", Name: "her laptop" });
+        const laptop = await takeKey(root);
+        await soon(() => read(laptop));
+        await visit(root, "keys");
+        await see(root, "her laptop");
+        assert.equal(await buttons(root, /^(Create|Add)/), 1);
+        await as(keys, async (page) => {
+            assert.deepEqual(await sections(page), ["Buckets"]);
+            await click(page, "stella");
+            await click(page, "What may I do?");
+            for (const text of ["Read and write: ", "You cannot create any", "You cannot change it"])
+                await see(page, text);
+            await inspect(page, "own-rights");
+        });
     },
 
     async "an access file is planned and applied, and a provider is added, edited and deleted"(page) {
@@ -167,7 +201,7 @@ export default {
         await iam.getGroup({ GroupName: "declared" });
 
         const provider = { OpenIDConnectProviderArn: `${IAM}:oidc-provider/sso.invalid/main` };
-        await follow(page, "OIDC providers");
+        await visit(page, "people/sign-on");
         await act(page, "Add provider", "Add", { Issuer: "https://sso.invalid/main", "Client ids": "old\nkept" });
         await act(page, "Edit sso.invalid/main", "Save", { "Client ids": "kept\nnew" });
         assert.deepEqual((await iam.getOpenIDConnectProvider(provider)).ClientIDList, ["kept", "new"]);
@@ -337,7 +371,8 @@ export default {
         });
     },
 
-    async "a long list follows IAM's markers, and is paged and searched"(page) {
+    async "a long list follows IAM's markers, and is paged and searched"() {
+        const page = await signIn(await createUser("roster", allow("iam:List*")));
         const names = Array.from({ length: 60 }, (_, i) => `seasonal-${100 + i}`);
         for (const UserName of names) await iam.createUser({ UserName });
         await page.route("**/api/iam", (route) =>

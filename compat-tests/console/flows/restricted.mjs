@@ -18,6 +18,7 @@ export default {
                 { Effect: "Deny", Action: "s3:GetObject", Resource: `${ARN}/*/sealed` },
             ),
         );
+        await see(page, "Read and write in some folders");
         await inspect(page, "restricted-buckets");
         assert.deepEqual(await buttonsOf(page), ["Open a path"]);
         await follow(page, Bucket);

@@ -1,6 +1,18 @@
 import assert from "node:assert/strict";
 import { credentials } from "../../node/checks.mjs";
-import { click, consoleUrl, enterKeys, inspect, newPage, see, settled, signIn, submit, visit } from "../browser.mjs";
+import {
+    click,
+    consoleUrl,
+    enterKeys,
+    follow,
+    inspect,
+    newPage,
+    see,
+    settled,
+    signIn,
+    submit,
+    visit,
+} from "../browser.mjs";
 import { allow, createBucket, createUser, iam } from "../store.mjs";
 
 export default {
@@ -75,11 +87,13 @@ export default {
         await become([400, 200]);
 
         await visit(root, "people/users/dismissed");
-        await see(root, "This user has made none");
+        await see(root, "Access keys");
         await click(root, "Disable user");
         await submit(root, "Disable");
         await see(root, "User disabled");
-        await visit(root, "people/disabled");
+        await visit(root, "people/users");
+        await see(root.locator("tr", { hasText: "dismissed" }), "Disabled");
+        await follow(root, "Locked out");
         await inspect(root, "locked-out");
         await click(root, "Enable root/dismissed");
         await see(root, "Nobody is locked out");

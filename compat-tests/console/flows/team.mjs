@@ -1,6 +1,6 @@
 // Four kinds of people do their daily tasks through a load balancer. The flows have a cluster of their own.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { S3 } from "@aws-sdk/client-s3";
 import { content, credentials, MIB, region } from "../../node/checks.mjs";
 import {
@@ -29,7 +29,8 @@ const Bucket = "team";
 const DEVELOPERS = "cn=dev,ou=groups,dc=example,dc=org";
 const DENIED = { name: "AccessDenied" };
 const JOB = { accessKeyId: "pat-backup", secretAccessKey: "chosen-by-pat-herself" };
-let site, root, admin, pat;
+const ALICE = "dn: uid=alice,ou=people,dc=example,dc=org";
+let site, root, admin, pat, olga, alice;
 
 const s3As = (keys, endpoint = site.origin) =>
     new S3({ endpoint, region, credentials: { ...keys }, forcePathStyle: true });
@@ -46,6 +47,29 @@ async function enter(name, password = `${name}-password`, url = site.ui) {
     await settled(page);
     return page;
 }
+
+/** Begins at a link into the console. */
+async function enterBySso(login, link = "") {
+    const page = await newPage();
+    await page.goto(site.ui + link);
+    await inspect(page, "team-sign-in");
+    assert.equal(await page.getByText("root keys").count(), 0);
+    await page.locator(".btn-primary", { hasText: "Continue with Company SSO" }).click();
+    await page.locator("[name=login]").fill(login);
+    await page.locator("[name=password]").fill("any");
+    await click(page, "Sign-in");
+    await click(page, "Continue");
+    return page;
+}
+
+const changeDirectory = (...lines) =>
+    execFileSync(
+        "ldapmodify",
+        ["-x", "-H", site.ldap, "-D", "cn=manager,dc=example,dc=org", "-w", "manager-password"],
+        {
+            input: lines.join("\n") + "\n",
+        },
+    );
 
 async function addUser(page, Name, more) {
     await visit(page, "people/users");
@@ -86,6 +110,23 @@ async function makeKey(page, name) {
     return keys;
 }
 
+/** A link of a person of the directory outlasts her sign-in, and ends with all her links. */
+async function revokeLongLink(page) {
+    await visit(page, `buckets/${Bucket}`, { prefix: "alice/" });
+    await click(page, "Share memo");
+    await settled(page);
+    const [answer] = await Promise.all([page.waitForResponse(/api\/share/), fillIn(page, { "Valid for": "7 days" })]);
+    const { url, expiresAt } = await answer.json();
+    assert.equal(Math.round((Date.parse(expiresAt) - Date.now()) / 3_600_000), 7 * 24);
+    await click(page, "Done");
+    await click(page, "alice");
+    await click(page, "Sign out");
+    await see(page, "Sign in to");
+    assert.equal(await (await fetch(url)).text(), "alice");
+    await act(await enter("alice"), ["alice", "Revoke share links"], "Revoke", { "All my links": true });
+    await soon(async () => assert.equal((await fetch(url)).status, 400));
+}
+
 const flows = {
     async "the root adds an administrator and a watcher, who get their pages and no others"() {
         site = await startSite();
@@ -101,8 +142,7 @@ const flows = {
             "Users",
             "Groups",
             "Policies",
-            "LDAP",
-            "Locked out",
+            "Sign-on",
         ]);
         for (const name of await sections(admin)) {
             await follow(admin.getByRole("navigation", { name: "Main" }), name);
@@ -168,15 +208,8 @@ const flows = {
     },
 
     async "a person of the OIDC provider works with files, makes a key and signs out everywhere"() {
-        const page = await newPage();
-        await page.goto(site.ui);
-        await inspect(page, "team-sign-in");
-        await click(page, "Continue with Company SSO");
-        await page.locator("[name=login]").fill("olga");
-        await page.locator("[name=password]").fill("any");
-        await click(page, "Sign-in");
-        await click(page, "Continue");
-        await see(page, "Access keys");
+        const page = await enterBySso("olga", "#/keys");
+        await page.getByRole("heading", { name: "Access keys" }).waitFor();
         await workWithFiles(page, "olga");
         const keys = await makeKey(page, "olga");
 
@@ -195,6 +228,34 @@ const flows = {
         await see(page, "Sign in to");
         assert.deepEqual(await statuses(), [401, 401, 401]);
         await write(keys);
+        olga = keys;
+    },
+
+    async "a refused sign-on names the claim, outside the URL"() {
+        const page = await enterBySso("guest");
+        await see(page, `The claim policy has '"><b>visitors'`);
+        assert.equal(page.url(), `${site.ui}console/`);
+        await inspect(page, "team-refused");
+        await page.context().close();
+    },
+
+    async "the administrator sees and tests the sign-on settings, without their secrets"() {
+        const [answer] = await Promise.all([admin.waitForResponse(/api\/sign-on/), visit(admin, "people/sign-on")]);
+        assert.doesNotMatch(await answer.text(), /of-the-client|lookup-password/);
+        for (const [title, result] of [
+            ["Directory (LDAP)", "The directory answers"],
+            ["Single sign-on: Company SSO", "The provider answers"],
+            ["Single sign-on: Partner SSO", /The test failed: .*invalid_client/],
+        ]) {
+            await click(card(admin, title), "Test");
+            await see(card(admin, title), result);
+        }
+        await inspect(admin, "team-sign-on");
+        const statusOf = (method) =>
+            fetch("api/sign-on", { method, headers: { "X-Console-Token": history.state.token } }).then(
+                (one) => one.status,
+            );
+        for (const method of ["GET", "POST"]) assert.equal(await pat.evaluate(statusOf, method), 403);
     },
 
     async "a person of the directory gets the policy of a group, and the key loses it again"() {
@@ -203,12 +264,61 @@ const flows = {
         await inspect(admin, "team-directory");
         const page = await enter("alice");
         await workWithFiles(page, "alice");
-        const keys = await makeKey(page, "alice");
+        const keys = (alice = await makeKey(page, "alice"));
+        await revokeLongLink(page);
         await act(admin, `Detach team-files from ${DEVELOPERS}`, "Detach");
         await soon(() => assert.rejects(write(keys), DENIED));
         await visit(admin, "keys");
         for (const name of ["laptop of alice", "laptop of olga", "pat-backup"]) await see(admin, name);
         await inspect(admin, "team-keys-of-all");
+    },
+
+    async "one list has all people, and a lock-out names whom it has matched"() {
+        await visit(admin, "people/users");
+        for (const [name, kind] of Object.entries({ pat: "Local", alice: "Directory", olga: "Single sign-on" }))
+            await see(admin.locator("tr", { hasText: name }), kind);
+        await inspect(admin, "team-people");
+        await follow(admin, "olga");
+        await see(admin, "laptop of olga");
+        await act(admin, "Create key", "Create", { Name: "spare" });
+        await takeKey(admin);
+        await act(admin, "Disable user", "Disable");
+        await see(admin.locator("#notices"), /#olga.* 2 keys/);
+        await soon(() => assert.rejects(write(olga)));
+        await inspect(admin, "team-person-oidc");
+        await click(admin, "Enable user");
+        await soon(() => write(olga));
+        await visit(admin, "people/disabled");
+        await act(admin, "Disable somebody", "Disable", { Name: "ldap#alise" });
+        await see(admin.locator("#notices"), "warning: ");
+        await inspect(admin, "team-locked-out");
+        await admin.evaluate(() => document.querySelectorAll("#notices .btn-close").forEach((one) => one.click()));
+    },
+
+    async "a person whose entry was made anew is suspended until it is adopted"() {
+        await visit(admin, "people/users");
+        await follow(admin, "alice");
+        await act(admin, "Attach policy", "Attach", { Policy: "team-files" });
+        await soon(() => write(alice));
+        changeDirectory(ALICE, "changetype: delete");
+        changeDirectory(ALICE, "changetype: add", "objectClass: inetOrgPerson", "uid: alice", "cn: alice", "sn: alice");
+        await visit(admin, "people/sign-on");
+        await click(admin, "Check people now");
+        await see(admin, "Adopt the new entries only if");
+        await inspect(admin, "team-adoption");
+        await click(admin, "Leave them suspended");
+        await soon(() => assert.rejects(write(alice)));
+        await visit(admin, "people/users");
+        await see(admin.locator("tr", { hasText: "alice" }), "Suspended");
+        await inspect(admin, "team-people-suspended");
+        await follow(admin, "alice");
+        await see(admin, "Suspended since");
+        await inspect(admin, "team-person-ldap");
+        await act(admin, "Check people now", "Adopt the new entries");
+        await see(admin, "1 resumed");
+        await soon(() => write(alice));
+        await act(admin, ["More", "Remove with all keys"], "Remove");
+        await soon(() => assert.rejects(write(alice), { name: "InvalidAccessKeyId" }));
     },
 
     async "a stored page has no origin, also for a visitor who has never signed in"() {

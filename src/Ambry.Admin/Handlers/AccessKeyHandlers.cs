@@ -121,6 +121,7 @@ internal static class AccessKeyHandlers
         Person = owner?.Name,
         IsServiceAccount = key.Service is null ? null : true,
         ExpiresAt = key.Service?.ExpiresAt,
+        Name = Given(key.Service?.Name),
     };
 
     private static async Task<AdminResult<TextLine>> ConfirmAsync(

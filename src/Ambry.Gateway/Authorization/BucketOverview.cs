@@ -16,6 +16,12 @@ public sealed record VisibleBucket(
     /// <summary>"policy" or "ACL"; null for a private bucket.</summary>
     public string? PublicBy { get; init; }
 
+    /// <summary>In the whole bucket, or else in one of the prefixes. A Deny of single keys may still apply.</summary>
+    public bool MayRead { get; init; }
+
+    /// <inheritdoc cref="MayRead"/>
+    public bool MayWrite { get; init; }
+
     public bool IsVersioned { get; init; }
 
     public bool IsLocked { get; init; }
@@ -109,6 +115,8 @@ public sealed class BucketOverview
         return new VisibleBucket(bucket.Name, owner, bucket.CreatedAt, listsAll, prefixes)
         {
             PublicBy = FindPublicCause(access) is { } cause && May("s3:GetBucketPolicyStatus") ? cause : null,
+            MayRead = prefixes.Prepend("").Any(one => May("s3:GetObject", one + "*")),
+            MayWrite = prefixes.Prepend("").Any(one => May("s3:PutObject", one + "*")),
             IsVersioned = bucket.Versioning == VersioningMode.Enabled && May("s3:GetBucketVersioning"),
             IsLocked = bucket.HasSetting(BucketSettings.ObjectLock) && May("s3:GetBucketObjectLockConfiguration"),
             IsEncrypted = bucket.HasSetting(BucketSettingNames.Encryption) && May("s3:GetEncryptionConfiguration"),

@@ -45,6 +45,9 @@ internal sealed class IssuerDocuments(HttpMessageHandler handler, OutboundGuard 
         return new IssuerDocuments(network.CreateHandler(guard, TimeLimit), guard, time) { ConfigUrl = configUrl };
     }
 
+    /// <summary>For a caller that needs only to know that the provider has usable keys.</summary>
+    public Task CheckKeysAsync(string issuer) => FetchKeysAsync(issuer);
+
     public async Task<IReadOnlyList<JsonWebKey>> FetchKeysAsync(string issuer)
     {
         using var limit = new CancellationTokenSource(TimeLimit, time);

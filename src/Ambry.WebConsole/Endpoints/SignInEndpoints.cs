@@ -132,21 +132,24 @@ internal sealed class SignInEndpoints(
         }
     }
 
-    /// <summary>Sends the page with its token, or redirects to one that words the failure from its code.</summary>
+    /// <summary>
+    /// Sends the page with its token or with the store's refusal, or redirects to one that words the failure from its
+    /// code. No text travels in the URL, where anybody could forge it.
+    /// </summary>
     public async Task FinishOidcAsync(ConsoleCall call)
     {
         string name = SessionCookies.NameOf(call, FlowCookie);
-        string? failure = "state";
+        (string? failure, string? refusal) = ("state", null);
         bool IsMeant(string one) => Secrets.AreEqual(OidcClient.StateOf(one), call.Http.Request.Query["state"]);
         if (SessionCookies.Read(call, FlowCookie).FirstOrDefault(IsMeant) is { } verifier)
         {
             call.Http.Response.Cookies.Delete(name, cookies.OptionsOf(call, SameSiteMode.Lax));
-            failure = await RedeemAsync(call, RequireProvider(OidcClient.ClientOf(verifier)), verifier);
+            (failure, refusal) = await RedeemAsync(call, RequireProvider(OidcClient.ClientOf(verifier)), verifier);
         }
 
-        if (failure is null && ResponsePolicy.DestinationOf(call.Http.Request) is null or "document")
+        if (failure is null or "role" && ResponsePolicy.DestinationOf(call.Http.Request) is null or "document")
         {
-            await StaticFiles.SendPageAsync(call.Http, call.Session.Token);
+            await StaticFiles.SendPageAsync(call.Http, failure is null ? call.Session.Token : null, refusal);
             return;
         }
 
@@ -188,7 +191,9 @@ internal sealed class SignInEndpoints(
         }
     }
 
-    private async Task<string?> RedeemAsync(ConsoleCall call, OidcClient client, string verifier)
+    /// <summary>Only a person whom the provider has confirmed gets the text of a refusal.</summary>
+    private async Task<(string? Failure, string? Refusal)> RedeemAsync(
+        ConsoleCall call, OidcClient client, string verifier)
     {
         IQueryCollection query = call.Http.Request.Query;
         Admit(call, verifier);
@@ -201,12 +206,12 @@ internal sealed class SignInEndpoints(
                 ? RoleSignIn.AssumeNoRoleAsync(call, arn, id, access, settings.SessionLife)
                 : AssumeAsync(call, client, id, access));
             await AcceptAsync(call, session, verifier, IdOf(verifier));
-            return null;
+            return default;
         }
         catch (Exception fault) when (fault is IOException or QueryException or ConsoleException)
         {
             NoteFailure(call, fault.Message);
-            return fault is ConsoleException ? "role" : "provider";
+            return fault is ConsoleException ? ("role", fault.Message) : ("provider", null);
         }
     }
 
@@ -232,8 +237,7 @@ internal sealed class SignInEndpoints(
     private OidcClient RequireProvider(string? id) => providers.FirstOrDefault(one => id is null || one.Id == id)
         ?? throw new ConsoleException(StatusCodes.Status404NotFound, "No OIDC provider is configured.");
 
-    private string CallbackOf(ConsoleCall call, OidcClient client) =>
-        client.CallbackOf(settings.Url, $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}");
+    private string CallbackOf(ConsoleCall call, OidcClient client) => client.CallbackOf(settings.Url, call);
 
     private void Admit(ConsoleCall call, string attempt)
     {
@@ -281,6 +285,7 @@ internal sealed class SignInEndpoints(
         MinioActions = MinioRelay.ListAllowed(call),
         OwnActions = MinioRelay.ListOwn(call),
         HasPassword = MinioRelay.MayChangePassword(call),
+        MaySeeSignOn = SignOnEndpoints.MayRead(call),
         IsShared = cookies.IsShared(call.Session),
         Gateways = admin.ListGateways(call),
         call.Backend.HasPeers,

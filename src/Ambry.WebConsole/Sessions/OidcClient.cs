@@ -33,6 +33,9 @@ internal sealed class OidcClient : IDisposable
 
     public ConsoleOidc Settings { get; }
 
+    /// <summary>Null for the provider of `consoleOidc`.</summary>
+    public OpenIdProvider? Configured => _configured;
+
     /// <summary>The same at every gateway. Empty for the provider of `consoleOidc`.</summary>
     public string Id => _configured?.RoleId ?? "";
 
@@ -76,6 +79,32 @@ internal sealed class OidcClient : IDisposable
                 page[..^"/console/".Length] + MinioCallback,
             _ => page + "api/callback",
         };
+    }
+
+    /// <summary>The same for the host that the call has used.</summary>
+    public string CallbackOf(Uri? console, ConsoleCall call) =>
+        CallbackOf(console, $"{(call.Origin.IsSecure ? "https" : "http")}://{call.Http.Request.Host}");
+
+    /// <summary>
+    /// Reads the provider's documents anew, and redeems a code that does not exist. Some providers look at the code
+    /// before the client, so a success does not prove the client's secret.
+    /// </summary>
+    public async Task ProbeAsync(string callback, CancellationToken token)
+    {
+        _known = null;
+        await _documents.CheckKeysAsync(Settings.Issuer);
+        await BeginAsync(CreateVerifier(), callback, token);
+        try
+        {
+            await RedeemAsync(Secrets.Create(), CreateVerifier(), callback, token);
+        }
+        catch (IOException refusal) when (refusal.Message.Contains("invalid_grant", StringComparison.Ordinal))
+        {
+            // RFC 6749, section 5.2: the answer to an unknown code. A wrong client gets invalid_client.
+            return;
+        }
+
+        throw new IOException("the provider has accepted a code that it never issued");
     }
 
     /// <summary>Returns the provider's page for this sign-in.</summary>

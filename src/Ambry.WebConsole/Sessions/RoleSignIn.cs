@@ -17,7 +17,7 @@ namespace Ambry.WebConsole.Sessions;
 internal static class RoleSignIn
 {
     /// <summary>Returns a session of the first role that admits the token.</summary>
-    /// <exception cref="ConsoleException">No role does; the message has the causes for the operator.</exception>
+    /// <exception cref="ConsoleException">No role does; the message has the causes.</exception>
     public static async Task<S3Credential> AssumeAsync(
         ConsoleCall call, string idToken, UserClaims? user, IReadOnlyList<string> roles, TimeSpan lifeMax)
     {

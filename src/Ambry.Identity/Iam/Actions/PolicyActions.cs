@@ -60,8 +60,16 @@ internal static class PolicyActions
             || call.Parameters["PolicyUsageFilter"] is not null;
         var result = new QueryResult();
         List<ManagedPolicy> page = Paging.Take(call, result, from => ListAll(from).Where(IsWanted), KeyOf);
-        result.Add("Policies", page.Select(policy => EntityResults.Summary(call, policy)));
+        result.Add("Policies", page.Select(Describe));
         return result;
+
+        // AWS's list has no descriptions, but the console's shows them.
+        QueryResult Describe(ManagedPolicy policy)
+        {
+            QueryResult summary = EntityResults.Summary(call, policy);
+            summary.Add("Description", call.Query.IsFromConsole ? policy.Description : null);
+            return summary;
+        }
 
         IEnumerable<ManagedPolicy> ListAll(string from) =>
             (hasOwn ? call.Account.List<ManagedPolicy>(from) : []).Concat(hasBuiltIn ? ListOffered(from) : []);

@@ -13,32 +13,48 @@ internal static class BuiltInPolicies
     /// <summary>By name.</summary>
     public static readonly IReadOnlyList<ManagedPolicy> All =
     [
-        Allow("AdministratorAccess", "Allows every action.", "*"),
-        Allow("AmazonS3FullAccess", "Allows every S3 action.", "s3:*"),
-        Allow("AmazonS3ReadOnlyAccess", "Allows reading and listing in S3.", "s3:Get*", "s3:List*", "s3:Describe*"),
+        Allow("AdministratorAccess", "Allows every action of S3 and IAM, but not the operation of the server.", "*"),
+        Allow(
+            "AmazonS3FullAccess",
+            "Allows every S3 action. Unlike readwrite, it lets nobody create keys or change a password.",
+            "s3:*"),
+        Allow(
+            "AmazonS3ReadOnlyAccess",
+            "Allows browsing and downloading in all buckets, and reading their settings.",
+            "s3:Get*", "s3:List*", "s3:Describe*"),
         Allow("AmbryUndoAccess", "Allows listing and restoring deleted objects.", "undo:List", "undo:Restore"),
         Create("AWSDenyAll", "Denies every action.", "Deny", "*"),
-        Allow("IAMFullAccess", "Allows every IAM action.", "iam:*"),
-        Allow("IAMReadOnlyAccess", "Allows reading and listing in IAM.", "iam:Get*", "iam:List*", "iam:Simulate*"),
+        Allow("IAMFullAccess", "Allows managing users, groups, roles, policies and keys.", "iam:*"),
+        Allow(
+            "IAMReadOnlyAccess",
+            "Allows viewing users, groups, roles and policies, but opens no bucket.",
+            "iam:Get*", "iam:List*", "iam:Simulate*"),
         Allow(
             "ReadOnlyAccess",
-            "Allows reading and listing in S3 and IAM.",
+            "Allows browsing and downloading in all buckets, and viewing users, groups, roles and policies.",
             "s3:Get*", "s3:List*", "s3:Describe*", "iam:Get*", "iam:List*", "iam:Simulate*"),
     ];
 
     /// <summary>By name. They can be attached anywhere, but only MinIO's admin API lists them.</summary>
     public static readonly IReadOnlyList<ManagedPolicy> OfMinio =
     [
-        Minio("consoleAdmin", Statement(null, "admin:*"), Statement(null, "kms:*"), Statement(AllOfS3, "s3:*")),
+        Minio(
+            "consoleAdmin",
+            "Allows managing people, policies and the server, and every S3 action.",
+            Statement(null, "admin:*"), Statement(null, "kms:*"), Statement(AllOfS3, "s3:*")),
         Minio(
             "diagnostics",
+            "Allows watching the server's health and requests, but opens no object.",
             Statement(
                 AllOfS3,
                 "admin:BandwidthMonitor", "admin:ConsoleLog", "admin:OBDInfo", "admin:Profiling", "admin:Prometheus",
                 "admin:ServerInfo", "admin:ServerTrace", "admin:TopLocksInfo")),
-        Minio("readonly", Statement(AllOfS3, "s3:GetBucketLocation", "s3:GetObject")),
-        Minio("readwrite", Statement(AllOfS3, "s3:*")),
-        Minio("writeonly", Statement(AllOfS3, "s3:PutObject")),
+        Minio(
+            "readonly",
+            "Allows downloading objects whose names are known, but no listing.",
+            Statement(AllOfS3, "s3:GetBucketLocation", "s3:GetObject")),
+        Minio("readwrite", "Allows every S3 action.", Statement(AllOfS3, "s3:*")),
+        Minio("writeonly", "Allows uploading, but no listing or downloading.", Statement(AllOfS3, "s3:PutObject")),
     ];
 
     private const string AllOfS3 = "arn:aws:s3:::*";
@@ -55,9 +71,9 @@ internal static class BuiltInPolicies
         $$"""{"Effect":"Allow","Action":{{JsonSerializer.Serialize(actions)}}"""
         + (resource is null ? "}" : $$""","Resource":["{{resource}}"]}""");
 
-    private static ManagedPolicy Minio(string name, params string[] statements) => Create(
+    private static ManagedPolicy Minio(string name, string description, params string[] statements) => Create(
         name,
-        "MinIO's policy of this name.",
+        $"{description} Its users can create their own keys and change their password.",
         new PolicyDocument($$"""{"Version":"2012-10-17","Statement":[{{string.Join(',', statements)}}]}""", true));
 
     private static ManagedPolicy Allow(string name, string description, params string[] actions) =>

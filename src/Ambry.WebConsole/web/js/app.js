@@ -4,12 +4,13 @@ import { button, menu } from "./kit/controls.js";
 import { fill, h, icon, refill } from "./kit/dom.js";
 import { failure } from "./kit/feedback.js";
 import { forgetSilence, silenceNote } from "./kit/gateways.js";
-import { empty, heading } from "./kit/layout.js";
+import { centreTab, empty, heading } from "./kit/layout.js";
 import { currentRoute, href } from "./kit/routes.js";
 import { cancelTasks } from "./kit/tasks.js";
 import { askToRevokeLinks } from "./objects/share.js";
 import { findSession, keepToken, refuseSharedOrigin } from "./origin.js";
 import { askToChangePassword } from "./people/passwords.js";
+import { showRights } from "./people/rights.js";
 import sections from "./sections.js";
 import { signInPage } from "./sign-in.js";
 import { switchTheme } from "./theme.js";
@@ -20,7 +21,15 @@ const UNSHARED =
 
 const app = document.getElementById("app");
 const main = h("main", { tabindex: -1 });
-const navigation = h("nav.nav.nav-pills", { "aria-label": "Main" });
+const navigation = h("nav.nav.nav-pills", { id: "menu", "aria-label": "Main", onclick: () => showMenu(false) });
+const menuButton = button("Menu", () => showMenu(menuButton.ariaExpanded !== "true"), {
+    kind: "quiet",
+    icon: "bars",
+    iconOnly: true,
+    class: "d-lg-none",
+    "aria-controls": "menu",
+});
+const showMenu = (isOpen) => void (menuButton.ariaExpanded = isOpen);
 let offered = [];
 let visit = new AbortController();
 
@@ -46,6 +55,7 @@ async function showPage(isNew) {
     visit.abort();
     const { signal } = (visit = new AbortController());
     if (isNew) closeDialogs();
+    if (isNew) showMenu(false);
     forgetSilence();
     main.ariaBusy = "true";
     const page = await loadPage(signal).catch((fault) => !signal.aborted && problemPage(fault, () => showPage(false)));
@@ -53,6 +63,7 @@ async function showPage(isNew) {
     if (isNew) scrollTo({ top: 0, behavior: "instant" });
     refill(main, page);
     main.firstElementChild.after(silenceNote);
+    centreTab(main);
     main.ariaBusy = null;
     document.title = `${main.querySelector("h1").textContent} · Ambry.S3`;
     if (isNew && !main.contains(document.activeElement)) main.focus({ preventScroll: true });
@@ -72,6 +83,7 @@ async function enter(user) {
         user.login ?? user.name,
         [
             ["Light or dark", switchTheme, "circle-half-stroke"],
+            ["What may I do?", showRights, "circle-question"],
             user.hasPassword && ["Change password", askToChangePassword, "lock"],
             ["Revoke share links", askToRevokeLinks, "link-slash"],
             ["Sign out", signOut, "right-from-bracket"],
@@ -84,7 +96,7 @@ async function enter(user) {
         h("img", { src: "logo.svg", alt: "", width: 28, height: 28 }),
         "Ambry.S3",
     );
-    fill(app, h(".frame", h("header.sidebar", brand, navigation, account), main));
+    fill(app, h(".frame", h("header.sidebar", menuButton, brand, navigation, account), main));
     await showPage(true);
 }
 

@@ -9,6 +9,17 @@ export const keepSessionId = (id) => localStorage.setItem(ID, id);
 /** The state of a history entry outlasts a reload, and no other document can read it. */
 export const keepToken = () => history.replaceState({ token: session.token }, "");
 
+/** The link that a person came by, while this tab is at an identity provider. */
+const LINK = `${ID} link`;
+export const keepLink = () => location.hash.startsWith("#/?failed=") || sessionStorage.setItem(LINK, location.hash);
+
+/** Returns the store's reason for refusing a single sign-on, once. The server puts it into the page. */
+export function takeRefusal() {
+    const { refusal } = document.body.dataset;
+    delete document.body.dataset.refusal;
+    return refusal;
+}
+
 /** The server sends a page with its token from the folder api/. Returns whether this is one. */
 function takeToken() {
     const { token } = document.body.dataset;
@@ -16,7 +27,9 @@ function takeToken() {
     delete document.body.dataset.token;
     const logo = document.querySelector("link[rel=icon]");
     logo.setAttribute("href", logo.href);
-    history.replaceState({ token }, "", `../${location.hash}`);
+    const link = location.pathname.endsWith("/callback") ? (sessionStorage.getItem(LINK) ?? "") : location.hash;
+    sessionStorage.removeItem(LINK);
+    history.replaceState({ token }, "", `../${link.startsWith("#/") ? link : ""}`);
     return true;
 }
 

@@ -1,13 +1,13 @@
 import { call, session } from "./kit/api.js";
 import { button, field, form, submitButton } from "./kit/controls.js";
-import { fill, h } from "./kit/dom.js";
+import { fill, h, userText } from "./kit/dom.js";
 import { failure, note } from "./kit/feedback.js";
 import { currentRoute } from "./kit/routes.js";
-import { keepSessionId, removeStoredWorkers, sessionId } from "./origin.js";
+import { keepLink, keepSessionId, removeStoredWorkers, sessionId, takeRefusal } from "./origin.js";
 
 const OIDC_FAILURES = new Map([
     ["state", "This sign-in began in another browser, or has expired. Try again."],
-    ["role", "You signed in, but no role of this store admits you, and you have no policy. Ask its administrator."],
+    ["role", "You signed in, but this store does not admit you. Ask its administrator."],
     ["provider", "The identity provider did not confirm the sign-in. The server's log has the cause."],
 ]);
 
@@ -20,7 +20,13 @@ export async function signInWith(accessKey, secretKey) {
 }
 
 export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute().query.failed)) {
-    const problem = h("div", message && note("warning", message));
+    const refusal = takeRefusal();
+    const problem = h(
+        "div",
+        refusal
+            ? note("warning", h("p", OIDC_FAILURES.get("role")), h(".small", userText(refusal)))
+            : message && note("warning", message),
+    );
     const show = (fault) => fill(problem, failure(fault));
     const withKeys = ({ accessKey, secretKey }) => {
         fill(problem);
@@ -30,6 +36,7 @@ export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute(
     const withProvider = (provider) => () =>
         call("POST", "oidc", { query: { provider } }).then(({ url, id }) => {
             keepSessionId(id);
+            keepLink();
             location.assign(url);
         }, show);
     document.title = "Sign in · Ambry.S3";
@@ -49,10 +56,17 @@ export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute(
                     h(
                         ".d-grid.gap-2",
                         providers.map(({ id, name }) =>
-                            button(`Continue with ${name}`, withProvider(id), { icon: "id-badge", class: "text-wrap" }),
+                            button(`Continue with ${name}`, withProvider(id), {
+                                kind: "primary",
+                                icon: "id-badge",
+                                class: "text-wrap",
+                            }),
                         ),
                     ),
-                    h("hr.my-4"),
+                    h(
+                        "p.small.text-center.text-body-secondary.my-3",
+                        session.hasDirectory ? "or with a password" : "or with a key",
+                    ),
                 ],
                 form(
                     withKeys,
@@ -65,14 +79,16 @@ export function signInPage(onSignedIn, message = OIDC_FAILURES.get(currentRoute(
                         type: "password",
                         autocomplete: "current-password",
                     }),
-                    submitButton("Sign in", { class: "w-100" }),
+                    submitButton("Sign in", { kind: providers.length > 0 ? "plain" : "primary", class: "w-100" }),
                 ),
             ),
         ),
         !isSecureContext && note("warning", "This connection has no TLS, so the network can read your secret key."),
-        h(
-            "p.small.text-center.text-body-secondary",
-            "First time here? The server prints where its root keys are when it starts.",
-        ),
+        providers.length === 0 &&
+            !session.hasDirectory &&
+            h(
+                "p.small.text-center.text-body-secondary",
+                "First time here? The server prints where its root keys are when it starts.",
+            ),
     );
 }

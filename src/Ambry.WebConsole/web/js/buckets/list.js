@@ -5,10 +5,10 @@ import { dialog } from "../kit/dialogs.js";
 import { fill, h, userText } from "../kit/dom.js";
 import { bytes, count, number, time } from "../kit/format.js";
 import { actions, badge, card, empty, heading, muted, table } from "../kit/layout.js";
-import { go, href } from "../kit/routes.js";
+import { go, href, reload } from "../kit/routes.js";
 import { putSetting, s3 } from "../kit/s3.js";
 import { folderHref } from "../objects/paths.js";
-import { countButton, QUOTA, setQuota } from "./quota.js";
+import { COUNT, countUsage, QUOTA, setQuota } from "./quota.js";
 
 const ROWS_MAX = 500;
 
@@ -18,6 +18,15 @@ export const badgesOf = (bucket) => [
     bucket.isLocked && badge("Object lock"),
     bucket.isEncrypted && badge("Encrypted", "success"),
 ];
+
+/** The caller's own rights in a bucket. */
+export function accessOf({ mayList, mayRead, mayWrite, prefixes }) {
+    const words = [(mayRead || mayList) && (mayRead ? "read" : "list"), mayWrite && "write"].filter(Boolean);
+    const where =
+        prefixes.length > 0 && !prefixes.includes("") ? " in some folders" : words.length === 1 ? " only" : "";
+    const text = words.length > 0 ? words.join(" and ") + where : where ? `list${where}` : "no access";
+    return text[0].toUpperCase() + text.slice(1);
+}
 
 function create(existing) {
     let created;
@@ -83,10 +92,21 @@ function nameCell(bucket) {
             badgesOf(bucket),
         ),
         places,
+        h(".d-md-none.small", muted(accessOf(bucket))),
     ];
 }
 
-export async function listPage() {
+/** The first visit of an operator starts the count, and every write keeps it from then on. */
+function countNote(signal) {
+    const element = h(".card-footer", { role: "status" }, muted("Counting the objects once…"));
+    countUsage({ signal, progress() {} }).then(
+        () => signal.aborted || reload(),
+        (fault) => fill(element, muted("The sizes are not counted yet: ", userText(fault.message))),
+    );
+    return element;
+}
+
+export async function listPage(signal) {
     const [{ buckets, usage }, may] = await Promise.all([
         call("GET", "buckets", { query: { usage: "" } }),
         allowed({ create: ["s3:CreateBucket", "arn:aws:s3:::any-bucket"] }),
@@ -104,9 +124,14 @@ export async function listPage() {
         used.size > 0 && ["Objects", ofUsage((line) => number(line.objects)), "number wide-only"],
         used.size > 0 && [
             "Size",
-            ofUsage((line) => [bytes(line.bytes), line.quota.bytes != null && muted(` of ${bytes(line.quota.bytes)}`)]),
+            ofUsage((line) => [
+                bytes(line.bytes),
+                line.quota.bytes != null && muted(` of ${bytes(line.quota.bytes)}`),
+                h(".d-md-none.small", muted(count(line.objects, "object"))),
+            ]),
             "number",
         ],
+        ["Your access", accessOf, "wide-only ps-5"],
         ["Created", (bucket) => muted(time(bucket.createdAt)), "number wide-only"],
     ];
     const rows = h("div");
@@ -141,14 +166,19 @@ export async function listPage() {
         heading("Buckets", {
             about: used.size > 0 && `${count(total("objects"), "object")}, ${bytes(total("bytes"))}`,
             controls: [
-                !usage && buckets.length > 0 && countButton(),
                 mayAdmin(DELETED_BUCKETS) && button("Deleted buckets", href(["buckets"], { deleted: 1 })),
                 button("Open a path", openPath),
                 may.create && button("Create bucket", () => create(buckets), { kind: "primary", icon: "plus" }),
             ],
         }),
-        card(null, buckets.length > 0 ? [h(".p-3.border-bottom", search), rows] : empty("bucket", none), {
-            flush: true,
-        }),
+        card(
+            null,
+            buckets.length > 0
+                ? [h(".search-bar.border-bottom", search), rows, !usage && mayAdmin(COUNT) && countNote(signal)]
+                : empty("bucket", none),
+            {
+                flush: true,
+            },
+        ),
     ];
 }

@@ -8,6 +8,7 @@ import { reload } from "../kit/routes.js";
 import { runTask } from "../kit/tasks.js";
 
 export const QUOTA = "POST /buckets/{name}/quota";
+export const COUNT = "POST /usage/count";
 
 /** Empty limits remove the quota. */
 export const setQuota = (name, limits, route = QUOTA) =>
@@ -36,14 +37,14 @@ export const editQuota = (name, quota, route) =>
         { submit: (limits) => setQuota(name, limits, route) },
     );
 
-async function countUsage({ signal, progress }) {
+export async function countUsage({ signal, progress }) {
     progress("The existing objects are counted once.");
     while ((await send("POST", "admin/usage/count", { signal })).status === 202) progress("Still counting…");
     return "Every write now updates the sizes.";
 }
 
 export const countButton = () =>
-    mayAdmin("POST /usage/count") && button("Show sizes", () => runTask("Counting usage", countUsage).then(reload));
+    mayAdmin(COUNT) && button("Show sizes", () => runTask("Counting usage", countUsage).then(reload));
 
 const share = (label, used, limit, format) => [
     label,

@@ -57,7 +57,7 @@ async function describe(name) {
 }
 
 async function page({ path: [name, tab = ""], query, signal }) {
-    if (!name) return query.deleted ? deletedBucketsPage() : listPage();
+    if (!name) return query.deleted ? deletedBucketsPage() : listPage(signal);
     const described = describe(name);
     if (tab === "object") return objectPage(await described, query);
     const show = TABS.get(tab)?.[1];

@@ -1,6 +1,6 @@
 // A line plot over time. The library is large, so it loads with the first plot.
 import { h } from "../kit/dom.js";
-import { time } from "../kit/format.js";
+import { localInput } from "../kit/format.js";
 
 const HEIGHT = 200;
 
@@ -40,7 +40,7 @@ function figureOf({ lines, unit }, report, width) {
         const line = { color, width: 2, dash: i > 0 ? "dot" : "solid" };
         return {
             name,
-            x: points.map((point) => time(point.at)),
+            x: points.map((point) => localInput(point.at)),
             y,
             mode: "lines+markers",
             line,
@@ -76,7 +76,7 @@ function figureOf({ lines, unit }, report, width) {
         xaxis: {
             ...axis,
             type: "date",
-            range: [time(report.from), time(report.to)],
+            range: [localInput(report.from), localInput(report.to)],
             showgrid: false,
             spikethickness: -1,
             tickformat: isDays ? "%a %-d" : "%H:%M",

@@ -7,7 +7,6 @@ import { list } from "../kit/xml.js";
 import { arnOf, mayIam, nameField } from "../people/iam.js";
 import { allOrNothing } from "../people/parts.js";
 import { objectRights } from "../people/templates.js";
-import { askForKey } from "./secret.js";
 import { createKey } from "./sources.js";
 
 export const mayCreateProgramKey = async () =>
@@ -23,12 +22,12 @@ function create({ name: UserName, bucket, prefix = "", access }) {
     ]);
 }
 
-export async function askForProgramKey() {
+async function fields() {
     // S3's own list has exactly the buckets that a policy of this account can open.
     const own = await s3("GET", "").catch(orNull(403));
     // A wildcard for the bucket also matches slashes, so a prefix after it would match in the middle of keys.
     const oninput = ({ target }) => (target.form.elements.prefix.disabled = !target.value);
-    const fields = [
+    return [
         nameField("The program becomes a user with this name."),
         own
             ? select("Bucket", "bucket", [["", "All buckets"], ...list(own.Buckets?.Bucket).map((one) => one.Name)], {
@@ -50,5 +49,6 @@ export async function askForProgramKey() {
             { help: "Writing includes deleting. The key cannot create or configure buckets." },
         ),
     ];
-    askForKey("Create a key for a program", fields, create);
 }
+
+export const programKey = { label: "A program, with rights of its own", fields, create };

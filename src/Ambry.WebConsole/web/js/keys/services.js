@@ -7,7 +7,6 @@ import { localInput } from "../kit/format.js";
 import { policyText } from "../kit/policy-editor.js";
 import { passwordField } from "../people/passwords.js";
 import { identityEditor } from "../people/templates.js";
-import { askForKey } from "./secret.js";
 
 /** MinIO's "never". */
 const NEVER = new Date(0).toJSON();
@@ -33,7 +32,7 @@ function fieldsOf({ name, description, expiration, policy, impliedPolicy = true 
             type: "datetime-local",
             step: 1,
             value: expiration && localInput(expiration),
-            help: "Leave it empty for a key that does not expire.",
+            help: "In your time zone. Leave it empty for a key that does not expire.",
         }),
         check("Limit it with a policy", "isLimited", {
             checked: !impliedPolicy,
@@ -59,26 +58,26 @@ function policyOf({ isLimited, policy }) {
 
 const expiryOf = ({ expires }) => (expires ? new Date(expires).toJSON() : NEVER);
 
-/** Without a user, the caller owns it. */
-export function askForServiceAccount(targetUser) {
-    const chosen = h(
-        "details.mb-3",
-        h("summary.mb-2", "Choose the keys yourself"),
-        field("Own access key", "accessKey", { placeholder: "Generated" }),
-        passwordField("Own secret key", "secretKey", { required: false, placeholder: "Generated" }),
-    );
-    askForKey("Create a service account", [fieldsOf(), chosen], async (values) => {
+/** A kind of key for create.js. Without a user, the caller owns it. */
+export const serviceKey = (who, targetUser) => ({
+    label: `${who}, for one device or script`,
+    fields: () => [
+        h("p", "The key works with buckets and objects as its owner does. It can have a limit and an expiry."),
+        fieldsOf(),
+        h(
+            "details.mb-3",
+            h("summary.mb-2", "Choose the keys yourself"),
+            field("Own access key", "accessKey", { placeholder: "Generated" }),
+            passwordField("Own secret key", "secretKey", { required: false, placeholder: "Generated" }),
+        ),
+    ],
+    async create(values) {
         const { name, description, accessKey, secretKey } = values;
         const limits = { policy: policyOf(values), expiration: expiryOf(values) };
-        return (
-            await minio(
-                "PUT add-service-account",
-                {},
-                { targetUser, name, description, accessKey, secretKey, ...limits },
-            )
-        ).credentials;
-    });
-}
+        const body = { targetUser, name, description, accessKey, secretKey, ...limits };
+        return (await minio("PUT add-service-account", {}, body)).credentials;
+    },
+});
 
 export async function askToEditServiceAccount(accessKey) {
     const present = await minio("GET info-service-account", { accessKey });
@@ -106,7 +105,8 @@ function toKey({ accessKey, parentUser, accountStatus, name, description, expira
         isLimited: !impliedPolicy,
         isUseHidden: true,
         state: accountStatus === "on" ? "enabled" : refusal,
-        note: [name, description].filter(Boolean).join(": "),
+        name,
+        note: description,
         edit: may("UpdateServiceAccount") && (() => askToEditServiceAccount(accessKey)),
         enable: may("UpdateServiceAccount") && ((isOn) => update(accessKey, { newStatus: isOn ? "on" : "off" })),
         remove: may("RemoveServiceAccount") && (() => minio("DELETE delete-service-account", { accessKey })),

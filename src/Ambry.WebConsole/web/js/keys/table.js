@@ -1,18 +1,20 @@
-import { mayMinio, session } from "../kit/api.js";
+import { mayAdmin, mayMinio, session } from "../kit/api.js";
 import { button, rowButton } from "../kit/controls.js";
 import { h, userText } from "../kit/dom.js";
 import { ago, time } from "../kit/format.js";
 import { actions, badge, card, muted, table } from "../kit/layout.js";
 import { reload } from "../kit/routes.js";
-import { linkTo, mayIam } from "../people/iam.js";
+import { linkTo, mayIam, pageOf } from "../people/iam.js";
 import { confirmStep, none } from "../people/parts.js";
-import { askForKey } from "./secret.js";
-import { askForServiceAccount } from "./services.js";
-import { createKey, keysOf, serviceAccountsOf } from "./sources.js";
+import { askToCreateKey, fullKey } from "./create.js";
+import { serviceKey } from "./services.js";
+import { keysOf, serviceAccountsOf } from "./sources.js";
 
 const isSignedInWith = (key) => key.accessKey === session.accessKey;
 
 function ownerOf({ user: account, iamUser, hasUserPage }) {
+    if (iamUser?.includes("#") && mayAdmin("GET /people"))
+        return h("a.fw-semibold", { href: pageOf("User", iamUser) }, userText(iamUser));
     if (!iamUser) return [userText(account ?? session.name), " ", badge("Account")];
     return hasUserPage
         ? linkTo("User", iamUser)
@@ -55,6 +57,7 @@ function controls(key) {
 export function keyTable(keys, whenEmpty, { hasOwners } = {}) {
     const keyCell = (key) => [
         hasOwners && h(".d-md-none", ownerOf(key)),
+        key.name && h(".fw-semibold", userText(key.name)),
         h("code.user-select-all", userText(key.accessKey)),
         key.isServiceAccount &&
             h(
@@ -86,40 +89,42 @@ export function keyTable(keys, whenEmpty, { hasOwners } = {}) {
     return table("Keys", definitions, keys, whenEmpty);
 }
 
-export const askToAddKey = ({ user }) =>
-    askForKey(
-        "Add a key",
-        h(
-            "p",
-            "The key has all rights of ",
-            user ? userText(user) : "your account",
-            ". Two keys can exist at a time, so that one can replace the other.",
-        ),
-        () => createKey(user),
-    );
-
-/** Only users of the root account can have service accounts. */
-export async function serviceAccountsCard(user) {
-    if (!session.isRootAccount) return null;
-    const keys = await serviceAccountsOf(user);
-    const content = keys
-        ? keyTable(keys, none("This user has made none."))
-        : none("This user may have some. Seeing them needs admin:ListServiceAccounts or ambry:ListAccessKeys.");
-    return card("Service accounts", content, {
-        flush: true,
-        controls:
-            mayMinio("CreateServiceAccount") &&
-            button("Add service account", () => askForServiceAccount(user), { small: true }),
-    });
-}
-
+/**
+ * The owner is { user, arn, refusal }. A person from outside has no `arn`, because IAM keeps no keys of theirs.
+ * `refusal` is the state of an owner whose keys are all refused.
+ */
 export async function keysCard(owner) {
-    const [keys, may] = await Promise.all([keysOf(owner), mayIam(owner.arn, "CreateAccessKey")]);
-    return (
-        keys &&
-        card("Access keys", keyTable(keys, none("This user needs a key to sign in or to call S3.")), {
+    const [keys, services, may] = await Promise.all([
+        owner.arn && keysOf(owner),
+        session.isRootAccount ? serviceAccountsOf(owner.user) : [],
+        owner.arn && mayIam(owner.arn, "CreateAccessKey"),
+    ]);
+    const kinds = [
+        may?.CreateAccessKey && fullKey("This user", owner),
+        session.isRootAccount &&
+            !owner.refusal &&
+            mayMinio("CreateServiceAccount") &&
+            serviceKey("This user", owner.user),
+    ];
+    // MinIO's list calls such a key disabled, although its own switch would change nothing.
+    const withRefusal = (key) =>
+        owner.refusal && key.isUseHidden ? { ...key, state: owner.refusal, enable: false } : key;
+    const gaps = [
+        owner.arn && !keys && "Keys with all rights are not shown: that needs iam:ListAccessKeys.",
+        !services && "Service accounts are not shown: that needs admin:ListServiceAccounts or ambry:ListAccessKeys.",
+    ].filter(Boolean);
+    return card(
+        "Access keys",
+        [
+            keyTable(
+                [...(keys || []), ...(services ?? []).map(withRefusal)],
+                gaps.length === 0 && none("This user has no key."),
+            ),
+            gaps.length > 0 && h(".card-body.small", muted(gaps.join(" "))),
+        ],
+        {
             flush: true,
-            controls: may.CreateAccessKey && button("Add key", () => askToAddKey(owner), { small: true }),
-        })
+            controls: kinds.some(Boolean) && button("Create key", () => askToCreateKey(kinds), { small: true }),
+        },
     );
 }

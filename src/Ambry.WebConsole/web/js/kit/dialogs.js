@@ -37,7 +37,9 @@ export function dialog(
     const element = h("dialog.modal", { "aria-labelledby": id, class: wide && "wide" }, h(".modal-content", body));
     document.body.append(element);
     element.showModal();
-    element.querySelector("input, select, textarea, .modal-footer button").focus();
+    (
+        element.querySelector("[autofocus]") ?? element.querySelector("input, select, textarea, .modal-footer button")
+    ).focus();
     return new Promise((resolve) =>
         element.addEventListener("close", () => {
             element.remove();

@@ -50,6 +50,7 @@ export function report(fault) {
     if (fault.name === "AbortError" || fault.status === 401) return;
     if (inDialog) inDialog.replaceChildren(failure(fault));
     else toast("circle-exclamation", "danger", [...failure(fault).childNodes]).setAttribute("role", "alert");
+    inDialog?.scrollIntoView({ block: "nearest" });
 }
 
 /** Runs a control's action once at a time, and reports its failure. The control keeps the focus. */

@@ -25,7 +25,14 @@ export function localInput(value) {
     return new Date(date - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
 
-export const time = (value) => localInput(value).replace("T", " ");
+/** The browser's zone at that time, such as "UTC+1" or "UTC-3:30". */
+export function offsetAt(value) {
+    const east = -new Date(value).getTimezoneOffset();
+    const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.abs(east) % 60];
+    return east ? `UTC${east > 0 ? "+" : "-"}${hours}${minutes ? `:${minutes}` : ""}` : "UTC";
+}
+
+export const time = (value) => `${localInput(value).replace("T", " ")} ${offsetAt(value)}`;
 
 /** Such as "Today, 16:25:03". Within a sentence it has no capital. */
 export function dayAndTime(value, isInSentence) {

@@ -24,8 +24,8 @@ export const trail = (steps, label = "Breadcrumb") =>
 /** The top of a page. Its title also names the browser's tab. */
 export const heading = (title, { above, badges, about, controls } = {}) =>
     h(
-        ".d-flex.flex-wrap.gap-2.align-items-end.justify-content-between.mb-3",
-        h("div", above && trail(above), actions(h("h1", title), badges), about && muted(about)),
+        ".heading",
+        h(".title", above && trail(above), actions(h("h1", title), badges), about && h(".about", muted(about))),
         actions(
             controls,
             manualLink(icon("circle-question"), helpPage(), {
@@ -39,7 +39,7 @@ export const heading = (title, { above, badges, about, controls } = {}) =>
 /** The items are [label, address, isCurrent]; items that are false are left out. */
 export const tabs = (label, items) =>
     h(
-        "nav.nav.nav-underline.border-bottom.mb-3",
+        "nav.nav.nav-underline.border-bottom",
         { "aria-label": label },
         items
             .filter(Boolean)
@@ -47,6 +47,12 @@ export const tabs = (label, items) =>
                 h("a.nav-link", { href, class: isCurrent && "active", "aria-current": isCurrent && "page" }, text),
             ),
     );
+
+/** Tabs have one row, which scrolls on a narrow screen. */
+export function centreTab(page) {
+    const tab = page.querySelector(".nav-underline > .active");
+    if (tab) tab.parentElement.scrollLeft = tab.offsetLeft - (tab.parentElement.clientWidth - tab.offsetWidth) / 2;
+}
 
 /** `flush` content, such as a table, reaches the card's edges. */
 export const card = (title, content, { controls, flush } = {}) =>

@@ -11,6 +11,7 @@ const PAGES = new Map([
     ["buckets/uploads", "console.md#buckets"],
     ["keys", "console.md#people"],
     ["people", "console.md#people"],
+    ["people/sign-on", "console.md#sign-on-settings"],
     ["master-keys", "encryption.md#master-keys"],
     ["import", "operations/import.md"],
     ["targets", "operations/targets.md"],

@@ -55,7 +55,7 @@ function verdict({ error, isPublic }) {
         : note("success", "The policy is valid.");
 }
 
-/** A form field named "policy". The kinds are bucket, identity and trust; `templates` maps names to lists of statements. */
+/** A form field named "policy". The kind is bucket, identity, minio, trust, or a function that takes the text; `templates` maps names to lists of statements. */
 export function policyEditor({ kind, bucket, text = "", templates = {} }) {
     const status = h("div", { role: "status" });
     const editor = field("Policy", "policy", {
@@ -74,7 +74,9 @@ export function policyEditor({ kind, bucket, text = "", templates = {} }) {
             const asked = area.value;
             const answer =
                 asked.trim() &&
-                (await call("POST", "policy-check", { body: { text: asked, kind, bucket } }).then(verdict, failure));
+                (await call("POST", "policy-check", {
+                    body: { text: asked, kind: kind.call ? kind(asked) : kind, bucket },
+                }).then(verdict, failure));
             if (asked === area.value) fill(status, policyInWords(asked), answer);
         }, 250);
     }
@@ -108,11 +110,12 @@ export function policyEditor({ kind, bucket, text = "", templates = {} }) {
     // Once the text is edited by hand, a field would add its statements a second time.
     area.addEventListener("input", () => fill(blanks));
     const names = Object.keys(templates);
-    return h(
+    const element = h(
         "div",
         names.length > 0 && select("Add from a template", "template", [["", "None"], ...names], { onchange }),
         blanks,
         editor,
         status,
     );
+    return Object.assign(element, { checkSoon });
 }

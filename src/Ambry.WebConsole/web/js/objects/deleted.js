@@ -4,7 +4,7 @@ import { button, check, form, submitButton } from "../kit/controls.js";
 import { dialog, typedConfirmation } from "../kit/dialogs.js";
 import { h, icon, refill, userText } from "../kit/dom.js";
 import { note, report } from "../kit/feedback.js";
-import { bytes, count, dayAndTime, number, zone } from "../kit/format.js";
+import { bytes, count, dayAndTime, number, offsetAt, zone } from "../kit/format.js";
 import { actions, badge, card, empty, muted, table, trail } from "../kit/layout.js";
 import { go, href } from "../kit/routes.js";
 import { list } from "../kit/xml.js";
@@ -311,7 +311,11 @@ async function objectsPage(bucket, query, signal) {
         [...chosen].some(mayRestore) &&
             button("Restore", () => bringBack([...chosen].filter(mayRestore)), { kind: "primary" }),
     ];
-    const title = [overwritten === "true" ? "Overwritten by " : "Deleted by ", who(by), ` ${dayAndTime(until, true)}`];
+    const title = [
+        overwritten === "true" ? "Overwritten by " : "Deleted by ",
+        who(by),
+        ` ${dayAndTime(until, true)} ${offsetAt(until)}`,
+    ];
     const { bar, column } = selectable(
         (row) => row.key,
         (row) => may["undo:Erase"] || mayRestore(row),

@@ -49,7 +49,7 @@ function toolbar(place, signal) {
     const pick = (isFolder) => () => chooseFiles(isFolder, (files) => upload(place, files));
     const mayAdd = may.write && !view.at;
     return actions(
-        button("Refresh", reload, { icon: "rotate", iconOnly: true }),
+        button("Refresh", reload, { icon: "rotate", iconOnly: true, class: "wide-only" }),
         menu("More", [
             mayAdd && ["Upload a folder", pick(true), "folder-open"],
             mayAdd && ["New folder", () => newFolder(place), "folder-plus"],
@@ -110,7 +110,7 @@ function listingCard(place, prefix, first, read) {
                 submitButton("Search", { kind: "plain", icon: "magnifying-glass", class: "flex-shrink-0" }),
         ),
     );
-    const [bar, body] = [h(".p-3.sticky-top.z-1.bg-body.rounded-top"), h("div")];
+    const [bar, body] = [h(".search-bar.sticky-top.z-1.bg-body.rounded-top"), h("div")];
     const onSelect = (selection) =>
         selection.length > 0
             ? refill(bar, selectionBar(place, selection))
@@ -205,11 +205,7 @@ export async function folderPage(bucket, described, { prefix = "", at, deleted, 
     if (isSearch) return searchPage(place, search, signal);
     const page = h(
         "div",
-        h(
-            ".actions.justify-content-between.mb-3",
-            trail(stepsTo(bucket, folder, view), "Folder"),
-            toolbar(place, signal),
-        ),
+        h(".folder-bar", trail(stepsTo(bucket, folder, view), "Folder"), toolbar(place, signal)),
         (at || deleted) &&
             note(
                 "info",

@@ -31,10 +31,7 @@ export function askToRevokeLinks() {
     const onchange = ({ target }) => (target.form.elements.url.disabled = target.checked);
     dialog(
         "Revoke share links",
-        [
-            field("Link to revoke", "url", { type: "url", required: true }),
-            check("All my links", "all", { onchange }),
-        ],
+        [field("Link to revoke", "url", { type: "url", required: true }), check("All my links", "all", { onchange })],
         { label: "Revoke", danger: true, submit: ({ url = null }) => revoke(url).then(() => notify("Revoked.")) },
     );
 }

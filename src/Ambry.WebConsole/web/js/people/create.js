@@ -1,6 +1,6 @@
 // The dialogs that create users, groups, roles and managed policies.
 import { allowed, ApiError, iam, mayMinio, minio, orNull } from "../kit/api.js";
-import { field } from "../kit/controls.js";
+import { check, field } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { h } from "../kit/dom.js";
 import { go } from "../kit/routes.js";
@@ -9,11 +9,6 @@ import { allOrNothing, chooser } from "./parts.js";
 import { passwordField, setPassword } from "./passwords.js";
 import { saveMinioPolicy } from "./policy.js";
 import { identityEditor, trustEditor } from "./templates.js";
-
-async function createPolicy({ name, description, policy }) {
-    const parameters = { PolicyName: name, Description: description || null, PolicyDocument: policy };
-    return (await iam("CreatePolicy", parameters)).Policy.Arn;
-}
 
 /** MinIO's call would give an existing user the new password, so the name must be known to be free. */
 async function minioUserStep(name, password) {
@@ -47,7 +42,6 @@ async function createIdentity(kind, { name, description, password, policy, Polic
 
 async function fieldsOf(kind, byIam) {
     const description = field("Description", "description", { maxlength: 1000, placeholder: "Optional" });
-    if (kind === "Policy") return [description, identityEditor()];
     if (kind === "Role") return [description, h("p", "The trust policy names who may assume the role."), trustEditor()];
     const may = await allowed({
         attach: [`iam:Attach${kind}Policy`, arnOf(kind, "new")],
@@ -66,19 +60,50 @@ async function fieldsOf(kind, byIam) {
     ]);
 }
 
-/** MinIO's call would replace an existing policy, also a built-in one. */
-export function askToCreateMinioPolicy(existing) {
-    async function submit({ name, policy }) {
+/** IAM would accept such a statement, and grant nothing. */
+function allowsAdmin(text) {
+    try {
+        return [JSON.parse(text).Statement]
+            .flat()
+            .some(({ Effect, Action }) => Effect === "Allow" && [Action].flat().some((one) => /^admin:/i.test(one)));
+    } catch {
+        return false;
+    }
+}
+
+/** IAM stores the policy, unless its text, its author's choice or the author's rights need MinIO's rules. */
+export function askToCreatePolicy(existing, byIam) {
+    const byMinio = mayMinio("CreatePolicy");
+    const description = field("Description", "description", { maxlength: 1000, placeholder: "Optional" });
+    const choice = check("Its users can create their own keys and change their password", "isSelfServed", {
+        checked: !byIam,
+        disabled: !byIam,
+        help: "Rights on all objects of a bucket then cover the bucket too, and the policy can allow no iam: or ambry: action. A policy with admin: actions is always of this kind.",
+        onchange: () => (kindOf(editor.querySelector("textarea").value), editor.checkSoon()),
+    });
+    const box = choice.querySelector("input");
+    let wasChosen = box.checked;
+    function kindOf(text) {
+        if (!box.disabled) wasChosen = box.checked;
+        box.disabled = !byIam || (byMinio && allowsAdmin(text));
+        box.checked = box.disabled || wasChosen;
+        // MinIO's call stores no description.
+        description.hidden = box.checked;
+        return box.checked ? "minio" : "identity";
+    }
+    const editor = identityEditor("", byIam ? kindOf : "minio");
+    async function submit({ name, description, policy }) {
+        if (kindOf(policy) === "identity") {
+            const parameters = { PolicyName: name, Description: description || null, PolicyDocument: policy };
+            return (await iam("CreatePolicy", parameters)).Policy.Arn;
+        }
+        // That call would replace an existing policy, also a built-in one.
         if (existing.some((one) => one.PolicyName === name))
             throw new ApiError(409, `The policy ${name} already exists.`);
         await saveMinioPolicy(name, policy);
         return arnOf("Policy", name);
     }
-    const about = h(
-        "p",
-        "It is read by MinIO's rules: it can allow admin: actions, and its users manage their own service accounts and passwords.",
-    );
-    dialog("Create a MinIO policy", [about, nameField(), identityEditor("", "minio")], {
+    dialog("Create a policy", [nameField(), byIam && description, byMinio && choice, editor], {
         label: "Create",
         wide: true,
         submit,
@@ -89,7 +114,7 @@ export function askToCreateMinioPolicy(existing) {
 export async function askToCreate(kind, byIam) {
     dialog(`Create a ${kind.toLowerCase()}`, [nameField(), await fieldsOf(kind, byIam)], {
         label: "Create",
-        wide: kind === "Policy" || kind === "Role",
-        submit: (values) => (kind === "Policy" ? createPolicy(values) : createIdentity(kind, values, byIam)),
+        wide: kind === "Role",
+        submit: (values) => createIdentity(kind, values, byIam),
     }).then((id) => id && go(pageOf(kind, id)));
 }

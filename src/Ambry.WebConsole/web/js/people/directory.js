@@ -3,21 +3,24 @@ import { mayMinio, minio } from "../kit/api.js";
 import { button, field, rowButton, select } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { userText } from "../kit/dom.js";
-import { card, empty, table } from "../kit/layout.js";
+import { card, table } from "../kit/layout.js";
 import { nameOf } from "./iam.js";
-import { directoryPeople } from "./ldap.js";
 import { paged } from "./paged.js";
-import { chooser, confirmStep } from "./parts.js";
+import { chooser, confirmStep, none } from "./parts.js";
 
 const KINDS = { group: "Group", user: "User" };
 
 const apply = (verb, { kind, dn, policy }) =>
     minio(`POST idp/ldap/policy/${verb}`, {}, { [kind]: dn, policies: [policy] });
 
-async function attach() {
+async function attach(dn) {
     const fields = [
-        select("Kind", "kind", Object.entries(KINDS)),
-        field("Distinguished name", "dn", { required: true, placeholder: "cn=staff,ou=groups,dc=example,dc=com" }),
+        select("Kind", "kind", Object.entries(KINDS), { value: dn && "user" }),
+        field("Distinguished name", "dn", {
+            required: true,
+            value: dn,
+            placeholder: "cn=staff,ou=groups,dc=example,dc=com",
+        }),
         await chooser("Policy"),
     ];
     change("Attach a policy", fields, {
@@ -33,7 +36,11 @@ const detachButton = (row) =>
         ),
     );
 
-export async function directoryTab() {
+/** Without a DN the dialog asks for one. False without the right. */
+export const attachButton = (dn) =>
+    mayMinio("UpdatePolicyAssociation") && button("Attach policy", () => attach(dn), { small: true });
+
+export async function mappingsCard() {
     const { policyMappings } = await minio("GET idp/ldap/policy-entities");
     const rows = (policyMappings ?? []).flatMap(({ policy, ...names }) =>
         Object.keys(KINDS).flatMap((kind) => (names[`${kind}s`] ?? []).map((dn) => ({ kind, dn, policy }))),
@@ -45,18 +52,11 @@ export async function directoryTab() {
         ["Policy", (row) => userText(row.policy)],
         mayChange && ["", detachButton, "number"],
     ];
-    const show = (some) =>
-        table("Policies in the directory", definitions, some, empty("address-book", "Nobody has a policy yet."));
-    return {
-        about: "A person of the directory can sign in once they or one of their groups have a policy.",
-        controls: mayChange && button("Attach policy", attach, { kind: "primary", icon: "plus" }),
-        content: [
-            card(
-                null,
-                paged("Find a name or a policy", rows, (row) => `${row.dn} ${row.policy}`, show),
-                { flush: true },
-            ),
-            directoryPeople(),
-        ],
-    };
+    const whenEmpty = none("A person of the directory can sign in once they or one of their groups have a policy.");
+    const show = (some) => table("Attached policies", definitions, some, whenEmpty);
+    return card(
+        "Policies in the directory",
+        paged("Find a name or a policy", rows, (row) => `${row.dn} ${row.policy}`, show),
+        { flush: true, controls: attachButton() },
+    );
 }

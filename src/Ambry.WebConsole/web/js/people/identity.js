@@ -1,5 +1,5 @@
 // The page of a user, group or role.
-import { keysCard, serviceAccountsCard } from "../keys/table.js";
+import { keysCard } from "../keys/table.js";
 import { iam, mayAdmin, mayMinio, session } from "../kit/api.js";
 import { button, field, menu } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
@@ -128,9 +128,8 @@ export async function identityPage(kind, id) {
         may,
         boundary: entity.PermissionsBoundary?.PermissionsBoundaryArn,
     };
-    const [keys, services, ...cards] = await Promise.all([
-        kind === "User" && keysCard({ user: identity.name, arn }),
-        kind === "User" && serviceAccountsCard(identity.name),
+    const [keys, ...cards] = await Promise.all([
+        kind === "User" && keysCard({ user: identity.name, arn, refusal: entity.IsDisabled && "user-disabled" }),
         permissionsCard(identity),
         kind === "Role" ? trustCard(identity) : membershipCard(identity),
     ]);
@@ -142,7 +141,6 @@ export async function identityPage(kind, id) {
         }),
         columns(cards),
         keys,
-        services,
         detailsCard(identity),
     ];
 }

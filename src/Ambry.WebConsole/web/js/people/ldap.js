@@ -1,18 +1,24 @@
-// The people of an LDAP directory who have sessions or keys, and questions to the directory.
-import { admin, mayAdmin } from "../kit/api.js";
-import { button, field, rowButton } from "../kit/controls.js";
+// Questions to an LDAP directory about its people.
+import { admin, mayAdmin, session } from "../kit/api.js";
+import { button, field } from "../kit/controls.js";
 import { dialog } from "../kit/dialogs.js";
 import { h, userText } from "../kit/dom.js";
-import { notify } from "../kit/feedback.js";
-import { card, empty, facts, muted, region, table } from "../kit/layout.js";
-import { reload } from "../kit/routes.js";
-import { paged } from "./paged.js";
-import { confirmStep } from "./parts.js";
+import { note, notify } from "../kit/feedback.js";
+import { facts } from "../kit/layout.js";
+import { go, reload } from "../kit/routes.js";
+import { pageOf } from "./iam.js";
+import { lines } from "./parts.js";
 
 const [LIST, FIND, CHECK, REMOVE] = ["GET /ldap", "POST /ldap/find", "POST /ldap/check", "POST /ldap/remove"];
-const TITLE = "People with sessions or keys";
 
-const lines = (names) => (names.length > 0 ? names.map((name) => h("div", userText(name))) : muted("None"));
+/** A note of the check has it if an adoption would resume somebody. */
+const ADOPT = "`ambryctl ldap check --adopt`";
+
+/** By DN, the times since when people are suspended. */
+export async function suspensions() {
+    const { people } = session.hasDirectory && mayAdmin(LIST) ? await admin(LIST) : { people: [] };
+    return new Map(people.map((one) => [one.dn, one.suspendedAt]));
+}
 
 async function find() {
     const person = await dialog("Look up a person", field("Login name or DN", "name", { required: true }), {
@@ -24,37 +30,32 @@ async function find() {
     dialog(userText(person.login), facts(Object.entries(rows)), { wide: true });
 }
 
-async function check() {
-    const { confirmed, removed, unconfirmed, fault, notes = [] } = await admin(CHECK);
-    const counts = `${confirmed} confirmed, ${removed} suspended, ${unconfirmed} unconfirmed.`;
-    const texts = [counts, fault, ...notes].filter(Boolean).map((text) => h("p", userText(text)));
-    if (texts.length > 1) await dialog(fault ? "The check is incomplete" : "The check is done", texts);
-    else notify(counts);
+async function check(adopt) {
+    const { confirmed, removed, resumed, unconfirmed, fault, notes } = await admin(CHECK, { adopt });
+    const counts = `${confirmed} confirmed, ${removed} suspended, ${resumed} resumed, ${unconfirmed} unconfirmed.`;
+    const texts = [counts, fault, ...notes]
+        .filter(Boolean)
+        .map((text) => h("p", userText(text.replace(ADOPT, "adopting it"))));
+    const title = fault ? "The check is incomplete" : "The check is done";
     reload();
+    if (texts.length === 1) return notify(counts);
+    if (adopt || !notes.some((text) => text.includes(ADOPT))) return void dialog(title, texts);
+    const risk = note(
+        "warning",
+        "Adopt the new entries only if they are the same people. A newcomer who was given a leaver's name would get that person's keys.",
+    );
+    const options = { label: "Adopt the new entries", cancel: "Leave them suspended", danger: true, submit() {} };
+    if (await dialog(title, [texts, risk], options)) await check(true);
 }
 
-async function list() {
-    const { people, fault } = await admin(LIST);
-    const effect = "The sessions end and the keys are deleted. A person in the directory can sign in again.";
-    const remove = ({ login, dn }) => confirmStep("Remove", login, effect, () => admin(REMOVE, { name: dn }));
-    const definitions = [
-        ["Login", (one) => userText(one.login)],
-        ["Distinguished name", (one) => userText(one.dn), "wide-only"],
-        ["Policies", (one) => lines(one.policies)],
-        mayAdmin(REMOVE) && ["", (one) => rowButton(`Remove ${one.login}`, "trash", () => remove(one)), "number"],
-    ];
-    const show = (rows) => table(TITLE, definitions, rows, empty("users", "Nobody has signed in lately."));
-    return [
-        fault && h(".alert.alert-warning.m-3", "The last call of the directory failed: ", userText(fault)),
-        paged("Find a person", people, (one) => `${one.login} ${one.dn}`, show),
-    ];
-}
+/** These three are false without the right. */
+export const findButton = (options) => mayAdmin(FIND) && button("Look up a person", find, options);
 
-/** False without the right. */
-export function directoryPeople() {
-    const controls = [
-        mayAdmin(FIND) && button("Look up a person", find, { small: true }),
-        mayAdmin(CHECK) && button("Check now", check, { small: true }),
-    ];
-    return mayAdmin(LIST) && card(TITLE, region(list), { controls, flush: true });
+export const checkButton = (options) => mayAdmin(CHECK) && button("Check people now", () => check(), options);
+
+export function removeItem({ login, subject }) {
+    const effect = "The sessions end and the keys are deleted for good. A person in the directory can sign in again.";
+    const submit = () => admin(REMOVE, { name: subject }).then(() => go(pageOf("User")));
+    const ask = () => dialog(["Remove ", userText(login)], h("p", effect), { label: "Remove", danger: true, submit });
+    return mayAdmin(REMOVE) && ["Remove with all keys", () => void ask(), "trash"];
 }

@@ -4,7 +4,7 @@ import { button } from "../kit/controls.js";
 import { h, userText } from "../kit/dom.js";
 import { number, time } from "../kit/format.js";
 import { badge, card, empty, muted, table } from "../kit/layout.js";
-import { askToCreate, askToCreateMinioPolicy } from "./create.js";
+import { askToCreate, askToCreatePolicy } from "./create.js";
 import { arnOf, isBuiltIn, linkTo, listEntities, mayIam, nameOf, pluralOf } from "./iam.js";
 import { disabledBadge } from "./lockouts.js";
 import { paged } from "./paged.js";
@@ -16,15 +16,21 @@ const ABOUT = {
     Policy: ["file-shield", "A policy allows or denies actions to those who have it attached."],
 };
 
+/** False without the right. */
+export async function createButton(kind, entities) {
+    const byIam = (await mayIam(arnOf(kind, "new"), `Create${kind}`))[`Create${kind}`];
+    const ask = () => (kind === "Policy" ? askToCreatePolicy(entities, byIam) : askToCreate(kind, byIam));
+    return (
+        (byIam || mayMinio(`Create${kind}`)) &&
+        button(`Create ${kind.toLowerCase()}`, ask, { kind: "primary", icon: "plus" })
+    );
+}
+
 export async function entitiesTab(kind) {
-    const [entities, may, users] = await Promise.all([
+    const [entities, users] = await Promise.all([
         listEntities(kind),
-        mayIam(arnOf(kind, "new"), `Create${kind}`),
         kind === "User" && mayMinio("ListUsers") && minio("GET list-users"),
     ]);
-    const byIam = may[`Create${kind}`];
-    const ofMinio = kind === "Policy" && mayMinio("CreatePolicy") && (() => askToCreateMinioPolicy(entities));
-    const create = byIam || (kind === "User" && mayMinio("CreateUser")) ? () => askToCreate(kind, byIam) : ofMinio;
     const [[symbol, about], word] = [ABOUT[kind], kind.toLowerCase()];
     const nameCell = ({ Arn, Description, IsDisabled }) => [
         linkTo(kind, kind === "Policy" ? Arn : nameOf(Arn)),
@@ -44,10 +50,7 @@ export async function entitiesTab(kind) {
     entities.sort((a, b) => isBuiltIn(a.Arn) - isBuiltIn(b.Arn));
     return {
         about,
-        controls: [
-            byIam && ofMinio && button("Create MinIO policy", ofMinio),
-            create && button(`Create ${word}`, create, { kind: "primary", icon: "plus" }),
-        ],
+        controls: await createButton(kind, entities),
         content: card(
             null,
             paged(`Find a ${word}`, entities, (one) => one.Path + nameOf(one.Arn), show),

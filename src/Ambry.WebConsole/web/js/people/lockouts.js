@@ -26,7 +26,9 @@ export const switchButton = (noun, title, name, isDisabled) =>
     isDisabled
         ? enableButton(`Enable ${noun}`, name)
         : mayAdmin(DISABLE) &&
-          button(`Disable ${noun}`, () => confirmStep("Disable", title, EFFECT, () => admin(DISABLE, { name })));
+          button(`Disable ${noun}`, () =>
+              confirmStep("Disable", title, EFFECT, () => admin(DISABLE, { name }).then(showEffect)),
+          );
 
 /** The same by MinIO's calls, which also take a group. */
 export function minioSwitch(kind, name, isDisabled) {

@@ -2,7 +2,7 @@
 import { admin, ApiError, mayAdmin, orNull } from "../kit/api.js";
 import { field, select } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
-import { h, userText } from "../kit/dom.js";
+import { fill, h, userText } from "../kit/dom.js";
 import { notify, warn } from "../kit/feedback.js";
 import { muted } from "../kit/layout.js";
 import { indented } from "../kit/policy-editor.js";
@@ -10,6 +10,8 @@ import { policyInWords } from "../kit/policy-words.js";
 import { isBuiltIn, listEntities, nameOf } from "./iam.js";
 
 export const none = (text) => h(".card-body", muted(text));
+
+export const lines = (names) => (names.length > 0 ? names.map((name) => h("div", userText(name))) : muted("None"));
 
 export const policyView = (text) => [policyInWords(text), h("pre.preview", { tabindex: 0 }, indented(text))];
 
@@ -28,7 +30,10 @@ export async function chooser(kind, { except = [], required = true, label = kind
         .filter((id) => id && !except.includes(id))
         .sort((a, b) => isBuiltIn(a) - isBuiltIn(b))
         .map((id) => [id, isBuiltIn(id) ? `${nameOf(id)} (built in)` : nameOf(id)]);
-    return select(label, kind, [["", required ? "Choose…" : "None"], ...choices], { required, value });
+    const about = h("span");
+    const onchange = ({ target }) => fill(about, userText(entities[ids.indexOf(target.value)]?.Description ?? ""));
+    const options = { required, value, ...(kind === "Policy" && { onchange, help: about }) };
+    return select(label, kind, [["", required ? "Choose…" : "None"], ...choices], options);
 }
 
 /** Runs [step, undo] pairs and returns the last result. A failure undoes the finished steps, so a retry can succeed. */

@@ -6,6 +6,7 @@ import { h, userText } from "../kit/dom.js";
 import { note } from "../kit/feedback.js";
 import { time } from "../kit/format.js";
 import { actions, badge, card, columns, facts, heading, muted, table } from "../kit/layout.js";
+import { manualLink } from "../kit/manual.js";
 import { askToDelete, mayDeleteByMinio } from "./delete.js";
 import { attachmentsCard } from "./attachments.js";
 import { isBuiltIn, listAll, mayIam, pageOf } from "./iam.js";
@@ -97,7 +98,7 @@ export async function policyPage(PolicyArn) {
     return [
         heading(userText(Policy.PolicyName), {
             above: [["Policies", pageOf("Policy")]],
-            badges: [!isOwn && badge("Built in"), isMinio && badge("MinIO", "info")],
+            badges: [!isOwn && badge("Built in"), isMinio && badge("Own keys and password", "info")],
             about: Policy.Description && userText(Policy.Description),
             controls: [
                 (may.DeletePolicy || (isOwn && mayDeleteByMinio("Policy"))) &&
@@ -115,7 +116,13 @@ export async function policyPage(PolicyArn) {
                 "div",
                 attachments,
                 versions && versionsCard(PolicyArn, versions, may),
-                card("Details", facts([["ARN", arnView(Policy.Arn)]])),
+                card(
+                    "Details",
+                    facts([
+                        ["ARN", arnView(Policy.Arn)],
+                        isMinio && ["Rules", manualLink("As at MinIO", "minio.md#policies")],
+                    ]),
+                ),
             ),
         ),
     ];

@@ -3,11 +3,11 @@ import { iam, orNull } from "../kit/api.js";
 import { button, field, rowButton } from "../kit/controls.js";
 import { change } from "../kit/dialogs.js";
 import { userText } from "../kit/dom.js";
-import { actions, card, empty, table } from "../kit/layout.js";
+import { actions, card, table } from "../kit/layout.js";
 import { list } from "../kit/xml.js";
 import { arnOf, mayIam } from "./iam.js";
 import { paged } from "./paged.js";
-import { confirmStep } from "./parts.js";
+import { confirmStep, none } from "./parts.js";
 
 const actionOf = (verb) => `${verb}OpenIDConnectProvider`;
 const linesOf = (text) =>
@@ -62,7 +62,7 @@ async function describe(arn) {
     };
 }
 
-export async function providersTab() {
+export async function providersCard() {
     const [answer, may] = await Promise.all([
         iam("ListOpenIDConnectProviders"),
         mayIam(arnOf("oidc-provider", "new"), actionOf("Create")),
@@ -78,11 +78,10 @@ export async function providersTab() {
             "Providers",
             definitions,
             await Promise.all(some.map(describe)),
-            empty("id-badge", "No provider is registered."),
+            none("A role can trust the tokens of a provider that is added here."),
         );
-    return {
-        about: "Roles can trust the tokens of these providers. Those of the server's configuration are not listed.",
-        controls: may[actionOf("Create")] && button("Add provider", add, { kind: "primary", icon: "plus" }),
-        content: card(null, paged("Find a provider", arns, String, show, { size: 10 }), { flush: true }),
-    };
+    return card("Providers for roles", paged("Find a provider", arns, String, show, { size: 10 }), {
+        flush: true,
+        controls: may[actionOf("Create")] && button("Add provider", add, { small: true }),
+    });
 }

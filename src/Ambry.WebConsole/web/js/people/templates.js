@@ -48,13 +48,13 @@ export const identityEditor = (text, kind = "identity") =>
                 ...objectRights("BUCKET", "", true),
                 allow(["undo:List", "undo:Restore"], "arn:aws:s3:::BUCKET/*"),
             ],
-            ...(kind === "identity" && {
+            ...(kind !== "minio" && {
                 "Manage own access keys": [
                     allow(OWN_KEYS, [arnOf("User", "${aws:username}"), arnOf("User", "*/${aws:username}")]),
                 ],
             }),
             "Never delete a version": [{ Effect: "Deny", Action: "s3:DeleteObjectVersion", Resource: "*" }],
-            ...(kind === "identity" &&
+            ...(kind !== "minio" &&
                 session.isRootAccount && { "View the store's health": [allow(["ambry:Get*", "ambry:List*"], "*")] }),
         },
     });
