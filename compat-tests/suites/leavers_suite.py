@@ -70,6 +70,37 @@ def another_entry_at_the_dn_gets_no_key_until_the_operator_adopts_it():
     assert working() == NAMES
 
 
+@check
+def a_lock_out_finds_a_renamed_person_and_outlasts_a_removal():
+    directory.change(slapd.person("eve", dn("eve")))
+    s3.admin("POST /ldap/attach", policy="readwrite", user="eve")
+    session = s3.session("eve")
+    directory.change(slapd.move(dn("eve"), dn("eva")))
+    s3.admin("POST /ldap/attach", policy="readwrite", user="eva")
+    s3.admin("POST /users/disable", name="ldap#eva")
+    s3.checked(removed=0)
+    assert not s3.may_write(session)
+    assert "would end this lock-out" in s3.ctl("ldap", "remove", "eva", code=1)
+    s3.admin("POST /users/disable", name="ldap#eva")
+    s3.admin("POST /ldap/remove", name="eva")
+    assert s3.outcome("eva", "eve-password") != "ok"
+
+
+@check
+def a_leaver_can_be_removed_beside_the_newcomer_with_its_dn():
+    directory.change(slapd.person("fay", dn("fay")))
+    s3.admin("POST /ldap/attach", policy="readwrite", user="fay")
+    former = s3.session("fay")
+    directory.change(slapd.deletion(dn("fay")), slapd.person("fay", dn("fay")))
+    present = s3.session("fay")
+    names = {one["state"]: one["name"] for one in s3.admin("GET /people", name="ldap#fay")["people"]}
+    assert names["suspended"] in s3.ctl("ldap", "remove", "fay", code=1)
+    s3.admin("POST /ldap/remove", name=names["suspended"])
+    s3.admin("POST /ldap/check", adopt="true")
+    assert s3.may_write(present) and not s3.may_write(former)
+    s3.admin("POST /ldap/remove", name="fay")
+
+
 @long_check
 def a_lookup_account_that_sees_only_itself_or_no_id_confirms_nobody():
     for account, cause in [(slapd.LONELY, "finds nobody else"), (slapd.NAIVE, "cannot read entryUUID")]:

@@ -192,7 +192,7 @@ internal static class MinioUsers
     private static async Task RemoveAsync(MinioCall call, ExternalUser user)
     {
         await call.ChangeAsync(_ => user.Id != call.CallerUserId ? user : throw OwnUser());
-        if (user.IsDisabled == true && !await call.People.IsBarredAsync(user.Identity, call.Token))
+        if (await call.People.IsOnlyTraceAsync(user, call.Token))
         {
             throw MinioErrors.Invalid("The removal would end this lock-out. Ask an operator to repeat the lock-out.");
         }

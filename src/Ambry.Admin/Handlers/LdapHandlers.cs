@@ -49,12 +49,15 @@ internal static class LdapHandlers
         };
     });
 
-    public static readonly AdminHandler Remove = Of(LdapApi.Remove, async (call, iam, request) =>
+    public static readonly AdminHandler Remove = PeopleHandlers.Of(LdapApi.Remove, async (call, people, request) =>
     {
-        IamAccount account = await ReadAsync(call, iam);
-        ExternalUser person = LdapMappings.FindPerson(account, LdapMappings.ToLookupName(account, request.Name))
-            ?? throw MinioErrors.NoSuchUser(request.Name);
-        await new ExternalUsers(iam).RemoveAsync(person, CancellationToken.None);
+        ExternalUser person = LdapMappings.RequirePerson(await ReadAsync(call, people.Iam), request.Name);
+        if (await people.IsOnlyTraceAsync(person, call.Token))
+        {
+            throw MinioErrors.Invalid("The removal would end this lock-out. Repeat it under the present name first.");
+        }
+
+        await new ExternalUsers(people.Iam).RemoveAsync(person, CancellationToken.None);
         return new TextLine($"the sessions and keys of {person.Identity.Subject} are removed");
     });
 

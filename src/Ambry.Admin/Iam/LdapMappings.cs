@@ -51,6 +51,18 @@ internal static class LdapMappings
             ? user
             : null;
 
+    /// <summary>A leaver and a newcomer may share login and DN, so only their ARNs keep them apart.</summary>
+    /// <exception cref="QueryException">No stored person of the directory has the name, or several have it.</exception>
+    public static ExternalUser RequirePerson(IamAccount account, string name)
+    {
+        string lookup = ToLookupName(account, name);
+        return FindPerson(account, IamArn.IsArn(name) ? name : lookup)
+            ?? throw (account.FindPeople($"{ExternalIdentity.Ldap}#{lookup}") is [_, _, ..] several
+                ? IamErrors.InvalidInput(
+                    $"several people have the name '{IamErrors.Quote(name)}': {PersonMatch.Join(several)}")
+                : MinioErrors.NoSuchUser(name));
+    }
+
     /// <summary>Returns the login or DN under which the directory has the person of a name.</summary>
     /// <exception cref="QueryException">The name is that of a local user, or of a person of OIDC.</exception>
     public static string ToLookupName(IamAccount account, string name) =>

@@ -84,6 +84,10 @@ internal sealed class PersonResolver(IamServices iam, Principal? administrator =
             ? new Person(Root, user)
         : null;
 
+    /// <summary>Whether only the stored user holds its lock-out, as after a change of its names.</summary>
+    public async ValueTask<bool> IsOnlyTraceAsync(ExternalUser user, CancellationToken token) =>
+        user.IsDisabled == true && !await IsBarredAsync(user.Identity, token);
+
     /// <summary>The state that all keys and sessions of the person share.</summary>
     public async ValueTask<KeyState> FindStateAsync(Person person, CancellationToken token) =>
         !person.IsStored && await IsBarredAsync(person.Identity!, token)
@@ -108,7 +112,8 @@ internal sealed class PersonResolver(IamServices iam, Principal? administrator =
         // An entry that has moved is stored under its former DN until the next check.
         ExternalIdentity identity = found ?? ExternalIdentity.OfLdap(dn, dn, []);
         IamAccount root = Root;
-        return root.Externals.FindExactly(identity.Names) is [_, ..] stored
+        var moved = root.List<ExternalUser>().Where(one => identity.EntryIds.Contains(one.EntryId));
+        return root.Externals.FindExactly(identity.Names).UnionBy(moved, one => one.Id).ToArray() is [_, ..] stored
             ? [.. stored.Select(user => new Person(root, user))]
             : [new Person(root, ExternalUsers.Create(identity, askedAt)) { IsRefusedByDirectory = found is null }];
     }
