@@ -18,8 +18,9 @@ internal static class RebuildText
             .Concat(report.LostBuckets.Select(name => $"{name}: not recovered; it had only parts of uploads"))
             .Concat(report.DeletedBuckets.Select(name => $"{name}: stays deleted; see 'ambryctl undo buckets'"))
             .Concat(report.StillLive.Select(key => $"{(PlainText)key}: was deleted or replaced, and is back because a "
-                + "copy, a rename or an undo still used its content"))
+                + "lost copy, rename or undo replaced it or still used its content"))
             .Concat(report.AreDeletionsUnknown ? [UnknownDeletions] : [])
+            .Concat(report.Notes?.Describe() ?? [])
             .Concat(RebuildReport.NotKnown.Select(line => $"not recorded in blobs: {line}"))
             .Concat(report.Listed.Select(blob => $"{blob.Id}: {blob.Reason}, bucket {blob.Bucket}"));
 

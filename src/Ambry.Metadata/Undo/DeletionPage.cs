@@ -29,7 +29,12 @@ public sealed record DeletionPage(long Series, bool IsFloor = false)
         var page = new DeletionPage(reader.NumberUpTo(long.MaxValue), reader.Bool());
         for (int left = reader.Count(bytes.Length); left > 0 && !reader.Failed; left--)
         {
-            deletions.Add(new(new(reader.Blob(), reader.Id()), reader.Time()));
+            deletions.Add(new(new(reader.Blob(), reader.Id()), reader.Time())
+            {
+                IsReplaced = reader.Bool(),
+                Previous = reader.Bool() ? (reader.Id(), reader.Time()) : null,
+                Survivor = reader.Bool() ? reader.Id() : null,
+            });
         }
 
         for (int left = reader.Count(bytes.Length); left > 0 && !reader.Failed; left--)
@@ -60,10 +65,23 @@ public sealed record DeletionPage(long Series, bool IsFloor = false)
         writer.Number(Series);
         writer.Bool(IsFloor);
         writer.Count(Deletions.Count, int.MaxValue);
-        foreach (var (reference, at) in Deletions)
+        foreach (var deletion in Deletions)
         {
-            Write(reference.Blob, reference.ReferenceId);
-            writer.Time(at);
+            Write(deletion.Reference.Blob, deletion.Reference.ReferenceId);
+            writer.Time(deletion.At);
+            writer.Bool(deletion.IsReplaced);
+            writer.Bool(deletion.Previous is not null);
+            if (deletion.Previous is { } previous)
+            {
+                writer.Id(previous.ReferenceId);
+                writer.Time(previous.At);
+            }
+
+            writer.Bool(deletion.Survivor is not null);
+            if (deletion.Survivor is { } survivor)
+            {
+                writer.Id(survivor);
+            }
         }
 
         writer.Count(References.Count, int.MaxValue);
@@ -98,7 +116,17 @@ public sealed record DeletionPage(long Series, bool IsFloor = false)
 }
 
 /// <summary>The version with this reference became a row of undo.</summary>
-public readonly record struct Deletion(ReferenceKey Reference, DateTimeOffset At);
+public readonly record struct Deletion(ReferenceKey Reference, DateTimeOffset At)
+{
+    /// <summary>Whether another object took its place.</summary>
+    public bool IsReplaced { get; init; }
+
+    /// <summary>The key's row before this one, if both are null versions. It links them without the key.</summary>
+    public (Guid ReferenceId, DateTimeOffset At)? Previous { get; init; }
+
+    /// <summary>The reference of a copy that the key had when the page was written. Null if it was replaced.</summary>
+    public Guid? Survivor { get; init; }
+}
 
 /// <param name="At">The time of the deletion. The version keeps its reference, and may be deleted again.</param>
 public readonly record struct UndoneDeletion(Guid ReferenceId, DateTimeOffset At);

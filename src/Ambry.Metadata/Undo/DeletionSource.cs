@@ -14,6 +14,7 @@ namespace Ambry.Metadata.Undo;
 public sealed class DeletionSource
 {
     private const int PageRows = 1024;
+    private const int InFlight = 32;
 
     /// <summary>One query passes this many references of other blobs at most.</summary>
     private const int SkimmedReferences = 64;
@@ -47,12 +48,27 @@ public sealed class DeletionSource
             {
                 var entry = TrashCodec.Entry(row.Value!.Value);
                 var (id, at) = (TrashKeys.IdOfOrder(row.Key.Span), TrashKeys.TimeOfOrder(row.Key.Span));
-                yield return new(tally.Shard, id, at, entry.Blob, entry.ReferenceId, entry.ContentBytes);
+                yield return new(tally.Shard, id, at, entry.Blob, entry.ReferenceId, entry.ContentBytes)
+                {
+                    Place = (tally.Bucket, entry.Key),
+                };
             }
 
             isMore = page.IsTruncated;
             from = isMore ? [.. page.Rows[^1].Key.Span, 0] : from;
         }
+    }
+
+    /// <summary>Returns the deletions of the rows that have a blob. Each takes one or two queries.</summary>
+    public async ValueTask<List<Deletion>> DescribeAsync(IEnumerable<RowSummary> rows, CancellationToken token)
+    {
+        List<Deletion> deletions = [];
+        foreach (var some in rows.Where(row => row.Blob is not null).Chunk(InFlight))
+        {
+            deletions.AddRange(await Task.WhenAll(some.Select(row => DescribeOneAsync(row, token))));
+        }
+
+        return deletions;
     }
 
     /// <summary>Returns the present reference sets of the rows' blobs. A blob that was never shared has none.</summary>
@@ -76,6 +92,32 @@ public sealed class DeletionSource
     public ValueTask<HashSet<ReferenceKey>> ListReferencesAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token) =>
         ListReferencesAsync([new(_shards.ShardOf(bucket, key).Number, 0, default, version.Blob, default, 0)], token);
+
+    /// <summary>A row that was released meanwhile counts as replaced, which takes no key away.</summary>
+    private async Task<Deletion> DescribeOneAsync(RowSummary summary, CancellationToken token)
+    {
+        // A key's rows are stored newest first.
+        var (shard, (bucket, key)) = (_shards.All[summary.Shard], summary.Place);
+        byte[] from = TrashKeys.Row(bucket, key, summary.Id);
+        var page = await ScanAsync(shard, from, TrashKeys.End(bucket, key.Span), rowsMax: 2, token);
+        List<TrashRow> rows = [.. page.Rows.Select(one => TrashCodec.Row(one.Key.Span, one.Value!.Value))];
+        bool isFound = rows.Count > 0 && rows[0].Id == summary.Id;
+        bool isReplaced = !isFound || rows[0].IsReplaced;
+        var current = isReplaced
+            ? null
+            : (await ShardSet.RequireAsync(shard, new GetQuery(null, StateKeys.Object(bucket, key)), token)).FirstValue;
+        return new(new(summary.Blob!.Id, summary.ReferenceId), summary.At)
+        {
+            IsReplaced = isReplaced,
+            Survivor = current is { } stored
+                && StoredValues.Version(stored) is { IsDeleteMarker: false, Blob.OwningKey: not null } copy
+                    ? copy.ReferenceId
+                    : null,
+            Previous = isFound && rows is [{ Version.IsNull: true }, { Version.IsNull: true } previous]
+                ? (previous.Version.ReferenceId, previous.Removal.At)
+                : null,
+        };
+    }
 
     /// <summary>Skips through the table of references, so a shard that shares little answers one query.</summary>
     private static async ValueTask AddSetsAsync(
@@ -108,7 +150,10 @@ public sealed class DeletionSource
         await ShardSet.RequireAsync(shard, new ScanQuery(null, from, to, rowsMax), token);
 }
 
-/// <summary>A row of undo without its key and its version.</summary>
+/// <summary>A row of undo without its version.</summary>
 /// <param name="Blob">Null for a delete marker, and for a version that has returned.</param>
 public readonly record struct RowSummary(
-    int Shard, ulong Id, DateTimeOffset At, BlobReference? Blob, Guid ReferenceId, long ContentBytes);
+    int Shard, ulong Id, DateTimeOffset At, BlobReference? Blob, Guid ReferenceId, long ContentBytes)
+{
+    internal (BucketId Bucket, ObjectKey Key) Place { get; init; }
+}

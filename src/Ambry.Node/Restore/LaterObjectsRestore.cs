@@ -38,6 +38,11 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
             await print(line);
         }
 
+        foreach (string line in report.Notes.Describe())
+        {
+            await print(line);
+        }
+
         foreach (PlainText key in report.UncertainAdded)
         {
             await print($"warning: check {key}: it has a write that its client may have seen fail. "
@@ -47,7 +52,7 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         foreach (PlainText key in report.StillLive)
         {
             await print($"warning: check {key}: it was deleted or replaced, and stays because it is locked or because "
-                + "a later copy, rename or undo still used its content.");
+                + "a lost copy, rename or undo replaced it or still used its content.");
         }
 
         foreach (PlainText key in report.UncertainLeftOut)

@@ -23,15 +23,13 @@ internal sealed record RestoreSources(Stream? File, string? Backup, IReadOnlyLis
 /// <param name="print">Prints a line for the operator.</param>
 internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSources sources, Func<string, Task> print)
 {
-    private const string RevivalWarning = "objects that were deleted since are back if undo still kept them, and ";
-
     private const string UndoWarning =
-        "later undos are lost. Repeat those soon: their objects are deleted for good after the retention, or after a "
+        "objects that were deleted since may be back if undo still kept them, and later undos are lost. "
+        + "Repeat those soon: their objects are deleted for good after the retention, or after a "
         + "day if space is short. During that day, only 'ambryctl undo erase' frees the space of their buckets.";
 
     private RestoredAccess _access = new();
     private bool _hasUndo;
-    private bool _knowsDeletions;
 
     /// <summary>Why the blobs cannot be searched; null if they can.</summary>
     public string? BlobFault { get; set; }
@@ -98,7 +96,7 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
 
         if (_hasUndo && !OmitsObjects)
         {
-            await print($"warning: {(_knowsDeletions ? "" : RevivalWarning)}{UndoWarning}");
+            await print($"warning: {UndoWarning}");
         }
 
         IDisk home = blobs.Local.OpenHome();
@@ -172,7 +170,6 @@ internal sealed class StoreRestore(OfflineBlobs blobs, FileDisk disk, RestoreSou
             return;
         }
 
-        _knowsDeletions = await store.Deletions.IsLoggedAsync(token);
         await new LaterObjectsRestore(blobs, Process.Time, print) { NeedsContent = sources.File is not null }
             .RunAsync(store, point, token);
     }

@@ -17,15 +17,21 @@ internal sealed class KnownDeletions
     private readonly Dictionary<(string Name, DateTimeOffset CreatedAt), DateTimeOffset> _buckets = [];
     private readonly Dictionary<BlobId, DateTimeOffset> _deleted = [];
     private readonly HashSet<ReferenceKey> _live = [];
-    private readonly HashSet<BlobId> _needed = [];
+    private readonly Dictionary<(Guid ReferenceId, DateTimeOffset At), Deletion> _deletions = [];
+    private readonly HashSet<Guid> _outlived = [];
+    private readonly Dictionary<Guid, Guid> _survivors = [];
     private readonly HashSet<Guid> _returned = [];
+    private Dictionary<BlobId, ReferenceKey[]> _needed = [];
 
     public static KnownDeletions None { get; } = new();
 
     /// <summary>Whether a page may be missing. It could show a restore, so no deletion counts then.</summary>
     public bool IsUnknown { get; private init; }
 
-    public bool IsEmpty => _removed.Count + _buckets.Count == 0;
+    public bool IsEmpty => _removed.Count + _buckets.Count + _returned.Count == 0;
+
+    /// <summary>The time of the newest deletion; null for none. Nothing shows how far the log lagged.</summary>
+    public DateTimeOffset? Until => _removed.Values.Concat(_buckets.Values).Max(at => (DateTimeOffset?)at);
 
     /// <param name="since">Earlier deletions belong to a predecessor of the metadata store.</param>
     public static async ValueTask<KnownDeletions> ReadAsync(
@@ -55,34 +61,75 @@ internal sealed class KnownDeletions
         valid.ForEach(page => known.Add(page, undone));
         known._returned.UnionWith(undone.Select(one => one.ReferenceId));
         known._live.ExceptWith(known._removed.Keys);
-        known._needed.UnionWith(known._live.Select(reference => reference.Blob));
+        known._needed = known._live.GroupBy(one => one.Blob).ToDictionary(set => set.Key, set => set.ToArray());
+        known.FindOutlived();
         return known;
     }
 
     /// <summary>Whether a version of the blob was deleted, and has returned or left its content to another.</summary>
     public bool IsNeeded(BlobId blob, Guid referenceId) =>
-        _deleted.ContainsKey(blob) ? _needed.Contains(blob) : _returned.Contains(referenceId);
+        _deleted.ContainsKey(blob) ? _needed.ContainsKey(blob) : _returned.Contains(referenceId);
 
-    /// <summary>Whether the log shows the reference, and not its deletion.</summary>
-    public bool IsLive(ReferenceKey reference) => _live.Contains(reference);
+    /// <summary>Whether the blob has a live reference beyond these. That of an overlarge set always is one.</summary>
+    public bool HasOther(BlobId blob, HashSet<ReferenceKey> references) => _needed.TryGetValue(blob, out var live)
+        && Array.Exists(live, one => one.ReferenceId == Guid.Empty || !references.Contains(one));
+
+    /// <summary>Whether the version was removed, and the last removal under its key left another object.</summary>
+    public bool IsOutlived(Guid referenceId) => _outlived.Contains(referenceId);
+
+    /// <summary>The reference of a copy that kept a deleted version's key in use until the loss.</summary>
+    public Guid? FindSurvivor(Guid referenceId) => _survivors.TryGetValue(referenceId, out var copy) ? copy : null;
 
     /// <summary>The time at which the blob lost its last key; null unless it is deleted.</summary>
     public DateTimeOffset? Find(BlobId blob) =>
-        !_needed.Contains(blob) && _deleted.TryGetValue(blob, out var at) ? at : null;
+        !_needed.ContainsKey(blob) && _deleted.TryGetValue(blob, out var at) ? at : null;
 
     /// <summary>The time at which the version became a row, even if its blob is needed; null if it did not.</summary>
-    public DateTimeOffset? Find(ObjectVersion version) =>
-        _removed.TryGetValue(new(version.Blob.Id, version.ReferenceId), out var at) ? at : null;
+    public DateTimeOffset? Find(ObjectVersion version) => Find(version.Blob.Id, version.ReferenceId);
+
+    /// <inheritdoc cref="Find(ObjectVersion)"/>
+    public DateTimeOffset? Find(BlobId blob, Guid referenceId) =>
+        _removed.TryGetValue(new(blob, referenceId), out var at) ? at : null;
 
     public DateTimeOffset? FindBucket(string name, DateTimeOffset createdAt) =>
         _buckets.TryGetValue((name, createdAt), out var at) ? at : null;
 
+    /// <summary>Finds the removed versions whose keys were in use at the loss.</summary>
+    private void FindOutlived()
+    {
+        var followed = _deletions.Values.Select(one => one.Previous).ToHashSet();
+        foreach (var last in _deletions.Where(one => one.Value.IsReplaced && !followed.Contains(one.Key)))
+        {
+            (Guid ReferenceId, DateTimeOffset At)? next = last.Key;
+            while (next is { } row && _outlived.Add(row.ReferenceId))
+            {
+                next = _deletions.GetValueOrDefault(row).Previous;
+            }
+        }
+
+        // Newest first, because a survivor may have been deleted later, and have left one of its own.
+        HashSet<Guid> removed = [.. _removed.Keys.Select(one => one.ReferenceId)];
+        foreach (var deletion in _deletions.Values.OrderByDescending(one => one.At))
+        {
+            if (deletion.Survivor is { } copy
+                && (removed.Contains(copy) && !IsOutlived(copy) ? FindSurvivor(copy) : copy) is { } last)
+            {
+                _survivors[deletion.Reference.ReferenceId] = last;
+            }
+        }
+
+        _deletions.Clear();
+        _deletions.TrimExcess();
+    }
+
     private void Add(DeletionPage page, HashSet<UndoneDeletion> undone)
     {
         _live.UnionWith(page.References);
-        foreach (var (reference, at) in page.Deletions
+        foreach (var deletion in page.Deletions
             .Where(one => !undone.Contains(new(one.Reference.ReferenceId, one.At))))
         {
+            var (reference, at) = deletion;
+            _deletions[(reference.ReferenceId, at)] = deletion;
             _removed[reference] = at;
             _deleted[reference.Blob] = _deleted.GetValueOrDefault(reference.Blob) is var last && last > at ? last : at;
         }

@@ -186,10 +186,8 @@ internal sealed class LaterBlobSearch(
         writes.UnionWith(current?.UploadId is { } upload ? [upload] : []);
         var unknown = blobs[(blobs.FindLastIndex(blob => writes.Contains(blob.Write)) + 1)..];
 
-        // A later null version has replaced an earlier one, or has taken over its content in an append.
-        var lastNull = blobs.FindLast(blob => blob is { IsImported: false, Root.Mode: not VersionMode.On });
         List<LaterBlob> chosen = [];
-        foreach (var blob in blobs.Where(b => b.IsImported || b.Root.Mode == VersionMode.On || b.Id == lastNull?.Id))
+        foreach (var blob in WithoutReplaced(blobs))
         {
             if (!writes.Add(blob.Write))
             {
@@ -214,12 +212,26 @@ internal sealed class LaterBlobSearch(
                 .Add($"{last.Root.BucketName}/{last.Key}");
         }
 
-        // An append may have taken over the content of an earlier blob, which the release of a row would delete.
-        bool keepsReplaced = undo?.Since is not null && blobs.TrueForAll(
-            blob => blob is { IsImported: false, Root: { Mode: VersionMode.Off, IsAppended: false } });
-        return keepsReplaced && chosen is [var newest]
+        return KeepsAllReplaced(blobs) && chosen is [var newest]
             ? WithReplaced(newest, unknown.Where(blob => IsNewer(blob, current, removed)))
             : chosen;
+    }
+
+    /// <summary>An append may have taken over an earlier blob's content, which a row's release would delete.</summary>
+    private bool KeepsAllReplaced(List<LaterBlob> blobs) => undo?.Since is not null && blobs.TrueForAll(
+        blob => blob is { IsImported: false, Root: { Mode: VersionMode.Off, IsAppended: false } });
+
+    /// <summary>
+    /// A later null version has replaced an earlier one, or has taken over its content in an append. One that a lost
+    /// name needs is still added, so that its successor makes it a row.
+    /// </summary>
+    private IEnumerable<LaterBlob> WithoutReplaced(List<LaterBlob> blobs)
+    {
+        var lastNull = blobs.FindLast(blob => blob is { IsImported: false, Root.Mode: not VersionMode.On });
+        bool addsNeeded = undo?.Since is not null && !KeepsAllReplaced(blobs);
+        return blobs.Where(blob => blob.IsImported || blob.Root.Mode == VersionMode.On || blob.Id == lastNull?.Id
+            || (addsNeeded && Deletions.Find(blob.Id, blob.Root.ReferenceId) is not null
+                && Deletions.IsNeeded(blob.Id, blob.Root.ReferenceId)));
     }
 
     /// <summary>Undo may have put an object back over a write that is deleted now, which must not replace it.</summary>

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Protocol;
 
 namespace Ambry.Objects.Consistency;
 
@@ -10,9 +11,17 @@ namespace Ambry.Objects.Consistency;
 internal sealed class LaterDeletions(
     ShardedMetadataStore metadata, KnownDeletions known, bool keepsRows, TimeProvider time, LaterObjectsReport report)
 {
-    public async Task RunAsync(Func<string, Task> progress, CancellationToken token)
+    /// <summary>The blobs that the report names.</summary>
+    private readonly HashSet<BlobId> _named = [];
+
+    /// <summary>The needed blobs that have a key or a row.</summary>
+    private readonly HashSet<BlobId> _held = [];
+
+    /// <param name="later">All blobs since the restore point.</param>
+    public async Task RunAsync(IEnumerable<LaterBlob> later, Func<string, Task> progress, CancellationToken token)
     {
         report.AreDeletionsUnknown = known.IsUnknown;
+        report.Notes.LoggedUntil = known.Until;
         foreach (var bucket in known.IsEmpty ? [] : await metadata.ListBucketsAsync(token))
         {
             await foreach (var some in LaterObjects.ListVersionsAsync(metadata, bucket, default, token)
@@ -22,6 +31,10 @@ internal sealed class LaterDeletions(
                 report.Deleted += outcomes.Count(isDeleted => isDeleted == true);
                 report.StillLive.UnionWith(some.Where((_, at) => outcomes[at] == false)
                     .Select(item => $"{bucket.Name}/{new ObjectKey(item.Key)}"));
+                _named.UnionWith(some.Where((_, at) => outcomes[at] == false)
+                    .Select(item => item.Version!.Blob.Id));
+                _held.UnionWith(some.Select(item => item.Version!)
+                    .Where(one => known.IsNeeded(one.Blob.Id, one.ReferenceId)).Select(one => one.Blob.Id));
                 await progress($"repeated {report.Deleted} later deletions");
             }
 
@@ -31,6 +44,54 @@ internal sealed class LaterDeletions(
                 await DeleteBucketAsync(bucket, deletedAt, token);
             }
         }
+
+        await (known.IsEmpty ? Task.CompletedTask : NameKeylessAsync(later, token));
+    }
+
+    /// <summary>Names the content that was live at the loss, and is only a row now, or not even that.</summary>
+    private async Task NameKeylessAsync(IEnumerable<LaterBlob> later, CancellationToken token)
+    {
+        var deleted = (await metadata.Trash.ListBucketsAsync(token)).Select(one => one.Record);
+        foreach (var bucket in (await metadata.ListBucketsAsync(token)).Concat(deleted))
+        {
+            await foreach (var row in metadata.Trash.WalkAsync(new(bucket, default), token)
+                .Where(one => !one.IsReturned && known.IsNeeded(one.Version.Blob.Id, one.Version.ReferenceId)))
+            {
+                _held.Add(row.Version.Blob.Id);
+                if ((known.Find(row.Version) is null || await HasLostNameAsync(bucket, row.Key, row.Version, token))
+                    && _named.Add(row.Version.Blob.Id))
+                {
+                    report.Notes.AddKeyless($"{bucket.Name}/{row.Key}", hasRow: true);
+                }
+            }
+        }
+
+        foreach (var blob in later.Where(one => known.IsNeeded(one.Id, one.Root.ReferenceId) && _held.Add(one.Id)))
+        {
+            report.Notes.AddKeyless($"{blob.Root.BucketName}/{blob.Key}", hasRow: false);
+        }
+    }
+
+    /// <summary>Whether the log shows a live copy, new name or undo of the content that this store lacks.</summary>
+    private async Task<bool> HasLostNameAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token) =>
+        known.IsNeeded(version.Blob.Id, version.ReferenceId)
+        && known.HasOther(version.Blob.Id, await metadata.Deletions.ListReferencesAsync(bucket, key, version, token));
+
+    /// <summary>Whether the key lived on with a copy that this store lacks, and would lose its object.</summary>
+    private async Task<bool> HasLostSurvivorAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
+    {
+        if (known.FindSurvivor(version.ReferenceId) is not { } survivor)
+        {
+            return false;
+        }
+
+        var current = (await metadata.FindObjectAsync(bucket, key, token)).Version;
+        return current is { IsDeleteMarker: false } && known.Find(current) is not null
+            && !await LaterObjects.ListVersionsAsync(metadata, bucket, key.Bytes, token)
+                .TakeWhile(item => item.Key.Span.SequenceEqual(key.Span))
+                .AnyAsync(item => item.Version!.ReferenceId == survivor, token);
     }
 
     /// <summary>Returns whether the version was removed; null unless the log has its deletion.</summary>
@@ -42,9 +103,9 @@ internal sealed class LaterDeletions(
             return null;
         }
 
-        // This store lacks later copies and names, so the version may be the only way to their content.
-        if (known.IsNeeded(version.Blob.Id, version.ReferenceId)
-            && !(await metadata.Deletions.ListReferencesAsync(bucket, key, version, token)).Any(known.IsLive))
+        // A successor that this store has would have replaced the version. A lost name may have been this very key.
+        if (known.IsOutlived(version.ReferenceId) || await HasLostNameAsync(bucket, key, version, token)
+            || await HasLostSurvivorAsync(bucket, key, version, token))
         {
             return false;
         }

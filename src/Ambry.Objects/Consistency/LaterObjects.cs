@@ -24,14 +24,18 @@ public sealed class LaterObjects(
     private readonly LaterObjectsReport _report = new();
     private readonly VersionRebuilder _versions = new(router, new RebuildOptions().ETagBytesMax);
 
+    /// <summary>The logged deletions that become rows. None if the store has no undo.</summary>
+    private KnownDeletions _kept = KnownDeletions.None;
+
     /// <exception cref="IOException">The metadata store failed, and must be discarded.</exception>
     public async Task<LaterObjectsReport> RunAsync(RestorePoint point, CancellationToken token)
     {
         var undo = await metadata.Trash.RefreshAsync(token);
         metadata.Trash.StopKeeping();
         var deletions = await KnownDeletions.ReadAsync(listing, router, point.BornAt, token);
-        var keys = await new LaterBlobSearch(listing, router, metadata, undo, point, _report) { Deletions = deletions }
-            .RunAsync(progress, token);
+        _kept = undo?.Since is null ? KnownDeletions.None : deletions;
+        var search = new LaterBlobSearch(listing, router, metadata, undo, point, _report) { Deletions = deletions };
+        var keys = await search.RunAsync(progress, token);
         var buckets = ChooseBuckets(keys, keepsEarlier: undo?.Since is not null);
         foreach (var bucket in await metadata.ListBucketsAsync(token))
         {
@@ -58,7 +62,8 @@ public sealed class LaterObjects(
         }
 
         await new LaterSharedParts(router, metadata).AddReferencesAsync(added.Select(blob => blob.Id), token);
-        await new LaterDeletions(metadata, deletions, undo?.Since is not null, time, _report).RunAsync(progress, token);
+        await new LaterDeletions(metadata, deletions, undo?.Since is not null, time, _report)
+            .RunAsync(search.Found, progress, token);
         await KeepBlobsAsync(token);
         return _report;
 
@@ -300,7 +305,7 @@ public sealed class LaterObjects(
             Require(await metadata.AbortUploadAsync(bucket, blob.Key, id, token));
         }
 
-        if (blob.KeepsReplaced)
+        if (blob.KeepsReplaced || await ReplacesRowAsync(bucket, blob, token))
         {
             // With the write's own time, a restore of a moment can be repeated.
             var at = version.LastModified > blob.CreatedAt ? version.LastModified : blob.CreatedAt;
@@ -310,6 +315,13 @@ public sealed class LaterObjects(
         Require((await metadata.CommitObjectAsync(bucket, blob.Key, version, default, token)).Error);
         return true;
     }
+
+    /// <summary>No append has taken over the content of a version that the log shows as a row.</summary>
+    private async ValueTask<bool> ReplacesRowAsync(BucketRecord bucket, LaterBlob blob, CancellationToken token) =>
+        !_kept.IsEmpty && blob.Root.Mode != VersionMode.On
+        && (await metadata.FindVersionAsync(bucket, blob.Key, VersionRef.Null, token)).Version
+            is { IsDeleteMarker: false } replaced
+        && _kept.Find(replaced) is not null && _kept.IsNeeded(replaced.Blob.Id, replaced.ReferenceId);
 
     /// <summary>The source may be gone, so the blob can be the only copy of the version.</summary>
     private async ValueTask<bool> TryInsertAsync(

@@ -14,8 +14,10 @@ public sealed class LaterObjectsReport
     /// <summary>The versions that were removed, because the deletion log has them.</summary>
     public long Deleted { get; internal set; }
 
-    /// <summary>The keys of such versions that stay, for a lock or because a lost key shares their content.</summary>
+    /// <summary>The keys of such versions that stay, for a lock, a lost successor or a lost copy.</summary>
     public ISet<string> StillLive { get; } = new SortedSet<string>(StringComparer.Ordinal);
+
+    public RecoveryNotes Notes { get; } = new();
 
     public ISet<string> DeletedBuckets { get; } = new SortedSet<string>(StringComparer.Ordinal);
 

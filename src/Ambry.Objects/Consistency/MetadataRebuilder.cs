@@ -64,8 +64,9 @@ public sealed class MetadataRebuilder
             var winners = new RebuildWinners(pass, passes, run.Deletions);
             run.BeginPass(isFirst: false);
             await WalkAsync(run, (root, blob) => Compete(run, winners, root, blob), token);
-            await deleted.AddRowsAsync(winners.Deleted, token);
-            error = await InstallAsync(run, winners, token);
+            var (won, keyless) = winners.Decide();
+            await deleted.AddRowsAsync(keyless, _time.GetUtcNow(), token);
+            error = await InstallAsync(run, won, token);
         }
 
         if (run.HasSharedParts && !options.IsDryRun && error == RebuildError.None)
@@ -253,10 +254,10 @@ public sealed class MetadataRebuilder
         return RebuildError.None;
     }
 
-    private async ValueTask<RebuildError> InstallAsync(RebuildRun run, RebuildWinners winners, CancellationToken token)
+    private async ValueTask<RebuildError> InstallAsync(RebuildRun run, List<BlobId> winners, CancellationToken token)
     {
         var maker = new VersionRebuilder(_router, run.Options.ETagBytesMax);
-        foreach (var blob in winners.Blobs)
+        foreach (var blob in winners)
         {
             await run.RateLimit.SpendAsync(1, token);
             var read = await _router.GetPropertiesAsync(blob, token);

@@ -2,36 +2,6 @@ using Ambry.Protocol;
 
 namespace Ambry.Objects.Consistency;
 
-/// <summary>The options of a rebuild.</summary>
-public sealed class RebuildOptions
-{
-    /// <summary>Only reports what it would do.</summary>
-    public bool IsDryRun { get; set; }
-
-    /// <summary>Blobs examined per second; 0 for no limit, since nothing else is running.</summary>
-    public double BlobsPerSecond { get; set; }
-
-    /// <summary>
-    /// The number of keys tracked per pass, at about 150 bytes each. More keys take more passes over all blobs.
-    /// </summary>
-    public int KeysPerPass { get; set; } = 1_000_000;
-
-    /// <summary>An ETag that was not stored is computed from contents up to this size.</summary>
-    public long ETagBytesMax { get; set; } = 64L * 1024 * 1024;
-
-    /// <summary>How many unusable blobs are listed. The rest are only counted.</summary>
-    public int ListMax { get; set; } = 1000;
-
-    /// <exception cref="ArgumentOutOfRangeException">A value is out of its range.</exception>
-    public void Validate()
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(BlobsPerSecond);
-        ArgumentOutOfRangeException.ThrowIfLessThan(KeysPerPass, 1);
-        ArgumentOutOfRangeException.ThrowIfNegative(ETagBytesMax);
-        ArgumentOutOfRangeException.ThrowIfNegative(ListMax);
-    }
-}
-
 /// <summary>Why a rebuild did not begin, or ended.</summary>
 public enum RebuildError
 {
@@ -111,8 +81,11 @@ public sealed record RebuildReport(
     /// <summary>The buckets that stay deleted. <see cref="Buckets"/> lacks them.</summary>
     public IReadOnlyList<string> DeletedBuckets { get; init; } = [];
 
-    /// <summary>A sample of the keys that were deleted, and are back because a lost key shares their content.</summary>
+    /// <summary>A sample of the keys whose removed object is back, for a lost successor or a lost copy.</summary>
     public IReadOnlyList<string> StillLive { get; init; } = [];
+
+    /// <summary>Null if the rebuild was refused.</summary>
+    public RecoveryNotes? Notes { get; init; }
 
     /// <summary>Whether a part of the deletion log could not be read, so that none of it was used.</summary>
     public bool AreDeletionsUnknown { get; init; }

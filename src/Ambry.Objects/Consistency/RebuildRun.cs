@@ -18,6 +18,8 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
 
     public KnownDeletions Deletions { get; init; } = KnownDeletions.None;
 
+    public RecoveryNotes Notes => field ??= new() { LoggedUntil = Deletions.Until };
+
     public RebuildOptions Options => options;
 
     public RateLimit RateLimit => rate;
@@ -142,6 +144,7 @@ internal sealed class RebuildRun(RebuildOptions options, RateLimit rate)
     {
         DeletedBuckets = _deleted,
         StillLive = _stillLive,
+        Notes = Notes,
         AreDeletionsUnknown = Deletions.IsUnknown,
     };
 

@@ -23,10 +23,11 @@ internal sealed class RebuiltDeletions(IMetadataStore metadata, IBlobRouter rout
     }
 
     /// <summary>Call it before the keys of the same pass get their live objects.</summary>
-    public async ValueTask AddRowsAsync(IEnumerable<BlobId> blobs, CancellationToken token)
+    /// <param name="now">Dates the rows of content that was live at the loss, so they get the whole retention.</param>
+    public async ValueTask AddRowsAsync(IEnumerable<KeylessBlob> blobs, DateTimeOffset now, CancellationToken token)
     {
         bool keeps = _store is not null && await _store.Trash.RefreshAsync(token) is { Since: not null };
-        foreach (var blob in blobs)
+        foreach (var (blob, isLive, mayBeRow) in blobs)
         {
             await run.RateLimit.SpendAsync(1, token);
             var read = await router.GetPropertiesAsync(blob, token);
@@ -37,14 +38,25 @@ internal sealed class RebuiltDeletions(IMetadataStore metadata, IBlobRouter rout
             }
 
             root = run.Statistics.Rename(root!);
-            run.CountUnused(blob, UnusedBlob.Deleted, root.BucketName);
+            bool hasRow = false;
 
             // The release of a row would delete the content of a shared part.
-            if (keeps && !run.SharedSources.ContainsKey(blob)
+            if (keeps && mayBeRow && !run.SharedSources.ContainsKey(blob)
                 && await new VersionRebuilder(router, run.Options.ETagBytesMax)
                     .MakeAsync(blob, root, read.Properties, token) is { Version: { } version })
             {
-                await AddRowAsync(run.Records[root.BucketName], new(root.Key), version, token);
+                var at = run.Deletions.Find(blob) ?? now;
+                await AddRowAsync(run.Records[root.BucketName], new(root.Key), version, at, token);
+                hasRow = true;
+            }
+
+            if (isLive)
+            {
+                run.Notes.AddKeyless($"{root.BucketName}/{new ObjectKey(root.Key)}", hasRow);
+            }
+            else
+            {
+                run.CountUnused(blob, UnusedBlob.Deleted, root.BucketName);
             }
         }
     }
@@ -85,11 +97,11 @@ internal sealed class RebuiltDeletions(IMetadataStore metadata, IBlobRouter rout
         Require(await metadata.DeleteBucketAsync(bucket, token));
     }
 
-    private async Task AddRowAsync(BucketRecord bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
+    private async Task AddRowAsync(
+        BucketRecord bucket, ObjectKey key, ObjectVersion version, DateTimeOffset at, CancellationToken token)
     {
         // Its first lock had ended or was bypassed.
         version = version with { Fields = version.Fields.With(VersionFields.Lock, null) };
-        var at = run.Deletions.Find(version.Blob.Id)!.Value;
         _store!.Trash.KeepAs(new(version.LastModified < at ? version.LastModified : at, Caller));
         var added = await metadata.CommitObjectAsync(bucket, key, version, new(IfNoneMatch: "*"), token);
         Require(added.Error);

@@ -13,7 +13,7 @@ namespace Ambry.Objects.Undo;
 public sealed class DeletionLogWriter(
     ShardedMetadataStore metadata, IBlobRouter router, IBlobListing listing, TimeProvider time)
 {
-    /// <summary>About 200 KiB.</summary>
+    /// <summary>About 300 KiB.</summary>
     private const int PageRows = 4096;
 
     /// <summary>The log may have this many pages, and one more for each hundred rows.</summary>
@@ -210,8 +210,7 @@ public sealed class DeletionLogWriter(
     {
         var page = new DeletionPage(_state.Series)
         {
-            Deletions = [.. _rows.Where(row => row.Blob is not null)
-                .Select(row => new Deletion(new(row.Blob!.Id, row.ReferenceId), row.At))],
+            Deletions = await metadata.Deletions.DescribeAsync(_rows, token),
             References = [.. await metadata.Deletions.ListReferencesAsync(_rows, token)],
             Undone = [.. from row in _rows where row.Blob is null select new UndoneDeletion(row.ReferenceId, row.At)],
             Buckets = [.. buckets.Select(b => new BucketDeletion(b.Record.Name, b.Record.CreatedAt, b.Removal.At))],

@@ -23,6 +23,7 @@ public sealed class DeletionLogTests : IAsyncLifetime
     private DeletionLogWriter _writer = null!;
     private byte[] _backup = [];
     private string[] _named = [];
+    private string[] _notes = [];
 
     private List<BlobId> Pages => [.. _world.LiveBlobs.Where(DeletionLog.Contains)];
 
@@ -133,6 +134,120 @@ public sealed class DeletionLogTests : IAsyncLifetime
 
         (await KeysAsync()).ShouldBe(keys);
         _named.ShouldBe(keys == "a=1" ? ["bucket/a"] : []);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_key_with_a_lost_reference_stays_although_the_backup_has_another(bool isUndone, bool isPart)
+    {
+        await (isPart ? CopyAsPartAsync() : _world.CopyAsync("a", "bak"));
+        await BackUpAsync();
+        await (isUndone ? DeleteAsync("a") : _world.CopyAsync("a", "a"));
+        await (isUndone ? UndoTests.RestoreAsync(_world, _store) : RecordAsync());
+
+        await RecoverAsync(rebuilds: false);
+
+        (await KeysAsync()).ShouldBe("a=1 bak=1");
+        _named.ShouldBe(["bucket/a"]);
+
+        async Task CopyAsPartAsync()
+        {
+            string upload = await _world.BeginUploadAsync("bak");
+            await _world.CompleteAsync("bak", upload, [(await _world.SharePartAsync("a", "bak", upload, 1)).Value!]);
+        }
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(false, true, false)]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    public async Task An_object_whose_successor_is_lost_keeps_its_key_unless_that_was_deleted(
+        bool rebuilds, bool renames, bool deletes)
+    {
+        await PutAsync("stage", 2);
+        await (renames ? _world.RenameAsync("stage", "a") : _world.CopyAsync("stage", "a"));
+        await RecordAsync();
+        await DeleteAsync(deletes ? ["a"] : []);
+
+        await RecoverAsync(rebuilds);
+
+        (await KeysAsync()).ShouldBe(deletes ? "stage=2" : "a=1 stage=2");
+        _named.Contains("bucket/a").ShouldBe(!deletes);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Renamed_objects_of_one_first_key_are_rows_and_are_counted(bool rebuilds, bool appends)
+    {
+        for (byte content = 2; content <= 4; content++)
+        {
+            await PutAsync("tmp", content);
+            await (appends ? _world.AppendAsync("tmp", [9]) : Task.CompletedTask);
+            await _world.RenameAsync("tmp", $"final{content}");
+            await RecordAsync();
+        }
+
+        await RecoverAsync(rebuilds);
+
+        string keys = appends ? "a=1 tmp=4,9" : "a=1 tmp=4";
+        (await KeysAsync()).ShouldBe(keys);
+        _named.ShouldBe(["bucket/tmp"]);
+        _notes.Skip(1).ShouldHaveSingleItem().ShouldMatch("check bucket/tmp: 2 earlier .* has 2 of them");
+        var bucket = (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
+        (await _store.Trash.WalkAsync(new(bucket, default), default).CountAsync()).ShouldBe(2);
+        await UndoTests.SweepAsync(_world, _store, 2 * Day);
+        (await KeysAsync()).ShouldBe(keys);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_recovery_says_where_the_log_of_a_full_store_ends(bool rebuilds, bool undoes)
+    {
+        await PutAsync("b", 2);
+        string end = FormattableString.Invariant($"has deletions up to {_world.Routing.Time.GetUtcNow():u}.");
+        await DeleteAsync("a");
+        _world.Routing.Peers.FaultBefore =
+            call => call.Operation == PeerOperation.Put ? PeerError.PartitionReadOnly : PeerError.None;
+        var since = _world.Routing.Time.GetUtcNow();
+        await Should.ThrowAsync<IOException>(() => DeleteAsync("b"));
+        await (undoes ? UndoTests.RestoreAsync(_world, _store, one => one with { Since = since }) : Task.CompletedTask);
+        _world.Routing.Peers.FaultBefore = null;
+
+        await RecoverAsync(rebuilds);
+
+        (await KeysAsync()).ShouldBe(undoes ? "a=1 b=2" : "b=2");
+        _notes[0].ShouldContain(undoes ? "shows no deletions" : end);
+    }
+
+    [Theory]
+    [InlineData(false, false, "a=1 stage=2")]
+    [InlineData(true, false, "a=1 stage=2")]
+    [InlineData(false, true, "a=2 stage=2")]
+    public async Task A_deleted_version_below_a_lost_copy_keeps_its_key(bool rebuilds, bool isInBackup, string keys)
+    {
+        await _world.SetVersioningAsync(VersioningMode.Enabled);
+        await PutAsync("stage", 2);
+        await _world.CopyAsync("stage", "a");
+        await (isInBackup ? BackUpAsync() : Task.CompletedTask);
+        var bucket = (await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!;
+        var oldest = (await VersionsAsync())[1];
+        await _store.DeleteVersionAsync(bucket, new(oldest.Key), VersionRef.Of(oldest.Version!), default, default);
+        await RecordAsync();
+
+        await RecoverAsync(rebuilds);
+
+        (await KeysAsync()).ShouldBe(keys);
+        _named.ShouldBe(isInBackup ? [] : ["bucket/a"]);
     }
 
     [Theory]
@@ -383,7 +498,7 @@ public sealed class DeletionLogTests : IAsyncLifetime
             _world.Listing, _store, _world.Routing.Router, _world.Routing.Time, NullLogger<MetadataRebuilder>.Instance)
             .RunAsync(new(), default);
         report.Error.ShouldBe(RebuildError.None);
-        _named = [.. report.StillLive];
+        (_named, _notes) = ([.. report.StillLive], [.. report.Notes!.Describe()]);
     }
 
     private async Task RestoreAsync(bool isBackupOnly)
@@ -400,8 +515,12 @@ public sealed class DeletionLogTests : IAsyncLifetime
             default);
         await OpenAsync(disk.Crash(1));
 
-        async Task AmendAsync(ShardedMetadataStore store, RestorePoint point) => _named = [.. (await new LaterObjects(
-            _world.Listing, _world.Routing.Router, store, _world.Routing.Time, _ => Task.CompletedTask)
-            .RunAsync(point, default)).StillLive];
+        async Task AmendAsync(ShardedMetadataStore store, RestorePoint point)
+        {
+            var report = await new LaterObjects(
+                _world.Listing, _world.Routing.Router, store, _world.Routing.Time, _ => Task.CompletedTask)
+                .RunAsync(point, default);
+            (_named, _notes) = ([.. report.StillLive], [.. report.Notes.Describe()]);
+        }
     }
 }
