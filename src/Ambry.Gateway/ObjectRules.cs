@@ -19,7 +19,7 @@ internal sealed class ObjectRules
         GatewayOptions options,
         TimeProvider time)
     {
-        Access = buckets;
+        (Access, Blocks) = (buckets, accounts);
         Encryption = new ObjectEncryption(store, options);
         Changes = new SettingChanges(Encryption.Document, buckets);
         Checks = new UploadChecks(store, Encryption, options.Scanners);
@@ -35,7 +35,7 @@ internal sealed class ObjectRules
             [BucketDocumentKind.ObjectLock] = new ObjectLockDocument(store),
             [BucketDocumentKind.Ownership] = new OwnershipDocument(store),
             [BucketDocumentKind.Policy] = Policy = new PolicyDocument(store, accounts, time),
-            [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store),
+            [BucketDocumentKind.PublicAccessBlock] = new BlockDocument(store, time),
             [BucketDocumentKind.Replication] = Replication = new ReplicationDocument(store, options),
             [BucketDocumentKind.Tagging] = new TaggingDocument(store),
             [BucketDocumentKind.Versioning] = new VersioningDocument(store),
@@ -44,6 +44,8 @@ internal sealed class ObjectRules
     }
 
     public BucketAccessCache Access { get; }
+
+    public AccountBlocks Blocks { get; }
 
     public ObjectEncryption Encryption { get; }
 

@@ -35,6 +35,9 @@ public static class BucketSettingNames
 
     public const string PublicAccessBlock = "public-access-block";
 
+    /// <summary>When RestrictPublicBuckets was last lifted. Accounts have this setting too.</summary>
+    public const string BlockLifted = "block-lifted";
+
     /// <summary>The bucket's ACL; absent for a private bucket.</summary>
     public const string Acl = "acl";
 

@@ -12,19 +12,45 @@ public static class UndoGrants
     public static bool MayBeIn(string json) => json.Contains(UndoActions.Prefix, StringComparison.OrdinalIgnoreCase)
         || json.Contains(@"\u", StringComparison.Ordinal);
 
-    public static bool AreIn(Policy policy) => Read(policy, "Allow").Count > 0;
+    public static bool AreIn(Policy policy) => ReadSpelt(policy, "Allow").Count > 0;
 
-    /// <summary>Returns the action and key prefix of each new Allow, and of each Deny that is gone.</summary>
+    /// <summary>
+    /// Returns the action and key prefix of each new Allow, and of each Deny that is gone. Such a Deny may cover the
+    /// action without spelling it.
+    /// </summary>
     /// <param name="before">Like <paramref name="after"/>, null for none.</param>
-    public static IEnumerable<(string Action, string Prefix)> FindNew(Policy? before, Policy? after, string bucket)
+    public static IEnumerable<(string Action, string Prefix, bool IsSpelt)> FindNew(
+        Policy? before, Policy? after, string bucket)
     {
         string arn = Arns.S3Prefix + bucket;
-        return Except(Read(after, "Allow"), Read(before, "Allow"), arn)
-            .Concat(Except(Read(before, "Deny"), Read(after, "Deny"), arn))
-            .Select(rule => (rule.Action, rule.Resource.StartsWith($"{arn}/", StringComparison.Ordinal)
-                ? rule.Resource[(arn.Length + 1)..].Split(['*', '?', '$'], 2)[0]
-                : ""))
+        return Except(ReadSpelt(after, "Allow"), ReadSpelt(before, "Allow"), arn)
+            .Concat(Except(ReadSpelt(before, "Deny"), ReadSpelt(after, "Deny"), arn))
+            .Select(rule => Describe(rule, isSpelt: true))
+            .Concat(Except(ReadAll(before, "Deny", UndoActions.All), ReadAll(after, "Deny", UndoActions.All), arn)
+                .Select(rule => Describe(rule, isSpelt: false)))
             .Distinct();
+
+        (string, string, bool) Describe(Rule rule, bool isSpelt) => (
+            rule.Action,
+            rule.Resource.StartsWith($"{arn}/", StringComparison.Ordinal)
+                ? rule.Resource[(arn.Length + 1)..].Split(['*', '?', '$'], 2)[0]
+                : "",
+            isSpelt);
+    }
+
+    /// <summary>Whether the later policy may let strangers read objects that the earlier one kept private.</summary>
+    public static bool OpensReading(Policy before, Policy after, string bucket)
+    {
+        string arn = Arns.S3Prefix + bucket;
+        return Except(OfStrangers(after, "Allow"), OfStrangers(before, "Allow"), arn).Any()
+            || Except(OfStrangers(before, "Deny"), OfStrangers(after, "Deny"), arn).Any();
+
+        // The bucket's own ARN covers no object.
+        List<Rule> OfStrangers(Policy policy, string effect) =>
+        [
+            .. ReadAll(policy, effect, ["s3:GetObject", "s3:GetObjectVersion"])
+                .Where(rule => rule.Principals.Contains("*") && rule.Resource != arn),
+        ];
     }
 
     private static IEnumerable<Rule> Except(List<Rule> rules, List<Rule> others, string arn)
@@ -38,9 +64,25 @@ public static class UndoGrants
         });
     }
 
-    private static List<Rule> Read(Policy? policy, string effect)
+    private static List<Rule> ReadSpelt(Policy? policy, string effect) => Read(
+        policy is not null && MayBeIn(policy.Text) ? policy : null,
+        effect,
+        statement => UndoActions.All.Where(
+            action => Texts(statement, "Action").Any(pattern => UndoActions.Names(pattern, action))));
+
+    private static List<Rule> ReadAll(Policy? policy, string effect, string[] actions) => Read(
+        policy,
+        effect,
+        statement => actions.Where(action => Texts(statement, "NotAction").ToList() is [_, ..] excepted
+            ? !Matches(excepted, action)
+            : Matches(Texts(statement, "Action"), action)));
+
+    private static bool Matches(IEnumerable<string> patterns, string action) =>
+        patterns.Any(pattern => new Wildcard(pattern.ToLowerInvariant()).Matches(action.ToLowerInvariant()));
+
+    private static List<Rule> Read(Policy? policy, string effect, Func<JsonElement, IEnumerable<string>> actionsOf)
     {
-        if (policy is null || !MayBeIn(policy.Text))
+        if (policy is not { Text.Length: > 0 })
         {
             return [];
         }
@@ -50,11 +92,9 @@ public static class UndoGrants
         [
             .. from statement in NamedPrefixes.ValuesOf(root, "Statement")
                where Texts(statement, "Effect").Contains(effect)
-               let patterns = Texts(statement, "Action").ToList()
                let principals = PrincipalsOf(statement, effect == "Allow" ? policy : null)
                let limits = LimitsOf(statement, root)
-               from action in UndoActions.All
-               where patterns.Exists(pattern => UndoActions.Names(pattern, action))
+               from action in actionsOf(statement)
                from resource in Texts(statement, "Resource").Select(Arns.Normalize).DefaultIfEmpty("")
                select new Rule(action, resource, limits, principals),
         ];

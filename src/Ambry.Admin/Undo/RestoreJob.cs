@@ -186,6 +186,7 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
             order.At < erased ? "objects that were erased from this bucket are left out" : null,
             job.CountOf(Left) > LeftShownMax ? $"the first {LeftShownMax} keys with something left are named" : null,
             job.CountOf(Withheld) > 0 ? $"the bucket has been public only since {plan.PublicSince:u}" : null,
+            plan.PublishesSource && !isEmpty ? "warning: the target is public, and the source is not" : null,
             mayExpire ? "versions keep their dates, so the lifecycle rules may expire them again" : null,
             earlier is null ? null : "an earlier bucket of this name was deleted with keys that this one lacks; run "
                 + $"'ambryctl undo restore {earlier.Name}@{earlier.Id.Value} --to {earlier.Name}'",

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Access;
+using Ambry.Metadata;
 using Ambry.Objects;
 
 namespace Ambry.Gateway.Authorization;
@@ -28,12 +29,26 @@ internal sealed class AccountBlocks(IObjectStore store, TimeProvider time)
     public async ValueTask<PublicAccessBlock?> ReadAsync(string account, CancellationToken token) =>
         BlockCodec.Read(await store.FindAccountSettingAsync(account, Name, token));
 
+    /// <summary>Returns the times of <see cref="BlockLifts"/> that concern a bucket.</summary>
+    /// <param name="bucket">A deleted one with all its settings.</param>
+    public async ValueTask<DateTimeOffset?[]> ListLiftsAsync(BucketRecord bucket, CancellationToken token) =>
+    [
+        BlockLifts.Read(await store.FindAccountSettingAsync(bucket.Owner, BucketSettingNames.BlockLifted, token)),
+        BlockLifts.Read(bucket.Settings.TryGetValue(BucketSettingNames.BlockLifted, out var kept)
+            ? kept
+            : await store.FindBucketSettingAsync(bucket, BucketSettingNames.BlockLifted, token)),
+    ];
+
     /// <param name="block">Null removes it.</param>
     /// <exception cref="IOException">The change may not be stored.</exception>
     public async Task WriteAsync(string account, PublicAccessBlock? block, CancellationToken token)
     {
         var value = block is { } flags ? BlockCodec.Write(flags) : default(ReadOnlyMemory<byte>?);
-        var error = await store.SetAccountSettingAsync(account, Name, value, token);
+        var error = BlockLifts.IsLift(await ReadAsync(account, token), block)
+            ? await store.SetAccountSettingAsync(
+                account, BucketSettingNames.BlockLifted, BlockLifts.Write(time.GetUtcNow()), token)
+            : ObjectError.None;
+        error = error == ObjectError.None ? await store.SetAccountSettingAsync(account, Name, value, token) : error;
         _entries.TryRemove(account, out _);
         if (error != ObjectError.None)
         {

@@ -53,7 +53,8 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts,
 
         // An earlier release would ignore the policy's Deny statements.
         (await Store.RequireUpgradeAsync(call.Aborted)).Require(call);
-        return PolicyCodec.Write(policy, ids, policy.IsPublic ? await DatePublicAsync(target.Bucket, call) : null);
+        var since = policy.IsPublic ? await DatePublicAsync(target.Bucket, policy, call) : null;
+        return PolicyCodec.Write(policy, ids, since);
     }
 
     /// <summary>The checks of <see cref="AdmitAsync"/> that do not depend on the bucket's state.</summary>
@@ -105,11 +106,15 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts,
     private static void RequireUndoRights(OperationCall call, AccessTarget target, Policy? after)
     {
         var before = target.Access.Policy;
+        var changed = target with { Access = target.Access with { Policy = after } };
         var given = call.Caller.IsUnlimitedAccount ? [] : UndoGrants.FindNew(before, after, call.BucketName);
-        foreach (var (action, prefix) in given)
+        foreach (var (action, prefix, isSpelt) in given)
         {
+            // A Deny of "*" was not written for undo, so it counts only for a caller whom it alone stops.
             var keys = target with { Resource = new(call.BucketName, Encoding.UTF8.GetBytes(prefix)), IsPrefix = true };
-            if (call.Permissions.Decide(call, action, keys).Grant is null)
+            var later = changed with { Resource = keys.Resource, IsPrefix = true };
+            if (call.Permissions.Decide(call, action, keys).Grant is null
+                && (isSpelt || call.Permissions.Decide(call, action, later).Grant is not null))
             {
                 throw new S3Exception(
                     S3Errors.AccessDenied,
@@ -159,9 +164,11 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts,
         S3Errors.MalformedPolicy, $"Normalized policy document exceeds the maximum allowed size of {SizeMax} bytes");
 
     /// <summary>Undo does not publish the objects that were removed before this time.</summary>
-    private async Task<DateTimeOffset?> DatePublicAsync(BucketRecord? bucket, OperationCall call) =>
+    private async Task<DateTimeOffset?> DatePublicAsync(BucketRecord? bucket, Policy policy, OperationCall call) =>
         bucket is null ? null
-        : await FindStoredAsync(bucket, call.Aborted) is { } former && PolicyCodec.Read(former) is { IsPublic: true }
+        : await FindStoredAsync(bucket, call.Aborted) is { } former
+            && PolicyCodec.Read(former) is { IsPublic: true } before
+            && !UndoGrants.OpensReading(before, policy, bucket.Name)
             ? PolicyCodec.PublicSinceOf(former)
         : time.GetUtcNow();
 }

@@ -42,12 +42,19 @@ public sealed class RestoreRules
         ReadOnlyMemory<byte>? policy = !isPublic ? default(ReadOnlyMemory<byte>?)
             : source.Settings.TryGetValue(BucketSettingNames.Policy, out var kept) ? kept
             : await _rules.Policy.FindStoredAsync(source, token);
+        bool wasPublic = policy is { } stored && PolicyCodec.Read(stored) is { IsPublic: true };
+        bool opens = isPublic && !wasPublic && plan.Target is not null;
         return plan with
         {
             ToPrivate = field => ToPrivate(field, source.Owner),
             IsTargetPublic = isPublic && access is not null,
-            PublicSince = policy is { } stored && PolicyCodec.Read(stored) is { IsPublic: true }
-                ? PolicyCodec.PublicSinceOf(stored)
+            PublishesSource = opens && plan.Target!.Name != source.Name,
+
+            // A bucket of the same name stands for its predecessor, and is no target that somebody has chosen.
+            PublicSince = wasPublic
+                ? (await _rules.Blocks.ListLiftsAsync(source, token))
+                    .Append(PolicyCodec.PublicSinceOf(policy!.Value)).Max()
+                : opens && plan.Target!.Name == source.Name ? await DatePolicyAsync(plan.Target, token)
                 : null,
         };
     }
@@ -108,6 +115,10 @@ public sealed class RestoreRules
             : acl.Owner == bucketOwner ? default
             : AclCodec.Write(new(acl.Owner, own), bucketOwner) ?? default;
     }
+
+    private async Task<DateTimeOffset> DatePolicyAsync(BucketRecord bucket, CancellationToken token) =>
+        (await _rules.Policy.FindStoredAsync(bucket, token) is { } stored ? PolicyCodec.PublicSinceOf(stored) : null)
+        ?? bucket.CreatedAt;
 
     /// <summary>No rule for an operator depends on the key.</summary>
     private Task<InProcessCall> BeginAsync(BucketRecord bucket, CancellationToken token) =>

@@ -25,6 +25,9 @@ public sealed record RestorePlan(TrashRange Source, BucketRecord? Target, DateTi
     /// <summary>Leaves out earlier removals, and names them: strangers could not read those objects.</summary>
     public DateTimeOffset? PublicSince { get; init; }
 
+    /// <summary>Whether the objects of a private bucket go to another one that is public.</summary>
+    public bool PublishesSource { get; init; }
+
     /// <summary>Gives each key the object that it had at this moment.</summary>
     public DateTimeOffset? At { get; init; }
 

@@ -9,6 +9,9 @@ public sealed class UndoRestoreTests(AmbryFixture fixture) : SharedStoreTest(fix
 {
     private const string Versioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
 
+    private const string Restriction = "<PublicAccessBlockConfiguration><RestrictPublicBuckets>true"
+        + "</RestrictPublicBuckets></PublicAccessBlockConfiguration>";
+
     private const string Ownership =
         "<OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule></OwnershipControls>";
 
@@ -170,6 +173,39 @@ public sealed class UndoRestoreTests(AmbryFixture fixture) : SharedStoreTest(fix
         (answer.Element("Count"), answer.Element("Key"), answer.Element("Code")).ShouldBe(("1", "secret", "NotPublic"));
     }
 
+    [Theory]
+    [InlineData("policy", 404)]
+    [InlineData("block", 404)]
+    [InlineData("nothing", 200)]
+    public async Task A_restore_leaves_out_what_only_a_later_change_has_opened(string opened, int status)
+    {
+        await (opened == "policy" ? PublishAsync("open/*") : PublishAsync());
+        await (opened == "block" ? SetAsync("publicAccessBlock", Restriction) : Task.CompletedTask);
+        await WriteAsync("secret");
+        await EmptyAsync();
+        await PublishAsync();
+        (await Client.SendAsync("DELETE", $"/{Bucket}", [("publicAccessBlock", "")])).Status.ShouldBe(204);
+
+        await UndoAsync("POST");
+
+        (await ReadAsStrangerAsync("secret")).ShouldBe(status);
+    }
+
+    [Fact]
+    public async Task A_private_bucket_does_not_return_into_its_public_successor()
+    {
+        await WriteAsync("secret");
+        await DeleteBucketAsync();
+        await Fixture.S3.PutBucketAsync(Bucket);
+        await PublishAsync();
+        string listed = await ControlAsync($"undo list {Bucket}", 0);
+        string earlier = listed[listed.IndexOf($"{Bucket}@", StringComparison.Ordinal)..].Split('`')[0];
+
+        (await ControlAsync($"undo restore {earlier} --to {Bucket}", 1)).ShouldContain("public only since");
+
+        (await ReadAsStrangerAsync("secret")).ShouldBe(404);
+    }
+
     [Fact]
     public async Task A_request_keeps_the_owner_of_a_strangers_object()
     {
@@ -244,12 +280,12 @@ public sealed class UndoRestoreTests(AmbryFixture fixture) : SharedStoreTest(fix
         answer.Status.ShouldBeInRange(200, 204, answer.Text);
     }
 
-    private async Task PublishAsync()
+    private async Task PublishAsync(string keys = "*")
     {
         await NowAsync();
         await SetAsync("policy", $$"""
             {"Statement":[{"Effect":"Allow","Principal":"*","Action":["s3:GetObject","s3:ListBucket"],
-            "Resource":["arn:aws:s3:::{{Bucket}}","arn:aws:s3:::{{Bucket}}/*"]}]}
+            "Resource":["arn:aws:s3:::{{Bucket}}","arn:aws:s3:::{{Bucket}}/{{keys}}"]}]}
             """);
     }
 

@@ -42,6 +42,17 @@ public sealed class UndoRightsTests : GatewayTest
         select new object[] { kind, row.Item1, row.Item2 };
 
     [Theory]
+    [InlineData(S3, 204)]
+    [InlineData($"{S3};Allow undo:* bucket", 403)]
+    public async Task Nobody_drops_a_deny_of_everything_that_keeps_it_from_erasing(string rights, int status)
+    {
+        AddUser(rights);
+        (await PutPolicyAsync("Deny * bucket/hr/*", GatewayWorld.AccessKey)).ShouldBe(204);
+
+        (await PutPolicyAsync("", "user")).ShouldBe(status);
+    }
+
+    [Theory]
     [MemberData(nameof(Scopes))]
     public async Task Each_key_is_decided(string kind, string statements, string keys)
     {
