@@ -181,7 +181,19 @@ internal sealed class Lockouts(IamServices iam, Principal? administrator = null)
         return people is not [] ? await DescribeAsync(people, disables, token) + NoteRoles(match, names)
             : disables ? $"{match.Typed} is barred as typed{Warn(match)}"
             : changed is [] ? $"{match.Typed} was not barred{Warn(match)}"
-            : $"{match.Typed} enabled";
+            : $"{match.Typed} enabled{await WarnOfRenamedAsync(token)}";
+    }
+
+    /// <summary>A person who was renamed during a lock-out no longer has the barred name.</summary>
+    private async ValueTask<string> WarnOfRenamedAsync(CancellationToken token)
+    {
+        List<Person> renamed = [];
+        foreach (ExternalUser user in _people.Root.List<ExternalUser>().Where(one => one.IsDisabled == true))
+        {
+            renamed.AddRange(await _people.IsOnlyTraceAsync(user, token) ? [new Person(_people.Root, user)] : []);
+        }
+
+        return renamed is [] ? "" : $"; warning: still disabled under a new name: {PersonMatch.Join(renamed)}";
     }
 
     /// <summary>

@@ -41,7 +41,8 @@ internal sealed class BarredNames(PersonResolver people)
 
     /// <summary>
     /// The names that stand for a match: the typed one where it is a person's own or nobody's, and else one of each
-    /// person. Empty for a local user, an unknown provider, and people whose provider the caller does not reach.
+    /// person, and the subject of a single OIDC user. Empty for a local user, an unknown provider, and people whose
+    /// provider the caller does not reach.
     /// </summary>
     /// <exception cref="QueryException">The name is nobody's, and the caller does not reach its provider.</exception>
     public async ValueTask<string[]> SelectAsync(PersonMatch match, CancellationToken token)
@@ -56,7 +57,14 @@ internal sealed class BarredNames(PersonResolver people)
 
         if (match.People is not [])
         {
-            return [.. match.People.SelectMany(person => NamesOf(person, typed)).Distinct().Where(Reaches)];
+            // People can often change their login and mail address at an OIDC provider, but never their subject.
+            string[] subjects =
+            [
+                .. match.People.Select(person => person.Identity).OfType<ExternalIdentity>().Where(one => !one.IsLdap)
+                    .SelectMany(one => one.Names.Take(1)).Distinct(),
+            ];
+            return [.. match.People.SelectMany(person => NamesOf(person, typed))
+                .Union(subjects is [_] ? subjects : []).Where(Reaches)];
         }
 
         bool isKnown = typed is [var first, ..]

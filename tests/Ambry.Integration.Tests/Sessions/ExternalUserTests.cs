@@ -193,6 +193,17 @@ public sealed class ExternalUserTests : WebIdentityWorld
     }
 
     [Fact]
+    public async Task A_lock_out_by_the_login_outlasts_the_stored_user_and_a_new_login()
+    {
+        (await SignInAsync(Writer)).Succeeded();
+        await new Lockouts(_own.Iam).SwitchAsync($"{Issuer.Url}#anna", disables: true, default);
+
+        await new ExternalUsers(_own.Iam).RemoveAsync(Ann, default);
+
+        (await SignInAsync("'policy':'readwrite','preferred_username':'new'")).ShouldFail(Denied, "disabled");
+    }
+
+    [Fact]
     public async Task A_lost_policy_that_cannot_be_stored_stops_sessions_and_keys()
     {
         long now = Time.GetUtcNow().ToUnixTimeSeconds();
