@@ -145,7 +145,9 @@ def a_leaver_outside_the_bases_stops_and_only_certain_absence_deletes_after_30_d
     s3.restart(USER_DN_SEARCH_BASE_DN=slapd.GUESTS)
     assert "outside the configured bases" in s3.checked()["fault"] and working() == ["ben", "cat"]
     library = next(Path(slapd.TREE).glob("usr/lib/*/faketime/libfaketimeMT.so.1"))
-    for days, account, is_kept in [(29, slapd.LOOKUP, True), (31, slapd.LONELY, True), (31, slapd.LOOKUP, False)]:
+    # An account that sees no ids makes the absence uncertain, so the 30 days start anew after it.
+    for days, account, is_kept in [(29, slapd.LOOKUP, True), (31, slapd.LONELY, True), (31, slapd.NAIVE, True),
+                                   (32, slapd.LOOKUP, True), (61, slapd.LOOKUP, True), (63, slapd.LOOKUP, False)]:
         s3.restart({"LD_PRELOAD": str(library), "FAKETIME": f"+{days}d", "DONT_FAKE_MONOTONIC": "1"},
                    LOOKUP_BIND_DN=account, USER_DN_SEARCH_BASE_DN=slapd.PEOPLE)
         s3.checked()

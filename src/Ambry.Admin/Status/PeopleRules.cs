@@ -62,7 +62,7 @@ internal static class PeopleRules
         if (suspended.Where(user => user.Absence is Absence.Unsearched).ToArray() is [_, ..] unsearched)
         {
             yield return $"The keys of the {Name(unsearched)} are suspended and not deleted, because the directory "
-                + "refuses the search for their lasting id.";
+                + "hides the lasting ids, or refuses a search for them.";
         }
 
         if (iam.Ldap?.HiddenExpiries is > 0 and var count)

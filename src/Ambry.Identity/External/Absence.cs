@@ -15,6 +15,6 @@ internal enum Absence
     /// <summary>An entry has the DN, but no lasting id shows whose it is.</summary>
     Unproven,
 
-    /// <summary>The DN is gone, and the search for the lasting id has failed.</summary>
+    /// <summary>The DN is gone, and the directory refuses or hides the lasting ids.</summary>
     Unsearched,
 }

@@ -28,7 +28,7 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
     /// <summary>By the SID of a primary group: it and the groups that contain it.</summary>
     private readonly Dictionary<string, string[]> _primaryGroups = [];
 
-    private bool _seesUsers;
+    private LdapEntry[]? _others;
 
     public void BindLookupAccount()
     {
@@ -84,8 +84,9 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
         entry ??= adopts && isSearched ? atDn : null;
         if (entry is null)
         {
-            RequireUsers();
-            Absence why = !isSearched ? Absence.Unsearched
+            // A search for a hidden attribute succeeds, and finds nobody.
+            bool showsIds = RequireUsers().Any(one => user.IsOtherEntry(one.Ids)) || user.EntryId is null;
+            Absence why = !isSearched || (atDn is null && !showsIds) ? Absence.Unsearched
                 : atDn is null ? Absence.Gone
                 : user.IsOtherEntry(atDn.Ids) ? Absence.Replaced
                 : atDn.IsDisabled(now) ? Absence.Disabled
@@ -139,14 +140,17 @@ internal sealed class LdapLookup(LdapLink link, LdapOptions options, string? loo
     /// A wrong filter or a lookup account without rights makes everybody look absent. Such an account often still sees
     /// itself.
     /// </summary>
-    private void RequireUsers()
+    /// <returns>Some other people's entries.</returns>
+    private LdapEntry[] RequireUsers()
     {
-        _seesUsers = _seesUsers || options.UserBases.SelectMany(root => link.Sample(root, _anybody, 2, _types))
-            .ToArray().Any(entry => !IsLookupAccount(entry));
-        if (!_seesUsers)
-        {
-            throw new InvalidDataException("the lookup account finds nobody else with the filter and bases of users");
-        }
+        _others ??=
+        [
+            .. options.UserBases.SelectMany(root => link.Sample(root, _anybody, 2, _types))
+                .Where(entry => !IsLookupAccount(entry)),
+        ];
+        return _others is []
+            ? throw new InvalidDataException("the lookup account finds nobody else with the filter and bases of users")
+            : _others;
     }
 
     /// <summary>Active Directory also takes NAME@DOMAIN and DOMAIN\NAME for a bind.</summary>

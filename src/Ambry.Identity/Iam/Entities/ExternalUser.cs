@@ -42,10 +42,7 @@ internal sealed record ExternalUser : IamIdentity
     internal Absence? Absence => Enum.TryParse(TagOf(AbsenceTag), out Absence why) ? why : null;
 
     /// <summary>When a check deletes a person who is still absent. It is null while the absence is uncertain.</summary>
-    internal DateTimeOffset? DeletedAt =>
-        Absence is External.Absence.Gone or External.Absence.Disabled or External.Absence.Replaced
-            ? AbsentSince + SuspensionLife
-            : null;
+    internal DateTimeOffset? DeletedAt => IsCertain(Absence) ? AbsentSince + SuspensionLife : null;
 
     /// <summary>Whether the newest token had too many groups to name them.</summary>
     internal bool HasOverage => TagOf(OverageTag) is not null;
@@ -64,13 +61,19 @@ internal sealed record ExternalUser : IamIdentity
 
     internal ExternalUser WithoutEntry() => With(EntryTag, null);
 
-    /// <summary>Keeps the start of a suspension.</summary>
-    internal ExternalUser WithAbsence(Absence why, DateTimeOffset since) =>
-        With(AbsenceTag, $"{why}").With(AbsentSinceTag, $"{(AbsentSince ?? since).UtcDateTime:O}");
+    /// <summary>Keeps the start of a suspension, unless the absence becomes certain only now.</summary>
+    internal ExternalUser WithAbsence(Absence why, DateTimeOffset since)
+    {
+        DateTimeOffset start = IsCertain(why) && !IsCertain(Absence) ? since : AbsentSince ?? since;
+        return With(AbsenceTag, $"{why}").With(AbsentSinceTag, $"{start.UtcDateTime:O}");
+    }
 
     internal ExternalUser WithoutAbsence() => With(AbsenceTag, null).With(AbsentSinceTag, null);
 
     internal ExternalUser WithOverage(bool hasOne) => With(OverageTag, hasOne ? "true" : null);
+
+    private static bool IsCertain(Absence? why) =>
+        why is External.Absence.Gone or External.Absence.Disabled or External.Absence.Replaced;
 
     private string? TagOf(string key) => Tags.Count == 0 ? null : Tags.FirstOrDefault(tag => tag.Key == key)?.Value;
 
