@@ -28,7 +28,7 @@ BOSS = ("boss", "the-password-of-the-administrator")
 
 # Fields that name a person nowhere. Any other field needs a row in the table, or its operation a place below.
 OTHER_FIELDS = """
-    If-Match acceptTooLarge acceptUnavailable accessKey accountId acls action add address addressing adopt after all applySettings at
+    If-Match acceptTooLarge acceptUnavailable accessKey accountId acls action add address addressing after all applySettings at
     authority bandwidth blob bucket buckets bucketsTo bytes cacheControl coding content context cursor days dc delete deleteNewer
     disabled download dryRun email errors fallback follow force from giveUp into invitation key last limit marker max maxSize metadata
     millisecondsMin minAge minSize new node note objects old olderThan operation origins overwrite ownName parallel partition

@@ -29,6 +29,7 @@ public static class MinioEquivalents
         (["DisableUser"], ["POST /users/disable", "POST /sessions/revoke"]),
         (["EnableUser"], ["POST /users/enable"]),
         (["DeleteUser"], ["POST /ldap/check", "POST /ldap/remove"]),
+        (["DeleteUser", "EnableUser"], ["POST /ldap/adopt"]),
         (["DataUsageInfo"], ["POST /usage/count"]),
         (["SetBucketQuota"], ["POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota"]),
         (["ReplicationDiff"], ["GET /buckets/{name}/replication"]),

@@ -33,11 +33,17 @@ public static class LdapApi
         OperatorRight.Operate,
         "Detaches a policy, also if its user or group is gone.");
 
-    public static readonly AdminOperation<LdapCheckRequest, LdapCheckReport> Check = new(
+    public static readonly AdminOperation<NoRequest, LdapCheckReport> Check = new(
         "POST /ldap/check",
         "ambry:CheckLdapUsers",
         OperatorRight.Operate,
         "Tests the directory, updates its people, suspends the absent ones, and deletes those absent for 30 days.");
+
+    public static readonly AdminOperation<NoRequest, LdapCheckReport> Adopt = new(
+        "POST /ldap/adopt",
+        "ambry:AdoptLdapUsers",
+        OperatorRight.Operate,
+        "Checks a rebuilt directory, and takes the entry at each person's DN as that person, whatever its id is.");
 
     public static readonly AdminOperation<LdapPersonRequest, TextLine> Remove = new(
         "POST /ldap/remove",
@@ -68,9 +74,6 @@ public sealed record LdapPerson(
     public DateTimeOffset? SuspendedAt { get; init; }
 }
 
-/// <param name="Adopt">Takes the entry at each person's DN as that person, whatever its lasting id is.</param>
-public sealed record LdapCheckRequest(bool Adopt = false);
-
 /// <param name="Removed">The people whom this check has suspended.</param>
 /// <param name="Unconfirmed">The people who keep their rights without an answer.</param>
 /// <param name="Fault">The first failure.</param>
@@ -82,13 +85,12 @@ public sealed record LdapCheckReport(int Confirmed, int Removed, int Unconfirmed
     /// <summary>The suspended people whose keys this check has deleted.</summary>
     public int Deleted { get; init; }
 
-    /// <summary>Sentences about suspended and unconfirmed people.</summary>
-    public IReadOnlyList<string> Notes { get; init; } = [];
+    /// <summary>Sentences about suspended and unconfirmed people; null from release 0.4.0.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 }
 
 [JsonSerializable(typeof(LdapPersonRequest))]
 [JsonSerializable(typeof(LdapPolicyRequest))]
 [JsonSerializable(typeof(LdapOverview))]
-[JsonSerializable(typeof(LdapCheckRequest))]
 [JsonSerializable(typeof(LdapCheckReport))]
 internal sealed partial class LdapJson : JsonSerializerContext;

@@ -35,19 +35,9 @@ internal static class LdapHandlers
     public static readonly AdminHandler Detach =
         Of(LdapApi.Detach, (call, iam, request) => ChangeAsync(call, iam, request, MappingChange.Detach));
 
-    public static readonly AdminHandler Check = Of(LdapApi.Check, async (call, iam, request) =>
-    {
-        // Another gateway may have admitted a person a moment ago.
-        await ReadAsync(call, iam);
-        var check = new LdapCheck(iam, LdapMappings.RequireDirectory(iam), request.Adopt);
-        await check.RunAsync(call.Token);
-        return new LdapCheckReport(check.Confirmed, check.Removed, check.Unconfirmed, check.Fault)
-        {
-            Resumed = check.Resumed,
-            Deleted = check.Deleted,
-            Notes = [.. PeopleRules.ListNotes(iam).Prepend(PeopleRules.FindMassLoss(iam)).OfType<string>()],
-        };
-    });
+    public static readonly AdminHandler Check = Of(LdapApi.Check, (call, iam, _) => CheckAsync(call, iam, false));
+
+    public static readonly AdminHandler Adopt = Of(LdapApi.Adopt, (call, iam, _) => CheckAsync(call, iam, true));
 
     public static readonly AdminHandler Remove = PeopleHandlers.Of(LdapApi.Remove, async (call, people, request) =>
     {
@@ -68,6 +58,20 @@ internal static class LdapHandlers
 
     private static ValueTask<IamAccount> ReadAsync(AdminContext call, IamServices iam) =>
         iam.Store.ReadAsync(iam.Keys.Iam.Root.Id, call.Token);
+
+    private static async Task<LdapCheckReport> CheckAsync(AdminContext call, IamServices iam, bool adopts)
+    {
+        // Another gateway may have admitted a person a moment ago.
+        await ReadAsync(call, iam);
+        var check = new LdapCheck(iam, LdapMappings.RequireDirectory(iam), adopts);
+        await check.RunAsync(call.Token);
+        return new LdapCheckReport(check.Confirmed, check.Removed, check.Unconfirmed, check.Fault)
+        {
+            Resumed = check.Resumed,
+            Deleted = check.Deleted,
+            Notes = [.. PeopleRules.ListNotes(iam).Prepend(PeopleRules.FindMassLoss(iam)).OfType<string>()],
+        };
+    }
 
     private static LdapPerson Describe(IamAccount account, ExternalIdentity identity) =>
         new(identity.Login, identity.Subject, LdapMappings.NamesOf(account, account.PolicyIdsOf(identity)));

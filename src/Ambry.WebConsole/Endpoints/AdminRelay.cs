@@ -22,7 +22,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
         "POST /credentials", "POST /credentials/{key}/enable", "POST /credentials/{key}/disable",
         "DELETE /credentials/{key}", "POST /users", "DELETE /users/{id}", "POST /sessions/revoke",
         "POST /users/disable", "POST /users/enable", "POST /access/plan", "POST /access/apply",
-        "POST /ldap/find", "POST /ldap/check", "POST /ldap/remove",
+        "POST /ldap/find", "POST /ldap/check", "POST /ldap/adopt", "POST /ldap/remove",
         "POST /usage/count", "POST /buckets/{name}/quota", "DELETE /buckets/{name}/quota",
         "POST /users/{name}/quota", "DELETE /users/{name}/quota", "POST /buckets/{bucket}/lifecycle/dry-run",
         "POST /buckets/{bucket}/cache-defaults", "POST /buckets/{bucket}/scan", "DELETE /buckets/{bucket}/scan",

@@ -80,7 +80,8 @@ internal static class LdapCommand
 
     private static async Task<int> CheckAsync(Run run)
     {
-        var (check, _) = await run.Target.CallAsync(LdapApi.Check, new(run.Parsed.GetValue(Adopt)), run.Token);
+        var (check, _) = await run.Target.CallAsync(
+            run.Parsed.GetValue(Adopt) ? LdapApi.Adopt : LdapApi.Check, new(), run.Token);
         await run.PrintAsync(
         [
             $"{check.Confirmed} confirmed, {check.Removed} removed, {check.Unconfirmed} unconfirmed",

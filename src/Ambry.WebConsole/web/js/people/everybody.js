@@ -34,10 +34,7 @@ export const isPrintedName = (id) => /[/#]/.test(id);
 
 async function listPeople(name) {
     const [{ people }, suspended] = await Promise.all([admin(PEOPLE, { name }), suspensions()]);
-    return people.map((one) => {
-        const suspendedAt = one.kind === "ldap" ? suspended.get(one.subject) : null;
-        return { ...one, suspendedAt, state: suspendedAt && one.state !== "user-disabled" ? "suspended" : one.state };
-    });
+    return people.map((one) => ({ ...one, suspendedAt: one.state === "suspended" && suspended.get(one.subject) }));
 }
 
 const isOfRoot = (person) => person.account === "root";

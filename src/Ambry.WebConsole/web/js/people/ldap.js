@@ -10,6 +10,7 @@ import { pageOf } from "./iam.js";
 import { lines } from "./parts.js";
 
 const [LIST, FIND, CHECK, REMOVE] = ["GET /ldap", "POST /ldap/find", "POST /ldap/check", "POST /ldap/remove"];
+const ADOPTION = "POST /ldap/adopt";
 
 /** A note of the check has it if an adoption would resume somebody. */
 const ADOPT = "`ambryctl ldap check --adopt`";
@@ -17,7 +18,7 @@ const ADOPT = "`ambryctl ldap check --adopt`";
 /** By DN, the times since when people are suspended. */
 export async function suspensions() {
     const { people } = session.hasDirectory && mayAdmin(LIST) ? await admin(LIST) : { people: [] };
-    return new Map(people.map((one) => [one.dn, one.suspendedAt]));
+    return new Map(people.filter((one) => one.suspendedAt).map((one) => [one.dn, one.suspendedAt]));
 }
 
 async function find() {
@@ -31,7 +32,7 @@ async function find() {
 }
 
 async function check(adopt) {
-    const { confirmed, removed, resumed, unconfirmed, fault, notes } = await admin(CHECK, { adopt });
+    const { confirmed, removed, resumed, unconfirmed, fault, notes } = await admin(adopt ? ADOPTION : CHECK);
     const counts = `${confirmed} confirmed, ${removed} suspended, ${resumed} resumed, ${unconfirmed} unconfirmed.`;
     const texts = [counts, fault, ...notes]
         .filter(Boolean)
@@ -39,7 +40,8 @@ async function check(adopt) {
     const title = fault ? "The check is incomplete" : "The check is done";
     reload();
     if (texts.length === 1) return notify(counts);
-    if (adopt || !notes.some((text) => text.includes(ADOPT))) return void dialog(title, texts);
+    const isOffered = !adopt && mayAdmin(ADOPTION) && notes.some((text) => text.includes(ADOPT));
+    if (!isOffered) return void dialog(title, texts);
     const risk = note(
         "warning",
         "Adopt the new entries only if they are the same people. A newcomer who was given a leaver's name would get that person's keys.",
@@ -53,9 +55,9 @@ export const findButton = (options) => mayAdmin(FIND) && button("Look up a perso
 
 export const checkButton = (options) => mayAdmin(CHECK) && button("Check people now", () => check(), options);
 
-export function removeItem({ login, subject }) {
+export function removeItem({ login, name }) {
     const effect = "The sessions end and the keys are deleted for good. A person in the directory can sign in again.";
-    const submit = () => admin(REMOVE, { name: subject }).then(() => go(pageOf("User")));
+    const submit = () => admin(REMOVE, { name }).then(() => go(pageOf("User")));
     const ask = () => dialog(["Remove ", userText(login)], h("p", effect), { label: "Remove", danger: true, submit });
     return mayAdmin(REMOVE) && ["Remove with all keys", () => void ask(), "trash"];
 }
