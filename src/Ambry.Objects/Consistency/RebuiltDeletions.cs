@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Objects.Undo;
-using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Objects.Consistency;
