@@ -64,11 +64,9 @@ internal sealed class FileHandle : IDisposable
         while (true)
         {
             int users = Volatile.Read(ref _users);
-            if (users == IsClosed)
-            {
-                OpenAgain();
-            }
-            else if (Interlocked.CompareExchange(ref _users, users + 1, users) == users)
+            if (users == IsClosed
+                ? TryEnterClosed()
+                : Interlocked.CompareExchange(ref _users, users + 1, users) == users)
             {
                 return _handle;
             }
@@ -188,14 +186,18 @@ internal sealed class FileHandle : IDisposable
         }
     }
 
-    private void OpenAgain()
+    /// <summary>
+    /// Reopens the file as its first user, or else its own opening would evict it while all others must stay open.
+    /// Returns false if another thread has opened it.
+    /// </summary>
+    private bool TryEnterClosed()
     {
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (Volatile.Read(ref _users) != IsClosed)
             {
-                return;
+                return false;
             }
 
             SafeFileHandle handle = OpenFile(_all, Path, permissions: null);
@@ -207,7 +209,7 @@ internal sealed class FileHandle : IDisposable
             }
 
             _handle = handle;
-            Volatile.Write(ref _users, 0);
+            Volatile.Write(ref _users, 1);
         }
 
         _all.OnOpened(this);
@@ -215,6 +217,8 @@ internal sealed class FileHandle : IDisposable
         {
             _all.OnClosed(this);
         }
+
+        return true;
     }
 }
 

@@ -44,6 +44,19 @@ public sealed class FileHandlesTests : IDisposable
         await Should.ThrowAsync<ObjectDisposedException>(async () => await files[0].ReadAsync(0, new byte[8], default));
     }
 
+    [Fact(Timeout = 60_000)]
+    public async Task A_file_reopens_while_all_descriptors_must_stay_open()
+    {
+        IDiskFile[] files = await CreateAsync(3 * Max);
+        await Task.Run(async () =>
+        {
+            // A deleted file keeps its descriptor.
+            Enumerable.Range(0, 2 * Max).ToList().ForEach(i => _disk.Delete($"{i}"));
+
+            (await files[^1].ReadAsync(0, new byte[8], default)).ShouldBe(4);
+        });
+    }
+
     [Fact]
     public async Task A_file_that_was_deleted_or_replaced_stays_readable_to_who_has_it_open()
     {
