@@ -58,7 +58,8 @@ public static class EventNames
     private static (string? Aws, string? Minio) Of(FeedRecord record, ChangeCause cause) => (record.Kind, cause) switch
     {
         (_, ChangeCause.Replication or ChangeCause.DeadLetter or ChangeCause.Import or ChangeCause.Site) => default,
-        (_, ChangeCause.Loss) or (RecordKind.Added, ChangeCause.Other) => default,
+        (_, ChangeCause.Loss) => default,
+        (RecordKind.Added, ChangeCause.Other) when record.Origin is { IsOfUndo: true } => default,
         (RecordKind.Added, ChangeCause.Lifecycle) =>
             ("s3:LifecycleExpiration:DeleteMarkerCreated", "s3:ObjectRemoved:DeleteMarkerCreated"),
         (RecordKind.Added, _) when record.IsDeleteMarker => ("s3:ObjectRemoved:DeleteMarkerCreated", null),
