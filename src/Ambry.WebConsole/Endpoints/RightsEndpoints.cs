@@ -18,9 +18,19 @@ internal static class RightsEndpoints
     {
         IReadOnlyList<VisibleBucket> buckets = await call.Backend.S3.Overview.ListAsync(
             call.Caller, call.Keys, call.Http.Request.Query["name"], call.Aborted);
-        Dictionary<string, UsageLine>? usage = call.Http.Request.Query.ContainsKey("usage")
-            ? (await call.Backend.Metadata.Quotas.ReadAsync(call.Aborted))?.Buckets.ToDictionary(line => line.Bucket!)
-            : null;
+        Dictionary<string, UsageLine>? usage;
+        try
+        {
+            bool isWanted = call.Http.Request.Query.ContainsKey("usage");
+            usage = (isWanted ? await call.Backend.Metadata.Quotas.ReadAsync(call.Aborted) : null)?.Buckets
+                .ToDictionary(line => line.Bucket!);
+        }
+        catch (IOException)
+        {
+            // The sizes need every shard, and the list of buckets does not.
+            usage = null;
+        }
+
         await call.AnswerAsync(new
         {
             Buckets = buckets,
