@@ -49,7 +49,7 @@ internal sealed class Lockouts(IamServices iam, Principal? administrator = null)
             return await SwitchAccountAsync(account, name, disables, token);
         }
 
-        PersonMatch match = await _people.FindAsync(name, token);
+        PersonMatch match = await (disables ? _people.FindAllAsync(name, token) : _people.FindAsync(name, token));
         CheckAdministrator(match, disables);
         if (match.People is [{ User: IamUser } local])
         {
@@ -181,19 +181,22 @@ internal sealed class Lockouts(IamServices iam, Principal? administrator = null)
         return people is not [] ? await DescribeAsync(people, disables, token) + NoteRoles(match, names)
             : disables ? $"{match.Typed} is barred as typed{Warn(match)}"
             : changed is [] ? $"{match.Typed} was not barred{Warn(match)}"
-            : $"{match.Typed} enabled{await WarnOfRenamedAsync(token)}";
+            : $"{match.Typed} enabled{await WarnOfOtherNamesAsync(match, token)}";
     }
 
-    /// <summary>A person who was renamed during a lock-out no longer has the barred name.</summary>
-    private async ValueTask<string> WarnOfRenamedAsync(CancellationToken token)
+    /// <summary>The person may have been renamed during the lock-out, or be barred under its subject too.</summary>
+    private async ValueTask<string> WarnOfOtherNamesAsync(PersonMatch match, CancellationToken token)
     {
-        List<Person> renamed = [];
+        string provider = WebPersons.SpellingsOf(match.Typed).FirstOrDefault()?.Split('#')[0] + "#";
+        List<string> others =
+            [.. (await ListAsync(token)).Unmatched.Where(name => name.StartsWith(provider, StringComparison.Ordinal))];
         foreach (ExternalUser user in _people.Root.List<ExternalUser>().Where(one => one.IsDisabled == true))
         {
-            renamed.AddRange(await _people.IsOnlyTraceAsync(user, token) ? [new Person(_people.Root, user)] : []);
+            others.AddRange(await _people.IsOnlyTraceAsync(user, token) ? [new Person(_people.Root, user).Name] : []);
         }
 
-        return renamed is [] ? "" : $"; warning: still disabled under a new name: {PersonMatch.Join(renamed)}";
+        string named = string.Join(", ", others.Take(10));
+        return others is [] ? "" : $"; warning: these names stay locked out, and one may be this person's: {named}";
     }
 
     /// <summary>

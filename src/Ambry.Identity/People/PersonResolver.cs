@@ -58,6 +58,28 @@ internal sealed class PersonResolver(IamServices iam, Principal? administrator =
         }
     }
 
+    /// <summary>Also finds a stored person whom the directory has just given another stored person's login.</summary>
+    public async ValueTask<PersonMatch> FindAllAsync(string name, CancellationToken token)
+    {
+        PersonMatch match = await FindAsync(name, token);
+        if (match.People is not [{ Identity.IsLdap: true, IsStored: true }, ..] || iam.Ldap is not { } directory
+            || IamArn.IsArn(name) || PersonNames.ToDirectoryName(name) is not { } login)
+        {
+            return match;
+        }
+
+        try
+        {
+            Person[] found = await directory.AskAsync(lookup => Ask(lookup, login), token);
+            return match with { People = [.. match.People.UnionBy(found.Where(p => p.IsStored), p => p.User.Id)] };
+        }
+        catch (IOException)
+        {
+            // A lock-out must work while the directory is away. Its answer names whom it has reached.
+            return match;
+        }
+    }
+
     /// <summary>Returns null if nobody has the name.</summary>
     /// <exception cref="QueryException">Several people have it, or the directory is unusable.</exception>
     public async ValueTask<Person?> FindOneAsync(string name, CancellationToken token) =>
