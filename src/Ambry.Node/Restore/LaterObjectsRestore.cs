@@ -92,7 +92,8 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
             + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "
             + "recent deletes, copies, renames, tags, ACLs, changed locks, users or settings."),
         (report.Deleted, $"{report.Deleted} more version(s) stay deleted, as the deletion log shows. "
-            + "'ambryctl undo list' has them if undo is on."),
+            + "'ambryctl undo list' has them if undo is on. A key that a copy has filled again since is among them; "
+            + "repeat that copy."),
         (report.DeletedBuckets.Count, $"these buckets stay deleted: {string.Join(", ", report.DeletedBuckets)}."),
         (report.AreDeletionsUnknown ? 1 : 0,
             "warning: a part of the deletion log cannot be read, so the deleted objects that undo kept are back."),
