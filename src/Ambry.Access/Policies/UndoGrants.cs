@@ -30,30 +30,17 @@ public static class UndoGrants
                 .Select(rule => Describe(rule, isSpelt: false)))
             .Distinct();
 
-        (string, string, bool) Describe(Rule rule, bool isSpelt) => (
-            rule.Action,
-            rule.Resource.StartsWith($"{arn}/", StringComparison.Ordinal)
-                ? rule.Resource[(arn.Length + 1)..].Split(['*', '?', '$'], 2)[0]
-                : "",
-            isSpelt);
+        (string, string, bool) Describe(Rule rule, bool isSpelt) => (rule.Action, PrefixOf(rule, arn), isSpelt);
     }
 
-    /// <summary>Whether the later policy may let strangers read objects that the earlier one kept private.</summary>
-    public static bool OpensReading(Policy before, Policy after, string bucket)
-    {
-        string arn = Arns.S3Prefix + bucket;
-        return Except(OfStrangers(after, "Allow"), OfStrangers(before, "Allow"), arn).Any()
-            || Except(OfStrangers(before, "Deny"), OfStrangers(after, "Deny"), arn).Any();
+    /// <summary>The start that all keys of a rule share.</summary>
+    internal static string PrefixOf(Rule rule, string arn) =>
+        rule.Resource.StartsWith($"{arn}/", StringComparison.Ordinal)
+            ? rule.Resource[(arn.Length + 1)..].Split(['*', '?', '$'], 2)[0]
+            : "";
 
-        // The bucket's own ARN covers no object.
-        List<Rule> OfStrangers(Policy policy, string effect) =>
-        [
-            .. ReadAll(policy, effect, ["s3:GetObject", "s3:GetObjectVersion"])
-                .Where(rule => rule.Principals.Contains("*") && rule.Resource != arn),
-        ];
-    }
-
-    private static IEnumerable<Rule> Except(List<Rule> rules, List<Rule> others, string arn)
+    /// <summary>Returns the rules that the others do not cover.</summary>
+    internal static IEnumerable<Rule> Except(List<Rule> rules, List<Rule> others, string arn)
     {
         var byScope = others.ToLookup(other => (other.Action, other.Resource, other.Limits), other => other.Principals);
         return rules.Where(rule =>
@@ -70,7 +57,7 @@ public static class UndoGrants
         statement => UndoActions.All.Where(
             action => Texts(statement, "Action").Any(pattern => UndoActions.Names(pattern, action))));
 
-    private static List<Rule> ReadAll(Policy? policy, string effect, string[] actions) => Read(
+    internal static List<Rule> ReadAll(Policy? policy, string effect, string[] actions) => Read(
         policy,
         effect,
         statement => actions.Where(action => Texts(statement, "NotAction").ToList() is [_, ..] excepted
@@ -131,5 +118,5 @@ public static class UndoGrants
         NamedPrefixes.ValuesOf(parent, name).Select(value => $"{value}");
 
     /// <param name="Resource">Empty for NotResource.</param>
-    private sealed record Rule(string Action, string Resource, string Limits, HashSet<string> Principals);
+    internal sealed record Rule(string Action, string Resource, string Limits, HashSet<string> Principals);
 }

@@ -179,6 +179,7 @@ internal sealed class RestoreJob(ShardedMetadataStore store, S3Gateway gateway, 
         [
             order.IsDryRun ? "dry run, nothing was changed" : null,
             !isEmpty ? order.Note
+            : job.CountOf(Withheld) > 0 ? null
             : order.At is not null ? "nothing was deleted or overwritten since then"
             : order.Id is not null ? "the key has no object with that id"
             : "no deleted object matches, or all are back; for overwritten ones, use --id or --at",

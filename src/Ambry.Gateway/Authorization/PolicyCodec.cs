@@ -11,24 +11,36 @@ internal static class PolicyCodec
     /// <summary>No principal has this name.</summary>
     private const string PublicSince = "public since";
 
-    /// <param name="publicSince">When the bucket's policy became public; null if it is not, or that is unknown.</param>
-    public static byte[] Write(Policy policy, Dictionary<string, string> uniqueIdByArn, DateTimeOffset? publicSince)
+    /// <summary>Followed by a prefix of keys.</summary>
+    private const string PrefixSince = PublicSince + " for ";
+
+    /// <param name="dates">Null unless the policy is public.</param>
+    public static byte[] Write(Policy policy, Dictionary<string, string> uniqueIdByArn, PublicDates? dates)
     {
         var head = new Dictionary<string, string>(uniqueIdByArn);
-        if (publicSince is { } since)
+        if (dates?.Since is { } since)
         {
-            head[PublicSince] = since.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
+            head[PublicSince] = TextOf(since);
+            dates.Earlier.ToList().ForEach(pair => head[PrefixSince + pair.Key] = TextOf(pair.Value));
         }
 
         return Encoding.UTF8.GetBytes($"{JsonSerializer.Serialize(head)}\n{policy.Text}");
+
+        static string TextOf(DateTimeOffset at) => at.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
     }
 
     /// <param name="stored">A value that <see cref="Read"/> accepts.</param>
-    public static DateTimeOffset? PublicSinceOf(ReadOnlyMemory<byte> stored) =>
-        JsonSerializer.Deserialize<Dictionary<string, string>>(stored.Span[..^TextOf(stored).Length])!
-            .TryGetValue(PublicSince, out string? text)
-            ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(text, CultureInfo.InvariantCulture))
-            : null;
+    public static PublicDates DatesOf(ReadOnlyMemory<byte> stored)
+    {
+        var head = JsonSerializer.Deserialize<Dictionary<string, string>>(stored.Span[..^TextOf(stored).Length])!;
+        return new(
+            head.TryGetValue(PublicSince, out string? text) ? TimeOf(text) : null,
+            head.Where(pair => pair.Key.StartsWith(PrefixSince, StringComparison.Ordinal))
+                .ToDictionary(pair => pair.Key[PrefixSince.Length..], pair => TimeOf(pair.Value)));
+
+        static DateTimeOffset TimeOf(string text) =>
+            DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(text, CultureInfo.InvariantCulture));
+    }
 
     public static ReadOnlyMemory<byte> TextOf(ReadOnlyMemory<byte> stored) =>
         stored[(stored.Span.IndexOf((byte)'\n') + 1)..];

@@ -163,12 +163,10 @@ internal sealed class PolicyDocument(IBucketStore store, AccountBlocks accounts,
     private static S3Exception TooLarge() => new(
         S3Errors.MalformedPolicy, $"Normalized policy document exceeds the maximum allowed size of {SizeMax} bytes");
 
-    /// <summary>Undo does not publish the objects that were removed before this time.</summary>
-    private async Task<DateTimeOffset?> DatePublicAsync(BucketRecord? bucket, Policy policy, OperationCall call) =>
+    private async Task<PublicDates?> DatePublicAsync(BucketRecord? bucket, Policy policy, OperationCall call) =>
         bucket is null ? null
         : await FindStoredAsync(bucket, call.Aborted) is { } former
             && PolicyCodec.Read(former) is { IsPublic: true } before
-            && !UndoGrants.OpensReading(before, policy, bucket.Name)
-            ? PolicyCodec.PublicSinceOf(former)
-        : time.GetUtcNow();
+            ? PolicyCodec.DatesOf(former).Change(new(before, bucket.Name), new(policy, bucket.Name), time.GetUtcNow())
+        : PublicDates.From(time.GetUtcNow());
 }

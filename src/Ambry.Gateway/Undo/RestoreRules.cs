@@ -1,5 +1,6 @@
 using Ambry.Access;
 using Ambry.Access.Acls;
+using Ambry.Access.Policies;
 using Ambry.Gateway.Authorization;
 using Ambry.Gateway.Encryption;
 using Ambry.Gateway.InProcess;
@@ -17,6 +18,8 @@ namespace Ambry.Gateway.Undo;
 /// <summary>Applies the rules of a write to the restore of a deleted object. Thread safe.</summary>
 public sealed class RestoreRules
 {
+    private const StringComparison Exactly = StringComparison.Ordinal;
+
     private readonly InProcessCalls _calls;
     private readonly ObjectRules _rules;
     private readonly Requester _operator;
@@ -37,24 +40,34 @@ public sealed class RestoreRules
     public async Task<RestorePlan> CompleteAsync(RestorePlan plan, BucketRecord source, CancellationToken token)
     {
         var access = plan.Target is { } target ? await _rules.Access.FindAsync(target, token) : null;
-        bool isPublic = access is null
-            || (access.Policy is { IsPublic: true } && !access.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets));
-        ReadOnlyMemory<byte>? policy = !isPublic ? default(ReadOnlyMemory<byte>?)
-            : source.Settings.TryGetValue(BucketSettingNames.Policy, out var kept) ? kept
-            : await _rules.Policy.FindStoredAsync(source, token);
-        bool wasPublic = policy is { } stored && PolicyCodec.Read(stored) is { IsPublic: true };
-        bool opens = isPublic && !wasPublic && plan.Target is not null;
-        return plan with
+        plan = plan with
         {
             ToPrivate = field => ToPrivate(field, source.Owner),
-            IsTargetPublic = isPublic && access is not null,
-            PublishesSource = opens && plan.Target!.Name != source.Name,
+            IsTargetPublic = access is { Policy.IsPublic: true }
+                && !access.Block.HasFlag(PublicAccessBlock.RestrictPublicBuckets),
+        };
+        if (access is not null && !plan.IsTargetPublic)
+        {
+            return plan;
+        }
 
+        var (before, dates) = await ReadPublicAsync(source, plan.IsSourceDeleted, token);
+        var now = plan.Target is null ? before : new PublicReads(access!.Policy, plan.Target.Name);
+        if (plan.Target?.Name == source.Name && plan.Target.Id != source.Id)
+        {
             // A bucket of the same name stands for its predecessor, and is no target that somebody has chosen.
-            PublicSince = wasPublic
-                ? (await _rules.Blocks.ListLiftsAsync(source, token))
-                    .Append(PolicyCodec.PublicSinceOf(policy!.Value)).Max()
-                : opens && plan.Target!.Name == source.Name ? await DatePolicyAsync(plan.Target, token)
+            var own = (await ReadPublicAsync(plan.Target, isDeleted: false, token)).Dates;
+            dates = dates.Change(before, now, own.Since ?? plan.Target.CreatedAt);
+        }
+
+        DateTimeOffset?[] lifts = await _rules.Blocks.ListLiftsAsync(source, token);
+        return plan with
+        {
+            PublishesSource = plan.Target is not null && plan.Target.Name != source.Name
+                && !now.Possible.All(prefix => before.Possible.Contains(prefix) || before.Possible.Contains("")),
+            PublicSince = lifts.Append(dates.Since).Max(),
+            PublicSinceOf = key => now.Possible.Any(one => $"{plan.TargetOf(key)}".StartsWith(one, Exactly))
+                ? lifts.Append(dates.Of($"{plan.TargetOf(key)}")).Max()
                 : null,
         };
     }
@@ -116,9 +129,19 @@ public sealed class RestoreRules
             : AclCodec.Write(new(acl.Owner, own), bucketOwner) ?? default;
     }
 
-    private async Task<DateTimeOffset> DatePolicyAsync(BucketRecord bucket, CancellationToken token) =>
-        (await _rules.Policy.FindStoredAsync(bucket, token) is { } stored ? PolicyCodec.PublicSinceOf(stored) : null)
-        ?? bucket.CreatedAt;
+    /// <param name="isDeleted">The record then has all its settings, and its block stays as it was.</param>
+    private async Task<(PublicReads Reads, PublicDates Dates)> ReadPublicAsync(
+        BucketRecord bucket, bool isDeleted, CancellationToken token)
+    {
+        bool isBlocked = isDeleted && bucket.Settings.TryGetValue(BucketSettingNames.PublicAccessBlock, out var block)
+            && BlockCodec.Read(block)?.HasFlag(PublicAccessBlock.RestrictPublicBuckets) == true;
+        ReadOnlyMemory<byte>? policy = bucket.Settings.TryGetValue(BucketSettingNames.Policy, out var kept)
+            ? kept
+            : await _rules.Policy.FindStoredAsync(bucket, token);
+        return !isBlocked && policy is { } stored && PolicyCodec.Read(stored) is { IsPublic: true } open
+            ? (new(open, bucket.Name), PolicyCodec.DatesOf(stored))
+            : (new(null, bucket.Name), PublicDates.From(null));
+    }
 
     /// <summary>No rule for an operator depends on the key.</summary>
     private Task<InProcessCall> BeginAsync(BucketRecord bucket, CancellationToken token) =>

@@ -29,7 +29,7 @@ internal sealed class HistoryRestore(
     public async Task<RestoredKey> RunAsync(IReadOnlyList<TrashRow> rows)
     {
         var live = plan.IsSourceDeleted ? [] : await ListAsync(plan.Source.Bucket, key);
-        var history = new KeyHistory(plan, live, rows);
+        var history = new KeyHistory(plan, key, live, rows);
         if (history.IsChanged)
         {
             return _result with { Outcome = RestoreOutcome.Skipped, Problem = KeyRestores.Changed };

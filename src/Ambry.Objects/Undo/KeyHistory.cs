@@ -13,12 +13,13 @@ internal sealed class KeyHistory
     private static readonly TimeSpan CommitSlack = TimeSpan.FromMinutes(1);
 
     private readonly RestorePlan _plan;
+    private readonly DateTimeOffset? _publicSince;
 
     /// <param name="live">The key's versions, newest first.</param>
     /// <param name="rows">The key's rows, newest first.</param>
-    public KeyHistory(RestorePlan plan, IReadOnlyList<ObjectVersion> live, IReadOnlyList<TrashRow> rows)
+    public KeyHistory(RestorePlan plan, ObjectKey key, IReadOnlyList<ObjectVersion> live, IReadOnlyList<TrashRow> rows)
     {
-        _plan = plan;
+        (_plan, _publicSince) = (plan, plan.PublicSinceOf(key));
         if (plan.At is { } moment)
         {
             ChooseMoment(moment, live, rows);
@@ -93,7 +94,7 @@ internal sealed class KeyHistory
         Note(isHidden && hasRows, Omissions.Hidden);
         Note(
             asked[true].Any(row => !row.Version.IsDeleteMarker) || (isHidden && IsAskedFor(_plan, Wanted[0].Version)
-                && Wanted[0].Version.LastModified < _plan.PublicSince),
+                && Wanted[0].Version.LastModified < _publicSince),
             Omissions.NotPublic);
         Note(
             _plan.IsInPlace && !isHidden && Wanted.Exists(one => one.Row is null && IsAskedFor(_plan, one.Version)),
@@ -109,9 +110,9 @@ internal sealed class KeyHistory
     {
         Merge([.. live.Where(version => TimeOf(version) <= moment)], rows.Where(row => Concerns(_plan, row)));
         KeepOneNull();
-        if (Wanted is [{ Version.IsDeleteMarker: false } top, ..] && (top.Row?.Removal.At < _plan.PublicSince
+        if (Wanted is [{ Version.IsDeleteMarker: false } top, ..] && (top.Row?.Removal.At < _publicSince
             || live.Concat(rows.Select(row => row.Version))
-                .Any(version => TimeOf(version) > moment && TimeOf(version) < _plan.PublicSince)))
+                .Any(version => TimeOf(version) > moment && TimeOf(version) < _publicSince)))
         {
             Wanted.Clear();
             Left.Add(Omissions.NotPublic);
@@ -162,10 +163,10 @@ internal sealed class KeyHistory
         Note(nulls.Exists(one => !ReferenceEquals(one, kept) && !one.Version.IsDeleteMarker), Omissions.NullVersion);
     }
 
-    private bool IsBeforePublic(TrashRow row) => row.Removal.At < _plan.PublicSince;
+    private bool IsBeforePublic(TrashRow row) => row.Removal.At < _publicSince;
 
     private bool IsDue(ObjectVersion marker) =>
-        (IsAskedFor(_plan, marker) && !(marker.LastModified < _plan.PublicSince))
+        (IsAskedFor(_plan, marker) && !(marker.LastModified < _publicSince))
         || (marker is { IsDeleteMarker: true, IsNull: true } && _plan.MarkersSince is not null
             && Wanted.Exists(one => one is { Row: { } row, Version: { IsNull: true, IsDeleteMarker: false } }
                 && VersionOrder.IsNewer(marker.Number, one.Version.Number)

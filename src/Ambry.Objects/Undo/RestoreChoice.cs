@@ -67,8 +67,10 @@ internal sealed class RestoreChoice(
         { At: { } moment } => row.Covers(moment),
         _ => plan.Selects(row.Removal) && !row.Version.IsDeleteMarker && later.Count(one =>
             one.IsReplaced == row.IsReplaced && plan.Selects(one.Removal)
-            && (one.Removal.At < plan.PublicSince) == (row.Removal.At < plan.PublicSince)) < 2,
+            && IsBeforePublic(one) == IsBeforePublic(row)) < 2,
     };
+
+    private bool IsBeforePublic(TrashRow row) => row.Removal.At < plan.PublicSinceOf(row.Key);
 
     private void Add(List<TrashRow> rows)
     {
@@ -100,7 +102,7 @@ internal sealed class RestoreChoice(
     }
 
     private Func<Task<RestoredKey>> Restore(TrashRow newest, TrashRow row, string? omission) =>
-        plan.Id is null && row.Removal.At < plan.PublicSince ? Leave(row.Key, Omissions.NotPublic)
+        plan.Id is null && IsBeforePublic(row) ? Leave(row.Key, Omissions.NotPublic)
         : plan.IsInPlace && !newest.IsReplaced && newest.Removal.At > plan.StartedAt
             ? Report(new(row.Key, RestoreOutcome.Skipped, 0, KeyRestores.Changed))
             : async () => (await keys.RestoreAsync(plan, row.Key, row.Version, row, check, token)).Omit(omission);

@@ -22,7 +22,10 @@ public sealed record RestorePlan(TrashRange Source, BucketRecord? Target, DateTi
     /// <summary>Leaves out the deletions of other callers.</summary>
     public string? By { get; init; }
 
-    /// <summary>Leaves out earlier removals, and names them: strangers could not read those objects.</summary>
+    /// <summary>Leaves out a key's earlier removals, and names them: strangers could not read those objects.</summary>
+    public Func<ObjectKey, DateTimeOffset?> PublicSinceOf { get; init; } = _ => null;
+
+    /// <summary>The latest of those times, for messages.</summary>
     public DateTimeOffset? PublicSince { get; init; }
 
     /// <summary>Whether the objects of a private bucket go to another one that is public.</summary>
@@ -81,7 +84,7 @@ public sealed record RestorePlan(TrashRange Source, BucketRecord? Target, DateTi
         _ => null,
     };
 
-    /// <summary>Whether a removal is one of those asked for, regardless of <see cref="PublicSince"/>.</summary>
+    /// <summary>Whether a removal is one of those asked for, regardless of <see cref="PublicSinceOf"/>.</summary>
     internal bool Selects(Attribution removal) =>
         !(removal.At < Since) && !(removal.At > Until) && (By is null || removal.By == By);
 
@@ -98,7 +101,7 @@ public sealed record RestorePlan(TrashRange Source, BucketRecord? Target, DateTi
     internal bool DropsGrants(ObjectVersion source) =>
         source.Fields.Find(VersionFields.Access) is { } field && !field.Span.SequenceEqual(AccessOf(source).Span);
 
-    internal ObjectKey TargetOf(ObjectKey key) =>
+    public ObjectKey TargetOf(ObjectKey key) =>
         TargetPrefix is null ? key : new((byte[])[.. TargetPrefix, .. key.Span[Source.Prefix.Length..]]);
 }
 

@@ -191,9 +191,27 @@ public sealed class UndoRestoreTests(AmbryFixture fixture) : SharedStoreTest(fix
         (await ReadAsStrangerAsync("secret")).ShouldBe(status);
     }
 
-    [Fact]
-    public async Task A_private_bucket_does_not_return_into_its_public_successor()
+    [Theory]
+    [InlineData("open/img/*", new[] { "closed/b", "open/img/a" })]
+    [InlineData("*", new[] { "open/img/a" })]
+    public async Task A_changed_policy_withholds_only_the_keys_that_it_has_opened(string keys, string[] restored)
     {
+        await PublishAsync("open/*");
+        await WriteAsync("open/img/a", "closed/b");
+        await EmptyAsync();
+        await PublishAsync(keys);
+
+        await UndoAsync("POST");
+
+        (await KeysAsync()).ShouldBe(restored);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_private_key_does_not_return_into_a_public_successor_of_its_bucket(bool wasPartlyPublic)
+    {
+        await (wasPartlyPublic ? PublishAsync("open/*") : Task.CompletedTask);
         await WriteAsync("secret");
         await DeleteBucketAsync();
         await Fixture.S3.PutBucketAsync(Bucket);
