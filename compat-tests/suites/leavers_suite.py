@@ -54,6 +54,8 @@ def absent_people_are_suspended_and_reported_and_then_resume():
     assert "lost 3 of" in s3.checked(removed=3, deleted=0)["notes"][0]
     assert working() == [] and not s3.may_write(session) and status_has("peopleSuspended")
     assert s3.ctl("credential", "list").count("suspended") == 3
+    shown = s3.run(["mc", "--json", "admin", "user", "info", "s3", "ldap#ann"])[1]
+    assert '"userStatus":"disabled"' in shown, shown
     directory.change(slapd.move(away, UNIT))
     s3.checked(resumed=3, notes=[])
     assert working() == NAMES and s3.may_write(session)

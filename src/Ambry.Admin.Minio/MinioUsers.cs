@@ -125,8 +125,12 @@ internal static class MinioUsers
     {
         policyName = string.Join(',', LdapMappings.NamesOf(
             person.Account, person.Identity is null ? person.User.AttachedPolicyIds : person.PolicyIds)),
-        status = MinioEntities.StatusOf(person.User),
-        memberOf = person.Identity?.Groups ?? MinioEntities.Names(person.Groups),
+        status = person.User is ExternalUser { AbsentSince: not null }
+            ? "disabled"
+            : MinioEntities.StatusOf(person.User),
+
+        // mc asks for each of these groups, and fails for one of the directory.
+        memberOf = MinioEntities.Names(person.Groups),
         updatedAt = person.User.CreatedAt,
     };
 
@@ -141,8 +145,9 @@ internal static class MinioUsers
         }
         else
         {
+            // A client that disconnects must not leave a barred name with working keys.
             call.Note = await new Lockouts(call.Iam, call.People.Administrator)
-                .SwitchAsync(call["accessKey"], isDisabled == true, call.Token);
+                .SwitchAsync(call["accessKey"], isDisabled == true, CancellationToken.None);
         }
 
         await (call.Process.Node.Access?.ApplyOwnAsync([SessionState.SettingName], call.Token) ?? default);
