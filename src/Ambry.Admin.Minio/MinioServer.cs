@@ -1,6 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Handlers;
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.Feed;
 
 namespace Ambry.Admin.Minio;
@@ -20,7 +20,7 @@ internal static class MinioServer
     /// <summary>A single server has the name under which the client knows it.</summary>
     public static async Task<StoreMachines> ListMachinesAsync(MinioCall call)
     {
-        StoreMachines store = await call.Process.Monitor.Survey.ListMachinesAsync(probesDisks: true, call.Token);
+        StoreMachines store = await call.Process.Monitor.Observer.ListMachinesAsync(probesDisks: true, call.Token);
         return store.All is [var only] ? store with { All = [only with { Name = call.Host, IsLocal = true }] } : store;
     }
 
@@ -116,7 +116,7 @@ internal static class MinioServer
     {
         call.Authorize();
         MinioUsage[] usage = await MinioUsage.ListAsync(call, call.Token);
-        StoreCapacity space = call.Process.Monitor.Survey.ReadCapacity();
+        StoreCapacity space = call.Process.Monitor.Observer.ReadCapacity();
         return new
         {
             capacity = space.TotalBytes,

@@ -1,4 +1,4 @@
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 
 namespace Ambry.Admin.Minio;
 

@@ -1,5 +1,5 @@
 using Ambry.Admin.Api;
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
@@ -36,7 +36,7 @@ internal static class LayoutHandlers
 
     public static readonly AdminHandler Replace = AdminHandler.Of(LayoutApi.Replace, async (call, request) =>
     {
-        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        ClusterCondition condition = await call.Process.Monitor.Observer.ReadConditionAsync(call.Token);
         DataNodeId[] members = call.Process.Node.MetadataStore?.Store is IMetadataAdmin admin
             ? [.. ClusterConditions.GroupsOf(MetadataReports.Of(await admin.StatusAsync(call.Token)))
                 .SelectMany(group => group.Members).Distinct()]
@@ -48,21 +48,21 @@ internal static class LayoutHandlers
 
     public static readonly AdminHandler Retire = AdminHandler.Of(LayoutApi.Retire, async (call, request) =>
     {
-        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        ClusterCondition condition = await call.Process.Monitor.Observer.ReadConditionAsync(call.Token);
         return await EditAsync(call, request.DryRun, layout => Unknown(layout, [request.Name])
             ?? ReplacementPlanner.Retire(layout, IdsOf(layout, request.Name), condition));
     });
 
     public static readonly AdminHandler Add = AdminHandler.Of(LayoutApi.Add, async (call, request) =>
     {
-        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        ClusterCondition condition = await call.Process.Monitor.Observer.ReadConditionAsync(call.Token);
         return await EditAsync(call, request.DryRun, layout => Unknown(layout, request.Names ?? [])
             ?? DiskSetLayout.Use(layout, request.Names?.SelectMany(name => IdsOf(layout, name)).ToList(), condition));
     });
 
     public static readonly AdminHandler FlushTier = AdminHandler.Of(TierApi.Flush, async (call, _) =>
     {
-        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        ClusterCondition condition = await call.Process.Monitor.Observer.ReadConditionAsync(call.Token);
         return call.Process.Node.Maps.Live.Current.Layout.Tiers is null
             ? AdminError.Conflict(SetTiers.NoTiers)
             : await EditAsync(call, isDryRun: false, layout => SetTiers.Flush(layout, condition));

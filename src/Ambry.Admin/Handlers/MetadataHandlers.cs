@@ -50,7 +50,7 @@ internal static class MetadataHandlers
                 : OnDisksOfSet);
         }
 
-        ClusterCondition condition = await call.Process.Monitor.Survey.ReadConditionAsync(call.Token);
+        ClusterCondition condition = await call.Process.Monitor.Observer.ReadConditionAsync(call.Token);
         return ShardHosts.FindFault(layout, condition, request.Replicas) is { } fault
             ? AdminError.Conflict(fault)
             : await JobHandlers.StartAsync(call, jobs.Place(request.Replicas, added));

@@ -7,11 +7,11 @@ namespace Ambry.Admin.Handlers;
 internal static class StatusHandlers
 {
     public static readonly AdminHandler Get = AdminHandler.Of(
-        StatusApi.Get, async (call, _) => await call.Process.Monitor.Survey.SummarizeAsync(call.Token));
+        StatusApi.Get, async (call, _) => await call.Process.Monitor.Page.SummarizeAsync(call.Token));
 
     public static readonly AdminHandler GetNode = AdminHandler.Of(
         StatusApi.GetNode,
-        async (call, request) => await call.Process.Monitor.Survey.DescribeAsync(request.Name, call.Token));
+        async (call, request) => await call.Process.Monitor.Page.DescribeAsync(request.Name, call.Token));
 
     public static readonly AdminHandler GetHistory = AdminHandler.Of(StatusApi.GetHistory, async (call, request) =>
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap;
 using Ambry.Node;
 using Ambry.Node.Formation;
@@ -154,17 +155,7 @@ internal sealed class ReplicaPoll(ProcessView view, NodeContext node, NodeNetwor
                 one => serving.GetValueOrDefault(one.Partition)));
     }
 
-    private async Task<PeerReport> AskAsync(DataNodeId other, CancellationToken token)
-    {
-        using var limit = new CancellationTokenSource(AnswerLimit, view.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
-        try
-        {
-            return await network!.AuditAsync(other, Request.ToArray(), either.Token);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return new PeerReport(PeerError.Unreachable);
-        }
-    }
+    private async Task<PeerReport> AskAsync(DataNodeId other, CancellationToken token) => await TimeLimit.TryAskAsync(
+        limit => network!.AuditAsync(other, Request.ToArray(), limit), AnswerLimit, view.Time, token)
+        ?? new PeerReport(PeerError.Unreachable);
 }

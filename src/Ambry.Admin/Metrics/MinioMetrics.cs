@@ -1,5 +1,5 @@
 using Ambry.Admin.Api;
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Metadata;
@@ -29,12 +29,13 @@ internal sealed class MinioMetrics(ProcessView process, string server)
         if (process.Opened is { } node)
         {
             // The paths may be public, so a scrape uses the last survey and does not ask the peers.
-            ClusterSurvey survey = process.Monitor.Survey;
-            StoreMachines machines = survey.Machines ?? await survey.ListMachinesAsync(probesDisks: false, token);
+            ClusterObserver observer = process.Monitor.Observer;
+            StoreMachines machines = observer.Figures.Machines.Value
+                ?? await observer.ListMachinesAsync(probesDisks: false, token);
             AddMachines(scrape, machines);
             AddDrives(scrape, machines);
-            AddHealth(scrape, machines, survey.Tolerance, node);
-            AddCapacity(scrape, survey.ReadCapacity(), node.Maps.Live.Current.Layout);
+            AddHealth(scrape, machines, observer.Figures.Tolerance.Value, node);
+            AddCapacity(scrape, observer.ReadCapacity(), node.Maps.Live.Current.Layout);
             if (scrape.Wants("cluster bucket", "cluster_usage_") && node.MetadataStore.Store is { } store
                 && await ShareUsageAsync(store.Quotas).WaitAsync(token) is { } usage)
             {

@@ -1,4 +1,5 @@
 using Ambry.Admin.Handlers;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Metadata;
@@ -8,7 +9,7 @@ using Ambry.Node.Layout;
 namespace Ambry.Admin.Status;
 
 /// <summary>Gives the layout worker the reports that the status collects. Thread safe.</summary>
-internal sealed class LayoutCluster(INodeComponents node, ClusterSurvey survey) : ILayoutCluster
+internal sealed class LayoutCluster(INodeComponents node, ClusterObserver survey) : ILayoutCluster
 {
     public ClusterLayout Layout => node.Maps.Live.Current.Layout;
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.Json;
 using Ambry.Admin.Api;
 using Ambry.Admin.Handlers;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 using Ambry.Configuration;

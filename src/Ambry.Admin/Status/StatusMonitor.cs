@@ -2,6 +2,7 @@ using Ambry.Admin.Api;
 using Ambry.Admin.Audit;
 using Ambry.Admin.Dispatch;
 using Ambry.Admin.Losses;
+using Ambry.Admin.Observation;
 using Ambry.Admin.Undo;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -40,7 +41,8 @@ internal sealed class StatusMonitor
         view.Activity = node.Activity;
         _reporter = new ProcessReporter(view, node.Options, folder);
         History = node.Lifetime.Own(new HistoryFile(folder, node.WorkerLog));
-        Survey = new ClusterSurvey(view, _reporter, node.Options.Node, network);
+        Observer = new ClusterObserver(view, _reporter, node.Options.Node, network);
+        Page = new StatusPage(view, Observer, _reporter);
         Audit = new ClusterAudit(() => view.Node.StorageNodes, network is null ? null : network.AuditAsync, view.Time);
         Relay = new NodeRelay(view, network);
         Disks = new DiskSurvey(view, node, folder, network);
@@ -49,7 +51,9 @@ internal sealed class StatusMonitor
 
     public HistoryFile History { get; }
 
-    public ClusterSurvey Survey { get; }
+    public ClusterObserver Observer { get; }
+
+    public StatusPage Page { get; }
 
     public ClusterAudit Audit { get; }
 
@@ -63,7 +67,7 @@ internal sealed class StatusMonitor
     public static StatusMonitor Start(ProcessView view, NodeContext node, IDisk folder, NodeNetwork? network)
     {
         var monitor = new StatusMonitor(view, node, folder, network);
-        var shared = new SharedSurvey(view, monitor.Survey, network, node.Ids);
+        var shared = new SharedSurvey(view, monitor.Observer, network, node.Ids);
         network?.Reporter = monitor.AnswerPeer;
         network?.Auditor = async (json, token) => monitor.Disks.TryAnswer(json)
             ?? monitor.Keys.Replicas.TryAnswer(json)
@@ -76,9 +80,9 @@ internal sealed class StatusMonitor
         if (node.Options.Has(NodeRole.Gateway))
         {
             view.Metrics.WatchTolerance(
-                () => monitor.Survey.Tolerance,
+                () => monitor.Observer.Figures.Tolerance.Value,
                 () => view.Node.Maps.Live.Current.Layout.HardwareLayout.DiskSet is not null);
-            view.Metrics.WatchTiers(() => monitor.Survey.Tiers);
+            view.Metrics.WatchTiers(() => monitor.Observer.Figures.Tiers.Value);
             node.Drive("tolerance", shared.RefreshAsync, ToleranceInterval);
         }
 
@@ -96,7 +100,7 @@ internal sealed class StatusMonitor
 
         if (view.Node.MetadataStore.Place == MetadataPlace.Member)
         {
-            var cluster = new LayoutCluster(view.Node, monitor.Survey);
+            var cluster = new LayoutCluster(view.Node, monitor.Observer);
             new LayoutWorker(cluster, node.Logs.CreateLogger("Ambry.Host.ClusterMap")).Drive(node);
         }
 
@@ -127,7 +131,7 @@ internal sealed class StatusMonitor
         HistorySample totals = _view.Metrics.ReadTotals(hasDisks: _view.Node.StorageNodes.Count > 0) with
         {
             Milliseconds = (long)_view.Uptime.TotalMilliseconds,
-            Capacity = _view.Node.ServesS3 ? Survey.ReadCapacity() : _reporter.ReadCapacity(),
+            Capacity = _view.Node.ServesS3 ? Observer.ReadCapacity() : _reporter.ReadCapacity(),
         };
         HistorySample sample = totals.Minus(_totals ?? HistorySample.Empty);
         rings.Add(_view.Time.GetUtcNow(), sample);

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Observation;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
@@ -219,18 +220,11 @@ internal sealed class DiskSurvey(ProcessView view, NodeContext node, IDisk folde
 
     private async Task<ProcessSpace?> AskAsync(DataNodeId peer, byte[] json, CancellationToken token)
     {
-        using var limit = new CancellationTokenSource(AnswerLimit, view.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
-        try
-        {
-            return await network!.AuditAsync(peer, json, either.Token) is { Error: PeerError.None } report
-                ? AdminJson.TryRead(report.Json.Span, typeof(ProcessSpace)) as ProcessSpace
-                : null;
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return null;
-        }
+        PeerReport? report =
+            await TimeLimit.TryAskAsync(limit => network!.AuditAsync(peer, json, limit), AnswerLimit, view.Time, token);
+        return report is { Error: PeerError.None }
+            ? AdminJson.TryRead(report.Json.Span, typeof(ProcessSpace)) as ProcessSpace
+            : null;
     }
 }
 

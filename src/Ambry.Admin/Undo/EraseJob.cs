@@ -317,7 +317,7 @@ internal sealed class EraseJob(
         long began = view.Time.GetTimestamp();
         for (int proofs = 0; proofs < 2;)
         {
-            var (layout, condition, _) = await view.Monitor.Survey.ProveAsync(probesDisks: false, token);
+            var (layout, condition, _) = await view.Monitor.Observer.ProveAsync(probesDisks: false, token);
             var nodes = layout.HardwareLayout.Datacenters
                 .SelectMany(centre => centre.DataNodes, (_, node) => new DataNodeId(node.Hostname, node.Port));
             DataNodeId[] behind =

@@ -339,7 +339,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     }
 
     private async Task<ClusterCondition> ReadConditionAsync(CancellationToken token) =>
-        _monitor is { } monitor ? await monitor.Survey.ReadConditionAsync(token) : new([]);
+        _monitor is { } monitor ? await monitor.Observer.ReadConditionAsync(token) : new([]);
 
     private SharedClusterMap ShareMap(ISystemSettings settings) => SharedMap ??= new SharedClusterMap(
         settings, Maps, _node.Logs.CreateLogger("Ambry.Host.ClusterMap"))

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Observation;
 using Ambry.Admin.Status;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
@@ -174,7 +175,7 @@ public sealed class StatusRulesTests
     private static PeerReport Up(ProcessReport report) => new(PeerError.None, AdminJson.Write(report));
 
     private static string Survey(params PeerReport[] answers) => KindsOf(ClusterRules.Check(
-        [.. answers.Select((answer, i) => ClusterSurvey.ToSummary($"n:{i + 1}", answer))], Layout, null));
+        [.. answers.Select((answer, i) => NodeAnswers.ToSummary($"n:{i + 1}", answer))], Layout, null));
 
     private static string Check(DiskStatus disk, ReplicaStatus replica) =>
         Check(Well with { Status = Well.Status with { Disks = [disk], Replicas = [replica] } });

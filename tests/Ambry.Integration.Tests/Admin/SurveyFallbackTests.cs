@@ -1,4 +1,4 @@
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.Testing.Peers;
 
 namespace Ambry.Integration.Tests.Admin;

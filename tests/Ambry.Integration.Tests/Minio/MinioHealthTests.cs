@@ -1,6 +1,6 @@
 using Ambry.Admin;
 using Ambry.Admin.Metrics;
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Integration.Tests.Losses;
@@ -22,20 +22,22 @@ public sealed class MinioHealthTests : IDisposable
             settings.SetDefault(S3Settings.Listen, new ListenAddress("127.0.0.1", FreePorts.Next()))));
         await server.StartAsync();
         var view = new ProcessView(new ReadinessState(), metrics, TimeProvider.System) { Opened = server.Node };
-        ClusterSurvey survey = (view.Monitor = server.Node.StartMonitor(view)).Survey;
-        await Poll.UntilAsync(() => Task.FromResult(survey.Tolerance is not null), TestNode.Limit, "no survey");
+        ClusterObserver observer = (view.Monitor = server.Node.StartMonitor(view)).Observer;
+        await Poll.UntilAsync(() => Task.FromResult(IsKnown()), TestNode.Limit, "no survey");
         (await ReadHealthAsync()).ShouldBe([1]);
 
         // The worker may survey again at any moment.
         double[] health;
         do
         {
-            survey.Use(tolerance: null);
+            observer.Use(tolerance: null);
             health = await ReadHealthAsync();
         }
-        while (survey.Tolerance is not null);
+        while (IsKnown());
 
         health.ShouldBeEmpty();
+
+        bool IsKnown() => observer.Figures.Tolerance.Value is not null;
 
         async Task<double[]> ReadHealthAsync() =>
         [

@@ -1,7 +1,7 @@
 using System.Text;
 using Ambry.Admin.Api;
 using Ambry.Admin.Minio;
-using Ambry.Admin.Status;
+using Ambry.Admin.Observation;
 using Ambry.Feed.Replication;
 using Ambry.Gateway.Replication;
 using Ambry.Host.Components;

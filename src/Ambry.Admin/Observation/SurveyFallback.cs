@@ -1,6 +1,6 @@
 using Ambry.Protocol;
 
-namespace Ambry.Admin.Status;
+namespace Ambry.Admin.Observation;
 
 /// <summary>What a gateway does in a round in which the leader sent no survey.</summary>
 internal enum FallbackStep

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Admin.Status;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
@@ -6,7 +7,7 @@ using Ambry.Configuration;
 using Ambry.Protocol;
 using Ambry.Replication;
 
-namespace Ambry.Admin.Status;
+namespace Ambry.Admin.Observation;
 
 /// <summary>Translates status reports into the inputs of the planners. Pure.</summary>
 internal static class ClusterConditions

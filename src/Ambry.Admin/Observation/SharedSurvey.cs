@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Ambry.Admin.Api;
+using Ambry.Admin.Losses;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
@@ -8,14 +9,14 @@ using Ambry.Node.Formation;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
 
-namespace Ambry.Admin.Status;
+namespace Ambry.Admin.Observation;
 
 /// <summary>
 /// Keeps the figures of the metrics current. In a large cluster the leader of the system shard surveys for all
-/// gateways; without its answer they survey in turns. <c>_gate</c> guards the shared result, and one worker refreshes.
+/// gateways; without its answer they survey in turns. One worker refreshes, and any thread may answer.
 /// </summary>
 /// <param name="network">Null for a process without peers.</param>
-internal sealed class SharedSurvey(ProcessView view, ClusterSurvey survey, NodeNetwork? network, IIdSource ids)
+internal sealed class SharedSurvey(ProcessView view, ClusterObserver observer, NodeNetwork? network, IIdSource ids)
 {
     /// <summary>So few machines cost little to ask, and their own figures are fresher.</summary>
     private const int AskedMachinesMax = SurveyFallback.SurveysPerRound;
@@ -25,10 +26,8 @@ internal sealed class SharedSurvey(ProcessView view, ClusterSurvey survey, NodeN
     /// <summary>Leaves a survey time to wait for silent nodes.</summary>
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(15);
 
-    private readonly Lock _gate = new();
     private readonly SurveyFallback _fallback = new(ids);
-    private Task<byte[]>? _last;
-    private long _beganAt;
+    private readonly SharedPoll<byte[]> _shared = new(() => SurveyForAllAsync(observer), AgeMax, view.Time);
     private FaultTolerance? _lastKnown;
 
     /// <summary>Travels in the audit message. An earlier release refuses it.</summary>
@@ -46,12 +45,13 @@ internal sealed class SharedSurvey(ProcessView view, ClusterSurvey survey, NodeN
         if (!isShared || answer is { Error: PeerError.BadRequest })
         {
             _fallback.Reset();
-            await survey.ProveAsync(probesDisks: false, token);
+            await observer.ProveAsync(probesDisks: false, token);
         }
-        else if (TryRead(answer) is { } result)
+        else if (answer is { Error: PeerError.None }
+            && ReplicaPoll.TryRead(answer.Json, SurveyJson.Default.SurveyResult) is { } result)
         {
             _fallback.Reset();
-            survey.Use(result);
+            observer.Use(result);
         }
         else
         {
@@ -63,73 +63,42 @@ internal sealed class SharedSurvey(ProcessView view, ClusterSurvey survey, NodeN
 
     /// <summary>Returns null if the message asks for something else.</summary>
     public async Task<PeerReport?> TryAnswerAsync(byte[] json, CancellationToken token) =>
-        Request.SequenceEqual(json) ? new PeerReport(PeerError.None, await RecentAsync().WaitAsync(token)) : null;
+        Request.SequenceEqual(json) ? new PeerReport(PeerError.None, await _shared.JoinAsync().WaitAsync(token)) : null;
 
-    private Task<byte[]> RecentAsync()
+    private static async Task<byte[]> SurveyForAllAsync(ClusterObserver observer)
     {
-        lock (_gate)
-        {
-            if (_last is null || (_last.IsCompleted && view.Time.GetElapsedTime(_beganAt) > AgeMax))
-            {
-                _beganAt = view.Time.GetTimestamp();
-                _last = Task.Run(async () => JsonSerializer.SerializeToUtf8Bytes(
-                    await survey.RefreshAsync(CancellationToken.None), SurveyJson.Default.SurveyResult));
-            }
-
-            return _last;
-        }
-    }
-
-    private static SurveyResult? TryRead(PeerReport? answer)
-    {
-        try
-        {
-            return answer is { Error: PeerError.None }
-                ? JsonSerializer.Deserialize(answer.Json.Span, SurveyJson.Default.SurveyResult)
-                : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        StoreSnapshot snapshot = await observer.PollAsync(PollDepth.Proof, CancellationToken.None);
+        StoreFigures figures = observer.Figures;
+        var capacities = figures.Capacities.SetItems(snapshot.Here.Open.Select(node => KeyValuePair.Create(
+            $"{node}", NodeAnswers.CapacityOf(new NodeSummary($"{node}", NodeSummary.Up, snapshot.Own)))));
+        StoreMachines machines = snapshot.ListMachines(figures.Paths);
+        SurveyResult result = new(snapshot.Proof!.Tolerance, snapshot.Proof.Tiers, machines, capacities.ToDictionary());
+        return JsonSerializer.SerializeToUtf8Bytes(result, SurveyJson.Default.SurveyResult);
     }
 
     private async Task FallBackAsync(int machines, CancellationToken token)
     {
-        _lastKnown = survey.Tolerance ?? _lastKnown;
+        _lastKnown = observer.Figures.Tolerance.Value ?? _lastKnown;
         switch (_fallback.Next(machines, isSystemShardDown: !view.Node.MetadataStore.ReachesSystemShard))
         {
             case FallbackStep.Survey:
-                await survey.ProveAsync(probesDisks: false, token);
+                await observer.ProveAsync(probesDisks: false, token);
                 break;
             case FallbackStep.ReportOutage:
-                survey.Use(_lastKnown?.WithoutMetadata());
+                observer.Use(_lastKnown?.WithoutMetadata());
                 break;
             case FallbackStep.Withdraw:
-                survey.Use(tolerance: null);
+                observer.Use(tolerance: null);
                 break;
         }
     }
 
     /// <summary>Returns null if no leader is known, or if it does not answer in time.</summary>
-    private async Task<PeerReport?> TryFetchAsync(CancellationToken token)
-    {
-        if ((view.Node.MetadataStore.Store as IMetadataAdmin)?.Placements.LeaderOf(0) is not { } leader)
-        {
-            return null;
-        }
-
-        using var limit = new CancellationTokenSource(AnswerLimit, view.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
-        try
-        {
-            return await network!.AuditAsync(leader, Request.ToArray(), either.Token);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
+    private async Task<PeerReport?> TryFetchAsync(CancellationToken token) =>
+        (view.Node.MetadataStore.Store as IMetadataAdmin)?.Placements.LeaderOf(0) is { } leader
+            ? await TimeLimit.TryAskAsync(
+                limit => network!.AuditAsync(leader, Request.ToArray(), limit), AnswerLimit, view.Time, token)
+            : null;
 }
 
 /// <summary>What the metrics and the history need of a survey. Immutable.</summary>

@@ -1,10 +1,11 @@
 using System.Text.Json.Serialization;
 using Ambry.Admin.Api;
+using Ambry.Admin.Status;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.ClusterMap.Status;
 
-namespace Ambry.Admin.Status;
+namespace Ambry.Admin.Observation;
 
 /// <summary>The machines and drives of the store, as one survey has found them. Immutable.</summary>
 /// <param name="All">In the order of the cluster map.</param>
