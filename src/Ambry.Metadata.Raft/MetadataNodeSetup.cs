@@ -68,6 +68,8 @@ public sealed record MetadataNodeSetup
 
     internal Func<IPlacementView?> Placement { get; init; } = () => null;
 
+    internal ConsensusFactory Consensus { get; init; } = DotNextConsensus.Create;
+
     internal RaftLogOptions LogOptions { get; init; } = new();
 
     /// <summary>Creates the request handler, before any shard starts.</summary>

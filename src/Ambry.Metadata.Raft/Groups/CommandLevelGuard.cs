@@ -64,7 +64,7 @@ internal sealed class CommandLevelGuard(RaftShard shard, RaftGroupSetup setup)
     private async ValueTask<CommandOutcome> RunAsync(
         Requirement toCheck, Func<ValueTask<CommandOutcome>> change, CancellationToken token)
     {
-        if (!await _gate.WaitAsync(setup.Timing.ProposalTimeout, token).ConfigureAwait(false))
+        if (!await _gate.TryWaitAsync(setup.Timing.ProposalTimeout, setup.Time, token).ConfigureAwait(false))
         {
             return new CommandOutcome(MetadataError.Busy);
         }

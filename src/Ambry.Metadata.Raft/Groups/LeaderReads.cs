@@ -1,4 +1,3 @@
-using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Groups;
@@ -20,7 +19,7 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseCl
     /// </summary>
     public ValueTask<bool> CanReadAsync(CancellationToken token)
     {
-        if (!group.IsStarted || group.Cluster is not { } cluster || !cluster.TryGetLeaseToken(out _))
+        if (!group.IsStarted || group.Cluster is not { IsLeader: true } cluster)
         {
             return ValueTask.FromResult(false);
         }
@@ -58,7 +57,7 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseCl
         }
     }
 
-    private async Task RenewAsync(RaftCluster cluster, long term)
+    private async Task RenewAsync(IConsensus cluster, long term)
     {
         await ConfirmLeadershipAsync(cluster, term, CancellationToken.None).ConfigureAwait(false);
         _lease.EndRenewal();
@@ -68,14 +67,14 @@ internal sealed class LeaderReads(RaftGroup group, RaftGroupSetup setup, LeaseCl
     /// Forces a replication round. Its completion proves nothing: a majority must confirm this leader in requests sent
     /// after this call began.
     /// </summary>
-    private async ValueTask<bool> ConfirmLeadershipAsync(RaftCluster cluster, long term, CancellationToken token)
+    private async ValueTask<bool> ConfirmLeadershipAsync(IConsensus cluster, long term, CancellationToken token)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(setup.Timing.ReadTimeout);
+        using var late = new CancellationTokenSource(setup.Timing.ReadTimeout, setup.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         var began = clock.Now;
         try
         {
-            while (cluster.TryGetLeaseToken(out _) && group.State.Term == term)
+            while (cluster.IsLeader && group.State.Term == term)
             {
                 if (MajorityAsked(term) is { } asked && asked.Timestamp >= began.Timestamp)
                 {

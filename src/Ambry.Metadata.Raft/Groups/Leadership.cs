@@ -1,5 +1,4 @@
 using DotNext.Net.Cluster;
-using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Metadata.Raft.Groups;
@@ -37,9 +36,9 @@ internal sealed class Leadership(RaftGroup group, RaftGroupSetup setup, ILogger 
     }
 
     /// <summary>Follows the library's leadership, if it leads. May be called twice for one election.</summary>
-    public void Watch(RaftCluster<RaftClusterMember> cluster)
+    public void Watch(IConsensus cluster)
     {
-        if (!cluster.TryGetLeaseToken(out _) || (cluster.ConsensusToken is var leading && _led?.Leading == leading))
+        if (!cluster.IsLeader || (cluster.Leading is var leading && _led?.Leading == leading))
         {
             return;
         }

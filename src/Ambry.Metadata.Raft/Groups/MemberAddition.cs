@@ -1,6 +1,5 @@
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Protocol;
-using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Ambry.Metadata.Raft.Groups;
 
@@ -30,7 +29,7 @@ internal sealed class MemberAddition(RaftGroup group, RaftGroupSetup setup)
     /// <summary>
     /// Catches a node up and adds it. Returns false if it did not catch up or another node is being added.
     /// </summary>
-    public async Task<bool> AddAsync(RaftCluster cluster, DataNodeId node, CancellationToken token)
+    public async Task<bool> AddAsync(IConsensus cluster, DataNodeId node, CancellationToken token)
     {
         // The leader knows the commit index once an entry of its own term is committed.
         await group.State.Committed.WaitAsync(group.State.ReadFloor, token).ConfigureAwait(false);
@@ -42,7 +41,7 @@ internal sealed class MemberAddition(RaftGroup group, RaftGroupSetup setup)
 
         try
         {
-            return await cluster.AddMemberAsync(MemberSet.EndOf(node), token).ConfigureAwait(false);
+            return await cluster.AddMemberAsync(node, token).ConfigureAwait(false);
         }
         finally
         {

@@ -51,7 +51,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
 
         return await ChangeAsync(
             async limit =>
-                await cluster.RemoveMemberAsync(MemberSet.EndOf(node), limit).ConfigureAwait(false)
+                await cluster.RemoveMemberAsync(node, limit).ConfigureAwait(false)
                 && await AnnounceCommitAsync(cluster, null, limit).ConfigureAwait(false),
             node,
             token).ConfigureAwait(false);
@@ -62,7 +62,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
     /// refuses to vote if its membership lacks itself or the candidate, so the group might be unable to replace this
     /// leader. A new member must confirm; other unresponsive members learn it from the log.
     /// </summary>
-    private async ValueTask<bool> AnnounceCommitAsync(RaftCluster cluster, DataNodeId? added, CancellationToken token)
+    private async ValueTask<bool> AnnounceCommitAsync(IConsensus cluster, DataNodeId? added, CancellationToken token)
     {
         long index = group.State.LastCommittedEntryIndex;
         if (setup.Log.TermAt(index) is not { } term)
@@ -70,20 +70,19 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
             return false;
         }
 
-        while (added is { } node && !cluster.Members.Any(m => MemberSet.NodeOf(m.EndPoint) == node))
+        while (added is { } node && !cluster.Members.Contains(node))
         {
             await Task.Delay(PollPause, setup.Time, token).ConfigureAwait(false);
         }
 
         bool[] confirmed = await Task.WhenAll(
-            cluster.Members.Where(member => member.IsRemote).Select(
-                member => SendCommitAsync(
-                    member, index, term, MemberSet.NodeOf(member.EndPoint) == added, token))).ConfigureAwait(false);
+            cluster.Members.Where(member => member != setup.Self).Select(
+                member => SendCommitAsync(cluster, member, index, term, member == added, token))).ConfigureAwait(false);
         return added is null || confirmed.Length > 0 || group.Members.Count == 1;
     }
 
     private async Task<bool> SendCommitAsync(
-        IRaftClusterMember member, long index, long term, bool isRequired, CancellationToken token)
+        IConsensus cluster, DataNodeId member, long index, long term, bool isRequired, CancellationToken token)
     {
         for (int tries = 1; isRequired || tries <= AnnounceTries; tries++)
         {
@@ -95,9 +94,7 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
 
             try
             {
-                var answer = await member.AppendEntriesAsync<RaftLogItem, RaftLogItem[]>(
-                    led, [], index, term, index, token).ConfigureAwait(false);
-                if (answer.Value.Result is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm)
+                if (await cluster.SendCommitAsync(member, led, index, term, token).ConfigureAwait(false))
                 {
                     return true;
                 }
@@ -116,14 +113,14 @@ internal sealed class MembershipChanges(RaftGroup group, RaftGroupSetup setup, M
     private async ValueTask<MetadataError> ChangeAsync(
         Func<CancellationToken, Task<bool>> change, DataNodeId node, CancellationToken token)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(setup.Timing.MemberTimeout);
+        using var late = new CancellationTokenSource(setup.Timing.MemberTimeout, setup.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         Interlocked.Increment(ref _changes);
         try
         {
             return await change(limit.Token).ConfigureAwait(false) ? MetadataError.None : MetadataError.Unavailable;
         }
-        catch (RaftCluster<RaftClusterMember>.ConcurrentMembershipModificationException)
+        catch (MembershipBusyException)
         {
             return MetadataError.Busy;
         }

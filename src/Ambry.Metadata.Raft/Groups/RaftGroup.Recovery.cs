@@ -43,7 +43,7 @@ internal sealed partial class RaftGroup
 
             if (_cluster is { } cluster && !MustNotLead)
             {
-                await cluster.RevertToNormalModeAsync(CancellationToken.None).ConfigureAwait(false);
+                await cluster.SetStandbyAsync(isStandby: false, CancellationToken.None).ConfigureAwait(false);
             }
         }
         finally

@@ -1,7 +1,6 @@
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.State;
 using Ambry.Protocol;
-using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +21,8 @@ internal sealed record RaftGroupSetup(
 {
     public MetadataMetrics Metrics { get; init; } = MetadataMetrics.None;
 
+    public ConsensusFactory Consensus { get; init; } = DotNextConsensus.Create;
+
     /// <summary>Null if snapshots cannot be fetched.</summary>
     public IGroupSnapshots? Snapshots { get; init; }
 
@@ -39,10 +40,12 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly RaftGroupSetup _setup;
-    private readonly RaftTransport _transport;
     private readonly ILogger _logger;
     private readonly SemaphoreSlim _life = new(1, 1);
-    private volatile RaftCluster? _cluster;
+    private volatile IConsensus? _cluster;
+
+    // Set before its start, so that it gets the connections of members that answer its first requests.
+    private volatile IConsensus? _listening;
     private volatile Exception? _failure;
     private bool _isDraining;
     private bool _isDisposed;
@@ -51,7 +54,6 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     {
         _setup = setup;
         _logger = setup.Logs.CreateLogger<RaftGroup>();
-        _transport = new RaftTransport(setup.Shard, setup.Client);
         var addition = new MemberAddition(this, setup);
         Reads = new LeaderReads(this, setup, LeaseClock.For(setup.Time), _logger);
         Leadership = new Leadership(this, setup, _logger);
@@ -72,7 +74,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public MembershipChanges Membership { get; }
 
     /// <summary>The running library; null while it is stopped.</summary>
-    public RaftCluster? Cluster => _cluster;
+    public IConsensus? Cluster => _cluster;
 
     public IReadOnlyList<DataNodeId> Members => _setup.Members.Members.Nodes;
 
@@ -85,22 +87,11 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     public bool IsStarted => _cluster is not null && !HasFailed;
 
     /// <summary>Whether the library considers this member the leader. That alone does not permit reads.</summary>
-    public bool IsLeader => IsStarted && _cluster is { } cluster && cluster.TryGetLeaseToken(out _);
+    public bool IsLeader => IsStarted && _cluster is { IsLeader: true };
 
     /// <summary>The last known leader.</summary>
-    public DataNodeId? Leader
-    {
-        get
-        {
-            if (!IsStarted || _cluster?.Leader is not { } leader)
-            {
-                return null;
-            }
-
-            var node = MemberSet.NodeOf(leader.EndPoint);
-            return node != _setup.Self || IsLeader ? node : null;
-        }
-    }
+    public DataNodeId? Leader =>
+        IsStarted && _cluster?.Leader is { } leader && (leader != _setup.Self || IsLeader) ? leader : null;
 
     public MetadataRole Role =>
         !IsStarted || LacksState || !Members.Contains(_setup.Self)
@@ -108,12 +99,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
             : IsLeader ? MetadataRole.Leader : Leader is null ? MetadataRole.Candidate : MetadataRole.Follower;
 
     /// <summary>The members that the leader can reach.</summary>
-    public IEnumerable<DataNodeId> LiveMembers =>
-        _cluster is not { } cluster
-            ? []
-            : cluster.Members
-                .Where(m => !m.IsRemote || m.Status != ClusterMemberStatus.Unavailable)
-                .Select(m => MemberSet.NodeOf(m.EndPoint));
+    public IEnumerable<DataNodeId> LiveMembers => _cluster?.LiveMembers ?? [];
 
     /// <summary>Starts the apply loop and joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
@@ -134,7 +120,8 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         }
     }
 
-    public Task ServeAsync(Stream stream, CancellationToken token) => _transport.ServeAsync(stream, token);
+    public Task ServeAsync(Stream stream, CancellationToken token) =>
+        _listening?.ServeAsync(stream, token) ?? Task.CompletedTask;
 
     /// <summary>
     /// Restarts the library if it stopped although the log is healthy, because a vote or a leader's first entry found
@@ -175,14 +162,13 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     /// <param name="cause">For the log.</param>
     public async ValueTask<bool> ResignAsync(string cause, CancellationToken token)
     {
-        // Resign only locally: the library's remote call would deadlock if addressed to this member.
-        if (!IsLeader || Members.Count < 2 || _cluster is not ICluster cluster)
+        if (!IsLeader || Members.Count < 2 || _cluster is not { } cluster)
         {
             return false;
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(_setup.Timing.ElectionMax);
+        using var late = new CancellationTokenSource(_setup.Timing.ElectionMax, _setup.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         Leadership.Intend(cause);
         try
         {
@@ -227,7 +213,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         await ResignAsync(Leadership.Stopping, token).ConfigureAwait(false);
         if (Members.Count > 1 && _cluster is { } cluster)
         {
-            await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false);
+            await cluster.SetStandbyAsync(isStandby: true, token).ConfigureAwait(false);
         }
     }
 
@@ -293,28 +279,13 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     private bool MustNotLead => _isDraining || LacksState;
 
     private bool HasStopped() =>
-        _cluster is not { } cluster || State.IsStuck || State.IsCommitStuck || DotNextInternals.HasStopped(cluster);
+        _cluster is not { } cluster || State.IsStuck || State.IsCommitStuck || cluster.HasStopped;
 
     private async ValueTask StartClusterAsync(CancellationToken token)
     {
-        var end = MemberSet.EndOf(_setup.Self);
-        var timing = _setup.Timing;
-        var configuration = new RaftCluster.CustomTransportConfiguration(end, _transport, _transport)
-        {
-            LowerElectionTimeout = timing.ElectionMinMilliseconds,
-            UpperElectionTimeout = timing.ElectionMaxMilliseconds,
-            RequestTimeout = timing.RequestTimeout,
-            ConnectTimeout = timing.ConnectTimeout,
-            ConfigurationStorage = _setup.Members,
-            ColdStart = false,
-            IsLeaderLeaseEnabled = true,
-            WarmupRounds = timing.CatchUpRounds,
-            LoggerFactory = new QuietLoggers(_setup.Logs),
-        };
         State.ResetForStart();
         await State.SeeConfigurationsAsync(token).ConfigureAwait(false);
-        var cluster = new RaftCluster(configuration) { AuditTrail = State };
-        cluster.LeaderChanged += OnLeaderChanged;
+        IConsensus cluster = _listening = _setup.Consensus(_setup, State, OnLeaderChanged);
         try
         {
             await cluster.StartAsync(token).ConfigureAwait(false);
@@ -330,7 +301,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         Leadership.Watch(cluster);
         if (MustNotLead)
         {
-            await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false);
+            await cluster.SetStandbyAsync(isStandby: true, token).ConfigureAwait(false);
         }
     }
 
@@ -344,7 +315,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         _cluster = null;
         try
         {
-            await cluster.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            await cluster.StopAsync().ConfigureAwait(false);
             await cluster.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception failure)
@@ -382,9 +353,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
                 return false;
             }
 
-            return isStandby
-                ? await cluster.EnableStandbyModeAsync(token).ConfigureAwait(false)
-                : await cluster.RevertToNormalModeAsync(token).ConfigureAwait(false);
+            return await cluster.SetStandbyAsync(isStandby, token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException || !token.IsCancellationRequested)
         {
@@ -401,15 +370,15 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     private bool HasUpTo(long index, long term) =>
         (_setup.Log.BaseIndex >= index ? _setup.Log.BaseTerm : _setup.Log.TermAt(index)) == term;
 
-    private void OnLeaderChanged(RaftCluster<RaftClusterMember> cluster, RaftClusterMember? leader)
+    private void OnLeaderChanged(IConsensus cluster, DataNodeId? leader)
     {
-        Log.LeaderChanged(_logger, _setup.Shard, leader?.EndPoint.ToString() ?? "nobody", State.Term);
+        Log.LeaderChanged(_logger, _setup.Shard, leader?.ToString() ?? "nobody", State.Term);
         if (leader is not null)
         {
             _setup.Metrics.LeaderChanged();
         }
 
-        if (leader is { IsRemote: false })
+        if (leader == _setup.Self)
         {
             Leadership.Watch(cluster);
         }

@@ -129,7 +129,7 @@ internal sealed class RaftLogHost(RaftGroup group, RaftGroupSetup setup, MemberA
             Volatile.Write(ref _isRoundScheduled, 0);
             if (group.Cluster is { } cluster)
             {
-                await cluster.ForceReplicationAsync().ConfigureAwait(false);
+                await cluster.ForceReplicationAsync(CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (Exception failure)

@@ -125,6 +125,7 @@ internal sealed class RaftShard : IShard
             && await TryCommitLogAsync(stop).ConfigureAwait(false)
             && await _group.ResignAsync(cause, stop).ConfigureAwait(false),
         _setup.Timing.RequestTimeout,
+        _setup.Time,
         token);
 
     /// <summary>Transfers leadership, if another member wins the election.</summary>
@@ -142,7 +143,7 @@ internal sealed class RaftShard : IShard
 
     /// <summary>Waits for the proposals in flight. Returns false if they do not end in time.</summary>
     public ValueTask<bool> TryFinishProposalsAsync(CancellationToken token) =>
-        _commands.WhilePausedAsync(_ => new(true), 2 * _setup.Timing.ProposalTimeout, token);
+        _commands.WhilePausedAsync(_ => new(true), 2 * _setup.Timing.ProposalTimeout, _setup.Time, token);
 
     /// <summary>Steps down permanently, before shutdown.</summary>
     public async ValueTask DrainAsync(CancellationToken token)
@@ -192,8 +193,8 @@ internal sealed class RaftShard : IShard
     /// </summary>
     private async ValueTask<bool> TryCommitLogAsync(CancellationToken token)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(_setup.Timing.RequestTimeout);
+        using var late = new CancellationTokenSource(_setup.Timing.RequestTimeout, _setup.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         try
         {
             await _group.State.Committed.WaitAsync(_group.State.LastEntryIndex, limit.Token).ConfigureAwait(false);

@@ -90,7 +90,8 @@ internal sealed class HostedShards : IEnumerable<RaftShard>, IAsyncDisposable
     public async Task ServeAsync(int shard, Stream stream, CancellationToken token)
     {
         // The caller repeats its request, so a stream need not queue.
-        if (Find(shard) is null && await _gate.WaitAsync(_setup.Timing.RequestTimeout, token).ConfigureAwait(false))
+        if (Find(shard) is null
+            && await _gate.TryWaitAsync(_setup.Timing.RequestTimeout, _setup.Time, token).ConfigureAwait(false))
         {
             try
             {
@@ -226,6 +227,7 @@ internal sealed class HostedShards : IEnumerable<RaftShard>, IAsyncDisposable
         var group = new RaftGroupSetup(
             shard, setup.Self, log, state, buckets, members, setup.Client, setup.Timing, setup.Time, setup.Logs)
         {
+            Consensus = setup.Consensus,
             Snapshots = _fetches,
             Metrics = setup.Options.Metrics,
             IsFrozen = () => _node.IsFrozen,

@@ -42,14 +42,14 @@ internal sealed class CommandLoop(
     /// <summary>Runs an action with no batch in flight. New commands wait in the queue meanwhile.</summary>
     /// <returns>The action's result, or false if a batch in flight exceeds the timeout.</returns>
     public async ValueTask<bool> WhilePausedAsync(
-        Func<CancellationToken, ValueTask<bool>> action, TimeSpan timeout, CancellationToken token)
+        Func<CancellationToken, ValueTask<bool>> action, TimeSpan timeout, TimeProvider time, CancellationToken token)
     {
         int held = 0;
         try
         {
             for (; held < inFlightMax; held++)
             {
-                if (!await _permits.WaitAsync(timeout, token).ConfigureAwait(false))
+                if (!await _permits.TryWaitAsync(timeout, time, token).ConfigureAwait(false))
                 {
                     return false;
                 }
