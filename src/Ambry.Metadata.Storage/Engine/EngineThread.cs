@@ -1,8 +1,11 @@
+using Ambry.Disks;
+
 namespace Ambry.Metadata.Storage.Engine;
 
 /// <summary>
 /// The only thread that may call LiteDB for a shard. It runs posted jobs in FIFO order, interleaved with background
-/// steps, which jobs cannot starve. Any thread may post; callers wait when the queue is full.
+/// steps, which jobs cannot starve. Any thread may post; callers wait when the queue is full. An
+/// <see cref="IStepDisk"/> takes the place of the thread.
 /// </summary>
 internal sealed class EngineThread
 {
@@ -16,19 +19,24 @@ internal sealed class EngineThread
     private readonly Queue<IJob> _jobs = [];
     private readonly object _gate = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Thread _thread;
+    private readonly IStepDisk? _steps;
+    private int _jobsInRow;
+    private bool _isPosted;
     private bool _stepDue;
     private bool _stopping;
 
     /// <param name="name">For a debugger's thread list.</param>
     /// <param name="queueMax">The most queued jobs.</param>
     /// <param name="step">Does a little background work and returns whether there is more; does not throw.</param>
-    public EngineThread(string name, int queueMax, Func<bool> step)
+    public EngineThread(IDisk disk, string name, int queueMax, Func<bool> step)
     {
         _step = step;
         _places = new SemaphoreSlim(queueMax);
-        _thread = new Thread(Run) { Name = name, IsBackground = true };
-        _thread.Start();
+        _steps = disk as IStepDisk;
+        if (_steps is null)
+        {
+            new Thread(Run) { Name = name, IsBackground = true }.Start();
+        }
     }
 
     /// <summary>Runs a job on the thread and returns its result or its exception.</summary>
@@ -46,7 +54,7 @@ internal sealed class EngineThread
             }
 
             _jobs.Enqueue(job);
-            Monitor.Pulse(_gate);
+            WakeLocked();
         }
 
         return await job.Completion.WaitAsync(token).ConfigureAwait(false);
@@ -58,7 +66,7 @@ internal sealed class EngineThread
         lock (_gate)
         {
             _stepDue = true;
-            Monitor.Pulse(_gate);
+            WakeLocked();
         }
     }
 
@@ -68,46 +76,80 @@ internal sealed class EngineThread
         lock (_gate)
         {
             _stopping = true;
-            Monitor.Pulse(_gate);
+            WakeLocked();
         }
 
         return _ended.Task;
     }
 
+    private bool HasWorkLocked => _jobs.Count > 0 || _stepDue || _stopping;
+
+    private void WakeLocked()
+    {
+        if (_steps is null)
+        {
+            Monitor.Pulse(_gate);
+        }
+        else if (!_isPosted && HasWorkLocked)
+        {
+            _isPosted = true;
+            _steps.Post(RunPosted);
+        }
+    }
+
     private void Run()
     {
-        var jobsInRow = 0;
-        while (TryTake(jobsInRow, out var job))
+        while (TryRunNext())
         {
-            if (job is not null)
+            // Each turn has run one job or one step.
+        }
+    }
+
+    private void RunPosted()
+    {
+        if (TryRunNext())
+        {
+            lock (_gate)
             {
-                job.Run();
-                jobsInRow++;
-            }
-            else
-            {
-                jobsInRow = 0;
-                if (_step())
-                {
-                    SignalStep();
-                }
+                _isPosted = false;
+                WakeLocked();
             }
         }
+    }
 
-        _ended.SetResult();
+    /// <summary>Waits for a job or a step, and runs it. False once the thread has ended.</summary>
+    private bool TryRunNext()
+    {
+        if (!TryTake(out var job))
+        {
+            _ended.SetResult();
+            return false;
+        }
+
+        _jobsInRow = job is null ? 0 : _jobsInRow + 1;
+        if (job is not null)
+        {
+            job.Run();
+        }
+        else if (_step())
+        {
+            SignalStep();
+        }
+
+        return true;
     }
 
     /// <summary>The next job, or null for a step; false when stopped and empty.</summary>
-    private bool TryTake(int jobsInRow, out IJob? job)
+    private bool TryTake(out IJob? job)
     {
         lock (_gate)
         {
-            while (_jobs.Count == 0 && !_stepDue && !_stopping)
+            while (!HasWorkLocked)
             {
                 Monitor.Wait(_gate);
             }
 
-            if (_stepDue && !_stopping && (_jobs.Count == 0 || jobsInRow >= JobsPerStep))
+            if (_stepDue && !_stopping && (_jobs.Count == 0 || _jobsInRow >= JobsPerStep))
             {
                 _stepDue = false;
                 job = null;

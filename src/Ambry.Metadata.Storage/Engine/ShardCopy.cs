@@ -12,8 +12,11 @@ internal sealed class ShardCopy : IAsyncDisposable
     private LeafStore? _store;
     private LeafDirectory? _directory;
 
-    private ShardCopy(string name, PageFile pages) =>
-        (Name, _pages, _thread) = (name, pages, new EngineThread($"copy {name}", queueMax: 1, static () => false));
+    private ShardCopy(IDisk disk, string name, PageFile pages)
+    {
+        (Name, _pages) = (name, pages);
+        _thread = new EngineThread(disk, $"copy {name}", queueMax: 1, static () => false);
+    }
 
     public string Name { get; }
 
@@ -33,7 +36,7 @@ internal sealed class ShardCopy : IAsyncDisposable
         }
 
         (PageFile pages, bool? isWhole) = await files.OpenToReadAsync(token).ConfigureAwait(false);
-        var copy = new ShardCopy(files.Name, pages) { IsProven = isWhole == true };
+        var copy = new ShardCopy(disk, files.Name, pages) { IsProven = isWhole == true };
         if (pages.LengthBytes == 0)
         {
             await copy.DisposeAsync().ConfigureAwait(false);

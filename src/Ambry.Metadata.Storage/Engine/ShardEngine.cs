@@ -110,7 +110,10 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
         var files = new ShardFiles(disk, folder, options.JournalPreallocateBytes);
         ShardEngine? engine = null;
         var thread = new EngineThread(
-            $"shard {folder}", options.QueueMax, () => Volatile.Read(ref engine)?._flusher.BackgroundStep() ?? false);
+            disk,
+            $"shard {folder}",
+            options.QueueMax,
+            () => Volatile.Read(ref engine)?._flusher.BackgroundStep() ?? false);
         try
         {
             var opened = await ShardOpener.OpenOrRebuildAsync(files, thread, log.OldestIndex, logger, token)

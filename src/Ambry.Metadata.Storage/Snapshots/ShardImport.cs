@@ -77,7 +77,7 @@ internal sealed class ShardImport : IShardImport
         }
 
         var pages = await files.BeginImportAsync(token).ConfigureAwait(false);
-        var thread = new EngineThread($"import {folder}", queueMax: 1, static () => false);
+        var thread = new EngineThread(disk, $"import {folder}", queueMax: 1, static () => false);
         try
         {
             var store = await thread.RunAsync(() => LeafStore.Open(pages, out _), token).ConfigureAwait(false);

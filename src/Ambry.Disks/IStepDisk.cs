@@ -1,0 +1,11 @@
+namespace Ambry.Disks;
+
+/// <summary>
+/// A disk that runs its blocking callers itself, one step at a time, so that they need no thread. A simulation needs
+/// that: it has only one.
+/// </summary>
+public interface IStepDisk
+{
+    /// <summary>Runs the step later. The disk completes each call of the step before the call returns.</summary>
+    void Post(Action step);
+}
