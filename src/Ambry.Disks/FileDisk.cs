@@ -15,7 +15,7 @@ namespace Ambry.Disks;
 /// Folders that an older version left accessible are restricted on use, which protects everything below them: see
 /// <see cref="DiskPermissions"/>.
 /// </remarks>
-public sealed class FileDisk : IDisk, ISecretFolder, ISnapshotView, IDisposable
+public sealed class FileDisk : IFolderDisk, ISnapshotView
 {
     private readonly string _root;
     private readonly TimeProvider _time;
@@ -76,13 +76,8 @@ public sealed class FileDisk : IDisk, ISecretFolder, ISnapshotView, IDisposable
 
     public string Name => _root;
 
-    /// <summary>
-    /// Whether a small read may wait for the device on the caller's thread. The first read finds out whether the file
-    /// system can read from the page cache alone.
-    /// </summary>
     public bool ReadsMayBlock => _inline.MayBlock;
 
-    /// <summary>Null unless the folder is on a btrfs mirror.</summary>
     public MirrorUpkeep? Upkeep { get; }
 
     public BlockSharing Sharing { get; }
@@ -99,7 +94,6 @@ public sealed class FileDisk : IDisk, ISecretFolder, ISnapshotView, IDisposable
 
     public TimeSpan ReadBacklog => _readers.Backlog;
 
-    /// <summary>A timestamp that changes whenever the device completes a read.</summary>
     public long ReadAt => _readers.ProgressAt;
 
     public bool IsMounted => OperatingSystem.IsLinux() && LibC.IsMountRoot(_root);
@@ -235,11 +229,10 @@ public sealed class FileDisk : IDisk, ISecretFolder, ISnapshotView, IDisposable
         }
     }
 
-    /// <summary>
-    /// Locks the whole folder. A share or a FUSE mount may grant a lock twice, so there the file also names its owner,
-    /// and every change below the folder checks that name. After a kill, the call blocks for three seconds there.
-    /// </summary>
-    /// <param name="onLost">Called on any thread when another process has taken the folder. Changes then fail.</param>
+    /// <remarks>
+    /// A share or a FUSE mount may grant a lock twice, so there the file also names its owner, and every change below
+    /// the folder checks that name. After a kill, the call blocks for three seconds there.
+    /// </remarks>
     /// <inheritdoc cref="TryLock" path="/exception"/>
     public IDisposable? TryOwn(string path, Action onLost) => TryLock(path) switch
     {

@@ -18,6 +18,9 @@ internal static partial class Log
     [LoggerMessage(8004, LogLevel.Debug, "The process failed.")]
     public static partial void Failed(ILogger logger, Exception fault);
 
+    [LoggerMessage(8499, LogLevel.Debug, "Start: {Stage}.")]
+    public static partial void StageBegun(ILogger logger, Serving.StartStage stage);
+
     [LoggerMessage(8022, LogLevel.Warning, "Leadership of some shards was not transferred in time.")]
     public static partial void LeadershipKept(ILogger logger);
 

@@ -2,17 +2,9 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Ambry.Configuration;
-using Ambry.Disks;
 using Ambry.Host.Dev;
-using Ambry.Host.Encryption;
-using Ambry.Identity.Accounts;
-using Ambry.Identity.Kms;
-using Ambry.Identity.Secrets;
 using Ambry.Log;
-using Ambry.Metadata;
-using Ambry.Metadata.Storage;
-using Ambry.Node.Cluster;
-using Ambry.Node.Credentials;
+using Ambry.Node;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Restore;
 
@@ -40,7 +32,7 @@ internal static class RestoreCommand
         HelpName = "FILE",
     };
 
-    private static readonly Option<string> BackupFile = new("--file")
+    private static readonly Option<string> BackupFile = new(FolderRestore.FileFlag)
     {
         Description = "A file from 'ambryctl mapping backup'. Without it, the newest state on the data disks.",
         HelpName = "FILE",
@@ -75,14 +67,14 @@ internal static class RestoreCommand
         Description = "Print the backups on the data disks, newest first, and restore nothing.",
     };
 
-    private static readonly Option<string> Keys = new("--keys")
+    private static readonly Option<string> Keys = new(FolderRestore.KeysFlag)
     {
         Description = "The key ring that opens the access keys of the backup, when the data folder does not have it: "
             + "the file 'keys' of the folder that was backed up, or what 'keyRing' names.",
         HelpName = "FILE",
     };
 
-    private static readonly Option<bool> WithoutKeys = new("--without-keys")
+    private static readonly Option<bool> WithoutKeys = new(FolderRestore.WithoutKeysFlag)
     {
         Description = "Restore although access keys and encrypted objects are refused until the key ring is found.",
     };
@@ -130,63 +122,16 @@ internal static class RestoreCommand
         bool areNew = file is not null && !parsed.GetValue(BackupOnly) && folders.All(IsBlank);
         ServerOptions options =
             await ReadOptionsAsync(parsed.GetValue(Config), areNew ? [.. folders.Take(1)] : folders, token);
-        string data = options.DataFolder;
-        bool isEmpty = options.Plan == NodePlan.OneDisk && !DevFolder.HoldsStore(data);
-        if (file is null && isEmpty)
-        {
-            throw new IOException(
-                $"{data} holds no store, and so no backups. Name the data folder, or a backup with {BackupFile.Name}.");
-        }
-
-        await using var blobs = new OfflineBlobs(options);
-        await blobs.LockAsync();
-        if (blobs.Local.Folder?.FileExists(DiskLabel.FileName) == true)
-        {
-            throw new IOException($"{data} is one disk of a set: name all its folders.");
-        }
-
-        if (parsed.GetValue(List))
-        {
-            await blobs.OpenAsync(token);
-            return await new StoredBackupRestore(blobs, line => ProcessLife.PrintErrorAsync($"warning: {line}"))
-                .ListAsync(token);
-        }
-
-        data = blobs.Local.Set is { } set ? SetRestore.TargetOf(set.Plan).Facts.Folder : data;
-        using var disk = new FileDisk(data);
-        string? keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null;
-        KeyRing? ring = await ReadRingAsync(options, blobs.Local.Secrets, keys, token);
-        bool omitsObjects = parsed.GetValue(SettingsOnly);
         var sources = new RestoreSources(file, parsed.GetValue(Backup), replicas, parsed.GetValue(BackupOnly));
-        RestoreSummary done = await new StoreRestore(blobs, disk, sources, ProcessLife.PrintErrorAsync)
+        var restore = new FolderRestore(options, Machine.Real, sources, ProcessLife.PrintErrorAsync)
         {
-            BlobFault = isEmpty ? $"{data} holds no content." : null,
-            IsEmpty = isEmpty,
-            OmitsObjects = omitsObjects,
-            CheckSetting = parsed.GetValue(WithoutKeys) ? null : setting => RequireKey(setting, ring),
-        }.RunAsync(token);
-        if (keys is not null)
-        {
-            await KeyRingFile.AddAsync(blobs.Local.Secrets, await File.ReadAllBytesAsync(keys, token), token);
-        }
-
-        if (isEmpty && (omitsObjects || folders.Length > 1))
-        {
-            // Without its map, a start with several folders would take it for the remains of a disk.
-            DevFolder.Prepare(disk, options);
-            await DevLayout.LoadAsync(disk, token);
-        }
-
-        IEnumerable<string> lines = blobs.Local.Set is null ? [] : await SetRestore.CommitAsync(blobs.Local, token);
-        return string.Join('\n', lines.Append($"{data}: {Describe(done, omitsObjects, isEmpty)}"));
+            Keys = parsed.GetValue(Keys) is { } named ? Path.GetFullPath(named) : null,
+            NeedsKeys = !parsed.GetValue(WithoutKeys),
+            OmitsObjects = parsed.GetValue(SettingsOnly),
+            GrowsIntoSet = folders.Length > 1,
+        };
+        return parsed.GetValue(List) ? await restore.ListAsync(token) : await restore.RunAsync(token);
     }
-
-    private static string Describe(RestoreSummary done, bool omitsObjects, bool isEmpty) => omitsObjects
-        ? FormattableString.Invariant($"the users, buckets and settings as of {done.CreatedAt:u}, and no objects. ")
-            + "Start the server with all its folders, and upload the objects again."
-        : FormattableString.Invariant($"{done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
-            + (isEmpty ? "The folder has no content, so no restored object can be read yet. " : "")
-            + "Let no clients in before 'ambryctl mapping verify' has ended.";
 
     private static bool IsBlank(string folder) =>
         !DevFolder.HoldsStore(folder) && !File.Exists(Path.Join(folder, DiskLabel.FileName));
@@ -194,15 +139,6 @@ internal static class RestoreCommand
     private static string RequireFolder(string path) => Directory.Exists(path)
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))
         : throw new IOException($"the replica {path} is not a folder. Nothing was restored.");
-
-    private static async Task<KeyRing?> ReadRingAsync(
-        ServerOptions options, ISecretFolder disk, string? keys, CancellationToken token)
-    {
-        Func<string, string?> environment = keys is null
-            ? await KeyRingCommand.ExtendEnvironmentAsync(options.Encryption.RingCommand, options.Variables, token)
-            : _ => null;
-        return await new KeyRingFile(disk, keys ?? options.KeyRing, environment).ReadAsync(token);
-    }
 
     private static async Task<ServerOptions> ReadOptionsAsync(
         string? config, string[] folders, CancellationToken token)
@@ -232,26 +168,5 @@ internal static class RestoreCommand
         }
 
         int CountGiven(params Option[] all) => all.Count(option => result.GetResult(option) is { Implicit: false });
-    }
-
-    /// <summary>An access key that cannot be unsealed would later be rejected with no visible cause.</summary>
-    private static void RequireKey(Setting setting, KeyRing? ring)
-    {
-        if (setting.Name.StartsWith(KmsKey.Prefix, StringComparison.Ordinal)
-            && KmsKey.Parse(setting).MissingFrom(ring) is [var missing, ..])
-        {
-            throw new MetadataRestoreException(
-                $"The keys of encrypted objects are sealed with key {missing}, which is not here. Give the key ring "
-                + $"with {Keys.Name}, or restore with {WithoutKeys.Name}. Nothing was restored.");
-        }
-
-        if (setting.Name.StartsWith(CredentialRecord.Prefix, StringComparison.Ordinal)
-            && CredentialRecord.TryParse(setting.Name, setting.Value) is { SealedSecret: { } box } record
-            && ring?.TryOpen(box, record.Place) is null)
-        {
-            throw new MetadataRestoreException(
-                $"The access keys in the backup are sealed with key {KeyRing.IdOf(box)}, which is not here. Give the "
-                + $"key ring with {Keys.Name}, or restore with {WithoutKeys.Name}. Nothing was restored.");
-        }
     }
 }

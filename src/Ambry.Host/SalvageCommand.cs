@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
+using Ambry.Node;
 using Ambry.Node.Salvage;
 using Ambry.Store;
 
@@ -56,7 +57,7 @@ internal static class SalvageCommand
             }
 
             var output = new SalvageOutput(Console.Out.WriteLineAsync, ProcessLife.PrintErrorAsync);
-            await new FolderSalvage(options, output).RunAsync(token);
+            await new FolderSalvage(options, Machine.Real, output).RunAsync(token);
             return 0;
         }
         catch (Exception fault) when (fault

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Ambry.Node;
 
 /// <summary>The options and services that all components of a node share. Immutable.</summary>
-internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IMeterFactory? meters)
+internal sealed class NodeContext(ServerOptions options, Machine machine, ILoggerFactory logs, IMeterFactory? meters)
 {
     /// <summary>The budgets of the process with the folders of its disk set.</summary>
     public MemoryBudget Memory { get; } = MemoryOf(options);
@@ -22,14 +22,16 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
 
     public ComponentLifetime Lifetime { get; private set; } =
         new(
-            new WorkerRegistry(TimeProvider.System) { Activity = new(TimeProvider.System, ProcessActivity.IdleAfter) },
+            new WorkerRegistry(machine.Time) { Activity = new(machine.Time, ProcessActivity.IdleAfter) },
             logs.CreateLogger("Ambry.Host.Components"));
 
     public ProcessActivity Activity => Lifetime.Workers.Activity;
 
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public Machine Machine { get; } = machine;
 
-    public RandomIdSource Ids { get; } = new();
+    public TimeProvider Time => Machine.Time;
+
+    public IIdSource Ids => Machine.Ids;
 
     public ContentPool Content { get; } = new(PoolBytesOf(options), MemoryBudget.OfProcess.Growth);
 
@@ -68,7 +70,7 @@ internal sealed class NodeContext(ServerOptions options, ILoggerFactory logs, IM
         Lifetime.Drive(name, runOnce, interval, Time, WorkerLog);
 
     /// <summary>Opens a node's folder until shutdown. Every write to it makes the process active.</summary>
-    public FileDisk OpenFolder(bool writesDirectly) => Lifetime.Own(new FileDisk(
+    public IFolderDisk OpenFolder(bool writesDirectly) => Lifetime.Own(Machine.Files.Open(
         Options.DataFolder, MemoryBudget.OfProcess.DiskOptions(writesDirectly) with { OnWrite = Activity.Note }));
 
     private static MemoryBudget MemoryOf(ServerOptions options) =>

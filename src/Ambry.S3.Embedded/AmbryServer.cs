@@ -3,6 +3,7 @@ using System.Globalization;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Ambry.Metadata.Feed;
+using Ambry.Node;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -136,7 +137,7 @@ public sealed class AmbryServer : IAsyncDisposable, IDisposable
         {
             ServerOptions options = _settings.ToServerOptions(DataFolder);
             var meters = _services.GetRequiredService<IMeterFactory>();
-            _node = await ServerNode.OpenAsync(options, disk => disk, _settings.Logs, meters, token);
+            _node = await ServerNode.OpenAsync(options, Machine.Real, _settings.Logs, meters, token);
             await _listeners.StartAsync(options, _node, _settings.Logs, () => null, token);
             Endpoint = _listeners.S3Url;
         }

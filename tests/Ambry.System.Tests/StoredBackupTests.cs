@@ -4,6 +4,7 @@ using Ambry.Disks;
 using Ambry.Host.Dev;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata.Storage;
+using Ambry.Node;
 using Ambry.Node.Restore;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -107,9 +108,9 @@ public sealed class StoredBackupTests : IAsyncLifetime
     {
         var backups = await TakeBackupsAsync(taken => taken.Count == 3);
         LoseMetadata();
-        await using var blobs = new OfflineBlobs(DevDefaults.For(_ambry.DataFolder));
+        await using var blobs = new OfflineBlobs(DevDefaults.For(_ambry.DataFolder), Machine.Real);
         await blobs.LockAsync();
-        FileDisk disk = blobs.Local.Folder!;
+        IFolderDisk disk = blobs.Local.Folder!;
         await blobs.OpenAsync(default);
         List<string> warnings = [];
         var restore = new StoredBackupRestore(blobs, line =>

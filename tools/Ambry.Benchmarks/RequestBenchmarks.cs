@@ -1,6 +1,7 @@
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Log;
+using Ambry.Node;
 using Ambry.Node.Cluster;
 using Ambry.Tests.S3.Auth;
 using BenchmarkDotNet.Attributes;
@@ -34,7 +35,7 @@ public class RequestBenchmarks
             SegmentBytes = DevLayout.SegmentBytesMin,
             Storage = defaults.Storage with { ScrubBytesPerSecond = 0 },
         };
-        _store = await ServerNode.OpenAsync(options, disk => disk, NullLoggerFactory.Instance, meters: null, default);
+        _store = await ServerNode.OpenAsync(options, Machine.Real, NullLoggerFactory.Instance, meters: null, default);
         var keys = _store.Secrets.Root!;
         var now = TimeProvider.System.GetUtcNow();
         var signer = new RequestSigner(keys.AccessKey, keys.SecretKey, RequestSamples.Region, now)

@@ -38,7 +38,7 @@ internal static class DevFolder
     }
 
     /// <exception cref="StartupException">The disk is too small for a new store, or is one of a set.</exception>
-    public static void Prepare(FileDisk disk, ServerOptions options)
+    public static void Prepare(IFolderDisk disk, ServerOptions options)
     {
         if (disk.FileExists(DiskLabel.FileName))
         {
@@ -46,7 +46,7 @@ internal static class DevFolder
                 $"{disk.Name} is one disk of a set. Start 'ambry server' with all folders of the set.");
         }
 
-        if (!HoldsStore(options.DataFolder))
+        if (!disk.FileExists(DevLayout.FileName) && !disk.FileExists(FenceCopies.FileName))
         {
             int metadataSegmentBytes = options.MetadataStore.ToOptions().FitTo(disk).LogSegmentBytes;
             NewStoreSpace.Require(disk, SegmentSizes.ForNewStore(disk, options), metadataSegmentBytes);

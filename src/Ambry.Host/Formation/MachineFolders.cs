@@ -2,6 +2,7 @@ using System.Text;
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
+using Ambry.Node;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
 using Ambry.Node.Formation;
@@ -22,7 +23,7 @@ internal sealed class MachineFolders(ServerOptions options, MachineFormation for
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
     private readonly LineOptions _line = options.Line!;
-    private readonly SetFolders _folders = new(options.DiskSet!.Folders, TimeProvider.System);
+    private readonly SetFolders _folders = new(options.DiskSet!.Folders, Machine.Real);
 
     private bool MakesRing => options is { KeyRing: null, Encryption.RingCommand: [] }
         && string.IsNullOrEmpty(options.Variables(KeyRingFile.Variable));

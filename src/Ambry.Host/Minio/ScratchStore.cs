@@ -4,6 +4,7 @@ using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Log;
 using Ambry.Metadata;
+using Ambry.Node;
 using Ambry.Node.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -61,7 +62,7 @@ internal sealed class ScratchStore(string folder, ServerNode node) : IAsyncDispo
         try
         {
             var logs = NullLoggerFactory.Instance;
-            return new ScratchStore(folder, await ServerNode.OpenAsync(scratch, disk => disk, logs, null, token));
+            return new ScratchStore(folder, await ServerNode.OpenAsync(scratch, Machine.Real, logs, null, token));
         }
         catch when (Directory.Exists(folder))
         {

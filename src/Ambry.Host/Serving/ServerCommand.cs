@@ -9,9 +9,8 @@ namespace Ambry.Host.Serving;
 /// <summary>The verb `ambry server`: a process of a cluster, or with a folder a whole store as at MinIO.</summary>
 internal static class ServerCommand
 {
-    /// <param name="layer">Wraps each disk, for example to inject faults. A disposable wrapper is disposed instead of
-    /// the disk.</param>
-    public static Command Create(Func<FileDisk, IDisk>? layer = null)
+    /// <param name="layer">See <see cref="Node.Machine.Layer"/>.</param>
+    public static Command Create(Func<IFolderDisk, IDisk>? layer = null)
     {
         layer ??= disk => disk;
         var command = new Command(
@@ -58,7 +57,7 @@ internal static class ServerCommand
     }
 
     private static ServerProcess CreateMinioProcess(
-        ServerOptions options, Func<FileDisk, IDisk> layer, bool isQuiet) => new(options)
+        ServerOptions options, Func<IFolderDisk, IDisk> layer, bool isQuiet) => new(options)
         {
             Layer = layer,
             OnReady = (_, startup) => Console.Out.WriteAsync(isQuiet

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Ambry.Access.Policies;
 using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Minio.Import;
@@ -11,11 +9,8 @@ using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Feed;
 using Ambry.Gateway;
-using Ambry.Gateway.Limits;
 using Ambry.Gateway.Scanning;
 using Ambry.Host.Components;
-using Ambry.Host.Dev;
-using Ambry.Host.Minio;
 using Ambry.Identity.Iam;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
@@ -53,30 +48,31 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Longer than an election takes.</summary>
     private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>After this, a standalone process starts unready and opens its gateway later.</summary>
-    private static readonly TimeSpan KeysLimit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan NewPartitionsLimit = TimeSpan.FromSeconds(10);
-
-    private static readonly TimeSpan ServingPoll = TimeSpan.FromMilliseconds(20);
-
-    private readonly RateLimits _rates = new(TimeProvider.System);
-    private NodeContext _node;
-    private IDisk? _folder;
-    private bool _checksForwarded;
+    private readonly NodeContext _node;
+    private readonly IDisk _home;
     private volatile StatusMonitor? _monitor;
 
-    private ServerNode(NodeContext node) => _node = node;
+    /// <param name="local">Open.</param>
+    public ServerNode(LocalNodes local, NodeSecrets secrets)
+    {
+        (_node, Local, Secrets) = (local.Process, local, secrets);
+        _home = local.Folder ?? local.OpenHome();
+        AccessLog = AccessLog.Open(_node, local.OpenHome());
+        GatewayParts = new GatewayParts(local, secrets, AccessLog);
+    }
 
     public ClusterMapStore Maps => Local.Maps;
 
-    public LocalNodes Local { get; private set; } = null!;
+    public LocalNodes Local { get; }
+
+    public GatewayParts GatewayParts { get; }
 
     /// <summary>Null unless map edits are committed through a replicated metadata store.</summary>
     public SharedClusterMap? SharedMap { get; private set; }
 
     public ProcessMetadata MetadataStore => Local.Metadata;
 
-    public NodeSecrets Secrets { get; private set; } = null!;
+    public NodeSecrets Secrets { get; }
 
     /// <summary>Seals the secrets in the metadata store.</summary>
     public SecretSeal Seal => Secrets.Seal;
@@ -91,7 +87,7 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     public WorkerRegistry Workers => _node.Lifetime.Workers;
 
-    public AccessLog? AccessLog { get; private set; }
+    public AccessLog? AccessLog { get; }
 
     /// <inheritdoc cref="LocalNodes.Set"/>
     public RunningSet? Disks => Local.Set;
@@ -101,15 +97,15 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public IReadOnlyList<FolderReport> Folders => Disks?.Folders ?? [];
 
     /// <summary>Null without the gateway role.</summary>
-    public BlobRouter? Router { get; private set; }
+    public BlobRouter? Router => GatewayParts.Router;
 
-    public Scanners? Scanners { get; private set; }
+    public Scanners? Scanners => GatewayParts.Scanners;
 
     /// <summary>Null unless this process has or asks a metadata store, and reaches the data nodes.</summary>
     public MetadataMaintenance? Maintenance { get; private set; }
 
     /// <summary>Null when this process serves no S3 clients.</summary>
-    public LateGateway? Gateway { get; private set; }
+    public LateGateway? Gateway => GatewayParts.Gateway;
 
     public bool ServesS3 => Gateway is not null;
 
@@ -129,14 +125,14 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public SiteNode? Sites => Gateway?.S3?.Sites;
 
     /// <summary>Null unless the changes of the handle API can reach the feed.</summary>
-    public BlobRecorder? BlobChanges { get; private set; }
+    public BlobRecorder? BlobChanges => GatewayParts.BlobChanges;
 
     public ConsistencyJobs? Consistency => Gateway?.S3?.Consistency;
 
     /// <summary>Null until the S3 gateway is open, or without one.</summary>
-    public NodeKms? Kms { get; private set; }
+    public NodeKms? Kms => GatewayParts.Kms;
 
-    /// <summary>See <see cref="FileDisk.ReadsMayBlock"/>; true if it holds for any disk.</summary>
+    /// <summary>See <see cref="IFolderDisk.ReadsMayBlock"/>; true if it holds for any disk.</summary>
     public bool ReadsMayBlock => Local.All.Any(static node => node.ReadsMayBlock);
 
     /// <summary>The id generator.</summary>
@@ -145,10 +141,11 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <summary>Why this process should not be sent requests, in one line; null when it should.</summary>
     public string? Fault => OwnFault ?? Sites?.Fault;
 
-    private string? OwnFault => MetadataStore.Fault ?? BlobFault ?? FaultOfGateway();
+    /// <summary>The part of <see cref="Fault"/> that no other site causes.</summary>
+    public string? OwnFault => MetadataStore.Fault ?? BlobFault ?? FaultOfGateway();
 
     /// <summary>The part of <see cref="Fault"/> that concerns the handle API, which needs no metadata store.</summary>
-    public string? BlobFault => Maps.Fault ?? FaultOfStorage();
+    public string? BlobFault => Maps.Fault ?? Local.StorageFault;
 
     /// <summary>
     /// Why uploads are rejected, in one line; null when they are accepted, or without the gateway role.
@@ -162,18 +159,10 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     private ServerOptions Options => _node.Options;
 
-    /// <param name="layer">See <see cref="ServerCommand.Create"/>.</param>
     /// <exception cref="StartupException">A resource is unusable or cannot be opened.</exception>
     public static Task<ServerNode> OpenAsync(
-        ServerOptions options,
-        Func<FileDisk, IDisk> layer,
-        ILoggerFactory logs,
-        IMeterFactory? meters,
-        CancellationToken token) => Opening.RunAsync(
-        new ServerNode(new NodeContext(options, logs, meters)),
-        (node, opening) => node.OpenComponentsAsync(layer, opening),
-        options.DataFolder,
-        token);
+        ServerOptions options, Machine machine, ILoggerFactory logs, IMeterFactory? meters, CancellationToken token) =>
+        new Startup(new NodeContext(options, machine, logs, meters)).RunAsync(token);
 
     /// <summary>Compacts every partition now; null while a round is running, or without the data role.</summary>
     public async Task<CompactionRound?> TryCompactAsync(CancellationToken token)
@@ -210,93 +199,18 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
     public StatusMonitor StartMonitor(ProcessView view) =>
-        _monitor = StatusMonitor.Start(view, _node, _folder!, Local.Network);
+        _monitor = StatusMonitor.Start(view, _node, _home, Local.Network);
 
     public Task DeliverBucketLogsAsync() => S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask;
 
     public ValueTask DisposeAsync() => _node.Lifetime.DisposeAsync();
 
-    private async Task OpenComponentsAsync(Func<FileDisk, IDisk> layer, CancellationToken token)
+    /// <summary>Starts the work that needs no request: maintenance, unfinished jobs, and polls for the map.</summary>
+    public async Task StartWorkersAsync(CancellationToken token)
     {
-        MemoryBudget.OfProcess.Report(Options, _node.Logs.CreateLogger("Ambry.Host"));
-        PolicyCache.Shared.BytesMax = MemoryBudget.OfProcess.PolicyBytes;
-        WorkerMetrics.Watch(_node.Meters, Workers, _node.Time);
-        _node.Lifetime.Own(_node.Content.StartTrimming(_node.Time));
-        Local = await LocalNodes.LockAsync(_node, layer);
-        _node = Local.Process;
-        if (Options.Plan == NodePlan.OneDisk)
-        {
-            DevFolder.Prepare(Local.Folder!, Options);
-        }
-
-        _folder = Local.Folder ?? Local.OpenHome();
-        bool hadStore = Local.Folder?.FileExists(FenceCopies.FileName) == true;
-        Secrets = await NodeSecrets.OpenAsync(_node, Local.Secrets, !Options.SharesMetadata, hadStore, token);
-        await Local.ConnectAsync(token);
-        await Local.OpenAsync(() => Secrets.CheckRingAsync(MetadataStore, Local, token), token);
-        AccessLog = AccessLog.Open(_node, Local.OpenHome());
-        FollowSettings();
-        SetGrowth? growth = Disks is null ? null : new SetGrowth(Disks, Local, () => SharedMap);
-        growth?.Drive();
-        await OpenServicesAsync(token);
-        if (Options.Plan == NodePlan.DiskSet)
-        {
-            await WaitUntilServingAsync(growth!, token);
-        }
-    }
-
-    /// <summary>Like a single store, a set on one machine serves when it has opened, or refuses its key ring.</summary>
-    private async Task WaitUntilServingAsync(SetGrowth growth, CancellationToken token)
-    {
-        long started = _node.Time.GetTimestamp();
-        while (_node.Time.GetElapsedTime(started) < KeysLimit
-            && !(growth.Mapped.IsCompleted && OwnFault is null && IsLevel()))
-        {
-            if ((Secrets.RingCheck!.Fault ?? Local.MemberFault) is { } fault)
-            {
-                throw new StartupException(fault);
-            }
-
-            await _node.ThrowIfRefusedAsync();
-            await Task.Delay(ServingPoll, _node.Time, token);
-        }
-
-        // New replicas take no writes before they have compared themselves. A refill takes longer than a start may.
-        bool IsLevel() => (WriteFault is null && !AwaitsNewPartition()) || Disks!.Warnings.Count > 0;
-
-        // A grown store takes writes in its old partitions, but its status would call the new ones unavailable.
-        bool AwaitsNewPartition() => _node.Time.GetElapsedTime(started) < NewPartitionsLimit
-            && StorageNodes.SelectMany(node => node.Replicas).GroupBy(replica => replica.Partition)
-                .Where(replicas => replicas.All(replica => replica.LastLsn == 0)).SelectMany(replicas => replicas)
-                .Any(replica => replica is { State: ReplicaState.Bootstrap, Request: not ReplicaState.Bootstrap });
-    }
-
-    private async Task OpenServicesAsync(CancellationToken token)
-    {
-        if (Seal.IsAlone)
-        {
-            // A standalone process is ready when it has opened, unless its store has stopped meanwhile.
-            await Secrets.WaitForKeysAsync(token).WaitAsync(KeysLimit, _node.Time, token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        bool isSite = Seal.IsAlone && await SiteComponent.IsSiteAsync(MetadataStore.Settings, token);
-        await Secrets.WatchAccessFileAsync(MetadataStore, isSite, token);
-        if (Options.Has(NodeRole.Gateway))
-        {
-            OpenGateway(await NodeKms.OpenVaultAsync(_node, token));
-        }
-
-        if ((isSite || (Seal.IsAlone && !Local.AwaitsMark)) && Disks is null && Gateway is { } gateway)
-        {
-            // A new store turns undo on first. A site applies the access file, which may wait for the primary site.
-            await Task.WhenAny(gateway.Opening.WaitAsync(KeysLimit, _node.Time, token), _node.Refusal.Task);
-            await _node.ThrowIfRefusedAsync();
-        }
-
         OpenMaintenance();
         ILogger logger = _node.Logs.CreateLogger("Ambry.Host.Jobs");
-        Jobs = _node.Lifetime.Own(new AdminJobs(_folder!, new JobHost(this, _node.Time), _node.Time, Ids, logger));
+        Jobs = _node.Lifetime.Own(new AdminJobs(_home, new JobHost(this, _node.Time), _node.Time, Ids, logger));
         await Jobs.LoadAsync(token);
         if (Local.Network is not null)
         {
@@ -309,17 +223,10 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     }
 
     /// <summary>Subscribes to the access keys and the cluster map in the metadata store's settings.</summary>
-    private void FollowSettings()
+    public void FollowSettings()
     {
-        if (Options.S3 is not null)
-        {
-            // Before the keys, which the gateway waits for.
-            _node.Lifetime.Own(_rates);
-            MetadataStore.Follow(
-                RateRule.SettingName,
-                async (settings, _, stop) => _rates.Take(await settings.FindAsync(RateRule.SettingName, stop)));
-        }
-
+        // Before the keys, which the gateway waits for.
+        GatewayParts.FollowRates();
         Secrets.Follow(MetadataStore);
         if (Options.MetadataStore.Place is MetadataPlace.Member or MetadataPlace.Client)
         {
@@ -347,77 +254,12 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         Survey = Options.Plan.HasPeers ? ReadConditionAsync : null,
     };
 
-    private void OpenGateway(VaultTransit? vault)
-    {
-        Router = CreateRouter();
-        Scanners = ScanComponent.Open(_node, MetadataStore);
-        BlobChanges = FeedComponent.OpenRecorder(_node, MetadataStore);
-        if (Options.S3 is not { } s3)
-        {
-            return;
-        }
-
-        GatewayOptions options = s3.Gateway with { Signatures = Secrets.SignatureOptionsOf(s3), AccessLog = AccessLog };
-        options = options with { Scanners = Scanners, RootAccessKey = Secrets.Root?.AccessKey, RateLimits = _rates };
-        var listing = new ClusterBlobListing(Maps.Live, Local.Pulls);
-        options = options with { HasTiers = () => SetTiers.FastNodes(Maps.Live.Current.Layout).Any() };
-        var setup = new S3ComponentSetup(_node, options, Secrets.Credentials!, Router, listing)
-        {
-            Leads = MetadataStore.Leads,
-            Seal = Seal,
-            Layout = () => Maps.Live.Current.Layout,
-        };
-        Gateway = _node.Lifetime.Own(new LateGateway(
-            WaitForStoreAndKeysAsync,
-            (lifetime, metadataStore) =>
-            {
-                Kms = new NodeKms(_node, metadataStore, Seal, vault);
-                lifetime.Drive("master keys", Kms.RunOnceAsync, NodeKms.Interval, _node.Time, _node.WorkerLog);
-                QuerySetup query = Secrets.QuerySetupOf(MetadataStore);
-                var known = options with { Keys = Kms.Service, AllPoliciesCheckForwarded = _checksForwarded };
-                var late = setup with { Options = known, Query = query, Kms = Kms };
-                return S3Component.Open(lifetime, late, metadataStore);
-            },
-            Workers,
-            _node.Logs.CreateLogger("Ambry.Host.Gateway"),
-            PrepareSiteAsync));
-    }
-
-    private async Task PrepareSiteAsync(ComponentLifetime lifetime, OpenS3 s3, CancellationToken token)
-    {
-        // A site's feed is on, so any other store needs no look-up.
-        if (MetadataStore.Store!.Feed.IsOn)
-        {
-            await SiteComponent.LearnGroupAsync(s3.Sites, token);
-        }
-
-        await Secrets.ResumeAccessFileAsync(lifetime, token);
-    }
-
-    private async Task<ShardedMetadataStore> WaitForStoreAndKeysAsync(CancellationToken token)
-    {
-        await Secrets.WaitForKeysAsync(token);
-        ShardedMetadataStore store = await MetadataStore.StoreAsync(token);
-        await Local.WaitForMarkAsync(token);
-        bool isChecked = MetadataStore.Place == MetadataPlace.Local;
-        if (!isChecked)
-        {
-            await Secrets.WaitForRingAsync(store.Settings, token);
-        }
-
-        await FeedComponent.LearnStateAsync(store.Feed, token);
-        await SiteComponent.RefuseCopyAsync(_node, store, Seal, token);
-        _checksForwarded = await ForwardingMark.PrepareAsync(_node, store, token);
-        await UndoComponent.PrepareAsync(_node, store.Trash, token);
-        return store;
-    }
-
     private void OpenMaintenance()
     {
         BlobRouter? router = Router;
         if (MetadataStore.Member is not null && Gateway is null)
         {
-            OpenGarbageCollection(router ??= CreateRouter());
+            OpenGarbageCollection(router ??= GatewayParts.CreateRouter());
         }
 
         if (router is not null && MetadataStore.Place != MetadataPlace.None)
@@ -436,15 +278,6 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
             _node.Lifetime, garbageCollection.RunOnceAsync, () => garbageCollection.Backlog, _node.Time, _node.Logs);
     }
 
-    private BlobRouter CreateRouter()
-    {
-        ILogger<BlobRouter> logger = _node.Logs.CreateLogger<BlobRouter>();
-        var router = new BlobRouter(
-            Maps.Live, Local.Blobs, Options.Router, _node.Ids, _node.Time, logger, _node.Content, _node.Meters);
-        S3Component.DriveDiscards(_node.Lifetime, router, _node.Time, _node.WorkerLog);
-        return router;
-    }
-
     /// <summary>Leadership that is not transferred in time moves by election.</summary>
     private async Task DrainMetadataAsync()
     {
@@ -461,19 +294,4 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
 
     private string? FaultOfGateway() =>
         Gateway is { IsOpen: false } ? Secrets.RingCheck?.Fault ?? "the S3 gateway is not open yet" : null;
-
-    private string? FaultOfStorage() => (Disks is null && StorageNodes is [var only] ? only : null) switch
-    {
-        _ when Disks?.Content.Fault is { } loss => loss,
-        _ when Disks is { Nodes: [] } => $"no disk serves: {string.Join("; ", Disks.Warnings)}",
-
-        // `ambry dev` has one disk, so further faults repeat the first.
-        { Health: { IsReady: false } health } =>
-            string.Join("; ", Options.Plan.HasOwnMap ? health.Faults : [health.Faults[0]]),
-        { Id: var id } when !IsInMap(id) => $"the cluster map has no node {id}",
-        _ => null,
-    };
-
-    private bool IsInMap(DataNodeId id) => Maps.Live.Current.Layout.HardwareLayout.Datacenters
-        .Any(dc => dc.DataNodes.Any(node => node.Hostname == id.Host && node.Port == id.Port));
 }

@@ -9,6 +9,7 @@ using Ambry.Host.Dev;
 using Ambry.Host.Formation;
 using Ambry.Host.Minio;
 using Ambry.Host.Telemetry;
+using Ambry.Node;
 using Ambry.Node.Workers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -33,8 +34,8 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>Null if `mc admin service restart` does not apply.</summary>
     public RestartCheck? RestartCheck { get; set; }
 
-    /// <summary>See <see cref="ServerCommand.Create"/>.</summary>
-    public Func<FileDisk, IDisk> Layer { get; init; } = disk => disk;
+    /// <summary>See <see cref="Machine.Layer"/>.</summary>
+    public Func<IFolderDisk, IDisk> Layer { get; init; } = disk => disk;
 
     /// <summary>Called once clients are served, with the duration of the start. Null logs the addresses.</summary>
     public Func<ServerNode, TimeSpan, Task>? OnReady { get; init; }
@@ -159,7 +160,8 @@ internal sealed class ServerProcess(ServerOptions options)
     private Task<ServerNode> OpenNodeAsync(
         ServerOptions formed, ILoggerFactory logs, IMeterFactory meters, CancellationToken stop) =>
         ServiceManager.ExtendWhileReadingAsync(
-            watch => ServerNode.OpenAsync(formed, disk => Layer(watch(disk)), logs, meters, stop),
+            watch => ServerNode.OpenAsync(
+                formed, Machine.Real with { Layer = disk => Layer(watch(disk)) }, logs, meters, stop),
             options.Variables,
             TimeProvider.System,
             logs.CreateLogger("Ambry.Host"));

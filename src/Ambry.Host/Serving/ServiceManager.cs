@@ -42,12 +42,12 @@ internal static class ServiceManager
     /// <summary>Runs an opening, and extends the start's timeout for as long as it reads from its disks.</summary>
     /// <param name="open">Passes each disk through the given layer.</param>
     public static async Task<T> ExtendWhileReadingAsync<T>(
-        Func<Func<FileDisk, FileDisk>, Task<T>> open,
+        Func<Func<IFolderDisk, IFolderDisk>, Task<T>> open,
         Func<string, string?> variables,
         TimeProvider time,
         ILogger logger)
     {
-        ConcurrentQueue<FileDisk>? disks = [];
+        ConcurrentQueue<IFolderDisk>? disks = [];
         long reported = 0;
         try
         {

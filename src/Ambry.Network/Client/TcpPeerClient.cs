@@ -8,7 +8,7 @@ namespace Ambry.Network;
 /// correlation id. Calls to a failed node return <see cref="PeerError.Unreachable"/> immediately during a short,
 /// growing back-off. Thread safe. Disposal completes pending calls with Unreachable.
 /// </summary>
-public sealed class TcpPeerClient : IPeerClient, IReplicationClient, IMetadataClient, IAsyncDisposable
+public sealed class TcpPeerClient : IPeerConnections
 {
     /// <summary>The timeout resolution: forty sweeps within the shortest timeout.</summary>
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(50);

@@ -9,7 +9,7 @@ namespace Ambry.Network;
 /// Serves blob and metadata store requests over TCP. A request for a service that it lacks is a bad request. The
 /// options bound all its resources; at a limit it stops reading. Thread safe.
 /// </summary>
-public sealed class PeerListener : IAsyncDisposable
+public sealed class PeerListener : IPeerListener
 {
     /// <summary>Linux's default maximum. Members connect once for each shard when they start.</summary>
     private const int Backlog = 4096;
@@ -85,7 +85,6 @@ public sealed class PeerListener : IAsyncDisposable
     /// <summary>The number of connections not yet admitted.</summary>
     internal int WaitingCount => _admission.Waiting;
 
-    /// <summary>The addresses of unauthenticated connections; empty if authentication is required.</summary>
     public IReadOnlyCollection<IPAddress> UnprovenPeers => _connections.Keys
         .Where(connection => !connection.IsProven).Select(connection => connection.Address).ToHashSet();
 

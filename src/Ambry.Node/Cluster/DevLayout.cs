@@ -36,7 +36,7 @@ internal static class DevLayout
 
     /// <summary>Adds partitions if the file system is larger than the layout, up to the largest disk.</summary>
     /// <exception cref="StartupException">The file exists and is invalid.</exception>
-    public static async Task<ClusterView> LoadAsync(FileDisk disk, CancellationToken token)
+    public static async Task<ClusterView> LoadAsync(IFolderDisk disk, CancellationToken token)
     {
         ClusterLayout? layout = await ReadAsync(disk, token);
         int count = CountPartitions(disk, isMapLost: layout is null);
@@ -56,7 +56,7 @@ internal static class DevLayout
         EmbeddedLayout.Create(DataCenter, Node, MountPath, partitions, partitions * PartitionBytes);
 
     /// <summary>Without a map the folders count too: the store may have come from a larger file system.</summary>
-    private static int CountPartitions(FileDisk disk, bool isMapLost)
+    private static int CountPartitions(IFolderDisk disk, bool isMapLost)
     {
         long existing = !isMapLost ? 0 : disk.ListDirectories($"{MountPath[1..]}/partitions")
             .Select(name => int.TryParse(name, CultureInfo.InvariantCulture, out int id) ? id + 1L : 0)
@@ -66,7 +66,7 @@ internal static class DevLayout
             Math.Max(existing, needed), PartitionCount, ClusterLayoutRules.MaxDiskBytes / PartitionBytes);
     }
 
-    private static async Task<ClusterLayout?> ReadAsync(FileDisk disk, CancellationToken token)
+    private static async Task<ClusterLayout?> ReadAsync(IFolderDisk disk, CancellationToken token)
     {
         if (await disk.TryReadAllAsync(FileName, MaxFileBytes, token) is not { } bytes)
         {

@@ -90,10 +90,13 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
     }
 
     /// <summary>Opening and closing call the file system directly, which may hang.</summary>
-    private static Task OnOwnThreadAsync(Func<Task> work) => Task.Factory
-        .StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+    private Task OnOwnThreadAsync(Func<Task> work) => local.Process.Machine.Files.StartBlockingAsync(async () =>
+    {
+        await work();
+        return true;
+    });
 
-    private string? FindFault(LocalNode node, FolderFacts facts)
+    private string? FindFault(SetNode node, FolderFacts facts)
     {
         if (set.Roster.IsRetired(node.Id))
         {
@@ -162,7 +165,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
         try
         {
             _failingSince = null;
-            slot.Open = await LocalNode.OpenDiskAsync(local, slot.Folder.Path, slot.Entry!.Node, token);
+            slot.Open = await SetNode.OpenAsync(local, slot.Folder.Path, slot.Entry!.Node, token);
         }
         catch (Exception fault) when (!token.IsCancellationRequested)
         {
@@ -172,7 +175,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
         }
     }
 
-    private async Task CloseAsync(LocalNode node)
+    private async Task CloseAsync(SetNode node)
     {
         await node.CloseAsync();
         Release();

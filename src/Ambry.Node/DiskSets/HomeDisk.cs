@@ -8,12 +8,12 @@ namespace Ambry.Node.DiskSets;
 /// then, so its users must keep no file open. Thread safe.
 /// </summary>
 /// <param name="home">Returns null while no disk serves.</param>
-internal sealed class HomeDisk(Func<string?> home) : IDisk, IDisposable
+internal sealed class HomeDisk(IFileSystem files, Func<string?> home) : IDisk, IDisposable
 {
     private static readonly FileDiskOptions SmallDisk =
         new() { ReadThreads = 1, WriteThreads = 1, UsesBallast = false };
 
-    private readonly ConcurrentDictionary<string, Lazy<FileDisk>> _disks = new();
+    private readonly ConcurrentDictionary<string, Lazy<IFolderDisk>> _disks = new();
 
     public string Name => home() ?? "no disk";
 
@@ -31,14 +31,14 @@ internal sealed class HomeDisk(Func<string?> home) : IDisk, IDisposable
 
     public string ReadDeviceState() => Current.ReadDeviceState();
 
-    private FileDisk Current
+    private IFolderDisk Current
     {
         get
         {
             string folder = home() ?? throw new DiskException(DiskFault.Gone, "No disk of the set serves.", null);
             try
             {
-                return _disks.GetOrAdd(folder, path => new(() => new FileDisk(path, SmallDisk))).Value;
+                return _disks.GetOrAdd(folder, path => new(() => files.Open(path, SmallDisk))).Value;
             }
             catch (IOException)
             {
@@ -75,7 +75,7 @@ internal sealed class HomeDisk(Func<string?> home) : IDisk, IDisposable
 
     public void Dispose()
     {
-        foreach (Lazy<FileDisk> disk in _disks.Values.Where(disk => disk.IsValueCreated))
+        foreach (Lazy<IFolderDisk> disk in _disks.Values.Where(disk => disk.IsValueCreated))
         {
             disk.Value.Dispose();
         }

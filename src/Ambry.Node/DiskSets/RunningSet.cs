@@ -3,7 +3,6 @@ using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Cluster;
-using Ambry.Node.Local;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -58,7 +57,7 @@ internal sealed class RunningSet : ISecretFolder
     /// <summary>What an empty machine needs to join this store now.</summary>
     public StoreSeed Seed => SetFolders.SeedOf(new SetPlan(_roster, _layout, _files, []));
 
-    public IReadOnlyList<LocalNode> Nodes => [.. Slots.Select(slot => slot.Open).OfType<LocalNode>()];
+    public IReadOnlyList<SetNode> Nodes => [.. Slots.Select(slot => slot.Open).OfType<SetNode>()];
 
     /// <summary>The folder of the access log, the jobs and the history; null while no disk serves.</summary>
     public string? Home => HomeSlot?.Folder.Path;
@@ -90,7 +89,7 @@ internal sealed class RunningSet : ISecretFolder
     /// <exception cref="StartupException">The folders are no usable store.</exception>
     public static async Task<RunningSet> OpenAsync(NodeContext node)
     {
-        SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.DiskSet!.Folders, node.Time));
+        SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.DiskSet!.Folders, node.Machine));
         (SetPlan plan, SetSlot[] slots) = await SetStart.RunAsync(node, folders);
         var set = new RunningSet(node, plan, slots);
         plan.Folders.Where(disk => disk.Step == FolderStep.Keep).ToList().ForEach(disk => set.ReportDamage(disk.Facts));
@@ -115,7 +114,7 @@ internal sealed class RunningSet : ISecretFolder
     public void OnStarted() => _started.SetResult();
 
     /// <summary>Returns null unless the node is local and serves.</summary>
-    public LocalNode? Find(DataNodeId node)
+    public SetNode? Find(DataNodeId node)
     {
         for (int i = 0; i < Slots.Count; i++)
         {

@@ -57,7 +57,7 @@ internal static class SetEpochs
     }
 
     /// <summary>Puts the committed files in their place, if the disk has any. Can be repeated.</summary>
-    public static async Task SettleAsync(FileDisk disk, long epoch)
+    public static async Task SettleAsync(IFolderDisk disk, long epoch)
     {
         string staged = FolderOf(epoch);
         if (!disk.ListDirectories("").Contains(staged))
@@ -81,7 +81,7 @@ internal static class SetEpochs
     }
 
     /// <summary>The replica may have changes that exist nowhere else, so only the operator deletes it.</summary>
-    public static async Task SetReplicaAsideAsync(FileDisk disk)
+    public static async Task SetReplicaAsideAsync(IFolderDisk disk)
     {
         IReadOnlyList<string> taken = disk.ListDirectories("");
         if (taken.Contains(ProcessMetadata.Folder))
@@ -93,7 +93,7 @@ internal static class SetEpochs
         await disk.SyncDirectoryAsync("", default);
     }
 
-    private static async Task MoveAsync(FileDisk disk, string from, string to, string staged)
+    private static async Task MoveAsync(IFolderDisk disk, string from, string to, string staged)
     {
         disk.Rename(from, to);
         await disk.SyncDirectoryAsync("", default);

@@ -7,7 +7,6 @@ using Ambry.Node.Cluster;
 using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
-#pragma warning disable RS0030 // A survey must create nothing, and a FileDisk creates its folder.
 
 namespace Ambry.Node.DiskSets;
 
@@ -15,7 +14,7 @@ namespace Ambry.Node.DiskSets;
 /// Reads, writes and locks one folder of a disk set. Each call begins on a thread of its own and has a time limit, so a
 /// hung disk blocks no caller. Further calls fail while an earlier one hangs. Thread safe; calls take turns.
 /// </summary>
-internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
+internal sealed class SetFolder(string path, Machine machine) : IDisposable
 {
     public const string LockFile = LocalNodes.LockFile;
 
@@ -35,6 +34,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
         "admin_history", MirrorUpkeep.BallastName, MirrorUpkeep.CopyName, .. SharedFiles.Names,
     ];
 
+    private readonly IFileSystem _files = machine.Files;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private Task _last = Task.CompletedTask;
     private IDisposable? _lock;
@@ -50,7 +50,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
         try
         {
             return await RunAsync(() => Task.FromResult(Survey(readsMap) is var facts
-                && facts.IsBlank && FileSystems.FindUnmounted(path) is { } mountPoint
+                && facts.IsBlank && _files.FindUnmounted(path) is { } mountPoint
                     ? FolderFacts.Unusable(path, $"is empty, and {mountPoint} of /etc/fstab is not mounted")
                     : facts));
         }
@@ -65,7 +65,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     /// <exception cref="IOException">The disk failed or hangs.</exception>
     public Task LockAsync() => RunAsync(() =>
     {
-        using var disk = new FileDisk(path, SmallDisk);
+        using var disk = _files.Open(path, SmallDisk);
         _lock ??= disk.TryOwn(LockFile, () => OnDisplaced?.Invoke())
             ?? throw new StartupException($"{path} is held by another ambry process.");
         return Task.FromResult(true);
@@ -73,11 +73,11 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
 
     /// <param name="needsLabel">Keeps the write away from a folder that was wiped or unmounted meanwhile.</param>
     /// <exception cref="IOException">The disk failed or hangs.</exception>
-    public Task WriteAsync(Func<FileDisk, Task> write, bool needsLabel = true) => RunAsync(async () =>
+    public Task WriteAsync(Func<IFolderDisk, Task> write, bool needsLabel = true) => RunAsync(async () =>
     {
         string needed = $"{path}/{(needsLabel ? DiskLabel.FileName : LockFile)}";
-        using FileDisk disk = File.Exists(needed)
-            ? new FileDisk(path, SmallDisk)
+        using IFolderDisk disk = _files.IsFile(needed)
+            ? _files.Open(path, SmallDisk)
             : throw new DiskException(DiskFault.Gone, $"{needed} is missing", null);
         await write(disk);
         return true;
@@ -103,11 +103,9 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
                 throw new TimeoutException();
             }
 
-            Task<T> running = Task.Factory
-                .StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .Unwrap();
+            Task<T> running = _files.StartBlockingAsync(call);
             _last = running;
-            return await running.WaitAsync(CallLimit, time);
+            return await running.WaitAsync(CallLimit, machine.Time);
         }
         catch (TimeoutException late)
         {
@@ -127,27 +125,25 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     {
         // A new disk has no nested folder yet, and is mounted above it.
         string disk = MinioFolder.DriveOf(path) ?? path;
-        if (!Directory.Exists(disk))
+        if (!_files.IsFolder(disk))
         {
             string parent = path;
-            while (!Directory.Exists(parent) && System.IO.Path.GetDirectoryName(parent) is { } above)
+            while (!_files.IsFolder(parent) && System.IO.Path.GetDirectoryName(parent) is { } above)
             {
                 parent = above;
             }
 
-            VolumeSpace around = VolumeSpace.Of(parent);
-            return new FolderFacts(new FolderPlace(path, false, FileSystems.IsOnRoot(parent)), FolderKind.Missing)
+            VolumeSpace around = _files.Measure(parent);
+            return new FolderFacts(new FolderPlace(path, false, _files.IsOnRoot(parent)), FolderKind.Missing)
             {
                 TotalBytes = around.TotalBytes,
                 FreeBytes = around.FreeBytes,
             };
         }
 
-        string[] entries = disk != path && !Directory.EnumerateFileSystemEntries(disk, MinioFolder.Nested).Any()
-            ? []
-            : [.. Directory.GetFileSystemEntries(path).Select(entry => System.IO.Path.GetFileName(entry))];
-        var place = new FolderPlace(path, FileSystems.IsMountPoint(disk), FileSystems.IsOnRoot(disk));
-        VolumeSpace space = VolumeSpace.Of(disk);
+        string[] entries = disk != path && !_files.List(disk).Contains(MinioFolder.Nested) ? [] : [.. _files.List(path)];
+        var place = new FolderPlace(path, _files.IsMountPoint(disk), _files.IsOnRoot(disk));
+        VolumeSpace space = _files.Measure(disk);
         FolderFacts facts = Classify(new FolderFacts(place, FolderKind.Empty)
         {
             Entries = [.. entries.Where(name => !IsIgnored(name)).Order(StringComparer.Ordinal)],
@@ -163,7 +159,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     {
         // The label commits an epoch, whose files may not have reached their place yet.
         string staged = SetEpochs.FolderOf(facts.Label?.Roster.Epoch ?? 0);
-        string? Find(string name) => facts.Entries.Contains(staged) && File.Exists($"{path}/{staged}/{name}")
+        string? Find(string name) => facts.Entries.Contains(staged) && _files.IsFile($"{path}/{staged}/{name}")
             ? $"{staged}/{name}"
             : facts.Entries.FirstOrDefault(entry => entry == name);
         byte[]? map = readsMap && Find(DevLayout.FileName) is { } file ? Read(file, ClusterLayout.JsonBytesMax) : null;
@@ -184,7 +180,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
         byte[]? bytes = facts.Entries.Contains(DiskLabel.FileName) ? Read(DiskLabel.FileName, FileBytesMax) : null;
         DiskLabel? first = bytes is null ? null : DiskLabel.TryParse(bytes);
         if (first is null && !DiskLabel.IsNewer(bytes ?? []) && facts.Entries.Contains(DevLayout.FileName)
-            && File.Exists($"{path}/{DiskLabel.SpareName}")
+            && _files.IsFile($"{path}/{DiskLabel.SpareName}")
             && DiskLabel.TryParse(Read(DiskLabel.SpareName, FileBytesMax)) is { } spare)
         {
             return facts with { Kind = FolderKind.Labelled, Label = spare, IsLabelLost = true };
@@ -208,9 +204,7 @@ internal sealed class SetFolder(string path, TimeProvider time) : IDisposable
     }
 
     private FileCopy ReadCopy(string name) =>
-        new(TextFile.Decode(Read(name, FileBytesMax)), File.GetLastWriteTimeUtc($"{path}/{name}"));
+        new(TextFile.Decode(Read(name, FileBytesMax)), _files.WrittenAt($"{path}/{name}"));
 
-    private byte[] Read(string name, int bytesMax) => new FileInfo($"{path}/{name}").Length > bytesMax
-        ? throw new IOException($"{name} has more than {bytesMax} bytes")
-        : File.ReadAllBytes($"{path}/{name}");
+    private byte[] Read(string name, int bytesMax) => _files.Read($"{path}/{name}", bytesMax);
 }

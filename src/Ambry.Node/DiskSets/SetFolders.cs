@@ -8,9 +8,9 @@ namespace Ambry.Node.DiskSets;
 /// The folders of one machine, before its nodes open: surveys them, and writes a seed or a plan to them. Dispose
 /// releases their locks. One caller at a time.
 /// </summary>
-internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) : IDisposable
+internal sealed class SetFolders(IEnumerable<string> paths, Machine machine) : IDisposable
 {
-    public IReadOnlyList<SetFolder> All { get; } = [.. paths.Select(path => new SetFolder(path, time))];
+    public IReadOnlyList<SetFolder> All { get; } = [.. paths.Select(path => new SetFolder(path, machine))];
 
     /// <summary>Returns the facts in the order of the folders. Changes nothing.</summary>
     public Task<FolderFacts[]> SurveyAsync() => Task.WhenAll(All.Select(folder => folder.SurveyAsync(readsMap: true)));
@@ -58,7 +58,7 @@ internal sealed class SetFolders(IEnumerable<string> paths, TimeProvider time) :
         FolderFacts[] facts = RequireBlank(await SurveyAsync());
 
         // The seed may not know the machine's former disks. Seconds give a number that none of them had.
-        int seconds = (int)(time.GetUtcNow().ToUnixTimeSeconds() % (1 << 30));
+        int seconds = (int)(machine.Time.GetUtcNow().ToUnixTimeSeconds() % (1 << 30));
         int generation = seed.Exists ? Math.Max(seconds, seed.Generation) + 1 : 1;
         RosterEntry[] disks = [.. nodes.Select((node, i) => new RosterEntry(node, generation, facts[i].Place))];
         var roster = new SetRoster(seed.StoreId, 1, seed.Shards, seed.Members, disks) { Epoch = seed.Epoch };

@@ -1,5 +1,4 @@
 using Ambry.Network;
-using Ambry.Node.Local;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
 using Ambry.Server;
@@ -11,7 +10,7 @@ namespace Ambry.Node.DiskSets;
 /// end within time limits like remote ones, so a hung disk stops no other. Thread safe.
 /// </summary>
 /// <param name="remote">Null for a set on one machine.</param>
-internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvider time)
+internal sealed class SetPeers(RunningSet set, IPeerConnections? remote, TimeProvider time)
     : IPeerClient, IInProcessNodes, IReplicationClient, IMetadataClient
 {
     /// <summary>A fetch reads several megabytes behind the clients' reads.</summary>
@@ -92,7 +91,7 @@ internal sealed class SetPeers(RunningSet set, TcpPeerClient? remote, TimeProvid
             return await remote!.OpenStreamAsync(node, channel, token);
         }
 
-        LocalNode local = set.Find(node) ?? throw new IOException($"The disk of node {node} is out of service.");
+        SetNode local = set.Find(node) ?? throw new IOException($"The disk of node {node} is out of service.");
         (Stream near, Stream far) = MemoryConnection.CreatePair();
         _ = Task.Run(ServeAsync, CancellationToken.None);
         return near;

@@ -1,4 +1,3 @@
-using Ambry.Node.Local;
 using Ambry.Protocol;
 
 namespace Ambry.Node.DiskSets;
@@ -7,7 +6,7 @@ namespace Ambry.Node.DiskSets;
 internal sealed class SetSlot(SetFolder folder)
 {
     private volatile RosterEntry? _entry;
-    private volatile LocalNode? _open;
+    private volatile SetNode? _open;
     private volatile string? _fault;
 
     public SetFolder Folder => folder;
@@ -20,7 +19,7 @@ internal sealed class SetSlot(SetFolder folder)
     }
 
     /// <summary>Null unless the node serves.</summary>
-    public LocalNode? Open
+    public SetNode? Open
     {
         get => _open;
         set => _open = value;

@@ -150,7 +150,7 @@ internal static class SetWrites
     }
 
     /// <summary>Nothing proves that the remains are worthless, so the operator deletes them.</summary>
-    private static async Task MoveRemainsAsync(FileDisk disk, FolderFacts facts)
+    private static async Task MoveRemainsAsync(IFolderDisk disk, FolderFacts facts)
     {
         IReadOnlyList<string> taken = disk.ListDirectories("");
         string target = Enumerable.Range(1, taken.Count + 1).Select(number => $"{SetFolder.RemainsPrefix}{number}")

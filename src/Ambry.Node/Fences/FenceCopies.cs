@@ -10,7 +10,7 @@ namespace Ambry.Node.Fences;
 /// Keeps the fence in the data folder and on each disk, so that it outlasts the loss of any one of them. One caller at
 /// a time.
 /// </summary>
-internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, ILogger logger)
+internal sealed class FenceCopies(ServerOptions options, IFileSystem files, IFolderDisk dataFolder, ILogger logger)
 {
     public const string FileName = "fence";
     public const string DiskFileName = "ambry.fence";
@@ -35,7 +35,7 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
 
     /// <summary>Whether a disk of this node has the folder of a replica.</summary>
     public bool HasReplicas(ClusterView view) => DisksOf(view).Select(disk => Path.Combine(disk, PartitionsFolder))
-        .Any(folder => Directory.Exists(folder) && Directory.EnumerateDirectories(folder).Any());
+        .Any(folder => files.IsFolder(folder) && files.List(folder).Any(name => files.IsFolder($"{folder}/{name}")));
 
     /// <summary>Returns the newest intact copy; null if there is none.</summary>
     public async Task<Fence?> ReadAsync(ClusterView view, CancellationToken token)
@@ -61,7 +61,7 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
         ? view.ReplicasOf(options.Node!.Value).Select(replica => options.FolderOf(replica.MountPath)).Distinct()
         : [];
 
-    private async Task<Fence?> TryReadAsync(FileDisk disk, string name, CancellationToken token)
+    private async Task<Fence?> TryReadAsync(IFolderDisk disk, string name, CancellationToken token)
     {
         if (await disk.TryReadAllAsync(name, FileBytesMax, token) is not { } bytes)
         {
@@ -81,7 +81,7 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
     {
         try
         {
-            using FileDisk? disk = TryOpen(folder);
+            using IFolderDisk? disk = TryOpen(folder);
             return disk is null ? null : await TryReadAsync(disk, DiskFileName, token);
         }
         catch (IOException fault)
@@ -95,7 +95,7 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
     {
         try
         {
-            using FileDisk? disk = TryOpen(folder);
+            using IFolderDisk? disk = TryOpen(folder);
             await (disk?.WriteAtomicAsync(DiskFileName, bytes, CancellationToken.None) ?? ValueTask.CompletedTask);
         }
         catch (IOException fault)
@@ -105,6 +105,6 @@ internal sealed class FenceCopies(ServerOptions options, FileDisk dataFolder, IL
     }
 
     /// <summary>Null for an empty mount point, which must stay empty.</summary>
-    private static FileDisk? TryOpen(string folder) =>
-        Directory.Exists(Path.Combine(folder, PartitionsFolder)) ? new FileDisk(folder, Impatient) : null;
+    private IFolderDisk? TryOpen(string folder) =>
+        files.IsFolder(Path.Combine(folder, PartitionsFolder)) ? files.Open(folder, Impatient) : null;
 }

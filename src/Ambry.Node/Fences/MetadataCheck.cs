@@ -11,7 +11,7 @@ namespace Ambry.Node.Fences;
 /// Compares the metadata folder with the fence while it opens, and tracks its position afterwards. Thread safe once the
 /// folder is open.
 /// </summary>
-internal sealed class MetadataCheck(ServerOptions options, FileDisk disk, Fence? fence, ILogger logger)
+internal sealed class MetadataCheck(ServerOptions options, IFolderDisk disk, Fence? fence, ILogger logger)
 {
     private readonly string _folder = Path.Combine(options.DataFolder, ProcessMetadata.Folder);
     private MetadataPosition? _expected = fence?.Metadata;

@@ -26,7 +26,7 @@ internal sealed class NodeFence : IAsyncDisposable
 
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly NodeContext _node;
-    private readonly FileDisk _disk;
+    private readonly IFolderDisk _disk;
     private readonly ClusterMapStore _maps;
     private readonly FenceCopies _copies;
     private readonly ILogger _logger;
@@ -44,7 +44,7 @@ internal sealed class NodeFence : IAsyncDisposable
     private bool _isWritten;
 
     private NodeFence(
-        NodeContext node, FileDisk disk, ClusterMapStore maps, FenceCopies copies, Fence? found, ILogger logger)
+        NodeContext node, IFolderDisk disk, ClusterMapStore maps, FenceCopies copies, Fence? found, ILogger logger)
     {
         (_node, _disk, _maps, _copies, _logger) = (node, disk, maps, copies, logger);
         _written = found ?? new Fence();
@@ -68,7 +68,7 @@ internal sealed class NodeFence : IAsyncDisposable
     }
 
     public static async Task<NodeFence> OpenAsync(
-        NodeContext node, FileDisk disk, ClusterMapStore maps, CancellationToken token)
+        NodeContext node, IFolderDisk disk, ClusterMapStore maps, CancellationToken token)
     {
         ILogger logger = node.Logs.CreateLogger("Ambry.Host.Fence");
         if (node.Options.AcceptedLoss != AcceptedLoss.None)
@@ -76,7 +76,7 @@ internal sealed class NodeFence : IAsyncDisposable
             Log.AcceptsLosses(logger, AcceptLossFlag.Name);
         }
 
-        var copies = new FenceCopies(node.Options, disk, logger);
+        var copies = new FenceCopies(node.Options, node.Machine.Files, disk, logger);
         return new NodeFence(node, disk, maps, copies, await copies.ReadAsync(maps.Live.Current, token), logger);
     }
 

@@ -19,7 +19,7 @@ namespace Ambry.Node.Forks;
 /// <param name="hosts">The copy's host for each host of the original.</param>
 internal sealed class ForkRun(ServerOptions options, IReadOnlyDictionary<string, string> hosts) : IDisposable
 {
-    private readonly SetFolders _folders = new(options.Folders, TimeProvider.System);
+    private readonly SetFolders _folders = new(options.Folders, Machine.Real);
     private (SetFolder Folder, FolderFacts Facts)[] _disks = [];
     private StoreFork? _fork;
 
@@ -92,7 +92,7 @@ internal sealed class ForkRun(ServerOptions options, IReadOnlyDictionary<string,
 
     public void Dispose() => _folders.Dispose();
 
-    private static async Task RenewAsync(FileDisk disk, DiskLabel label, StoreFork fork)
+    private static async Task RenewAsync(IFolderDisk disk, DiskLabel label, StoreFork fork)
     {
         // The files of a restore that has not settled would bring the original's secret back.
         await SetEpochs.SettleAsync(disk, label.Roster.Epoch);

@@ -1,4 +1,3 @@
-using Ambry.ClusterMap;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Metadata.Raft;
@@ -18,50 +17,33 @@ namespace Ambry.Node.Local;
 
 /// <summary>
 /// The nodes of a process, one for each folder, and what they share: the cluster map, the way to their peers and the
-/// metadata store. The process's lifetime closes them. Thread safe once opened.
+/// metadata store. The process's lifetime closes them. A subclass adds what its shape decides. Thread safe once
+/// opened.
 /// </summary>
-internal sealed class LocalNodes
+internal abstract class LocalNodes(NodeContext process, bool onlyReads)
 {
     public const string LockFile = "lock";
 
     private static readonly TimeSpan MarkPause = TimeSpan.FromSeconds(1);
 
-    private LocalNode? _only;
-    private SetPeers? _setPeers;
-
-    private LocalNodes(NodeContext process, Func<FileDisk, IDisk> layer, FileDisk? folder, RunningSet? set)
-    {
-        (Layer, Folder, Set) = (layer, folder, set);
-        Process = set is null ? process : process.With(set.Complete(process.Options));
-        Reunion = set is null ? null : new Reunion(Process, set);
-        ReplicationMetrics = set is not null && process.Meters is { } meters ? new(meters) : null;
-        foreach (SetSlot slot in set?.Slots ?? [])
-        {
-            slot.Folder.OnDisplaced = () => Stop(process, slot.Folder.Path);
-        }
-    }
-
     /// <summary>Its options include what the folders say.</summary>
-    public NodeContext Process { get; }
-
-    /// <summary>Wraps each disk, for example to inject faults.</summary>
-    public Func<FileDisk, IDisk> Layer { get; }
+    public NodeContext Process { get; } = process;
 
     /// <summary>The data folder; null in a set.</summary>
-    public FileDisk? Folder { get; }
+    public virtual IFolderDisk? Folder => null;
 
     /// <summary>Null in a process with one data folder.</summary>
-    public RunningSet? Set { get; }
+    public virtual RunningSet? Set => null;
 
     /// <summary>Null in a process with one data folder.</summary>
-    public Reunion? Reunion { get; }
+    public virtual Reunion? Reunion => null;
 
-    public ISecretFolder Secrets => Set ?? (ISecretFolder)Folder!;
+    public abstract ISecretFolder Secrets { get; }
 
     public bool AwaitsMark => Fences.Exists(fence => fence.Metadata.IsRolledBack);
 
     /// <summary>Whether the nodes listen nowhere, run no worker and leave their fences as they are.</summary>
-    public bool OnlyReads { get; private init; }
+    public bool OnlyReads => onlyReads;
 
     public ClusterMapStore Maps { get; private set; } = null!;
 
@@ -71,28 +53,30 @@ internal sealed class LocalNodes
     public ProcessMetadata Metadata { get; private set; } = null!;
 
     /// <summary>Null if the only node creates its own.</summary>
-    public ReplicationMetrics? ReplicationMetrics { get; }
+    public virtual ReplicationMetrics? ReplicationMetrics => null;
 
     /// <summary>A disk of a set that is out of service has no node.</summary>
-    public IReadOnlyList<LocalNode> All => Set?.Nodes ?? (_only is null ? [] : [_only]);
+    public abstract IReadOnlyList<LocalNode> All { get; }
 
     public IReadOnlyList<StorageNode> StorageNodes => [.. All.Select(node => node.Storage).OfType<StorageNode>()];
 
     public IReadOnlyList<MetadataNode> Members => [.. All.Select(node => node.Member).OfType<MetadataNode>()];
 
     /// <summary>The member that stays open as long as the process; a set has none.</summary>
-    public MetadataNode? LastingMember => _only?.Member;
+    public virtual MetadataNode? LastingMember => null;
 
     /// <summary>Why the members cannot form their groups; null when nothing is known.</summary>
     public string? MemberFault => Fences.Select(fence => fence.Metadata.Fault).OfType<string>().FirstOrDefault();
 
-    public IPeerClient Blobs => _setPeers ?? _only!.Client ?? Network!.Client;
+    /// <summary>Why the disks keep the process from serving, in one line; null when they do not.</summary>
+    public abstract string? StorageFault { get; }
 
-    public IReplicationClient Pulls => _setPeers ?? (IReplicationClient?)Network?.Client
-        ?? new InProcessPeerClient(id => id == Options.Node ? _only?.Storage : null);
+    public abstract IPeerClient Blobs { get; }
+
+    public abstract IReplicationClient Pulls { get; }
 
     /// <summary>Null for a store on one disk.</summary>
-    public IMetadataClient? MetadataPeers => _setPeers ?? (IMetadataClient?)Network?.Client;
+    public abstract IMetadataClient? MetadataPeers { get; }
 
     /// <inheritdoc cref="Fence.LostKeys"/>
     public IReadOnlyList<string> LostKeys
@@ -114,35 +98,39 @@ internal sealed class LocalNodes
     /// <inheritdoc cref="MetadataCheck.HadRecords"/>
     public bool HadRecords => Fences.Exists(fence => fence.Metadata.HadRecords);
 
-    private ServerOptions Options => Process.Options;
+    protected ServerOptions Options => Process.Options;
+
+    /// <summary>The names of this process's nodes in the cluster map.</summary>
+    protected abstract IEnumerable<DataNodeId> Names { get; }
+
+    /// <summary>The folder for the access log, the jobs and the history; null while no disk serves.</summary>
+    protected abstract string? HomeFolder { get; }
 
     private List<NodeFence> Fences => [.. All.Select(node => node.Fence)];
 
     /// <summary>Locks the folders, and completes those of a set. Opens no node.</summary>
     /// <exception cref="StartupException">The folders are in use, or are no usable store.</exception>
-    public static async Task<LocalNodes> LockAsync(NodeContext process, Func<FileDisk, IDisk> layer) =>
-        process.Options.Plan.HasSet
-            ? new(process, layer, null, await RunningSet.OpenAsync(process))
-            : await OfFolderAsync(process, layer, "another ambry process", onlyReads: false);
+    public static async Task<LocalNodes> LockAsync(NodeContext process) => process.Options.Plan.HasSet
+        ? new SetNodes(process, await RunningSet.OpenAsync(process), onlyReads: false)
+        : await FolderNodes.LockAsync(process, onlyReads: false);
 
     /// <summary>Locks the folders of a stopped process, and changes nothing in them.</summary>
     /// <inheritdoc cref="LockAsync" path="/exception"/>
     public static async Task<LocalNodes> LockToReadAsync(NodeContext process) => process.Options.Plan.HasSet
-        ? new(process, disk => disk, null, await SetRestore.LockAsync(process)) { OnlyReads = true }
-        : await OfFolderAsync(process, disk => disk, "an ambry process: stop it first", onlyReads: true);
+        ? new SetNodes(process, await SetRestore.LockAsync(process), onlyReads: true)
+        : await FolderNodes.LockAsync(process, onlyReads: true);
 
     /// <summary>Reads the cluster map and the credentials for peers.</summary>
     /// <exception cref="StartupException">One of them is unusable.</exception>
     public async Task ConnectAsync(CancellationToken token)
     {
-        Maps = Process.Lifetime.Own(await OpenMapsAsync(token));
+        Maps = Process.Lifetime.Own(await OpenMapsAsync(Process.Logs.CreateLogger("Ambry.Host.ClusterMap"), token));
         Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, Maps.Live, !OnlyReads, token) : null;
         if (OnlyReads && Network is not null)
         {
-            await Network.CallBacks.RequireSilentAsync(Set?.Roster.Nodes ?? (Options.Node is { } own ? [own] : []));
+            await Network.CallBacks.RequireSilentAsync(Names);
         }
 
-        _setPeers = Set is null ? null : new SetPeers(Set, Network?.Client, Process.Time);
         bool hasS3 = Options.S3 is not null;
         Metadata = new ProcessMetadata(
             Options.MetadataStore,
@@ -157,22 +145,7 @@ internal sealed class LocalNodes
     /// <inheritdoc cref="LocalNode.OpenAsync" path="/param|/exception"/>
     public async Task OpenAsync(Func<Task> onMetadata, CancellationToken token)
     {
-        if (Set is not null)
-        {
-            await Process.Lifetime.Own(new SetSupervision(Set, this)).StartAsync(token);
-            await onMetadata();
-        }
-        else
-        {
-            LocalNode only = _only = new LocalNode(this, Process, Folder!);
-            await only.OpenAsync(onMetadata, token);
-            if (!OnlyReads)
-            {
-                await only.FollowAsync(token);
-                Maps.Use(async (_, stop) => await only.FollowAsync(stop));
-            }
-        }
-
+        await OpenNodesAsync(onMetadata, token);
         if (StorageNodes is [_, ..] nodes)
         {
             OpenFileLimit.Compare(nodes.Sum(node => node.Replicas.Count), Process.Logs.CreateLogger("Ambry.Host"));
@@ -180,7 +153,7 @@ internal sealed class LocalNodes
     }
 
     /// <summary>Opens the folder for the access log, the jobs and the history, with threads of its own.</summary>
-    public IDisk OpenHome() => Process.Lifetime.Own(new HomeDisk(() => Set is null ? Options.DataFolder : Set.Home));
+    public IDisk OpenHome() => Process.Lifetime.Own(new HomeDisk(Process.Machine.Files, () => HomeFolder));
 
     /// <summary>Records the present positions. A failure is logged: an older fence only detects less.</summary>
     public Task AdvanceFencesAsync() => Task.WhenAll(Fences.Select(fence => fence.AdvanceAsync()));
@@ -194,42 +167,12 @@ internal sealed class LocalNodes
         }
     }
 
-    private static async Task<LocalNodes> OfFolderAsync(
-        NodeContext process, Func<FileDisk, IDisk> layer, string owner, bool onlyReads)
-    {
-        FileDisk folder = LockFolder(process, owner);
-        if (await folder.TryReadAllAsync(StoreFork.FileName, ClusterMapStore.JsonBytesMax, default) is { } fork)
-        {
-            process = process.With(StoreFork.Parse(TextFile.Decode(fork)).Apply(process.Options));
-        }
-
-        return new(process, layer, folder, null) { OnlyReads = onlyReads };
-    }
-
-    private static FileDisk LockFolder(NodeContext process, string owner)
-    {
-        // Followers read the log of a Raft member, so it keeps the page cache.
-        ServerOptions options = process.Options;
-        bool isDirect = !options.CachesUploads && options.MetadataStore.Place == MetadataPlace.Local;
-        var disk = process.OpenFolder(isDirect);
-        process.Lifetime.Own(disk.TryOwn(LockFile, () => Stop(process, options.DataFolder))
-            ?? throw new StartupException($"{options.DataFolder} is held by {owner}."));
-        return disk;
-    }
-
-    private static void Stop(NodeContext process, string folder) =>
+    /// <summary>Ends a process whose folder another one has taken.</summary>
+    protected static void Stop(NodeContext process, string folder) =>
         process.Refusal.TrySetResult($"another ambry process has taken over {folder}.");
 
-    private async Task<ClusterMapStore> OpenMapsAsync(CancellationToken token)
-    {
-        ILogger logger = Process.Logs.CreateLogger("Ambry.Host.ClusterMap");
-        if (Set is not null)
-        {
-            return new ClusterMapStore(Set.WriteMapAsync, new ClusterView(Set.Layout, Options.DataCenter), logger);
-        }
+    protected abstract Task<ClusterMapStore> OpenMapsAsync(ILogger logger, CancellationToken token);
 
-        return Options.Plan.HasOwnMap
-            ? await ClusterMapStore.OpenAsync(Folder!, Options.FirstClusterMap, Options.DataCenter, logger, token)
-            : ClusterMapStore.Fixed(Folder!, await DevLayout.LoadAsync(Folder!, token), logger);
-    }
+    /// <inheritdoc cref="LocalNode.OpenAsync" path="/param|/exception"/>
+    protected abstract Task OpenNodesAsync(Func<Task> onMetadata, CancellationToken token);
 }

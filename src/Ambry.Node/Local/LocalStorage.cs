@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using Ambry.ClusterMap;
-using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node.Fences;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
 using Ambry.Server;
-using Ambry.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Ambry.Node.Local;
@@ -18,15 +16,10 @@ namespace Ambry.Node.Local;
 /// </summary>
 internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncDisposable
 {
-    /// <summary>Shorter than on a node of its own, because an idle member notices no fault of its disk.</summary>
-    private static readonly TimeSpan SetProbeInterval = TimeSpan.FromSeconds(10);
-
-    private static readonly FilterBudget Filters = new(MemoryBudget.OfProcess.IndexFilterBytes);
-
     private readonly SemaphoreSlim _following = new(1, 1);
     private readonly ServerOptions _options = node.Options;
     private readonly CancellationToken _closing = node.Lifetime.Stopping;
-    private ImmutableArray<FileDisk> _disks = [];
+    private ImmutableArray<IFolderDisk> _disks = [];
     private MountRegister? _mounts;
     private StorageLoops? _loops;
     private ClusterView? _followed;
@@ -36,25 +29,20 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
     public StorageNode? Node { get; private set; }
 
     /// <summary>Every disk that was opened, the newest last.</summary>
-    public ImmutableArray<FileDisk> Disks => _disks;
+    public ImmutableArray<IFolderDisk> Disks => _disks;
 
     /// <summary>The node only answers requests until <see cref="FollowAsync"/> starts its workers.</summary>
     public async Task<StorageNode> OpenAsync(
-        FileDisk folder, ClusterView view, ReplicaPositions positions, CancellationToken token)
+        IFolderDisk folder, ClusterView view, StorageRules rules, ReplicaPositions positions, CancellationToken token)
     {
-        _mounts = _options.Plan.HasOwnMap ? await MountRegister.OpenAsync(folder, node.Ids, token) : null;
+        _mounts = rules.Mounts;
         ILogger logger = node.Logs.CreateLogger<StorageNode>();
-        StorageNodeOptions options = ToOptions(folder, view);
-        options.Filters = Filters;
+        StorageNodeOptions options = ToOptions(rules);
+        options.Filters = node.Machine.Filters;
         options.LargeSegmentBytes = await SegmentSizes.FindLargeAsync(folder, _options, token);
-        if (_options.Plan == NodePlan.OneDisk)
-        {
-            options.SegmentBytesMax = await SegmentSizes.FindAsync(folder, _options, token);
-        }
-
         var setup = new StorageNodeSetup(view, _options.Node!.Value, options, node.Ids, node.Time, logger)
         {
-            MountPrefix = _options.Plan.HasSet ? _options.DataFolder : "",
+            MountPrefix = rules.MountPrefix,
             ReplicationMetrics = local.ReplicationMetrics,
             Meters = node.Meters,
             Activity = node.Activity,
@@ -124,42 +112,36 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
         }
     }
 
-    private StorageNodeOptions ToOptions(FileDisk folder, ClusterView view)
+    private StorageNodeOptions ToOptions(StorageRules rules)
     {
         var options = new StorageNodeOptions
         {
             DurabilityMode = _options.Durability,
-            SegmentBytesMax = _options.SegmentBytes,
+            SegmentBytesMax = rules.SegmentBytes,
             ReserveSpace = _options.ReserveSpace,
             Maintenance = _options.Storage.ToMaintenance(),
-            Disks = new DiskHealthOptions { CapacityIsUpperBound = !_options.Plan.HasOwnMap },
+            Disks = new DiskHealthOptions { CapacityIsUpperBound = rules.Mounts is null },
         };
         options.Disks.IdleProbeInterval = _options.Storage.IdleProbeInterval;
-        if (!_options.Plan.HasSet)
-        {
-            int disks = view.ReplicasOf(_options.Node!.Value).DistinctBy(replica => replica.MountPath).Count();
-            return options.Multiply((node.Memory with { Disks = disks }).Growth);
-        }
-
-        options.SegmentBytesMax = Math.Min(_options.SegmentBytes, DiskSetLayout.SegmentBytesFor(folder.TotalBytes));
-        options.Disks.ProbeInterval = SetProbeInterval;
-        return options;
+        options.Disks.ProbeInterval = rules.ProbeInterval ?? options.Disks.ProbeInterval;
+        return rules.Growth is { } growth ? options.Multiply(growth) : options;
     }
 
     /// <summary>An operator's absolute path must exist: creating it would hide a missing mount.</summary>
     private IDisk OpenDisk(string mountPath)
     {
         string path = _options.FolderOf(mountPath);
-        bool isMount = _options.Plan.HasOwnMap && Path.IsPathRooted(mountPath);
-        if ((isMount || local.OnlyReads) && !Directory.Exists(path))
+        bool isMount = _mounts is not null && Path.IsPathRooted(mountPath);
+        if ((isMount || local.OnlyReads) && !node.Machine.Files.IsFolder(path))
         {
             throw new DirectoryNotFoundException(
                 $"{path} is missing{(isMount ? ": a disk has to be mounted there" : "")}.");
         }
 
-        var disk = new FileDisk(path, MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads));
+        IFolderDisk disk =
+            node.Machine.Files.Open(path, MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads));
         ImmutableInterlocked.Update(ref _disks, disks => disks.Add(disk));
-        return local.Layer(disk);
+        return node.Machine.Layer(disk);
     }
 
     /// <summary>The mount paths that must exist on this node, with or without replicas.</summary>

@@ -10,7 +10,7 @@ namespace Ambry.Node.Local;
 
 /// <summary>Drives the upkeep of a node's folders on btrfs mirrors. One caller at a time.</summary>
 /// <param name="disks">Returns the disks of the node's stores, the newest last.</param>
-internal sealed class MirrorWorker(FileDisk folder, Func<IEnumerable<FileDisk>> disks)
+internal sealed class MirrorWorker(IFolderDisk folder, Func<IEnumerable<IFolderDisk>> disks)
 {
     /// <summary>As long as a run, so the rewrite takes about half of the disk's time.</summary>
     public static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(2)).OrUntilWork();
@@ -25,7 +25,7 @@ internal sealed class MirrorWorker(FileDisk folder, Func<IEnumerable<FileDisk>> 
     ];
 
     /// <summary>The disks on mirrors. The data folder's upkeep covers the disk inside it.</summary>
-    public IEnumerable<FileDisk> Mirrored => disks().Reverse().Prepend(folder)
+    public IEnumerable<IFolderDisk> Mirrored => disks().Reverse().Prepend(folder)
         .Where(disk => disk.Upkeep is not null
             && (folder.Upkeep is null || disk.Name != folder.Name + DevLayout.MountPath))
         .DistinctBy(disk => disk.Name);
@@ -33,7 +33,7 @@ internal sealed class MirrorWorker(FileDisk folder, Func<IEnumerable<FileDisk>> 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
         int tried = 0;
-        foreach (FileDisk disk in Mirrored)
+        foreach (IFolderDisk disk in Mirrored)
         {
             // A rewrite blocks for longer than a call of the disk may. It must end before the folder is unlocked.
             int now = await Task.Factory.StartNew(

@@ -16,7 +16,8 @@ namespace Ambry.Node.Peers;
 /// </summary>
 /// <param name="client">Dials without this check.</param>
 /// <param name="locate">Returns the present address of a node.</param>
-internal sealed partial class CallBacks(NodeContext process, TcpPeerClient client, Func<DataNodeId, DataNodeId> locate)
+internal sealed partial class CallBacks(
+    NodeContext process, IPeerConnections client, Func<DataNodeId, DataNodeId> locate)
 {
     /// <summary>Nodes that start together reach each other sooner, and log nothing.</summary>
     private static readonly TimeSpan LogAfter = TimeSpan.FromSeconds(10);

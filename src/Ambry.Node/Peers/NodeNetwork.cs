@@ -20,7 +20,7 @@ internal sealed class NodeNetwork
     private readonly PeerIdentity _identity;
     private readonly LiveClusterMap _maps;
     private readonly NetworkServices _services;
-    private readonly ConcurrentDictionary<PeerListener, bool> _listeners = new();
+    private readonly ConcurrentDictionary<IPeerListener, bool> _listeners = new();
 
     private NodeNetwork(NodeContext node, LiveClusterMap maps, PeerIdentity identity, bool listens)
     {
@@ -48,20 +48,20 @@ internal sealed class NodeNetwork
 
         // The other client logs and counts the peers that are down.
         var quiet = _services with { Logger = NullLogger.Instance, Metrics = null };
-        CallBacks = new CallBacks(
-            node, node.Lifetime.Own(new TcpPeerClient(options with { SmallConnections = 1 }, quiet)), options.Locate!);
+        IPeerConnections direct = node.Machine.Peers.Connect(options with { SmallConnections = 1 }, quiet);
+        CallBacks = new CallBacks(node, node.Lifetime.Own(direct), options.Locate!);
         if (listens && node.Options.Node is not null && node.Options.Roles is not [NodeRole.Gateway])
         {
             options = options with { MayDialAsync = CallBacks.MayDialAsync };
             node.Drive("node name", CallBacks.RunOnceAsync, CallBackInterval);
         }
 
-        Client = node.Lifetime.Own(new TcpPeerClient(options, _services));
+        Client = node.Lifetime.Own(node.Machine.Peers.Connect(options, _services));
     }
 
     public CallBacks CallBacks { get; }
 
-    public TcpPeerClient Client { get; }
+    public IPeerConnections Client { get; }
 
     public IReadOnlyList<string> Warnings =>
         PeerWarnings.Of(_node.Options, [.. _listeners.Keys.SelectMany(listener => listener.UnprovenPeers)]);
@@ -140,7 +140,8 @@ internal sealed class NodeNetwork
                 : CallBacks.TryAnswerAsync(json) ?? Auditor?.Invoke(json, token)
                     ?? Task.FromResult(new PeerReport(PeerError.Busy)),
         });
-        PeerListener listener = owner.Lifetime.Own(new PeerListener(options, blobs, metadata, _services));
+        IPeerListener listener =
+            owner.Lifetime.Own(_node.Machine.Peers.CreateListener(options, blobs, metadata, _services));
         _listeners[listener] = true;
         owner.Lifetime.Stopping.Register(() => _listeners.TryRemove(listener, out _));
         try

@@ -22,8 +22,8 @@ internal sealed class OfflineBlobs : IBlobListing, IAsyncDisposable
     private ClusterBlobListing _own = null!;
     private ClusterBlobListing _others = null!;
 
-    public OfflineBlobs(ServerOptions options) =>
-        _node = new NodeContext(options, NullLoggerFactory.Instance, _services.GetRequiredService<IMeterFactory>());
+    public OfflineBlobs(ServerOptions options, Machine machine) =>
+        _node = new(options, machine, NullLoggerFactory.Instance, _services.GetRequiredService<IMeterFactory>());
 
     public LocalNodes Local { get; private set; } = null!;
 

@@ -42,7 +42,7 @@ internal sealed class Reunion(NodeContext node, RunningSet set)
     public IReadOnlyList<string> FormerReplicas => _formerReplicas;
 
     /// <summary>Durable on return. An earlier result stays in the file.</summary>
-    public static async Task MarkAsync(FileDisk disk) =>
+    public static async Task MarkAsync(IFolderDisk disk) =>
         await WriteAsync(disk, (await ReadAsync(disk) ?? new(0, 0, [])) with { IsSearched = false });
 
     /// <exception cref="IOException">A disk failed, or the metadata store is unavailable.</exception>
@@ -72,7 +72,7 @@ internal sealed class Reunion(NodeContext node, RunningSet set)
         return 0;
     }
 
-    private static async Task<ReunionRecord?> ReadAsync(FileDisk disk)
+    private static async Task<ReunionRecord?> ReadAsync(IFolderDisk disk)
     {
         try
         {
@@ -87,7 +87,7 @@ internal sealed class Reunion(NodeContext node, RunningSet set)
         }
     }
 
-    private static Task WriteAsync(FileDisk disk, ReunionRecord record) => disk.WriteSecretAsync(
+    private static Task WriteAsync(IFolderDisk disk, ReunionRecord record) => disk.WriteSecretAsync(
         FileName, JsonSerializer.SerializeToUtf8Bytes(record, ReunionJson.Default.ReunionRecord), default).AsTask();
 
     private async Task LoadAsync()

@@ -19,7 +19,7 @@ internal static class SetRestore
     /// <exception cref="StartupException">The folders are not all those of one machine.</exception>
     public static async Task<RunningSet> LockAsync(NodeContext node)
     {
-        SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.Folders, node.Time));
+        SetFolders folders = node.Lifetime.Own(new SetFolders(node.Options.Folders, node.Machine));
         const AcceptedLoss Any = AcceptedLoss.Metadata | AcceptedLoss.Content;
         SetPlan plan = SetPlan.Make(await folders.SurveyAsync(), Any, Guid.Empty)
             ?? throw new StartupException("the folders hold no store, and so no backups.");

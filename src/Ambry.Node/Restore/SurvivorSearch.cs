@@ -13,7 +13,7 @@ namespace Ambry.Node.Restore;
 /// <param name="print">Prints a line for the operator.</param>
 internal sealed class SurvivorSearch(OfflineBlobs blobs, Func<string, Task> print) : IAsyncDisposable
 {
-    private readonly List<FileDisk> _disks = [];
+    private readonly List<IFolderDisk> _disks = [];
 
     public SurvivingReplicas Replicas { get; } = new(
         blobs.Local.Process.Options.MetadataStore.ToOptions(),
@@ -96,9 +96,9 @@ internal sealed class SurvivorSearch(OfflineBlobs blobs, Func<string, Task> prin
         }
     }
 
-    private FileDisk Open(string folder)
+    private IFolderDisk Open(string folder)
     {
-        _disks.Add(new FileDisk(folder));
+        _disks.Add(blobs.Local.Process.Machine.Open(folder));
         return _disks[^1];
     }
 }

@@ -30,8 +30,8 @@ internal sealed class ContentSalvage(LocalNodes local, bool isAlone, SalvageOutp
         // With other machines, the fence still tells a replica that it must be refilled.
         foreach (ServerOptions node in nodes.Where(_ => isAlone))
         {
-            using var folder = new FileDisk(node.DataFolder);
-            var copies = new FenceCopies(node, folder, NullLogger.Instance);
+            using IFolderDisk folder = local.Process.Machine.Open(node.DataFolder);
+            var copies = new FenceCopies(node, local.Process.Machine.Files, folder, NullLogger.Instance);
             if (await copies.ReadAsync(view, token) is { } fence)
             {
                 await copies.WriteAsync(
@@ -43,7 +43,7 @@ internal sealed class ContentSalvage(LocalNodes local, bool isAlone, SalvageOutp
 
     private async Task SalvageDiskAsync(string path, Replica[] replicas, CancellationToken token)
     {
-        if (!Directory.Exists(Path.Combine(path, FenceCopies.PartitionsFolder)))
+        if (!local.Process.Machine.Files.IsFolder(Path.Combine(path, FenceCopies.PartitionsFolder)))
         {
             string fault = $"{path} has no partitions. Mount the disk, or finish the copy.";
             await (local.Process.Options.Plan == NodePlan.OneDisk
@@ -52,7 +52,7 @@ internal sealed class ContentSalvage(LocalNodes local, bool isAlone, SalvageOutp
             return;
         }
 
-        using var disk = new FileDisk(path);
+        using IFolderDisk disk = local.Process.Machine.Open(path);
         foreach ((int done, Replica replica) in replicas.Index())
         {
             var salvage = new ReplicaSalvage(disk, local.Process.Ids, local.Process.Time)

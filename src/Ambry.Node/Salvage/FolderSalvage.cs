@@ -15,7 +15,7 @@ namespace Ambry.Node.Salvage;
 /// the metadata store as in a restore. The rules: docs/adr/0149-salvage-keeps-every-intact-record.md. It can be
 /// interrupted and repeated. Used once.
 /// </summary>
-internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
+internal sealed class FolderSalvage(ServerOptions options, Machine machine, SalvageOutput output)
 {
     private const string Metadata = ProcessMetadata.Folder;
     private const string Staging = SetRestore.Staging;
@@ -26,9 +26,9 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
     /// <exception cref="IOException">A disk failed or is full.</exception>
     /// <exception cref="StartupException">The folders are in use, or are no store.</exception>
     public Task RunAsync(CancellationToken token) =>
-        output.FollowAsync(Task.Run(() => SalvageAsync(token), token), TimeProvider.System);
+        output.FollowAsync(Task.Run(() => SalvageAsync(token), token), machine.Time);
 
-    private static async Task CommitAsync(FileDisk disk)
+    private static async Task CommitAsync(IFolderDisk disk)
     {
         await SetEpochs.SetReplicaAsideAsync(disk);
         disk.Rename(Staging, Metadata);
@@ -46,7 +46,7 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
             return;
         }
 
-        await using var blobs = new OfflineBlobs(options);
+        await using var blobs = new OfflineBlobs(options, machine);
         await blobs.LockAsync();
         output.Begin("deriving the indexes from the logs");
         await blobs.OpenAsync(token);
@@ -55,7 +55,7 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
             throw new IOException($"the salvaged content does not open: {fault}");
         }
 
-        FileDisk[] disks = [.. FoldersOf(blobs).Select(folder => new FileDisk(folder))];
+        IFolderDisk[] disks = [.. FoldersOf(blobs).Select(machine.Open)];
         try
         {
             await SalvageMetadataAsync(blobs, disks, token);
@@ -78,7 +78,7 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
     /// <summary>Returns whether these folders are the whole store.</summary>
     private async Task<bool> SalvageContentAsync(CancellationToken token)
     {
-        await using var blobs = new OfflineBlobs(options);
+        await using var blobs = new OfflineBlobs(options, machine);
         await blobs.LockAsync();
         if (blobs.Local.Folder?.FileExists(DiskLabel.FileName) == true)
         {
@@ -97,11 +97,11 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
         return isAlone;
     }
 
-    private async Task SalvageMetadataAsync(OfflineBlobs blobs, FileDisk[] disks, CancellationToken token)
+    private async Task SalvageMetadataAsync(OfflineBlobs blobs, IFolderDisk[] disks, CancellationToken token)
     {
-        FileDisk target = disks[0];
+        IFolderDisk target = disks[0];
         await ResumeAsync(target, isSet: blobs.Local.Set is not null, token);
-        FileDisk[] sources = Array.FindAll(disks, disk => disk.ListDirectories(Metadata).Count > 0);
+        IFolderDisk[] sources = Array.FindAll(disks, disk => disk.ListDirectories(Metadata).Count > 0);
         if (sources is [])
         {
             throw new IOException($"the content is salvaged, but the folder '{Metadata}' is missing or empty. Put it "
@@ -130,7 +130,7 @@ internal sealed class FolderSalvage(ServerOptions options, SalvageOutput output)
     }
 
     /// <summary>A run that stopped between the two renames of its commit has left a complete store.</summary>
-    private static async Task ResumeAsync(FileDisk disk, bool isSet, CancellationToken token)
+    private static async Task ResumeAsync(IFolderDisk disk, bool isSet, CancellationToken token)
     {
         IReadOnlyList<string> folders = disk.ListDirectories("");
         if (folders.Contains(Staging))

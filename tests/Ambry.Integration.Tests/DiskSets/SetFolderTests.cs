@@ -183,8 +183,8 @@ public sealed class SetFolderTests : IDisposable
     public async Task The_former_disk_of_a_machine_that_came_back_empty_is_refused()
     {
         await StartAsync(1, 2, 3);
-        using (var former = new SetFolders([PathOf(1), PathOf(2), PathOf(3)], TimeProvider.System))
-        using (var empty = new SetFolders([PathOf(4), PathOf(5), PathOf(6)], TimeProvider.System))
+        using (var former = new SetFolders([PathOf(1), PathOf(2), PathOf(3)], Machine.Real))
+        using (var empty = new SetFolders([PathOf(4), PathOf(5), PathOf(6)], Machine.Real))
         {
             SetPlan plan = SetPlan.Make(await former.SurveyAsync(), default, Guid.Empty)!;
             await empty.WriteSeedAsync(SetFolders.SeedOf(plan), [.. plan.Roster.Nodes]);
@@ -199,7 +199,7 @@ public sealed class SetFolderTests : IDisposable
         RunningSet before = await StartAsync(1, 2, 3);
         Array.ForEach([1, 2, 3], disk => Directory.CreateDirectory(PathOf(disk, "mapping/old")));
         Directory.CreateDirectory(PathOf(3, "built/new"));
-        using (var folder = new SetFolder(PathOf(3), TimeProvider.System))
+        using (var folder = new SetFolder(PathOf(3), Machine.Real))
         {
             DiskLabel label = (await folder.SurveyAsync(readsMap: false)).Label!;
             await SetEpochs.CommitAsync(folder, label, before.Seed with { Epoch = 7, Members = [label.Node] }, "built");
@@ -226,7 +226,7 @@ public sealed class SetFolderTests : IDisposable
         {
             DiskSet = new DiskSetOptions([.. disks.Select(disk => PathOf(disk))], parity),
         };
-        var node = new NodeContext(options, NullLoggerFactory.Instance, meters: null);
+        var node = new NodeContext(options, Machine.Real, NullLoggerFactory.Instance, meters: null);
         await using (node.Lifetime)
         {
             return await RunningSet.OpenAsync(node);

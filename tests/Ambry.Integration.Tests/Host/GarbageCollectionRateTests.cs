@@ -28,10 +28,11 @@ public sealed class GarbageCollectionRateTests : IDisposable
             SettingsLayers.ReadVariables(settings, name => name == "AMBRY_GARBAGE_COLLECTION_RATE" ? rate : null));
         var timers = new ManualTimers();
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-        var node = new NodeContext(options, NullLoggerFactory.Instance, services.GetRequiredService<IMeterFactory>())
-        {
-            Time = timers,
-        };
+        var node = new NodeContext(
+            options,
+            Machine.Real with { Time = timers },
+            NullLoggerFactory.Instance,
+            services.GetRequiredService<IMeterFactory>());
         using var disk = new FileDisk(_folder);
         await using var lifetime = node.Lifetime;
         var metadata = new ProcessMetadata(

@@ -13,7 +13,8 @@ public sealed class MasterKeyDeletionTests
     [Fact]
     public async Task A_due_deletion_waits_until_the_site_may_expire()
     {
-        var node = new NodeContext(DevDefaults.For(Path.GetTempPath(), _ => { }), NullLoggerFactory.Instance, null);
+        var node = new NodeContext(
+            DevDefaults.For(Path.GetTempPath(), _ => { }), Machine.Real, NullLoggerFactory.Instance, null);
         await using var store = InMemoryMetadataStore.Create(new MetadataOptions());
         var kms = new NodeKms(node, store, new SecretSeal(KeyRing.Parse(new('a', 64)), isAlone: true), vault: null);
         await kms.Administration.CreateAsync("old", null, default);

@@ -103,6 +103,7 @@ public sealed class OnlyCopyTransportTests
         string[] folders = [$"{root}/1", $"{root}/2", $"{root}/3"];
         var node = new NodeContext(
             DevDefaults.For(folders[0]) with { DiskSet = new DiskSetOptions(folders, null) },
+            Machine.Real,
             NullLoggerFactory.Instance,
             meters: null);
         try

@@ -5,6 +5,7 @@ using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node;
 using Ambry.Node.Cluster;
 using Ambry.Node.Salvage;
 using Ambry.Objects;
@@ -109,7 +110,8 @@ internal sealed class CopiedStore : IAsyncDisposable
     public Task SalvageAsync(CancellationToken token = default)
     {
         Lines.Clear();
-        return new FolderSalvage(OptionsOf(To), new SalvageOutput(PrintAsync, PrintAsync)).RunAsync(token);
+        return new FolderSalvage(OptionsOf(To), Machine.Real, new SalvageOutput(PrintAsync, PrintAsync))
+            .RunAsync(token);
 
         Task PrintAsync(string line)
         {

@@ -6,6 +6,7 @@ using Ambry.Admin.Metrics;
 using Ambry.Configuration;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
+using Ambry.Node;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -88,7 +89,8 @@ internal sealed class TestNode(ServerOptions options) : IAsyncDisposable
         // The node's loops must not run on the few threads of the test framework.
         await Task.Run(async () =>
         {
-            _node = await ServerNode.OpenAsync(options with { AcceptedLoss = accepted }, d => d, logs, Meters, default);
+            _node = await ServerNode.OpenAsync(
+                options with { AcceptedLoss = accepted }, Machine.Real, logs, Meters, default);
             if (PlansLayout)
             {
                 MetricsText metrics = SharedMetrics ?? (_metrics = new MetricsText());

@@ -7,6 +7,7 @@ using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Host.Minio;
 using Ambry.Host.Serving;
+using Ambry.Node;
 using Ambry.Node.Cluster;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -28,7 +29,8 @@ public sealed class MetricsTokenTests : IDisposable
             SegmentBytes = DevLayout.SegmentBytesMin,
             Variables = name => name is "AMBRY_ACCESS_KEY" or "AMBRY_SECRET_KEY" ? "first-key" : null,
         };
-        await using var node = await ServerNode.OpenAsync(options, raw => raw, new NullLoggerFactory(), null, default);
+        await using var node =
+            await ServerNode.OpenAsync(options, Machine.Real, new NullLoggerFactory(), null, default);
         using var metrics = new MetricsText();
         var view = new ProcessView(new ReadinessState(), metrics, TimeProvider.System);
         var logs = NullLoggerFactory.Instance;

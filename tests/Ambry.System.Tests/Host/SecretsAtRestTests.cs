@@ -10,6 +10,7 @@ using Ambry.Identity.Secrets;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
+using Ambry.Node;
 using Ambry.Node.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -92,7 +93,11 @@ public sealed class SecretsAtRestTests : IDisposable
     }
 
     private Task<ServerNode> OpenAsync() => ServerNode.OpenAsync(
-        DevDefaults.For(Data) with { SegmentBytes = 8L << 20 }, d => d, NullLoggerFactory.Instance, null, default);
+        DevDefaults.For(Data) with { SegmentBytes = 8L << 20 },
+        Machine.Real,
+        NullLoggerFactory.Instance,
+        null,
+        default);
 
     private static async Task<string> MakeKeyAsync(HttpClient http, string path, string body)
     {

@@ -67,7 +67,7 @@ public sealed class ServiceManagerTests : IDisposable
 
         await ServiceManager.ExtendWhileReadingAsync(OpenAsync, _ => $"@{_folder}", time, NullLogger.Instance);
 
-        async Task<bool> OpenAsync(Func<FileDisk, FileDisk> watch)
+        async Task<bool> OpenAsync(Func<IFolderDisk, IFolderDisk> watch)
         {
             using IDiskFile file = watch(disk).Open("read", create: true);
             time.Advance(TimeSpan.FromMinutes(5));

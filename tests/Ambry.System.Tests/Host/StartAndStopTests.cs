@@ -3,6 +3,7 @@ using Ambry.Host;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 using Ambry.Integration.Tests.Support;
+using Ambry.Node;
 using Ambry.Node.Cluster;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -44,7 +45,7 @@ public sealed class StartAndStopTests
         {
             var spoilt = await SpoilAsync(folder);
             Task<ServerNode> OpenAsync() =>
-                ServerNode.OpenAsync(DevDefaults.For(folder), disk => disk, NullLoggerFactory.Instance, null, default);
+                ServerNode.OpenAsync(DevDefaults.For(folder), Machine.Real, NullLoggerFactory.Instance, null, default);
             var fault = await Should.ThrowAsync<StartupException>(OpenAsync);
             fault.InnerException.ShouldBeOfType<InvalidDataException>();
 

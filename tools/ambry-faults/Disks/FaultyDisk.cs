@@ -6,7 +6,7 @@ namespace Ambry.Faults.Disks;
 /// A real disk that a switch makes slow, full or unreadable. A full disk still overwrites allocated space, as ext4 and
 /// XFS do. Thread safe; owns the disk.
 /// </summary>
-internal sealed class FaultyDisk(FileDisk disk, DiskSwitch state) : IDisk, IDisposable
+internal sealed class FaultyDisk(IFolderDisk disk, DiskSwitch state) : IDisk, IDisposable
 {
     public string Name => disk.Name;
 

@@ -1,0 +1,38 @@
+#pragma warning disable RS0030 // The real file system. A look at it must create nothing, and a FileDisk creates its folder.
+namespace Ambry.Disks;
+
+/// <summary>The file system of the operating system. Stateless.</summary>
+public sealed class SystemFiles : IFileSystem
+{
+    public static readonly SystemFiles Instance = new();
+
+    private SystemFiles()
+    {
+    }
+
+    public IFolderDisk Open(string folder, FileDiskOptions options) => new FileDisk(folder, options);
+
+    public bool IsFolder(string path) => Directory.Exists(path);
+
+    public bool IsFile(string path) => File.Exists(path);
+
+    public IEnumerable<string> List(string folder) =>
+        Directory.EnumerateFileSystemEntries(folder).Select(entry => Path.GetFileName(entry));
+
+    public byte[] Read(string path, int bytesMax) => new FileInfo(path).Length > bytesMax
+        ? throw new IOException($"{Path.GetFileName(path)} has more than {bytesMax} bytes")
+        : File.ReadAllBytes(path);
+
+    public DateTime WrittenAt(string path) => File.GetLastWriteTimeUtc(path);
+
+    public VolumeSpace Measure(string folder) => VolumeSpace.Of(folder);
+
+    public bool IsMountPoint(string folder) => FileSystems.IsMountPoint(folder);
+
+    public bool IsOnRoot(string folder) => FileSystems.IsOnRoot(folder);
+
+    public string? FindUnmounted(string folder) => FileSystems.FindUnmounted(folder);
+
+    public Task<T> StartBlockingAsync<T>(Func<Task<T>> calls) => Task.Factory
+        .StartNew(calls, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+}
