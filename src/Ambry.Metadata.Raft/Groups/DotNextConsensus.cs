@@ -61,8 +61,12 @@ internal sealed class DotNextConsensus : IConsensus
 
     public ValueTask ForceReplicationAsync(CancellationToken token) => _cluster.ForceReplicationAsync(token);
 
-    /// <summary>Resigns only locally: the library's remote call would deadlock if addressed to this member.</summary>
-    public ValueTask<bool> ResignAsync(CancellationToken token) => ((ICluster)_cluster).ResignAsync(token);
+    /// <summary>
+    /// Resigns only locally. A member's remote call would deadlock if addressed to itself, and on a follower the
+    /// library's call would make the leader resign.
+    /// </summary>
+    public ValueTask<bool> ResignAsync(CancellationToken token) =>
+        IsLeader ? ((ICluster)_cluster).ResignAsync(token) : new(false);
 
     public ValueTask<bool> SetStandbyAsync(bool isStandby, CancellationToken token) =>
         isStandby ? _cluster.EnableStandbyModeAsync(token) : _cluster.RevertToNormalModeAsync(token);
