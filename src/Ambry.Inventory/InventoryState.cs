@@ -30,23 +30,6 @@ public sealed record InventoryState
 
     internal static string NameOf(BucketRecord bucket, string setting) => $"{Prefix}{bucket.Id.Value}/{setting}";
 
-    /// <summary>An absent or unreadable setting makes a report due, which is always safe.</summary>
-    internal static InventoryState Read(Setting? setting)
-    {
-        try
-        {
-            return setting is null
-                ? new()
-                : JsonSerializer.Deserialize(setting.Value.Span, InventoryJson.Default.InventoryState) ?? new();
-        }
-        catch (JsonException)
-        {
-            return new();
-        }
-    }
-
-    internal byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, InventoryJson.Default.InventoryState);
-
     /// <param name="day">Shorter than 24 hours only on test systems.</param>
     internal bool IsDue(InventoryConfiguration inventory, DateTimeOffset now, TimeSpan day)
     {

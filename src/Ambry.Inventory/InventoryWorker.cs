@@ -2,6 +2,7 @@ using Ambry.Gateway.Inventory;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Lifecycle;
+using Ambry.Objects.Passes;
 using Ambry.Protocol;
 using Ambry.S3.Errors;
 using Microsoft.Extensions.Logging;
@@ -43,15 +44,15 @@ public sealed class InventoryWorker(
         var all = new List<(InventoryConfiguration, InventoryState)>();
         foreach (var inventory in await reports.ListAsync(bucket, token))
         {
-            all.Add((inventory, InventoryState.Read(await Settings.FindAsync(NameOf(bucket, inventory), token))));
+            all.Add((inventory, await SettingOf(bucket, inventory).ReadAsync(token)));
         }
 
         return all;
     }
 
     /// <summary>Makes a report due, also of a disabled inventory.</summary>
-    public Task RequestAsync(BucketRecord bucket, InventoryConfiguration inventory, CancellationToken token) =>
-        UpdateAsync(NameOf(bucket, inventory), state => state with { Request = services.Ids.NextId() }, token);
+    public async Task RequestAsync(BucketRecord bucket, InventoryConfiguration inventory, CancellationToken token) =>
+        await SettingOf(bucket, inventory).ChangeAsync(state => state with { Request = services.Ids.NextId() }, token);
 
     /// <summary>Returns the number of attempts.</summary>
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
@@ -85,6 +86,10 @@ public sealed class InventoryWorker(
     private static string NameOf(BucketRecord bucket, InventoryConfiguration inventory) =>
         InventoryState.NameOf(bucket, InventoryConfiguration.SettingOf(inventory.Id));
 
+    /// <summary>An absent or unreadable setting makes a report due, which is always safe.</summary>
+    private PassSetting<InventoryState> SettingOf(BucketRecord bucket, InventoryConfiguration inventory) =>
+        new(Settings, NameOf(bucket, inventory), InventoryJson.Default.InventoryState, stored => stored ?? new());
+
     /// <summary>Also removes the states of deleted inventories.</summary>
     private async Task<Dictionary<string, Setting>> ReadStatesAsync(List<BucketRecord> sources, CancellationToken token)
     {
@@ -105,10 +110,12 @@ public sealed class InventoryWorker(
         int attempts = 0;
         foreach (var inventory in await reports.ListAsync(bucket, token))
         {
-            var state = InventoryState.Read(states.GetValueOrDefault(NameOf(bucket, inventory)));
+            var setting = SettingOf(bucket, inventory);
+            var state = setting.Decode(states.GetValueOrDefault(NameOf(bucket, inventory)));
             if (state.IsDue(inventory, services.Time.GetUtcNow(), services.Day)
                 && await FindObstacleAsync(bucket, token) is null
-                && await _lease.TryRunAsync(stop => AttemptAsync(bucket.Ref, inventory.Id, stop), token))
+                && await new Pass<InventoryState>(_lease, setting).RunAsync(
+                    (pass, stop) => AttemptAsync(bucket.Ref, inventory.Id, pass, stop), token) == LeaseOutcome.Done)
             {
                 attempts++;
             }
@@ -118,11 +125,12 @@ public sealed class InventoryWorker(
     }
 
     /// <summary>Reads everything again, because another gateway may have held the lease meanwhile.</summary>
-    private async ValueTask AttemptAsync(BucketRef source, string id, CancellationToken token)
+    private async ValueTask AttemptAsync(
+        BucketRef source, string id, Pass<InventoryState> pass, CancellationToken token)
     {
-        var now = services.Time.GetUtcNow();
+        var (before, now) = (pass.State, services.Time.GetUtcNow());
         if (await Metadata.FindBucketAsync(source.Name, token) is not { } bucket || !source.Means(bucket)
-            || (await ListAsync(bucket, token)).Find(one => one.Inventory.Id == id) is not ({ } inventory, var before)
+            || (await reports.ListAsync(bucket, token)).Find(one => one.Id == id) is not { } inventory
             || !before.IsDue(inventory, now, services.Day))
         {
             return;
@@ -131,7 +139,7 @@ public sealed class InventoryWorker(
         var after = before with { Digest = inventory.Digest, Failure = null, Unfinished = null };
         try
         {
-            after = after with { Report = await WriteAsync(bucket, inventory, before, now, token) };
+            after = after with { Report = await WriteAsync(bucket, inventory, pass, now, token) };
         }
         catch (Exception fault) when (!token.IsCancellationRequested)
         {
@@ -145,19 +153,18 @@ public sealed class InventoryWorker(
             }
         }
 
-        await UpdateAsync(
-            NameOf(bucket, inventory),
-            present => after with { Request = present.Request == before.Request ? null : present.Request },
-            token);
+        await pass.SaveAsync(
+            present => after with { Request = present.Request == before.Request ? null : present.Request });
     }
 
     private async Task<WrittenReport> WriteAsync(
         BucketRecord bucket,
         InventoryConfiguration inventory,
-        InventoryState state,
+        Pass<InventoryState> pass,
         DateTimeOffset now,
         CancellationToken token)
     {
+        InventoryState state = pass.State;
         var from = state.Unfinished is { Position.Files: not null } begun
             && (begun.Digest, begun.Request) == (inventory.Digest, state.Request)
             && await reports.CanContinueAsync(bucket, inventory, begun.Position, token)
@@ -173,17 +180,8 @@ public sealed class InventoryWorker(
             {
                 kept = at.Files.Count;
                 var unfinished = new UnfinishedReport(inventory.Digest, state.Request, at);
-                await UpdateAsync(NameOf(bucket, inventory), last => last with { Unfinished = unfinished }, token);
+                await pass.SaveAsync(last => last with { Unfinished = unfinished });
             }
-        }
-    }
-
-    private async Task UpdateAsync(string name, Func<InventoryState, InventoryState> change, CancellationToken token)
-    {
-        var error = await Settings.UpdateAsync(name, stored => change(InventoryState.Read(stored)).ToBytes(), token);
-        if (error != MetadataError.None)
-        {
-            throw new IOException($"The state of an inventory cannot be stored: {error}.");
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
 using Ambry.Objects.Losses;
+using Ambry.Objects.Passes;
 using Ambry.Objects.Undo;
 
 namespace Ambry.Objects;

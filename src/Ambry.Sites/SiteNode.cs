@@ -29,7 +29,7 @@ public sealed class SiteNode : IAsyncDisposable
     private readonly PeerGreetings _greetings;
     private readonly HashSet<SiteClient> _skewed = [];
     private readonly CancellationTokenSource _stop = new();
-    private Task<bool> _working = Task.FromResult(false);
+    private Task _working = Task.CompletedTask;
     private volatile SiteWorker? _worker;
     private volatile Finding? _caughtUp;
     private (long At, SiteReport Report)? _reported;
@@ -135,7 +135,7 @@ public sealed class SiteNode : IAsyncDisposable
         if (_working.IsCompleted)
         {
             string? lost = _working.Exception?.GetBaseException().Message;
-            _working = _lease.TryRunAsync(WorkAsync, CancellationToken.None).AsTask();
+            _working = _lease.RunAsync(WorkAsync, CancellationToken.None).AsTask();
             Fail(lost);
         }
 

@@ -1,6 +1,7 @@
 using Ambry.Import;
 using Ambry.Import.Drives;
 using Ambry.Import.Sources;
+using Ambry.Objects;
 using Ambry.Protocol;
 using Ambry.S3.Client;
 
@@ -123,7 +124,7 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
         {
             await node.Maintenance!.Backups!.TakeAsync(token);
         }
-        catch (IOException fault)
+        catch (Exception fault) when (fault is IOException or LeaseLostException)
         {
             // A full disk gets its room only from this job.
             report.Note($"the metadata could not be backed up: {fault.Message}");

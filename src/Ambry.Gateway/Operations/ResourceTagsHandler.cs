@@ -74,7 +74,7 @@ internal sealed class ResourceTagsHandler(
             {
                 await WriteAsync(CancellationToken.None);
             }
-            else if (!await lease.TryRunAsync(WriteAsync, CancellationToken.None))
+            else if (await lease.RunAsync(WriteAsync, CancellationToken.None) != LeaseOutcome.Done)
             {
                 throw new S3Exception(S3Errors.SlowDown, "Another gateway is changing tags. Please try again.");
             }

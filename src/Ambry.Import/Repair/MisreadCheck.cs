@@ -39,7 +39,7 @@ internal sealed class MisreadCheck(ImportServices services)
     public async Task<(MisreadScope Scope, MisreadState State)?> RefreshAsync(CancellationToken token)
     {
         MisreadScope? scope = await MisreadScope.FindAsync(services, token);
-        MisreadState? state = scope is null ? null : await MisreadState.ReadAsync(services, scope, token);
+        MisreadState? state = scope is null ? null : await MisreadState.SettingOf(services, scope).ReadAsync(token);
         bool isClear = state?.IsClear() != false;
         (_scope, _isClear) = (scope, isClear);
         services.Metrics.PublishMisread(state?.Wrong ?? 0);

@@ -4,6 +4,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.Undo;
 using Ambry.Objects;
+using Ambry.Objects.Passes;
 using Ambry.S3.Errors;
 
 namespace Ambry.Import.Repair;
@@ -12,17 +13,15 @@ namespace Ambry.Import.Repair;
 /// One walk over all versions, which repairs the misread ones and records the rest. It needs no position, because a
 /// repaired version costs the next walk one look-up. Used once.
 /// </summary>
-internal sealed class MisreadPass(ImportServices services, MisreadScope scope, MisreadState last, VersionRepair repair)
+internal sealed class MisreadPass(
+    ImportServices services, MisreadScope scope, Pass<MisreadState> pass, VersionRepair repair)
 {
     private const int Parallel = 4;
 
     /// <summary>Half of the findings that a status can have.</summary>
     private const int NamesMax = 100;
 
-    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(5);
-
-    private MisreadState _state = new(scope.Id) { Repaired = last.Repaired };
-    private long _savedAt = services.Time.GetTimestamp();
+    private MisreadState _state = new(scope.Id) { Repaired = pass.State.Repaired };
 
     private MisreadCheck Check => services.Misreads;
 
@@ -34,7 +33,7 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
             var versions = services.Metadata.WalkVersionsAsync(bucket, VersionWalk.All, token)
                 .Where(item => MisreadCheck.MayBeImported(item.Version!))
                 .Select(item => new StoredContent(services, bucket, new ObjectKey(item.Key), item.Version!));
-            await OrderedWork.RunAsync(versions, Parallel, RepairAsync, result => CountAsync(result, token), token);
+            await OrderedWork.RunAsync(versions, Parallel, RepairAsync, CountAsync, token);
         }
 
         // Undo comes last, so that it has the versions that were deleted or restored during the walk.
@@ -46,7 +45,7 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
             await marks.SetAsync(DriveMarks.Misread, token);
         }
 
-        await SaveAsync(token);
+        await pass.SaveAsync(_ => _state);
     }
 
     private async Task<Result> RepairAsync(StoredContent listed, CancellationToken token)
@@ -86,7 +85,7 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
         }
     }
 
-    private async Task CountAsync(Result result, CancellationToken token)
+    private async Task CountAsync(Result result)
     {
         _state = _state with { Checked = _state.Checked + 1, Repaired = _state.Repaired + (result.IsRepaired ? 1 : 0) };
         if (result.IsRepaired)
@@ -104,9 +103,9 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
             };
         }
 
-        if (!last.HasEnded && services.Time.GetElapsedTime(_savedAt) >= ProgressPeriod)
+        if (!pass.State.HasEnded)
         {
-            await SaveAsync(token);
+            await pass.ReachAsync(_ => _state);
         }
     }
 
@@ -131,16 +130,6 @@ internal sealed class MisreadPass(ImportServices services, MisreadScope scope, M
         {
             // Unknown keeps the guard on, and the next pass looks again.
             return true;
-        }
-    }
-
-    private async Task SaveAsync(CancellationToken token)
-    {
-        _savedAt = services.Time.GetTimestamp();
-        byte[] value = _state.Encode();
-        if (!value.SequenceEqual(last.Encode()))
-        {
-            (await services.Metadata.Settings.PutAsync(MisreadState.Name, value, null, token)).Error.Require();
         }
     }
 

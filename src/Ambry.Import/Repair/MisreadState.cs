@@ -1,4 +1,5 @@
-using System.Text.Json;
+using System.Text.Json.Serialization;
+using Ambry.Objects.Passes;
 
 namespace Ambry.Import.Repair;
 
@@ -28,17 +29,15 @@ internal sealed record MisreadState(string Scope)
     /// <summary>Whether undo can bring back wrong content.</summary>
     public bool HasWrongTrash { get; init; }
 
-    public static async Task<MisreadState> ReadAsync(
-        ImportServices services, MisreadScope scope, CancellationToken token)
-    {
-        MisreadState? stored = await services.Metadata.Settings.FindAsync(Name, token) is { } setting
-            ? JsonSerializer.Deserialize<MisreadState>(setting.Value.Span)
-            : null;
-        return stored?.Scope == scope.Id ? stored : new MisreadState(scope.Id) { Repaired = stored?.Repaired ?? 0 };
-    }
+    public static PassSetting<MisreadState> SettingOf(ImportServices services, MisreadScope scope) => new(
+        services.Metadata.Settings,
+        Name,
+        MisreadJson.Default.MisreadState,
+        stored => stored?.Scope == scope.Id ? stored : new(scope.Id) { Repaired = stored?.Repaired ?? 0 });
 
     /// <summary>Whether no read can meet wrong content any more.</summary>
     public bool IsClear() => HasEnded && Wrong == 0 && !HasWrongTrash;
-
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 }
+
+[JsonSerializable(typeof(MisreadState))]
+internal sealed partial class MisreadJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using Ambry.Objects;
+using Ambry.Objects.Passes;
 using Ambry.Protocol;
 
 namespace Ambry.Import.Repair;
@@ -36,9 +37,10 @@ internal sealed class MisreadWorker(ImportServices services, bool isShared)
             return 0;
         }
 
-        var pass = new MisreadPass(services, scope, last, new VersionRepair(services, scope, _unordered));
+        var repair = new VersionRepair(services, scope, _unordered);
         bool isRepeated = _hasPassed;
-        if (await _lease.TryRunAsync(pass.RunAsync, token))
+        if (await new Pass<MisreadState>(_lease, MisreadState.SettingOf(services, scope)).RunAsync(
+            (pass, stop) => new MisreadPass(services, scope, pass, repair).RunAsync(stop), token) == LeaseOutcome.Done)
         {
             _hasPassed = true;
             services.Misreads.OnPassed(hints);

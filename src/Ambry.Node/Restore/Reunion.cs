@@ -66,7 +66,7 @@ internal sealed class Reunion(NodeContext node, RunningSet set)
                 NeedsMasterKey = fields => Envelope.Of(fields)?.KeyName is not (null or "" or IKeyService.DefaultKey),
             };
             await new WorkLease(store.Settings, "mapping/reunion", _owner, node.Time, node.Options.SharesMetadata)
-                .TryRunAsync(stop => SearchAsync(search, stop), token);
+                .RunAsync(stop => SearchAsync(search, stop), token);
         }
 
         return 0;

@@ -65,9 +65,9 @@ public sealed class BackupWorker
             var catalog = Publish(await _catalogs.ReadAsync(token));
             isDue = !IsPausing()
                 && (catalog.IsDue(Now, _services.Interval) || catalog.Lacks(await DigestMasterKeysAsync(token)));
-            if (isDue)
+            if (isDue && await _lease.RunAsync(TakeIfDueAsync, token) == LeaseOutcome.Lost)
             {
-                await _lease.TryRunAsync(TakeIfDueAsync, token);
+                OnFailed(LeaseLostException.Text);
             }
         }
         catch (IOException fault)
@@ -77,9 +77,7 @@ public sealed class BackupWorker
             // The metadata store logs its own outages.
             if (isDue)
             {
-                _failedAt = _services.Time.GetTimestamp();
-                _services.Metrics?.Ran("failed");
-                Log.BackupFailed(_services.Logger, fault.Message);
+                OnFailed(fault.Message);
             }
         }
 
@@ -88,17 +86,23 @@ public sealed class BackupWorker
 
     /// <summary>Takes a backup now, even of an unchanged or empty store.</summary>
     /// <exception cref="IOException">The backup failed, or another one is running.</exception>
+    /// <exception cref="LeaseLostException">Another process has begun a backup meanwhile.</exception>
     public async ValueTask<StoredBackup> TakeAsync(CancellationToken token)
     {
         StoredBackup? taken = null;
-        await RunAloneAsync(
+        var outcome = await _lease.RunAsync(
             async stop =>
             {
                 await TidyAsync(await _catalogs.ReadAsync(stop), stop);
                 taken = await WriteAsync(isEarly: false, stop);
             },
             token);
-        return taken!;
+        return outcome switch
+        {
+            LeaseOutcome.Done => taken!,
+            LeaseOutcome.Busy => throw new IOException("Another backup is being taken. Try again when it has ended."),
+            _ => throw new LeaseLostException(),
+        };
     }
 
     /// <summary>Deletes a backup of this or an earlier store. Returns false if there is no such backup.</summary>
@@ -134,12 +138,11 @@ public sealed class BackupWorker
     private bool IsPausing() => _failedAt is { } at
         && _services.Time.GetElapsedTime(at).TotalSeconds < Math.Min(60, _services.Interval.TotalSeconds);
 
-    private async ValueTask RunAloneAsync(Func<CancellationToken, ValueTask> work, CancellationToken token)
+    private void OnFailed(string cause)
     {
-        if (!await _lease.TryRunAsync(work, token))
-        {
-            throw new IOException("Another backup is being taken. Try again when it has ended.");
-        }
+        _failedAt = _services.Time.GetTimestamp();
+        _services.Metrics?.Ran("failed");
+        Log.BackupFailed(_services.Logger, cause);
     }
 
     private BackupCatalog Publish(BackupCatalog catalog)
@@ -265,7 +268,7 @@ public sealed class BackupWorker
         await _cleanup.DeleteExpiredAsync(Publish(catalog), token);
         if (!catalog.Backups.Contains(backup))
         {
-            throw new IOException("Another process took over the work.");
+            throw new LeaseLostException();
         }
 
         _services.Metrics?.Ran("taken");

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Ambry.Metadata;
+using Ambry.Objects.Passes;
 using Ambry.Protocol;
 using Ambry.Router;
 using Microsoft.Extensions.Logging;
@@ -24,8 +24,6 @@ public sealed class GarbageScanWorker(
 
     /// <summary>A very long retention must not end the collection of garbage.</summary>
     private static readonly TimeSpan UndoWaitMax = TimeSpan.FromDays(90);
-
-    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5);
 
     private readonly WorkLease _lease =
         new(metadata.Settings, SettingName + "/lease", schedule.Worker, time, schedule.IsShared);
@@ -59,11 +57,11 @@ public sealed class GarbageScanWorker(
         bool isDue = false;
         try
         {
-            bool hasPass = await FindDueAsync(token) is not null;
-            isDue = await IsClockRightAsync(isNeeded: hasPass, token) && hasPass;
-            if (isDue)
+            var pass = await FindDueAsync(token);
+            isDue = await IsClockRightAsync(isNeeded: pass is not null, token) && pass is not null;
+            if (isDue && await pass!.RunAsync(ScanAsync, token) == LeaseOutcome.Lost)
             {
-                await _lease.TryRunAsync(RunPassAsync, token);
+                Log.ScanInterrupted(logger, LeaseLostException.Text);
             }
         }
         catch (IOException fault)
@@ -98,28 +96,42 @@ public sealed class GarbageScanWorker(
         return agrees;
     }
 
-    private async ValueTask<GarbageScanPass?> FindDueAsync(CancellationToken token)
+    private async ValueTask RequireRightClockAsync(CancellationToken token)
     {
-        var now = time.GetUtcNow();
-        var provenance = await StoreProvenance.ReadAsync(metadata, now, token);
-        var stored = await metadata.Settings.FindAsync(SettingName, token);
-        var pass = WorkJson.TryRead(stored?.Value, WorkJson.Default.GarbageScanPass)
-            ?? new GarbageScanPass(provenance.MarkedAt, null);
-        Volatile.Write(ref _finishedAtTicks, pass.FinishedAt.UtcTicks);
-
-        // A time far in the future comes from a wrong clock.
-        return pass.Position is not null || (now - pass.FinishedAt).Duration() >= schedule.Interval ? pass : null;
+        if (!await IsClockRightAsync(isNeeded: true, token))
+        {
+            throw new IOException("A gateway's clock has changed.");
+        }
     }
 
-    private async ValueTask RunPassAsync(CancellationToken token)
+    private async ValueTask<Pass<GarbageScanPass>?> FindDueAsync(CancellationToken token)
     {
-        // Another gateway may have finished it before this one got the lease.
-        if (await FindDueAsync(token) is not { } pass)
+        var markedAt = (await StoreProvenance.ReadAsync(metadata, time.GetUtcNow(), token)).MarkedAt;
+        var setting = new PassSetting<GarbageScanPass>(
+            metadata.Settings, SettingName, WorkJson.Default.GarbageScanPass, stored => stored ?? new(markedAt, null));
+        return IsDue(Publish(await setting.ReadAsync(token)))
+            ? new(_lease, setting) { Check = RequireRightClockAsync }
+            : null;
+    }
+
+    /// <summary>A time far in the future comes from a wrong clock.</summary>
+    private bool IsDue(GarbageScanPass state) =>
+        state.Position is not null || (time.GetUtcNow() - state.FinishedAt).Duration() >= schedule.Interval;
+
+    private GarbageScanPass Publish(GarbageScanPass state)
+    {
+        Volatile.Write(ref _finishedAtTicks, state.FinishedAt.UtcTicks);
+        return state;
+    }
+
+    private async ValueTask ScanAsync(Pass<GarbageScanPass> pass, CancellationToken token)
+    {
+        GarbageScanPass begun = Publish(pass.State);
+        if (!IsDue(begun))
         {
             return;
         }
 
-        long savedAt = time.GetTimestamp();
         var options = new GarbageScanOptions
         {
             IsDryRun = false,
@@ -137,52 +149,21 @@ public sealed class GarbageScanWorker(
             options.MinAge += longest < UndoWaitMax ? longest : UndoWaitMax;
         }
 
-        ScanPosition[] resumed = pass.Position is { } first ? [first, .. pass.Others ?? []] : [];
+        ScanPosition[] resumed = begun.Position is { } first ? [first, .. begun.Others ?? []] : [];
         var progress = new GarbageScanProgress(resumed.Select(position => position.ToListPosition()))
         {
-            FirstPartition = new PartitionId(pass.From ?? pass.Position?.Partition ?? 0),
-        };
-        var (gate, saving) = (new Lock(), Task.CompletedTask);
-        progress.Checkpoint = async (_, stop) =>
-        {
-            // All partitions wait for the one check, so that none deletes on without the lease or a right clock.
-            lock (gate)
-            {
-                bool isDue = saving.IsCompletedSuccessfully && time.GetElapsedTime(savedAt) >= SavePeriod;
-                saving = isDue ? SaveAndCheckAsync(stop) : saving;
-            }
-
-            await saving;
+            FirstPartition = new PartitionId(begun.From ?? begun.Position?.Partition ?? 0),
         };
 
-        async Task SaveAndCheckAsync(CancellationToken stop)
-        {
-            await SaveAsync(pass.At(progress), stop);
-            savedAt = time.GetTimestamp();
-            if (!await IsClockRightAsync(isNeeded: true, stop))
-            {
-                throw new IOException("A gateway's clock has changed.");
-            }
-        }
-
+        // All partitions wait for the one save, so that none deletes on without the lease or a right clock.
+        progress.Checkpoint = (_, _) => new(pass.ReachAsync(state => state.At(progress)));
         var report = await scan.RunAsync(options, progress, token);
-        await SaveAsync(new GarbageScanPass(time.GetUtcNow(), null), token);
+        await pass.SaveAsync(_ => new GarbageScanPass(time.GetUtcNow(), null));
+        Publish(pass.State);
         if (report.Of(GarbageScanResult.Withheld) is { Blobs: > 0 } withheld)
         {
             Log.GarbageWithheld(logger, withheld.Blobs, withheld.Bytes);
         }
-    }
-
-    private async ValueTask SaveAsync(GarbageScanPass pass, CancellationToken token)
-    {
-        byte[] value = JsonSerializer.SerializeToUtf8Bytes(pass, WorkJson.Default.GarbageScanPass);
-        var put = await metadata.Settings.PutAsync(SettingName, value, expectedVersion: null, token);
-        if (put.Error != MetadataError.None)
-        {
-            throw new IOException($"The position cannot be stored: {put.Error}.");
-        }
-
-        Volatile.Write(ref _finishedAtTicks, pass.FinishedAt.UtcTicks);
     }
 }
 

@@ -33,21 +33,8 @@ public sealed record LifecycleProgress(
     public static string NameOf(BucketRecord bucket) => $"{Prefix}{bucket.Id.Value}";
 
     /// <summary>Null if the setting is absent or unreadable. A new pass then starts, which is always safe.</summary>
-    public static LifecycleProgress? Read(Setting? setting)
-    {
-        try
-        {
-            return setting is null
-                ? null
-                : JsonSerializer.Deserialize(setting.Value.Span, LifecycleJson.Default.LifecycleProgress);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    internal byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LifecycleJson.Default.LifecycleProgress);
+    public static LifecycleProgress? Read(Setting? setting) =>
+        WorkJson.TryRead(setting?.Value, LifecycleJson.Default.LifecycleProgress);
 
     internal LifecycleProgress WithDue(DateTimeOffset at) => at < FirstDueAt ? this with { FirstDueAt = at } : this;
 

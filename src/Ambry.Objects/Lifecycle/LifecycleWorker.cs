@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Ambry.Metadata;
+using Ambry.Objects.Passes;
 using Ambry.Protocol;
 
 namespace Ambry.Objects.Lifecycle;
@@ -30,6 +31,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
     // The buckets whose uploads were aborted today although no version could expire. Their pass is still due.
     private readonly HashSet<BucketRecord> _aborted = [];
+    private readonly Dictionary<BucketId, WorkLease> _leases = [];
     private long _today;
 
     private ISystemSettings Settings => services.Metadata.Settings;
@@ -100,6 +102,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
 
         _finished.Clear();
         _aborted.Clear();
+        _leases.Clear();
         _today = today;
     }
 
@@ -111,17 +114,13 @@ public sealed class LifecycleWorker(LifecycleServices services)
         }
 
         var document = await services.FindDocumentAsync(bucket, token);
-        var stored = await Settings.FindAsync(LifecycleProgress.NameOf(bucket), token);
-        var now = services.Time.GetUtcNow();
-        var progress = ContinueOrStart(LifecycleProgress.Read(stored), document, now);
-        if (document.IsEmpty || progress.FinishedAt is not null)
+        var (name, now) = (LifecycleProgress.NameOf(bucket), services.Time.GetUtcNow());
+        var setting = new PassSetting<LifecycleProgress>(
+            Settings, name, LifecycleJson.Default.LifecycleProgress, last => ContinueOrStart(last, document, now));
+        if (document.IsEmpty || (await setting.ReadAsync(token)).FinishedAt is not null)
         {
             _finished.Add(bucket);
-            return false;
-        }
-
-        if (progress.Worker != _id && Leases.IsHeld(progress.LeaseEnd, LeaseLength, now))
-        {
+            _leases.Remove(bucket.Id);
             return false;
         }
 
@@ -135,14 +134,19 @@ public sealed class LifecycleWorker(LifecycleServices services)
             return false;
         }
 
-        if (await TryClaimAsync(bucket, progress, stored?.Version ?? 0, token) is not { } claim)
-        {
-            return false;
-        }
-
-        await RunSliceAsync(bucket, document, progress, claim, token);
-        return true;
+        _leases.TryAdd(bucket.Id, new WorkLease(Settings, name, _id, services.Time, isShared: true));
+        return await new Pass<LifecycleProgress>(_leases[bucket.Id], setting) { Codec = LeaseIn(setting) }
+            .RunAsync((pass, stop) => RunSliceAsync(bucket, document, pass, stop), token) != LeaseOutcome.Busy;
     }
+
+    /// <summary>The lease of a pass that a new day or new rules replace has ended.</summary>
+    private static LeaseCodec LeaseIn(PassSetting<LifecycleProgress> setting) => new(
+        LeaseLength,
+        stored => LifecycleProgress.Read(stored) is { } last
+            ? new LeaseRecord(last.Worker, setting.Decode(stored).LeaseEnd)
+            : null,
+        (stored, lease) => setting.Encode(setting.Decode(stored) with { Worker = lease.Owner, LeaseEnd = lease.End }),
+        IsInline: true);
 
     /// <summary>Takes no lease and stores no progress. Each gateway of the site repeats it, which is safe.</summary>
     private async ValueTask AbortUploadsAsync(
@@ -174,7 +178,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
         return last?.Rules == rules
             && (last.FinishedAt is null || DayOf(last.StartedAt) - DayOf(now) is 0 or 1 || MaySkip(last, now))
             ? last
-            : new LifecycleProgress(rules, now, null, default, Scanned: 0, _id, now, last?.Removed ?? [])
+            : new LifecycleProgress(rules, now, null, default, Scanned: 0, _id, LeaseEnd: default, last?.Removed ?? [])
             {
                 FirstDueAt = DateTimeOffset.MaxValue,
             };
@@ -187,37 +191,30 @@ public sealed class LifecycleWorker(LifecycleServices services)
         && days <= Math.Min(SkippedDaysMax, last.Scanned / services.VersionsPerSkippedDay);
 
     private async ValueTask RunSliceAsync(
-        BucketRecord bucket,
-        ReadOnlyMemory<byte> document,
-        LifecycleProgress progress,
-        ulong claim,
-        CancellationToken token)
+        BucketRecord bucket, ReadOnlyMemory<byte> document, Pass<LifecycleProgress> pass, CancellationToken token)
     {
+        LifecycleProgress progress = pass.State;
+        if (progress.FinishedAt is not null)
+        {
+            return;
+        }
+
         var schedule = new LifecycleSchedule(services.Parse(document), services.Day);
         var (from, scanned, began) = (progress.FinishedKey, progress.Scanned, services.Time.GetTimestamp());
         var scan = new LifecycleScan(services.Metadata, bucket, schedule, services.Time.GetUtcNow(), from);
         var removed = new List<DueItem>();
-        long renewed = began;
         progress = progress.WithDue(schedule.FirstDueOfChangesAfter(progress.StartedAt));
 
         // A slice must finish a key, or the next one would read the same versions again.
         bool IsOver() =>
             services.Time.GetElapsedTime(began) >= SliceLength && !scan.FinishedKey.Span.SequenceEqual(from.Span);
+        LifecycleProgress Reached(LifecycleProgress stored) =>
+            progress.With(removed) with { LeaseEnd = stored.LeaseEnd };
         try
         {
             while (!scan.IsFinished && !IsOver())
             {
-                // One key or the uploads can outlast the lease. Gateways would then take it from each other forever.
-                if (services.Time.GetElapsedTime(renewed) >= SliceLength)
-                {
-                    if (await TryClaimAsync(bucket, progress, claim, token) is not { } next)
-                    {
-                        return;
-                    }
-
-                    (claim, renewed) = (next, services.Time.GetTimestamp());
-                }
-
+                await pass.ReachAsync(Reached);
                 if (!await MayExpireAsync(token)
                     || !await _remover.RemovePageAsync(bucket, document, scan, removed, token))
                 {
@@ -237,24 +234,7 @@ public sealed class LifecycleWorker(LifecycleServices services)
         finally
         {
             // If this fails, the slice is scanned again and the report lacks its items.
-            await SaveAsync(bucket, progress.With(removed), claim, token);
+            await pass.SaveAsync(Reached);
         }
-    }
-
-    /// <summary>Takes or renews the lease. Returns the setting's new version; null if another gateway won.</summary>
-    private async ValueTask<ulong?> TryClaimAsync(
-        BucketRecord bucket, LifecycleProgress progress, ulong expectedVersion, CancellationToken token) =>
-        await SaveAsync(bucket, progress, expectedVersion, token) switch
-        {
-            { Error: MetadataError.None } saved => saved.Version,
-            { Error: MetadataError.PreconditionFailed } => null,
-            var failed => throw new IOException($"The position cannot be stored: {failed.Error}."),
-        };
-
-    private ValueTask<SettingResult> SaveAsync(
-        BucketRecord bucket, LifecycleProgress progress, ulong expectedVersion, CancellationToken token)
-    {
-        var leased = progress with { Worker = _id, LeaseEnd = services.Time.GetUtcNow() + LeaseLength };
-        return Settings.PutAsync(LifecycleProgress.NameOf(bucket), leased.ToBytes(), expectedVersion, token);
     }
 }

@@ -32,7 +32,7 @@ public sealed record KeyCheckCause(string Reason, bool IsUrgent, DateTimeOffset 
     public int Attempts { get; init; }
 }
 
-/// <param name="Id">Tells a process that has lost the lease that its pass is over.</param>
+/// <param name="Id">Tells the passes apart.</param>
 public sealed record KeyCheckPass(Guid Id, KeyCheckCause Cause)
 {
     public KeyPosition Position { get; init; } = new(From: 0, To: null, Bucket: null, Key: null, Number: null);

@@ -1,4 +1,5 @@
 using Ambry.Metadata;
+using Ambry.Objects.Passes;
 using Ambry.Protocol;
 
 namespace Ambry.Objects.Losses;
@@ -16,7 +17,6 @@ public sealed class KeyCheckWorker(KeyCheckServices services)
     /// <summary>A pass that is not urgent works a quarter of its time, and an urgent one half.</summary>
     private const int PauseFactor = 3;
 
-    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPauseMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPauseMax = TimeSpan.FromMinutes(1);
 
@@ -88,7 +88,8 @@ public sealed class KeyCheckWorker(KeyCheckServices services)
             && (_stalledAt is not { } at || services.Time.GetElapsedTime(at) >= RetryPauseMin))
         {
             _stalledAt = services.Time.GetTimestamp();
-            await _lease.TryRunAsync(RunPassAsync, token);
+            await new Pass<KeyCheckState>(_lease, Ledger.State) { PauseFactor = FindPauseFactor }
+                .RunAsync(CheckAsync, token);
         }
 
         return 0;
@@ -111,7 +112,7 @@ public sealed class KeyCheckWorker(KeyCheckServices services)
         string? epoch = await StoreProvenance.FindEpochAsync(services.Metadata.Settings, token);
         if ((await ReadAsync(token)).State.Epoch != epoch)
         {
-            await Ledger.ChangeAsync(
+            await Ledger.State.ChangeAsync(
                 state => (state.Epoch is null || state.Epoch == epoch
                     ? state
                     : Ledger.WithRequest(state, "after a restore of the metadata", isUrgent: true)) with
@@ -161,48 +162,47 @@ public sealed class KeyCheckWorker(KeyCheckServices services)
         static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
     }
 
-    private async ValueTask RunPassAsync(CancellationToken token)
+    private int FindPauseFactor() =>
+        !services.IsPaced ? 0 : _latest?.State.FindCause() is { IsUrgent: true } ? 1 : PauseFactor;
+
+    private async ValueTask CheckAsync(Pass<KeyCheckState> pass, CancellationToken token)
     {
-        // Another gateway may have finished it before this one got the lease.
         var (id, now) = (services.Ids.NextId(), services.Time.GetUtcNow());
-        KeyCheckState begun = await Ledger.ChangeAsync(
-            state => state.Running is null && IsDue(state)
-                ? state with { Due = null, Running = new(id, state.Due ?? new("with the scrub", false, now)) }
-                : state,
-            token);
-        if (begun.Running is { } pass)
+        await pass.SaveAsync(state => state.Running is null && IsDue(state)
+            ? state with { Due = null, Running = new(id, state.Due ?? new("with the scrub", false, now)) }
+            : state);
+        if (pass.State.Running is { } running)
         {
-            await ContinueAsync(pass, token);
+            await ContinueAsync(pass, running, token);
         }
 
         await ReadAsync(token);
     }
 
-    private async Task ContinueAsync(KeyCheckPass pass, CancellationToken token)
+    private async Task ContinueAsync(Pass<KeyCheckState> pass, KeyCheckPass running, CancellationToken token)
     {
         long began = services.Time.GetTimestamp();
-        long savedAt = began;
         _waitingSince ??= began;
         var walk = new KeyWalk(services, TakeAsync)
         {
-            PauseFactor = () => _latest?.State.FindCause() is { IsUrgent: true } ? 1 : PauseFactor,
+            Pace = pass.PaceAsync,
             NeedsAllPartitions =
-                pass.Cause.Attempts == 0 && services.Time.GetElapsedTime(_waitingSince.Value) < OpeningTime,
+                running.Cause.Attempts == 0 && services.Time.GetElapsedTime(_waitingSince.Value) < OpeningTime,
         };
-        if (await walk.RunAsync(pass.Position, token))
+        if (await walk.RunAsync(running.Position, token))
         {
             (_waitingSince, _stalledAt) = (null, null);
             TimeSpan took = services.Time.GetElapsedTime(began);
-            await SaveAsync(pass, state => Finish(state, pass, took), token);
-            Log.KeysChecked(services.Logger, pass.Tally.Checked, pass.Cause.Reason, pass.Tally.Unknown);
+            await pass.SaveAsync(state => Finish(state, running, took));
+            Log.KeysChecked(services.Logger, running.Tally.Checked, running.Cause.Reason, running.Tally.Unknown);
         }
 
         async ValueTask TakeAsync(WalkedKeys page)
         {
             WorkerStatus.KeepActive();
             var (added, unlisted) = await Ledger.AddAsync(page.Lost, token);
-            var (all, beyond, unknown) = pass.Tally;
-            pass = pass with
+            var (all, beyond, unknown) = running.Tally;
+            running = running with
             {
                 Position = page.End,
                 Tally = new KeyTally(all + page.Checked, beyond + unlisted, unknown + page.Unknown),
@@ -212,18 +212,9 @@ public sealed class KeyCheckWorker(KeyCheckServices services)
                 Log.KeysLost(services.Logger, added);
             }
 
-            if (services.Time.GetElapsedTime(savedAt) >= SavePeriod)
-            {
-                await SaveAsync(pass, state => state with { Running = pass }, token);
-                savedAt = services.Time.GetTimestamp();
-            }
+            await pass.ReachAsync(state => state with { Running = running });
         }
     }
-
-    private Task<KeyCheckState> SaveAsync(
-        KeyCheckPass pass, Func<KeyCheckState, KeyCheckState> change, CancellationToken token) => Ledger.ChangeAsync(
-        state => state.Running?.Id == pass.Id ? change(state) : throw new IOException("The pass was taken over."),
-        token);
 
     /// <summary>A pass with unknown keys is repeated, and keeps the count of losses that it may have missed.</summary>
     private KeyCheckState Finish(KeyCheckState state, KeyCheckPass pass, TimeSpan took)

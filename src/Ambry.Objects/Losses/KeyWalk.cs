@@ -12,20 +12,13 @@ namespace Ambry.Objects.Losses;
 /// <param name="onPage">Receives the lost keys up to a position from which a later pass can go on.</param>
 internal sealed class KeyWalk(KeyCheckServices services, Func<WalkedKeys, ValueTask> onPage)
 {
-    /// <summary>A small store is checked at once.</summary>
-    private static readonly TimeSpan UnpacedTime = TimeSpan.FromSeconds(2);
-
-    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
-
     private readonly KeyInspector _inspector = new(services);
-    private readonly long _beganAt = services.Time.GetTimestamp();
-    private long _pausedAt = services.Time.GetTimestamp();
 
     /// <summary>One bucket; null for all.</summary>
     public string? Bucket { get; init; }
 
-    /// <summary>The length of a pause, as a multiple of the work before it. So a slow disk gets longer ones.</summary>
-    public Func<int> PauseFactor { get; init; } = () => 0;
+    /// <summary>Called after each page of blobs or keys.</summary>
+    public Func<ValueTask> Pace { get; init; } = () => ValueTask.CompletedTask;
 
     /// <summary>Whether to give up rather than to count the keys of an unavailable partition as unknown.</summary>
     public bool NeedsAllPartitions { get; init; }
@@ -63,7 +56,7 @@ internal sealed class KeyWalk(KeyCheckServices services, Func<WalkedKeys, ValueT
                 return at.To ?? partition.Value;
             }
 
-            await census.AddAsync(partition, () => PaceAsync(token), token);
+            await census.AddAsync(partition, Pace, token);
             if (NeedsAllPartitions && census.Unlisted.Count > 0)
             {
                 break;
@@ -115,18 +108,7 @@ internal sealed class KeyWalk(KeyCheckServices services, Func<WalkedKeys, ValueT
             page.Keys,
             byAnswer[false].Count() + results.Count(one => one.State == ContentState.Unknown),
             [.. KeyInspector.Having(results, ContentState.Lost)]));
-        await PaceAsync(token);
-    }
-
-    private async ValueTask PaceAsync(CancellationToken token)
-    {
-        TimeSpan worked = services.Time.GetElapsedTime(_pausedAt);
-        if (worked >= Slice)
-        {
-            bool pauses = services.IsPaced && services.Time.GetElapsedTime(_beganAt) - worked >= UnpacedTime;
-            await Task.Delay(pauses ? worked * PauseFactor() : TimeSpan.Zero, services.Time, token);
-            _pausedAt = services.Time.GetTimestamp();
-        }
+        await Pace();
     }
 }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Ambry.Metadata;
+using Ambry.Objects.Passes;
 
 namespace Ambry.Objects.Losses;
 
@@ -17,13 +18,17 @@ public sealed class LossLedger(ISystemSettings settings, TimeProvider time)
     /// <summary>With the longest keys, the list takes less than 2 MB.</summary>
     public int ListedMax { get; init; } = 1000;
 
-    public async Task<LossReport> ReadAsync(CancellationToken token) => new(
-        StateOf(await settings.FindAsync(StateSetting, token)), ListOf(await settings.FindAsync(ListSetting, token)));
+    /// <summary>An unreadable state has no last pass, so a new one is due.</summary>
+    internal PassSetting<KeyCheckState> State { get; } =
+        new(settings, StateSetting, WorkJson.Default.KeyCheckState, stored => stored ?? new());
+
+    public async Task<LossReport> ReadAsync(CancellationToken token) =>
+        new(await State.ReadAsync(token), ListOf(await settings.FindAsync(ListSetting, token)));
 
     /// <summary>Makes a whole pass begin after this call. A running one may be past the keys that matter.</summary>
     /// <inheritdoc cref="KeyCheckCause" path="/param"/>
     public Task RequestAsync(string reason, bool isUrgent, CancellationToken token) =>
-        ChangeAsync(state => WithRequest(state, reason, isUrgent), token);
+        State.ChangeAsync(state => WithRequest(state, reason, isUrgent), token).AsTask();
 
     internal KeyCheckState WithRequest(KeyCheckState state, string reason, bool isUrgent) => state with
     {
@@ -31,17 +36,6 @@ public sealed class LossLedger(ISystemSettings settings, TimeProvider time)
             ? new KeyCheckCause(urgent.Reason, IsUrgent: true, time.GetUtcNow())
             : new KeyCheckCause(reason, isUrgent, time.GetUtcNow()),
     };
-
-    internal async Task<KeyCheckState> ChangeAsync(Func<KeyCheckState, KeyCheckState> change, CancellationToken token)
-    {
-        var next = new KeyCheckState();
-        Require(await settings.UpdateAsync(
-            StateSetting,
-            stored => JsonSerializer.SerializeToUtf8Bytes(
-                next = change(StateOf(stored)), WorkJson.Default.KeyCheckState),
-            token));
-        return next;
-    }
 
     /// <summary>Returns how many keys are new in the list, and how many did not fit.</summary>
     internal async Task<(int Added, int Unlisted)> AddAsync(IReadOnlyList<LostKey> lost, CancellationToken token)
@@ -66,26 +60,20 @@ public sealed class LossLedger(ISystemSettings settings, TimeProvider time)
     internal Task RemoveAsync(IEnumerable<LostKey> keys, CancellationToken token) =>
         ChangeListAsync(listed => [.. listed.ExceptBy(keys.Select(key => key.Identity), key => key.Identity)], token);
 
-    /// <summary>An unreadable state has no last pass, so a new one is due.</summary>
-    private static KeyCheckState StateOf(Setting? stored) =>
-        WorkJson.TryRead(stored?.Value, WorkJson.Default.KeyCheckState) ?? new KeyCheckState();
-
     private static LostKey[] ListOf(Setting? stored) =>
         WorkJson.TryRead(stored?.Value, WorkJson.Default.LostKeyArray) ?? [];
 
-    private static void Require(MetadataError error)
+    private async Task ChangeListAsync(Func<LostKey[], LostKey[]> change, CancellationToken token)
     {
+        var error = await settings.UpdateAsync(
+            ListSetting,
+            stored => change(ListOf(stored)) is [_, ..] next
+                ? JsonSerializer.SerializeToUtf8Bytes(next, WorkJson.Default.LostKeyArray)
+                : null,
+            token);
         if (error != MetadataError.None)
         {
             throw new IOException($"The check of keys cannot be recorded: {error}.");
         }
     }
-
-    private async Task ChangeListAsync(Func<LostKey[], LostKey[]> change, CancellationToken token) =>
-        Require(await settings.UpdateAsync(
-            ListSetting,
-            stored => change(ListOf(stored)) is [_, ..] next
-                ? JsonSerializer.SerializeToUtf8Bytes(next, WorkJson.Default.LostKeyArray)
-                : null,
-            token));
 }

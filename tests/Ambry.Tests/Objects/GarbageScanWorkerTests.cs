@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Backups;
@@ -171,6 +172,8 @@ public sealed class GarbageScanWorkerTests
         await Should.ThrowAsync<OperationCanceledException>(async () => await worker.RunOnceAsync(stop.Token));
         nodes.BeforePage = null;
         int requests = nodes.Requests;
+        Encoding.UTF8.GetString((await world.Store.Settings.FindAsync("mapping/scan", default))!.Value.Span)
+            .ShouldBe(Release4.Scan);
 
         await RunAsync(world, TimeSpan.Zero);
         nodes.Requests.ShouldBe(requests, "the stopped gateway still has the lease");
@@ -178,6 +181,24 @@ public sealed class GarbageScanWorkerTests
 
         (nodes.Requests - requests).ShouldBeInRange(1, 3, "of six partitions");
         world.Objects.LiveBlobs.Count.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task A_gateway_that_has_lost_the_lease_leaves_the_position_of_its_successor()
+    {
+        await using var world = await StartAsync();
+        await LeakAsync(world);
+        var settings = world.Objects.Metadata.Settings;
+        byte[] position = Encoding.UTF8.GetBytes("""{"finishedAt":"2020-01-01T00:00:00+00:00","position":null}""");
+        world.Objects.Routing.Peers.Gate = async _ =>
+        {
+            await settings.PutAsync("mapping/scan/lease", Release4.Lease(DateTimeOffset.UnixEpoch), null, default);
+            await settings.PutAsync("mapping/scan", position, null, default);
+        };
+
+        await RunAsync(world, 2 * Interval);
+
+        (await settings.FindAsync("mapping/scan", default))!.Value.ToArray().ShouldBe(position);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Ambry.Objects;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Access.PolicyTexts;
@@ -31,7 +32,8 @@ public sealed class ResourceTagsTests : AccessTest
         var bucket = (await World.Store.Objects.FindBucketAsync("bucket", default)).Value!;
         var other = World.LeaseOf($"mapping/tags/{bucket.Id.Value}/lease");
 
-        (await other.TryRunAsync(_ => new(TagAsync("503 SlowDown", Owner, "a", "1")), default)).ShouldBeTrue();
+        (await other.RunAsync(_ => new(TagAsync("503 SlowDown", Owner, "a", "1")), default))
+            .ShouldBe(LeaseOutcome.Done);
 
         await TagAsync("204", Owner, "b", "2");
         (await ExpectAsync("200", Owner, $"GET {Path}{Account}")).Values("Key").ShouldBe(["b"]);

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json.Nodes;
 using Ambry.Gateway;
 using Ambry.Gateway.Lifecycle;
@@ -8,6 +9,7 @@ using Ambry.Objects.Lifecycle;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Ambry.Tests.Gateway.Authorization;
+using Ambry.Tests.Objects;
 using Shouldly;
 using Xunit;
 using static Ambry.Tests.Access.PolicyTexts;
@@ -223,6 +225,9 @@ public sealed class InventoryTests : AccessTest
         };
         await Should.ThrowAsync<OperationCanceledException>(Worker.RunOnceAsync(stop.Token).AsTask());
         World.Store.BeforeInstall = null;
+        var stored = (await _store.Settings.ListAsync("mapping/inventory/state/1/inventory/", default)).Single();
+        Encoding.UTF8.GetString(stored.Value.Span)
+            .ShouldBe(Release4.Inventory((await StateAsync()).Unfinished!.Position.Files[0].Id));
         string first = (await KeysAsync()).ShouldHaveSingleItem();
         await ExpectAsync("204", Owner, $"DELETE /reports/{(isDeleted ? first : "other")}");
         World.Time.Advance(TimeSpan.FromSeconds(61));
@@ -232,6 +237,18 @@ public sealed class InventoryTests : AccessTest
         (await KeysAsync()).Count(key => key != first && key.Contains("/data/")).ShouldBe(written);
         var lines = (await ReadReportAsync()).SelectMany(text => text.TrimEnd().Split('\n')).ToList();
         (lines.Count, lines.Distinct().Count(), (await StateAsync()).Report!.Rows).ShouldBe((251, 251, 251L));
+    }
+
+    [Fact]
+    public async Task A_gateway_that_has_lost_the_lease_records_neither_a_report_nor_a_failure()
+    {
+        await EnableAsync(Configuration());
+        World.Store.BeforeInstall = async () => await _store.Settings.PutAsync(
+            "mapping/inventory/lease", Release4.Lease(World.Time.GetUtcNow().AddMinutes(1)), null, default);
+
+        await Worker.RunOnceAsync(default);
+
+        (await StateAsync()).ShouldBe(new InventoryState());
     }
 
     private protected override async Task PrepareAsync()

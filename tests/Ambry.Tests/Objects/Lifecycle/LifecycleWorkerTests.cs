@@ -1,3 +1,4 @@
+using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Shouldly;
@@ -144,6 +145,39 @@ public sealed class LifecycleWorkerTests
 
         (await world.ListAsync()).ShouldBeEmpty();
         (await world.FindProgressAsync())!.Removed.ShouldHaveSingleItem().Count.ShouldBe(600);
+    }
+
+    [Fact]
+    public async Task A_pass_of_release_4_continues_after_its_lease_and_keeps_its_layout()
+    {
+        await using var world = await CreateWithDueObjectsAsync(600);
+        await world.Store.Settings.PutAsync("lifecycle/1", Encoding.UTF8.GetBytes(Release4.Lifecycle), 0, default);
+
+        (await world.Worker.RunOnceAsync(default)).ShouldBe(0);
+        world.Time.Advance(TimeSpan.FromSeconds(39));
+        await world.PassAsync(0);
+
+        (await world.ListAsync()).Count.ShouldBe(249, "the keys up to the position are not read again");
+        string expected = Release4.Lifecycle
+            .Replace("null", "\"2027-03-03T10:30:39+00:00\"")
+            .Replace("\"a2V5LTMyMQ==\",\"scanned\":250", "\"a2V5LTk5\",\"scanned\":601")
+            .Replace("92d326b1-6fa5-2085-38ff-8cae3fb611d4", $"{(await world.FindProgressAsync())!.Worker}")
+            .Replace("10:30:38.13", "10:31:09")
+            .Replace("249,\"bytes\":1245", "600,\"bytes\":3000");
+        Encoding.UTF8.GetString((await world.Store.Settings.FindAsync("lifecycle/1", default))!.Value.Span)
+            .ShouldBe(expected);
+    }
+
+    [Fact]
+    public async Task New_rules_do_not_wait_for_the_lease_of_the_former_pass()
+    {
+        await using var world = await CreateWithDueObjectsAsync(1);
+        await world.Store.Settings.PutAsync("lifecycle/1", Encoding.UTF8.GetBytes(Release4.Lifecycle), 0, default);
+
+        await world.SetRulesAsync(Rule(Date("2021-01-01")));
+        await world.PassAsync(0);
+
+        (await world.ListAsync()).ShouldBeEmpty();
     }
 
     [Fact]
