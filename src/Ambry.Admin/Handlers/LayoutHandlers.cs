@@ -9,7 +9,7 @@ using Ambry.Protocol;
 
 namespace Ambry.Admin.Handlers;
 
-/// <summary>Records long changes in the cluster map. The layout worker carries them out.</summary>
+/// <summary>Records long changes in the cluster map. The controller carries them out.</summary>
 internal static class LayoutHandlers
 {
     /// <summary>The worker edits the map too, so an attempt can lose against it.</summary>
@@ -114,7 +114,5 @@ internal static class LayoutHandlers
         }
     }
 
-    private static string[] LostOf(ClusterLayout layout) => [.. ReplacementPlanner.InProgress(layout)
-        .Where(node => node.HardwareState == HardwareState.Unavailable)
-        .Select(node => new DataNodeId(node.Hostname, node.Port).ToString())];
+    private static string[] LostOf(ClusterLayout layout) => [.. LayoutPlanner.LostOf(layout).Select(id => $"{id}")];
 }

@@ -90,9 +90,7 @@ internal static class ClusterConditions
     private static ReplicaCondition Of(ReplicaStatus replica, ReplicationEngine? engine, IEnumerable<ReplicaLag> lags)
     {
         string state = ProcessRules.StateOf(replica);
-        bool isInSync = replica.Level && state == ProcessRules.Serving;
-        bool isDrained = replica is { State: ReplicaState.Inactive, Drained: true };
-        return new ReplicaCondition(replica.Partition, isInSync, isDrained, replica.Sealed, replica.UsedBytes)
+        return ReplicaCondition.Of(replica) with
         {
             CatchingUp = state == ProcessRules.CatchingUp,
             Lags = replica.Gaps.Count > 0 || lags.Any(lag => lag is { LagBytes: > 0, IsPeerSilent: false }

@@ -18,6 +18,10 @@ public static class LayoutPlanner
         ClusterLayout layout, ClusterCondition condition, IReadOnlyCollection<DataNodeId> members) =>
         LayoutStep.FirstOf(Steps(layout, condition, members));
 
+    /// <summary>The leaving nodes that were declared lost.</summary>
+    public static IEnumerable<DataNodeId> LostOf(ClusterLayout layout) => ReplacementPlanner.InProgress(layout)
+        .Where(node => node.HardwareState == HardwareState.Unavailable).Select(ClusterPlanner.IdOf);
+
     /// <summary>The moves that the servers finish: all in a disk set, else those from a replaced node.</summary>
     private static IReadOnlyList<ReplicaMove> MovesOf(ClusterLayout layout)
     {
@@ -32,7 +36,7 @@ public static class LayoutPlanner
         ClusterCondition condition = reported.Following(layout);
         bool isDiskSet = layout.HardwareLayout.DiskSet is not null;
         yield return ReplacementPlanner.Next(layout, reported, members);
-        yield return AdvanceMoves(layout, condition);
+        yield return new MoveProgress(layout, MovesOf(layout), reported, LostOf(layout)).Next();
         yield return isDiskSet ? DiskSetPlanner.Protect(layout) : LayoutStep.None;
         yield return ConversionPlanner.Next(layout, condition);
 
@@ -42,35 +46,5 @@ public static class LayoutPlanner
         yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
         yield return layout.Tiers is null ? LayoutStep.None : new FastPartitions(layout, reported).Next();
         yield return layout.Tiers is null ? LayoutStep.None : new CoolingPlanner(layout, reported).Next();
-    }
-
-    private static LayoutStep AdvanceMoves(ClusterLayout layout, ClusterCondition condition)
-    {
-        IReadOnlyList<ReplicaMove> moves = MovesOf(layout);
-        HashSet<DataNodeId> lost = [.. ReplacementPlanner.InProgress(layout)
-            .Where(node => node.HardwareState == HardwareState.Unavailable).Select(ClusterPlanner.IdOf)];
-        HashSet<(uint, DataNodeId)> leaving = [.. layout.PartitionLayout.Partitions.SelectMany(p => p.Replicas
-            .Where(r => r.ReplicaState == ReplicaState.Inactive).Select(r => (p.Id, ClusterPlanner.NodeOf(r))))];
-        ReplicaMove[] copied = [.. moves.Where(m => condition.Find(m.To, m.Partition.Value) is { InSync: true })];
-        if (copied.Where(IsDrained).ToList() is [_, ..] done)
-        {
-            return LayoutStep.Of(ReplicaMoves.Finish(layout, done), $"finished {done.Count} moves");
-        }
-
-        if (copied.Where(move => !leaving.Contains((move.Partition.Value, move.From))).ToList() is [_, ..] ready)
-        {
-            return LayoutStep.Of(ReplicaMoves.MarkLeaving(layout, ready), $"began to drain {ready.Count} replicas");
-        }
-
-        return LayoutStep.FirstOf([
-            .. moves.Except(copied).Select(move => WaitFor(move.To, move.Partition.Value, "in sync")),
-            .. copied.Select(move => WaitFor(move.From, move.Partition.Value, "drained")),
-        ]);
-
-        LayoutStep WaitFor(DataNodeId node, uint id, string state) => condition.WaitFor(node, id, state).About(id);
-
-        bool IsDrained(ReplicaMove move) => lost.Contains(move.From)
-            || (leaving.Contains((move.Partition.Value, move.From))
-                && condition.Find(move.From, move.Partition.Value) is { Drained: true });
     }
 }

@@ -52,4 +52,48 @@ public class ControlGapTests
         run.Output.ShouldContain($"on 127.0.0.1:6004 is missing blob {Blob} of 127.0.0.1:6002: its bytes fail");
         asked.ShouldBeGreaterThan(12);
     }
+
+    [Theory]
+    [InlineData("127.0.0.1:6002", false)]
+    [InlineData("127.0.0.1:6001", true)]
+    public async Task A_decommission_of_a_lost_node_waits_only_for_the_blobs_of_others(string source, bool waits)
+    {
+        await using var cluster = new FakeCluster(nodes: 4, partitions: 1, spares: 1);
+        await cluster.StopAsync(1);
+        cluster[3].Gaps[0] = Gap with { Source = source };
+        int asked = 0;
+        cluster[3].OnRequest = line =>
+        {
+            if (line.Contains("/cluster/status") && ++asked == 12)
+            {
+                cluster[3].Gaps.Clear();
+            }
+        };
+
+        ControlRun run = await cluster.RunAsync("cluster decommission 127.0.0.1:6002 --admin {admin} --gone");
+
+        run.ExitCode.ShouldBe(0, run.Error);
+        (asked >= 12).ShouldBe(waits);
+    }
+
+    [Fact]
+    public async Task A_decommission_keeps_the_old_replica_while_the_new_one_has_a_fault()
+    {
+        await using var cluster = new FakeCluster(nodes: 4, partitions: 1, spares: 1);
+        cluster[3].Fault = "its disk is out";
+        int asked = 0;
+        cluster[3].OnRequest = line =>
+        {
+            if (line.Contains("/cluster/status") && ++asked == 20)
+            {
+                cluster[3].Fault = null;
+            }
+        };
+
+        ControlRun run = await cluster.RunAsync("cluster decommission 127.0.0.1:6002 --admin {admin}");
+
+        run.ExitCode.ShouldBe(0, run.Error);
+        asked.ShouldBeGreaterThan(20);
+        run.Output.ShouldContain("on 127.0.0.1:6004 does not serve: its disk is out");
+    }
 }

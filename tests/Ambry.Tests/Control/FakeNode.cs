@@ -38,6 +38,9 @@ internal sealed class FakeNode : IAsyncDisposable
     /// <summary>What its replicas are missing, by partition; given up by name.</summary>
     public Dictionary<uint, GapStatus> Gaps { get; } = [];
 
+    /// <summary>Why its replicas do not serve; null if they do.</summary>
+    public string? Fault { get; set; }
+
     /// <summary>How many records a page has at most.</summary>
     public int PageRecords { get; set; } = 4096;
 
@@ -191,6 +194,7 @@ internal sealed class FakeNode : IAsyncDisposable
         {
             Peers = isSlow ? [new PeerLagStatus("peer:1", 2048, 1.5, null)] : [],
             Gaps = Gaps.TryGetValue(partition.Id, out GapStatus? gap) ? [gap] : [],
+            Fault = Fault,
         };
     }
 

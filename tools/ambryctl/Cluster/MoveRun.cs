@@ -6,9 +6,8 @@ using Ambry.Protocol;
 namespace Ambry.Control.Cluster;
 
 /// <summary>
-/// Completes the moves recorded in the map: once a new replica is in sync the old one is marked as leaving, and once
-/// that is drained it is removed from the map. All state is reread from the map and the nodes each time, so any
-/// operator can resume after an interruption.
+/// Completes the moves recorded in the map by <see cref="MoveProgress"/>, as the servers do. All state is reread from
+/// the map and the nodes each time, so any operator can resume after an interruption.
 /// </summary>
 internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
 {
@@ -79,56 +78,22 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
     {
         IReadOnlyDictionary<DataNodeId, NodeAnswer> answers = await nodes.AskAsync(
             moves.SelectMany(move => new[] { move.From, move.To }).Where(node => node != Gone), layout, token);
-        var leaving = layout.PartitionLayout.Partitions
-            .SelectMany(p => p.Replicas.Where(r => r.ReplicaState == ReplicaState.Inactive)
-                .Select(r => (new PartitionId(p.Id), new DataNodeId(r.Hostname, r.Port))))
-            .ToHashSet();
-        ILookup<Stage, ReplicaMove> byStage = moves.ToLookup(move =>
-            StageOf(move, answers, leaving.Contains((move.Partition, move.From))));
-        string state = $"{Formats.Count(moves.Count, "move")}: {byStage[Stage.CatchingUp].Count()} catching up, "
-            + $"{byStage[Stage.InSync].Count()} in sync, {byStage[Stage.Draining].Count()} draining, "
-            + $"{byStage[Stage.Drained].Count()} drained" + Silent(answers)
-            + MoveText.Waits(byStage[Stage.CatchingUp].Select(move => (move, Find(answers, move.To, move.Partition))));
-        ClusterLayoutResult? step = null;
-        if (byStage.Contains(Stage.Drained))
-        {
-            step = ReplicaMoves.Finish(layout, [.. byStage[Stage.Drained]]);
-        }
-        else if (byStage.Contains(Stage.InSync))
-        {
-            step = ReplicaMoves.MarkLeaving(layout, [.. byStage[Stage.InSync]]);
-        }
+        var condition = new ClusterCondition(
+            from answer in answers
+            let status = answer.Value.Status
+            where status is not null
+            select new NodeCondition(
+                $"{answer.Key}", status.MapVersion, [.. status.Replicas.Select(r => ReplicaCondition.Of(r, Gone))]));
+        var progress = new MoveProgress(layout, moves, condition, Gone is { } gone ? [gone] : []);
+        var copying = progress.Stages[MoveStage.CatchingUp];
+        string state = $"{Formats.Count(moves.Count, "move")}: {CountOf(MoveStage.CatchingUp)} catching up, "
+            + $"{CountOf(MoveStage.InSync)} in sync, {CountOf(MoveStage.Draining)} draining, "
+            + $"{CountOf(MoveStage.Drained)} drained" + Silent(answers)
+            + MoveText.Waits(copying.Select(move => (move, Find(answers, move.To, move.Partition))));
+        return (progress.Advance(), state);
 
-        return (step, state);
+        int CountOf(MoveStage stage) => progress.Stages[stage].Count();
     }
-
-    private Stage StageOf(ReplicaMove move, IReadOnlyDictionary<DataNodeId, NodeAnswer> answers, bool isLeaving)
-    {
-        ReplicaStatus? to = Find(answers, move.To, move.Partition);
-        if (to is not { State: ReplicaState.Standby or ReplicaState.Leader } || !(to.Level || LacksOnlyWhatIsGone(to)))
-        {
-            return Stage.CatchingUp;
-        }
-
-        if (move.From == Gone)
-        {
-            return Stage.Drained;
-        }
-
-        if (!isLeaving)
-        {
-            return Stage.InSync;
-        }
-
-        // Use the node's own report: until it learns that the replica is leaving, it still accepts writes.
-        return Find(answers, move.From, move.Partition) is { State: ReplicaState.Inactive, Drained: true }
-            ? Stage.Drained
-            : Stage.Draining;
-    }
-
-    /// <summary>Data that only a lost node had is not waited for.</summary>
-    private bool LacksOnlyWhatIsGone(ReplicaStatus replica) =>
-        Gone is { } gone && replica.Gaps.Count > 0 && replica.Gaps.All(gap => gap.Source == gone.ToString());
 
     private static ReplicaStatus? Find(
         IReadOnlyDictionary<DataNodeId, NodeAnswer> answers, DataNodeId node, PartitionId partition) =>
@@ -139,13 +104,5 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
         string[] silent = [.. answers.Where(pair => pair.Value.Status is null)
             .Select(pair => $"{pair.Key} ({pair.Value.Fault})").Order(StringComparer.Ordinal)];
         return silent.Length > 0 ? $"; no answer from {string.Join(", ", silent)}" : "";
-    }
-
-    private enum Stage
-    {
-        CatchingUp,
-        InSync,
-        Draining,
-        Drained,
     }
 }

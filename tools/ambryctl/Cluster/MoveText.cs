@@ -51,6 +51,11 @@ internal static class MoveText
 
     private static IEnumerable<string> WaitsOf(ReplicaMove move, ReplicaStatus? to)
     {
+        if (to?.Fault is { } fault)
+        {
+            yield return $"partition {move.Partition} on {move.To} does not serve: {fault}";
+        }
+
         foreach (GapStatus gap in to?.Gaps ?? [])
         {
             yield return $"partition {move.Partition} on {move.To} is missing blob {gap.Blob} of {gap.Source}: "

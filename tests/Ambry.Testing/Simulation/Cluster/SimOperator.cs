@@ -1,7 +1,6 @@
 using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Protocol;
-using Ambry.Server;
 
 namespace Ambry.Testing.Simulation.Cluster;
 
@@ -21,19 +20,11 @@ internal sealed partial class SimOperator(ClusterWorld world)
     private int _nextNode = 10;
     private bool _isOver;
 
-    private enum Stage
-    {
-        CatchingUp,
-        InSync,
-        Draining,
-        Drained,
-    }
-
     public int Changes { get; private set; }
 
     /// <summary>What is begun and not at its end; null when there is nothing.</summary>
     public string? Unfinished => world.Options.IsCoded ? UnfinishedCoded
-        : ReplicaMoves.InProgress(world.Layout) is [var move, ..] ? $"{move} is {StageOf(move)}"
+        : ReplicaMoves.InProgress(world.Layout) is [_, ..] ? $"a move: {NextOfMoves().Text}"
         : _leaving is { } node ? $"{node.Id} is not gone" : null;
 
     /// <summary>Looks now and then how far the nodes are, and takes the next step.</summary>
@@ -123,16 +114,13 @@ internal sealed partial class SimOperator(ClusterWorld world)
             return;
         }
 
-        ILookup<Stage, ReplicaMove> stages = ReplicaMoves.InProgress(world.Layout).ToLookup(StageOf);
-        if (stages.Contains(Stage.Drained))
+        LayoutStep step = NextOfMoves();
+        ClusterModel.Demand(!step.IsBlocked, $"a move is blocked: {step.Text}");
+        if (step.Layout is not null)
         {
-            Take(ReplicaMoves.Finish(world.Layout, [.. stages[Stage.Drained]]), "finish moves");
+            Take(new ClusterLayoutResult(step.Layout, []), step.Text);
         }
-        else if (stages.Contains(Stage.InSync))
-        {
-            Take(ReplicaMoves.MarkLeaving(world.Layout, [.. stages[Stage.InSync]]), "let replicas leave");
-        }
-        else if (stages.Count == 0 && _leaving is { } node)
+        else if (step == LayoutStep.None && _leaving is { } node)
         {
             _leaving = null;
             Take(ClusterPlanner.RemoveNode(world.Layout, node.Id), $"remove {node.Site.Name}");
@@ -140,28 +128,8 @@ internal sealed partial class SimOperator(ClusterWorld world)
         }
     }
 
-    private Stage StageOf(ReplicaMove move)
-    {
-        if (Find(move.To, move.Partition) is not { State: ReplicaState.Standby or ReplicaState.Leader, IsInSync: true })
-        {
-            return Stage.CatchingUp;
-        }
-
-        bool isLeaving = world.Layout.PartitionLayout.Partitions.First(p => p.Id == move.Partition.Value).Replicas
-            .Any(r => r.Hostname == move.From.Host && r.ReplicaState == ReplicaState.Inactive);
-        return !isLeaving ? Stage.InSync
-            : Find(move.From, move.Partition) is { State: ReplicaState.Inactive, IsDrained: true } ? Stage.Drained
-            : Stage.Draining;
-    }
-
-    /// <summary>Null when the node does not answer now.</summary>
-    private ReplicaStatus? Find(DataNodeId id, PartitionId partition)
-    {
-        SimNode node = world.Find(id);
-        return node.Site.IsPaused
-            ? null
-            : node.Node?.Replicas.FirstOrDefault(replica => replica.Partition == partition);
-    }
+    private LayoutStep NextOfMoves() =>
+        new MoveProgress(world.Layout, ReplicaMoves.InProgress(world.Layout), Survey(), lost: []).Next();
 
     private void Take(ClusterLayoutResult result, string what)
     {
