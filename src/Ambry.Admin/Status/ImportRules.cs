@@ -60,13 +60,15 @@ internal static class ImportRules
                 "minio-drives.md#what-the-drives-cannot-supply");
         }
 
-        const string Start = $"{ImportCounters.Unreadable}: ";
-        if (job?.Findings.FirstOrDefault(line => line.StartsWith(Start, StringComparison.Ordinal)) is { } first)
+        if (job?.CountOf(ImportCounters.Unreadable) is > 0 and var count)
         {
+            // A job keeps only its first lines, so it may have no example.
+            const string Tag = $"{ImportCounters.Unreadable}: ";
+            string? first = job.Findings.FirstOrDefault(line => line.StartsWith(Tag, StringComparison.Ordinal));
             yield return Findings.Attention(
                 "import",
-                $"MinIO's drives have unreadable versions ({job.CountOf(ImportCounters.Unreadable)}), "
-                + $"such as {first[Start.Length..]}",
+                $"MinIO's drives have unreadable versions ({count})"
+                + (first is null ? "" : $", such as {first[Tag.Length..]}"),
                 "Their requests get 503. The import's job names each with its cause.",
                 "minio-drives.md#what-the-drives-cannot-supply");
         }

@@ -7,9 +7,6 @@ namespace Ambry.Admin.Status;
 /// <summary>The findings of a site, with the threshold of tools/monitoring/alerts.yml. Stateless.</summary>
 internal static class SiteRules
 {
-    /// <summary>A fault travels between sites as text, so only its words show a backup that is too old.</summary>
-    private const string TooOld = "tombstones are purged";
-
     private static readonly TimeSpan AtRiskAgeMax = TimeSpan.FromMinutes(15);
 
     /// <exception cref="IOException">The metadata store is unavailable.</exception>
@@ -77,7 +74,7 @@ internal static class SiteRules
 
     private static IEnumerable<StatusFinding> Check(PeerReport peer)
     {
-        if (peer.Fault?.StartsWith("this site is full", StringComparison.Ordinal) == true)
+        if (peer.FaultCode == PeerReport.SiteFull)
         {
             yield return Attention(
                 "sitePeer",
@@ -87,7 +84,7 @@ internal static class SiteRules
         }
         else if (peer.Fault is { } fault)
         {
-            bool isTooOld = fault.Contains(TooOld, StringComparison.Ordinal);
+            bool isTooOld = peer.FaultCode == PeerReport.BackupTooOld;
             yield return Attention(
                 "sitePeer",
                 $"The site {peer.Name} cannot be followed: {fault}",

@@ -52,6 +52,12 @@ public sealed record PeerReport(
     IReadOnlyList<FailureReport> Failed,
     IReadOnlyList<string> Notes)
 {
+    public const string SiteFull = "siteFull";
+    public const string BackupTooOld = "backupTooOld";
+
+    /// <summary>One of the constants; null for other faults, and while a gateway of 0.4.0 follows the peer.</summary>
+    public string? FaultCode { get; init; }
+
     /// <summary>Whether the peer has not answered this process since its start.</summary>
     public bool IsUnreached { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Ambry.Metadata.Sites;
+using Ambry.Sites.Checks;
 using Ambry.Sites.Pulling;
 using Ambry.Sites.Wire;
 
@@ -78,7 +79,10 @@ internal sealed class Membership(SiteServices services)
         {
             throw new SiteRefusedException(
                 $"{(own.IsTooOldFor(theirs) ? "this site" : "it")} was restored from a backup that lacks deletions "
-                + "whose tombstones are purged; remove that site, and join an empty store in its place");
+                + "whose tombstones are purged; remove that site, and join an empty store in its place")
+            {
+                Code = PeerReport.BackupTooOld,
+            };
         }
 
         // A site that joins after a purge lacks those tombstones too.

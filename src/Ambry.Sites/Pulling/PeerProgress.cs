@@ -66,5 +66,9 @@ internal sealed record PeerCondition(
 internal sealed record PeerTrouble(
     string? OfVersions, string? OfControl, IReadOnlyList<string> Notes, PeerCondition? Condition = null)
 {
+    /// <summary>The <see cref="Checks.PeerReport.FaultCode"/> of <see cref="OfVersions"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Code { get; init; }
+
     public static string SettingOf(SiteMember peer) => FormattableString.Invariant($"site/trouble/{peer.Number}");
 }

@@ -1,3 +1,4 @@
+using Ambry.Sites.Checks;
 using Ambry.Sites.Control;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
@@ -12,7 +13,7 @@ internal sealed class PeerWorker : IAsyncDisposable
     private readonly SiteServices _services;
     private readonly CancellationTokenSource _stop = new();
     private readonly ControlCopier _control;
-    private readonly string?[] _faults = new string?[3];
+    private readonly Exception?[] _faults = new Exception?[3];
     private readonly Task _running;
 
     public PeerWorker(SiteServices services, Membership membership, VersionCopier copier, SiteClient peer)
@@ -30,8 +31,17 @@ internal sealed class PeerWorker : IAsyncDisposable
     /// <inheritdoc cref="ControlCopier.AppliedEpoch"/>
     public long AppliedEpoch => _control.AppliedEpoch;
 
-    public PeerTrouble Trouble =>
-        new(Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]), _control.Notes, _control.Condition);
+    public PeerTrouble Trouble
+    {
+        get
+        {
+            var (versions, control) = (Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]));
+            return new(versions?.Message, control?.Message, _control.Notes, _control.Condition)
+            {
+                Code = versions is SiteFullException ? PeerReport.SiteFull : (versions as SiteRefusedException)?.Code,
+            };
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -40,7 +50,7 @@ internal sealed class PeerWorker : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(int slot, string what, Func<Action<string?>, Task> run)
+    private async Task RepeatAsync(int slot, string what, Func<Action<Exception?>, Task> run)
     {
         while (!_stop.IsCancellationRequested)
         {
@@ -52,19 +62,19 @@ internal sealed class PeerWorker : IAsyncDisposable
             {
                 if (!_stop.IsCancellationRequested)
                 {
-                    Note(fault.Message);
+                    Note(fault);
                 }
             }
 
             await Lanes.EndOfAsync(_services.DelayAsync(RetryPause, _stop.Token));
         }
 
-        void Note(string? fault)
+        void Note(Exception? fault)
         {
-            string? former = Interlocked.Exchange(ref _faults[slot], fault);
+            Exception? former = Interlocked.Exchange(ref _faults[slot], fault);
             if (former is null && fault is not null)
             {
-                Log.PeerFails(_services.Logger, what, Peer.Name, fault);
+                Log.PeerFails(_services.Logger, what, Peer.Name, fault.Message);
             }
             else if (former is not null && fault is null)
             {

@@ -64,6 +64,7 @@ public sealed class SiteLimitTests
         (await b.HasAsync(Versioned, "replaced by a marker")).ShouldBeFalse();
         (await b.HasAsync(Plain, "deleted"), await b.HasAsync(Plain, "waiting")).ShouldBe((false, false));
         (await b.ReportAsync()).Peers[0].Fault.ShouldNotBeNull().ShouldContain("full");
+        (await b.ReportAsync()).Peers[0].FaultCode.ShouldBe("siteFull");
         (await a.ReportAsync()).AtRisk.ShouldNotBe(default);
         b.Router.IsFull = false;
         await new SiteChecks(world).EverythingAsync();

@@ -95,6 +95,7 @@ public sealed class SiteRollbackTests
 
         (await a.HasAsync(Plain, "deleted")).ShouldBeFalse();
         (await a.ReportAsync()).Peers[0].Fault.ShouldNotBeNull().ShouldContain("tombstones are purged");
+        (await a.ReportAsync()).Peers[0].FaultCode.ShouldBe("backupTooOld");
     });
 
     [Fact]
