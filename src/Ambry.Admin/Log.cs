@@ -51,6 +51,12 @@ internal static partial class Log
     [LoggerMessage(8367, LogLevel.Warning, "The history of the plots cannot be {Verb}: {Fault}")]
     public static partial void HistoryUnavailable(ILogger logger, string verb, string fault);
 
+    [LoggerMessage(8440, LogLevel.Information, "This process made version {Version} of the cluster map: {Change}.")]
+    public static partial void MapChanged(ILogger logger, long version, string change);
+
+    [LoggerMessage(8441, LogLevel.Information, "This process finished the change that {Change}.")]
+    public static partial void MembersChanged(ILogger logger, string change);
+
     [LoggerMessage(8480, LogLevel.Error, "{Line}")]
     public static partial void DrivesNeedAttention(ILogger logger, string line);
 

@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Audit;
+using Ambry.Admin.Controller;
 using Ambry.Admin.Dispatch;
 using Ambry.Admin.Losses;
 using Ambry.Admin.Observation;
@@ -7,7 +8,6 @@ using Ambry.Admin.Undo;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Node;
-using Ambry.Node.Layout;
 using Ambry.Node.Peers;
 using Ambry.Node.Workers;
 using Ambry.Protocol;
@@ -100,8 +100,8 @@ internal sealed class StatusMonitor
 
         if (view.Node.MetadataStore.Place == MetadataPlace.Member)
         {
-            var cluster = new LayoutCluster(view.Node, monitor.Observer);
-            new LayoutWorker(cluster, node.Logs.CreateLogger("Ambry.Host.ClusterMap")).Drive(node);
+            var log = node.Logs.CreateLogger("Ambry.Host.ClusterMap");
+            new ClusterController(view.Node, monitor.Observer, node.Time, log).Drive(node);
         }
 
         if (view.Node.MetadataStore.Place is MetadataPlace.Local or MetadataPlace.Member)
