@@ -7,7 +7,7 @@ import time
 from functools import cached_property
 from pathlib import Path
 
-from processes import QUIET
+from launcher import QUIET
 from sources import mc
 from store import Store
 
@@ -57,8 +57,7 @@ class BuiltStore(Store):
                        self._transcript)
 
     def stop(self):
-        self.process.terminate()
-        return f"exit {self.process.wait(120)}"
+        return f"exit {super().stop()}"
 
 
 class Build:

@@ -6,7 +6,7 @@ import subprocess
 from builds import add_user, contents, exit_of, settled
 from checks import MIB, content
 from client import md5_header, tagging
-from processes import QUIET
+from launcher import QUIET
 from released import programs_of
 from store import VERSIONING
 

@@ -6,8 +6,8 @@ import socketserver
 import threading
 
 from builds import PASSWORD, add_user, contents, exit_of, settled
+from launcher import until
 from ports import hold_port
-from processes import until
 from receivers import Webhook
 from sources import Minio
 from store import VERSIONING, create_versioned

@@ -1,17 +1,13 @@
 """Sign-in by LDAP. Both servers get the same variables, each for its own copy of one directory."""
 import json
 import re
-import sys
 import tempfile
 from contextlib import contextmanager
-from pathlib import Path
 from urllib.parse import urlencode
 
+import slapd
 from steps import Step, covers
 from stores import ROOT, allow, outcome_of, policy
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
-import slapd
 
 SERVER = {"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off"}
 DEV, ADMINS, INTERNS = map(slapd.group_dn, ["dev", "admins", "interns"])

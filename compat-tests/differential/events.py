@@ -10,8 +10,9 @@ from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import quote
 
+from launcher import QUIET
 from steps import Step, covers
-from stores import QUIET, ROOT, allow, policy
+from stores import ROOT, allow, policy
 
 ARN = "arn:minio:sqs::hook:webhook"
 KEYS = ["a.json", "a.txt", "users/7/in/a", "users/7/out/a", "v1/a", "v12/a", "a b/c", "a+b/c", "a%20b/c"]
@@ -47,7 +48,7 @@ def hook_of(_program):
 def start(s3, *lines):
     """Returns the emptied webhook of a server that has run these lines."""
     hook = hook_of(s3)
-    if not s3.process:
+    if not s3.server:
         s3.start({"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off",
                   "MINIO_NOTIFY_WEBHOOK_ENABLE_hook": "on", "MINIO_NOTIFY_WEBHOOK_ENDPOINT_hook": f"http://127.0.0.1:{hook.server_port}"})
     s3.prepare(*lines)

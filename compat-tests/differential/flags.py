@@ -4,10 +4,10 @@ import subprocess
 import tempfile
 from functools import cache
 
+from launcher import QUIET
 from manual import EXTENSIONS
 from options import LINES
 from steps import Step, case
-from stores import QUIET
 from verbs import OF_DRIVES, OF_THE_VENDOR, lines
 
 # These change no request, or only choose among requests that are sent without them. "…" is every flag below a verb.

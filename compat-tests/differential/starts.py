@@ -47,7 +47,7 @@ def started(program, line, variables, before):
 
 def use(program, folder, url, keys, region="us-east-1"):
     if not program.serves(url):
-        return "exits" if program.process.poll() else "is silent"
+        return "exits" if program.server.process.returncode else "ends without an error"
     for path in ["/made", "/made/key"]:
         status, _, text = send(url + path, "PUT", keys, region=region)
         if status != 200:

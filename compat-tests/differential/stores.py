@@ -1,30 +1,25 @@
 """Starts MinIO or Ambry, and observes it through MinIO's client and through plain HTTP."""
 import base64
+import contextlib
 import hashlib
 import http.client
 import json
-import os
 import re
 import shlex
 import shutil
 import ssl
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from botocore.auth import S3SigV4Auth, SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
+from launcher import QUIET, Launcher
 from steps import Step
 
 ROOT = ("rootuser", "the-root-password")
-
-# No program looks for updates, and none reads the settings of the person at the keyboard.
-QUIET = {"MINIO_UPDATE": "off", "MC_UPDATE": "off", "MC_DISABLE_PAGER": "1"} | {
-    name: value for name, value in os.environ.items() if name == "PATH" or name.startswith("DOTNET_")
-}
 
 # Times, ids and addresses in the output of `mc --json`.
 VOLATILE = {"lastModified", "url", "versionId", "versionID", "VersionID", "CreateDate", "UpdateDate", "timestamp", "updatedAt",
@@ -73,37 +68,34 @@ class Program:
         self.name, self.binary, self.port = name, binary, port
         self.folder = Path(scratch) / name
         self.folder.mkdir()
-        self.process = None
+        self.server = None
         self.machines, self.peers, self.data = 1, [], None
         self.log = self.folder / "log"
 
     def launch(self, arguments, variables, folder):
-        with open(self.log, "ab" if self.peers else "wb") as log:
-            self.process = subprocess.Popen([self.binary, *arguments], env=QUIET | {"HOME": str(folder)} | variables,
-                                            cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        if not self.peers:
+            self.log.write_bytes(b"")
+        self.server = Launcher(self.name, [self.binary, *arguments], self.log, {"HOME": str(folder)} | variables)
+        self.server.environment, self.server.directory = QUIET, folder
+        self.server.start()
 
     def serves(self, url):
-        """Waits until the server takes writes at this address. False if it exits or stays silent."""
-        deadline = time.monotonic() + 120
-        while self.process.poll() is None and time.monotonic() < deadline:
-            try:
-                if send(f"{url}/minio/health/cluster")[0] == 200:
-                    return True
-            except (OSError, http.client.HTTPException):
-                pass
-            time.sleep(0.05)
-        return False
+        """Waits until the server takes writes at this address. False if it exits."""
+        def takes_writes():
+            with contextlib.suppress(OSError, http.client.HTTPException):
+                return self.server.is_alive() and send(f"{url}/minio/health/cluster")[0] == 200
+
+        return self.server.reaches(takes_writes, pause=0.05)
 
     def stop(self):
-        for process in filter(None, [self.process, *self.peers]):
-            process.kill()
-            process.wait()
+        for server in filter(None, [self.server, *self.peers]):
+            server.kill()
         if self.data:
             shutil.rmtree(self.data, ignore_errors=True)
-        self.process, self.peers, self.data = None, [], None
+        self.server, self.peers, self.data = None, [], None
 
     def start(self, variables):
-        """In a cluster, `process` is the machine that clients ask, and `peers` are the others."""
+        """In a cluster, `server` is the machine that clients ask, and `peers` are the others."""
         data, ports = tempfile.mkdtemp(dir=self.folder), [self.port + 10 * number for number in range(self.machines)]
         self.data, drives, host = data, [data], "127.0.0.1"
         if self.machines > 1:
@@ -113,14 +105,14 @@ class Program:
             # Otherwise MinIO refuses drives on the root file system.
             variables = variables | {"MINIO_CI_CD": "on"}
         for port in reversed(ports):
-            self.peers += [self.process] if self.process else []
+            self.peers += [self.server] if self.server else []
             self.launch(["server", *drives, "--address", f"{host}:{port}"], variables, self.folder)
         assert all(self.serves(f"http://127.0.0.1:{port}") for port in ports), self.log.read_text()
 
     @property
     def url(self):
         url = f"http://127.0.0.1:{self.port}"
-        if not self.process:
+        if not self.server:
             variables = {"MINIO_ROOT_USER": ROOT[0], "MINIO_ROOT_PASSWORD": ROOT[1], "MINIO_BROWSER": "off",
                          "MINIO_KMS_SECRET_KEY": "key:" + base64.b64encode(bytes(32)).decode()}
             self.start(variables)

@@ -3,58 +3,30 @@
 import json
 import os
 import subprocess
-import time
-from pathlib import Path
+
+import launcher
 
 AMBRY, AMBRYCTL = os.environ["AMBRY"], os.environ["AMBRYCTL"]
 
 
 def until(condition, what, seconds=240, pause=0.5):
-    end = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < end, f"waited {seconds} s until {what() if callable(what) else what}"
-        time.sleep(pause)
-    return result
+    return launcher.until(condition, what, seconds, pause)
 
 
-class Server:
+class Server(launcher.Launcher):
     """Starts at once. `host` is the start of a command line that runs on the server's machine."""
 
     def __init__(self, name, arguments, host=(), admin="127.0.0.1:9001", program=AMBRY):
-        self.log = Path(f"{name}.log")
-        self._arguments, self._host, self._admin, self._program = arguments, list(host), admin, program
-        self._status = None
+        super().__init__(name, [*host, program, "server", *arguments])
+        self._host, self._admin, self._status = list(host), admin, None
         self.start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.kill()
-
-    def start(self):
-        with self.log.open("a") as log:
-            self._log_start = log.tell()
-            self._process = subprocess.Popen([*self._host, self._program, "server", *self._arguments], stdout=log, stderr=log)
-
-    def kill(self):
-        self._process.kill()
-        self._process.wait()
-
-    def assert_alive(self):
-        assert self._process.poll() is None, f"the server ended: {self.last_words()}"
-
-    def last_words(self):
-        """The end of the log since the last start."""
-        return self.log.read_bytes()[self._log_start:][-1500:].decode(errors="replace")
 
     def comes_up(self, port):
         """Waits until it serves on this S3 port, even with full disks. False if it refuses to start."""
         ask = [*self._host, "curl", "-sf", "-m", "5", f"http://127.0.0.1:{port}/minio/health/ready"]
-        until(lambda: self._process.poll() is not None or subprocess.run(ask, capture_output=True).returncode == 0,
-              lambda: f"the server is ready: {self.last_words()}", seconds=90, pause=0.2)
-        assert self._process.returncode in (None, 1), f"the server crashed: {self.last_words()}"
-        return self._process.returncode is None
+        self.reaches(lambda: subprocess.run(ask, capture_output=True).returncode == 0, seconds=90, pause=0.2)
+        assert self.process.poll() in (None, 1), f"the server crashed: {self.last_words()}"
+        return self.is_alive()
 
     def ctl(self, *words, check=True):
         self.assert_alive()

@@ -7,9 +7,10 @@ from pathlib import Path
 
 from checks import check
 from client import in_parallel
+from launcher import until
 from outside import CLIENT_FILES, INTERMEDIATE, ROOT, SERVER, STRANGER, isolated_check, notify, store, try_target
 from ports import hold_port
-from processes import run, until
+from processes import run
 from receivers import Kafka, Mosquitto, Nats, Postgres, Rabbit, Redis, start_helper
 from store import Store
 

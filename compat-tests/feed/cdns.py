@@ -8,8 +8,8 @@ from cdn_apis import SECRET, Cloudflare, CloudFront, Fastly, as_json
 from checks import check, long_check
 from client import Client, in_parallel
 from imitations import serve
+from launcher import until
 from outside import store, try_target
-from processes import until
 
 s3 = store.s3
 KINDS = [Cloudflare, Fastly, CloudFront]

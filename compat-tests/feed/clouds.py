@@ -9,8 +9,8 @@ import boto3
 from checks import IS_SHORT, MIB, check, content, long_check
 from client import base64_of, tagging
 from imitations import Cloud, serve
+from launcher import until
 from outside import CLIENT_FILES, ROOT, SERVER, STRANGER, isolated_check, minio, notify, proxied, store, try_target, upload
-from processes import until
 from store import create_versioned
 
 s3 = store.s3

@@ -15,7 +15,7 @@ import boto3
 from botocore.client import Config
 from checks import IS_SHORT, check, long_check, refused
 from client import in_parallel
-from processes import until
+from launcher import until
 from receivers import Kafka, Mosquitto, Nats, Postgres, Rabbit, Redis, Webhook, parse_lines, start_helper
 from sources import mc
 from store import Store, create_versioned

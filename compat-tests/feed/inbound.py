@@ -8,9 +8,9 @@ from pathlib import Path
 
 from checks import MIB, check, content, long_check
 from client import md5_header, tagging
+from launcher import until
 from outside import minio, store, upload
 from ports import hold_port
-from processes import until
 from replicas import LATER, UNTIL, assert_equal, list_versions
 from sources import KMS_KEY, mc
 from store import VERSIONING, Store, create_versioned

@@ -20,8 +20,9 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+from launcher import QUIET
 from ports import hold_port
-from processes import QUIET, Server, run, until
+from processes import Server, run
 
 
 def parse_lines(text):
@@ -117,17 +118,14 @@ class Kafka:
 class Broker(Server):
     """Runs in a process group of its own, because some servers have several processes."""
 
-    stop_signal = signal.SIGTERM
+    has_group, pause, stop_signal = True, 0.3, signal.SIGTERM
 
     def __init__(self):
         super().__init__(self.kind)
-        self.address, self._is_prepared = f"127.0.0.1:{self.port}", False
+        self.address, self.directory, self._is_prepared = f"127.0.0.1:{self.port}", self.folder, False
 
     def start(self):
-        with self.log.open("a") as log:
-            self.process = subprocess.Popen(self.command, env=QUIET | self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                            cwd=self.folder, start_new_session=True)
-        until(self._answers, f"{self.name} is ready", pause=0.3)
+        super().start()
         if not self._is_prepared:
             self.prepare()
             self._is_prepared = True
@@ -141,15 +139,8 @@ class Broker(Server):
         return True
 
     def stop(self):
-        self.process.send_signal(self.stop_signal)
-        self.process.wait(60)
+        super().stop(self.stop_signal)
         self.kill()
-
-    def kill(self):
-        if self.process:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(self.process.pid, signal.SIGKILL)
-        super().kill()
 
 
 def start_helper(*command, output=subprocess.DEVNULL):
@@ -317,7 +308,6 @@ class Postgres(Broker):
 
     def kill(self):
         # Its children have process groups of their own, and only this signal removes its shared memory.
-        if self.process and self.process.poll() is None:
-            self.process.send_signal(signal.SIGQUIT)
-            self.process.wait(60)
+        if self.is_alive():
+            Server.stop(self, signal.SIGQUIT)
         super().kill()

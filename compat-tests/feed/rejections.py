@@ -8,8 +8,8 @@ import time
 from checks import IS_SHORT, check
 from client import in_parallel
 from faulty import HANG, RESET, Faulty
+from launcher import until
 from ports import hold_port
-from processes import until
 from replicas import count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned

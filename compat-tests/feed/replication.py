@@ -12,8 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 from checks import IS_SHORT, check, long_check
 from client import base64_of, in_parallel
+from launcher import until
 from ports import hold_port
-from processes import Server, until
+from processes import Server
 from replicas import Writer, assert_equal, count_versions, list_versions
 from sources import Minio
 from store import Store, create_versioned

@@ -7,9 +7,9 @@ import uuid
 import boto3
 from checks import check, long_check
 from client import tagging
+from launcher import until
 from outside import store
 from ports import hold_port
-from processes import until
 from receivers import Webhook
 from sources import mc
 from store import Store, create_versioned

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from processes import until
+from launcher import until
 from target import Ambry
 
 VERSIONING = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"

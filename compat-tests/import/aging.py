@@ -7,7 +7,7 @@ import shutil
 from client import NO_ANSWER
 from drives import Owner
 from history import History
-from processes import until
+from launcher import until
 from sources import mc
 from uploads import CHECKSUMS, delete, make_bucket
 

@@ -7,7 +7,7 @@ import re
 import subprocess
 import time
 
-from processes import QUIET, until
+from launcher import QUIET, until
 from scale import patience_seconds
 from sources import Minio
 from target import Ambry

@@ -7,7 +7,7 @@ import seed
 from checks import check, long_check
 from client import tagging
 from compare import assert_none, object_differences, setting_differences
-from processes import until
+from launcher import until
 from sources import Minio, mc
 from target import Ambry, Job
 from uploads import MIB, content, delete, make_bucket, put, set_retention, set_versioning, tag_header

@@ -8,7 +8,7 @@ from aging import DATA_DRIVES, Aging
 from checks import IS_SHORT, check
 from compare import inventory, object_differences, range_differences, setting_differences
 from drives import NO_ROOM, Successor
-from processes import until
+from launcher import until
 
 SEEDS = [int(word) for word in os.environ.get("COMPAT_SEEDS", "").split()] or range(1, 2 if IS_SHORT else 21)
 
@@ -35,8 +35,7 @@ def move(seed, drives):
     with Successor(f"paused-{seed}", minio, NO_ROOM) as ambry:
         compare(ambry, "before the copy")
         # After a kill, the copy would wait for the job's lease.
-        ambry.process.terminate()
-        ambry.process.wait()
+        ambry.stop()
     with Successor(f"ambry-{seed}", minio) as ambry:
         until(lambda: all(line["job"] for line in ambry.ask("/imports")["imports"]), "the copy begins")
         compare(ambry, "during the copy")

@@ -6,7 +6,7 @@ from collections import Counter
 from checks import check
 from client import in_parallel
 from compare import inventory
-from processes import until
+from launcher import until
 from scale import SEED
 from sources import Minio
 from target import Ambry, Job

@@ -8,7 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from checks import check
 from drives import Owner, Successor, planned
-from processes import run, until
+from launcher import until
+from processes import run
 from scale import SEED
 from uploads import KIB, MIB, content, make_bucket, put
 from volumes import Volume

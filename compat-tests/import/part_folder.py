@@ -6,7 +6,8 @@ import subprocess
 from pathlib import Path
 
 from checks import check, long_check
-from processes import QUIET, run, until
+from launcher import QUIET, until
+from processes import run
 from target import Ambry
 from uploads import MIB, content
 

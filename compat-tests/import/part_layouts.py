@@ -11,8 +11,9 @@ from pathlib import Path
 
 from checks import check, long_check
 from drives import Owner, Successor
+from launcher import QUIET, until
 from ports import hold_port
-from processes import QUIET, run, until
+from processes import run
 from target import Ambry
 from uploads import KIB, content, make_bucket, put
 

@@ -8,7 +8,7 @@ import seed
 from checks import IS_SHORT, check, long_check
 from client import base64_of, tagging
 from compare import assert_none, inventory, object_differences, setting_differences
-from processes import until
+from launcher import until
 from scale import VERSIONS
 from sources import Minio, mc
 from target import Ambry

@@ -8,7 +8,7 @@ import shutil
 from checks import check, long_check
 from client import tagging
 from drives import Owner, Successor
-from processes import until
+from launcher import until
 from target import Ambry
 from uploads import KIB, MIB, content, delete, make_bucket, put, put_parts
 

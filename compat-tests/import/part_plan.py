@@ -7,7 +7,7 @@ import accounts
 from checks import check, long_check
 from client import tagging
 from drives import NO_ROOM, Owner, Successor
-from processes import until
+from launcher import until
 from sources import mc
 from target import Ambry
 from uploads import KIB, MIB, content, delete, make_bucket, put, put_parts

@@ -13,9 +13,10 @@ from aging import RELEASES
 from checks import check, long_check
 from client import tagging
 from drives import NO_ROOM, OWN, Owner, Successor
+from launcher import until
 from neighbours import Neighbour, session_of
 from ports import hold_port
-from processes import run, until
+from processes import run
 from sources import mc
 from target import Ambry
 from uploads import delete, make_bucket, put

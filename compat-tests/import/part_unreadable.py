@@ -5,7 +5,7 @@ import shutil
 
 from checks import check
 from drives import OWN, Owner, Successor
-from processes import until
+from launcher import until
 from scale import SEED
 from seed import SSE_S3
 from sources import Minio, mc

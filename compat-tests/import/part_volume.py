@@ -6,7 +6,8 @@ import time
 
 from checks import check
 from drives import Owner, Successor, planned
-from processes import run, until
+from launcher import until
+from processes import run
 from scale import SEED
 from uploads import KIB, MIB, content, delete, make_bucket, put
 from volumes import Volume

@@ -6,8 +6,9 @@ import subprocess
 from pathlib import Path
 
 from client import Client, base64_of
+from launcher import QUIET
 from ports import hold_port
-from processes import QUIET, Server, run
+from processes import Server, run
 
 KMS_KEY = "old-key"
 

@@ -10,8 +10,9 @@ import urllib.request
 from pathlib import Path
 
 from client import NO_ANSWER, Client
+from launcher import QUIET, until
 from ports import hold_port
-from processes import QUIET, Server, until
+from processes import Server
 from scale import patience_seconds
 
 

@@ -9,8 +9,9 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from pathlib import Path
+
+from launcher import Launcher
 
 SUFFIX = "dc=example,dc=org"
 PEOPLE, GUESTS, GROUPS = (f"ou={unit},{SUFFIX}" for unit in ("people", "guests", "groups"))
@@ -67,12 +68,15 @@ def replacement(dn, name, *values):
     return entry(dn, changetype="modify", replace=name, **{name: values})
 
 
-class Slapd:
+class Slapd(Launcher):
     """With `tls_port` it also has LDAPS and StartTLS, and its certificate for 127.0.0.1 is `certificate`."""
 
     def __init__(self, folder, port, tls_port=None):
-        self.folder, self.port, self.tls_port, self.process = Path(folder).resolve(), port, tls_port, None
-        self.certificate = self.folder / "public.crt"
+        self.folder, self.port, self.tls_port = Path(folder).resolve(), port, tls_port
+        urls = f"ldap://127.0.0.1:{port}" + (f" ldaps://127.0.0.1:{tls_port}" if tls_port else "")
+        # It allocates a table for all file descriptors that it may open.
+        super().__init__("slapd", ["prlimit", "--nofile=1024", PROGRAM, "-f", "slapd.conf", "-h", urls, "-d", "stats"], self.folder / "log")
+        self.environment, self.directory, self.certificate = os.environ | LIBRARIES, self.folder, self.folder / "public.crt"
         self.variables = {f"MINIO_IDENTITY_LDAP_{name}": value for name, value in {
             "SERVER_ADDR": f"127.0.0.1:{port}", "SERVER_INSECURE": "on",
             "LOOKUP_BIND_DN": LOOKUP, "LOOKUP_BIND_PASSWORD": "lookup-password",
@@ -97,9 +101,6 @@ class Slapd:
             raise
         return self
 
-    def __exit__(self, *_):
-        self.stop()
-
     def configure(self):
         lines = [f"include {TREE}/etc/ldap/schema/{name}.schema" for name in ("core", "cosine", "nis", "inetorgperson")]
         if self.tls_port:
@@ -119,24 +120,14 @@ class Slapd:
         (self.folder / "slapd.conf").write_text("\n".join(lines) + "\n")
 
     def start(self):
-        urls = f"ldap://127.0.0.1:{self.port}" + (f" ldaps://127.0.0.1:{self.tls_port}" if self.tls_port else "")
-        with open(self.folder / "log", "ab") as log:
-            # It allocates a table for all file descriptors that it may open.
-            self.process = subprocess.Popen(
-                ["prlimit", "--nofile=1024", PROGRAM, "-f", "slapd.conf", "-h", urls, "-d", "stats"],
-                cwd=self.folder, env=os.environ | LIBRARIES, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        deadline = time.monotonic() + 60
-        while self.process.poll() is None and time.monotonic() < deadline:
-            with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", self.port)) == 0:
-                    return
-            time.sleep(0.02)
-        raise RuntimeError((self.folder / "log").read_text())
+        return super().start().wait_for(self.listens, seconds=60, pause=0.02)
+
+    def listens(self):
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     def stop(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
+        self.kill()
 
     def change(self, *records):
         """Applies LDIF records; one without a changetype is added."""

@@ -5,8 +5,8 @@ import time
 
 from clients import NEW_KEYS, OLD_KEYS, Clients
 from invariants import assert_equal_to_model, assert_versions, unnotified, unreplicated
+from launcher import until
 from ledger import deal_buckets
-from processes import until
 from wires import REJECTED
 from world import DAY_SECONDS
 

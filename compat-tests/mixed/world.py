@@ -3,8 +3,9 @@
 import shutil
 
 from client import in_parallel
+from launcher import until
 from ports import hold_port
-from processes import run, until
+from processes import run
 from sources import Minio
 from target import Ambry
 from wires import Archive, Link, Webhook

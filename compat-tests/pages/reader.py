@@ -16,6 +16,7 @@ from pathlib import Path
 import boto3
 from checks import check, client
 from commands import ROOT, find
+from launcher import Launcher
 
 HERE = Path.cwd()
 PATIENCE_SECONDS = 180
@@ -86,32 +87,24 @@ def export(*lines):
     os.environ.update(pair.split("=", 1) for pair in sh("\n".join(["set -a", *lines, "env -0"])).split("\0") if pair)
 
 
-class Process:
+class Process(Launcher):
     """A command that runs until it is stopped. On a `machine`, the folder of that name takes the place of "root"."""
 
-    def __init__(self, command, machine=None):
-        self.command, self.machine, self.log = command, machine, Path(f"{next(_numbers)}.log")
-        with self.log.open("w") as log:
-            self._process = subprocess.Popen(["bash", "-c", localize(on(machine, command) if machine else command)],
-                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+    has_group = True
 
-    def __enter__(self):
-        return self
+    def __init__(self, line, machine=None):
+        super().__init__(repr(line), ["bash", "-c", localize(on(machine, line) if machine else line)], f"{next(_numbers)}.log")
+        self.line, self.machine = line, machine
+        self.start()
 
     def __exit__(self, *_):
         self.stop()
 
     def stop(self):
-        if self._process.poll() is None:
-            os.killpg(self._process.pid, 15)
-        self._process.wait(120)
+        super().stop(whole_group=True)
 
     def until(self, condition):
-        end = time.monotonic() + PATIENCE_SECONDS
-        while not condition():
-            assert self._process.poll() is None and time.monotonic() < end, f"{self.command!r}: {self.log.read_text()[-900:]!r}"
-            time.sleep(0.2)
-        return self
+        return self.wait_for(condition, "does what the page says", seconds=PATIENCE_SECONDS, pause=0.2)
 
     def prints(self, pattern, meanwhile=lambda: None):
         return self.until(lambda: (meanwhile(), re.search(pattern, self.log.read_text(), re.S))[1])

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from checks import MIB, content, refused
 from commands import ROOT
-from processes import until
+from launcher import until
 from reader import HERE, KEY, S3, SECRET, Process, buckets, export, get, keys, place, put, reads, run, s3, sh, start, text, write
 
 VARNISH = "127.0.0.1:6081"

@@ -5,7 +5,7 @@ import json
 from checks import MIB, content
 from commands import sample
 from imitations import serve as serve_http
-from processes import until
+from launcher import until
 from reader import Process, buckets, disks, export, get, localize, on, put, reads, run, sh, text, write
 
 AT = "--admin 10.0.0.1:6101"
@@ -95,7 +95,7 @@ def additions_are_made_and_undone():
 def a_disk_is_replaced():
     nodes[1].stop()
     disks("m1/disk0")
-    nodes[1] = Process(nodes[1].command, "m1")
+    nodes[1] = Process(nodes[1].line, "m1")
     sh(f"ambryctl health {AT}", "Failed|no disk", exits=1, wait=True)
     run("disk replace", swap={"/mnt/d1": "/disk0"})
     nodes[1].ready("127.0.0.1:6101")

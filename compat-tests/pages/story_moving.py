@@ -3,7 +3,7 @@
 import re
 
 from checks import MIB, content, refused
-from processes import until
+from launcher import until
 from reader import KEY, S3, SECRET, Process, buckets, connect, disks, export, get, keys, put, reads, run, sh, start, text, write
 
 OLD = "http://127.0.0.1:9200"

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from checks import refused
-from processes import until
+from launcher import until
 from reader import S3, buckets, connect, get, keys, put, reads, run, serve, sh, start
 
 WEST_ADMIN = "127.0.0.1:9201"
@@ -60,10 +60,10 @@ def damaged_content_is_repaired():
 def both_sites_move_and_a_failed_version_is_given_up():
     servers["west"].stop()
     servers["east"].stop()
-    servers["east"] = serve(servers["east"].command.replace(":9100", ":9101"))
+    servers["east"] = serve(servers["east"].line.replace(":9100", ":9101"))
     put("cache/b", "the second object")
     damage("the second object")
-    servers["west"] = serve(servers["west"].command.replace(":9100", ":9101"), WEST_ADMIN)
+    servers["west"] = serve(servers["west"].line.replace(":9100", ":9101"), WEST_ADMIN)
     run("site address", swap={"PEER HOST:PORT": "east 127.0.0.1:9101"}, add=AT_WEST)
     sh(f"ambryctl site status {AT_WEST}", "cache/b", exits=1, wait=True)
     run("site give-up", swap={"PEER BUCKET [KEY]": "east cache b"}, add=AT_WEST)

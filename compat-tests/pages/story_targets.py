@@ -6,7 +6,7 @@ import os
 import cdn_apis
 from checks import refused
 from imitations import serve as serve_http
-from processes import until
+from launcher import until
 from reader import HERE, KEY, SECRET, Process, buckets, connect, export, get, keys, put, reads, run, s3, serve, sh, start, text, write
 from receivers import Kafka, Webhook
 

@@ -7,8 +7,9 @@ from pathlib import Path
 import servers
 from format2_answers import ask
 from growth_kills import has_gained_fast_disks, kill_at_every_step, mount_disks
+from launcher import until
 from questions import Store
-from servers import running, until
+from servers import running
 
 
 def open_set(given, expect):

@@ -5,10 +5,11 @@ from functools import partial
 from pathlib import Path
 
 import servers
+from launcher import until
 from parts3 import open_sites, without_one_machine
 from questions import only
 from questions4 import Store
-from servers import Server, running, until
+from servers import Server, running
 
 # Neither the provider nor the directory runs. The keys of their people work without them.
 SIGN_IN = {f"MINIO_IDENTITY_{name}": value for name, value in {
@@ -82,8 +83,7 @@ def open_large(given, expect):
         expect("buckets/zeros", store.bucket("zeros"))
         store.post("/buckets/many/undo/restore")
         # A clean stop flushes these changes above the stored deltas.
-        server.process.terminate()
-        server.process.wait()
+        server.stop()
     with running(server):
         expect("many undone", store.many())
 

@@ -1,7 +1,8 @@
 """The questions that the manifests of 0.3.0 add to those of format 2."""
 
 from format2_answers import Answers, http
-from servers import ROOT_KEYS, WEBSITE, until
+from launcher import until
+from servers import ROOT_KEYS, WEBSITE
 from webhook import receiving
 
 FEED_FIELDS = "kind sequencer time cause key versionId deleteMarker size eTag attribute accessKey"

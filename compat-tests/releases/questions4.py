@@ -5,8 +5,8 @@ import json
 
 import questions
 from format2_answers import ask, decode, http, pages, rows
+from launcher import until
 from questions import only
-from servers import until
 from webhook import receiving
 
 

@@ -3,11 +3,11 @@
 import os
 import shutil
 import subprocess
-import time
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from format2_answers import http
+from launcher import Launcher
 
 AMBRY = os.environ["AMBRY"]
 RELEASE = int(os.environ["SAMPLE_RELEASE"])
@@ -22,37 +22,21 @@ WEBSITE = f"127.0.0.1:{PORT + 80}"
 WAIT_SECONDS = 120
 
 
-def until(condition, description, seconds=WAIT_SECONDS):
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"not within {seconds} s: {description}")
-        time.sleep(0.1)
-    return result
+class Server(Launcher):
+    environment = ENVIRONMENT
 
-
-class Server:
     def __init__(self, folder, port, *arguments, **variables):
-        self.folder = Path(folder)
-        self.name = self.folder.name
+        self.folder, self.arguments = Path(folder), arguments
         self.address, self.admin_address = f"127.0.0.1:{port}", f"127.0.0.1:{port + 1}"
-        self.arguments, self.variables = arguments, variables
-        self.process = None
-        self.log = Path(f"{self.name}.log")
+        super().__init__(self.folder.name, variables=variables | {"MINIO_ROOT_USER": ROOT_KEYS[0], "MINIO_ROOT_PASSWORD": ROOT_KEYS[1]})
 
     def admin_token(self):
         return next(self.folder.glob("**/admin-token")).read_text().strip()
 
     def start(self):
-        command = [AMBRY, "server", *self.arguments, "--address", self.address, "--console-address", self.admin_address,
-                   "--segment-size", "8MiB", "--customer-keys-without-tls", *FLAGS]
-        keys = {"MINIO_ROOT_USER": ROOT_KEYS[0], "MINIO_ROOT_PASSWORD": ROOT_KEYS[1]}
-        with self.log.open("ab") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT | self.variables | keys)
-
-    def assert_alive(self):
-        if self.process.poll() is not None:
-            raise ChildProcessError(f"{self.name} ended with {self.process.returncode}")
+        self.command = [AMBRY, "server", *self.arguments, "--address", self.address, "--console-address", self.admin_address,
+                        "--segment-size", "8MiB", "--customer-keys-without-tls", *FLAGS]
+        return super().start()
 
     def is_ready(self):
         self.assert_alive()
@@ -61,19 +45,14 @@ class Server:
         except OSError:
             return False
 
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
-
 
 @contextmanager
 def running(*servers):
     with ExitStack() as stack:
         for server in servers:
-            server.start()
-            stack.callback(server.kill)
+            stack.enter_context(server)
         for server in servers:
-            until(server.is_ready, f"{server.name} is ready")
+            server.wait_for(server.is_ready)
         yield
 
 

@@ -13,9 +13,9 @@ import accidents
 import views
 from checks import IS_SHORT
 from drives import NO_ROOM, Owner, Successor
+from launcher import until
 from missed import MissedKey
 from ports import hold_port
-from processes import until
 from stores import FLAGS, Store, connect
 from target import Ambry
 from trips import Trip

@@ -13,7 +13,7 @@ import boto3
 from botocore import UNSIGNED
 from botocore.client import Config
 from botocore.handlers import add_expect_header
-from processes import until
+from launcher import until
 
 SESSION = boto3.Session()
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
