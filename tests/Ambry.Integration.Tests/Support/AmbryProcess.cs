@@ -1,13 +1,14 @@
 using System.Diagnostics;
+using Ambry.Testing.Processes;
 
 namespace Ambry.Integration.Tests.Support;
 
 /// <summary>The real executable, for tests of signals, exit codes, output and metrics.</summary>
 public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFolder)
 {
-    private Process? _process;
+    private readonly Launcher _process = new("ambry") { Limit = Poll.Limit };
 
-    public int ProcessId => _process!.Id;
+    public int ProcessId => _process.Id;
 
     /// <summary>Replaces the command line of `ambry dev` and its root keys; null keeps them.</summary>
     public string[]? CommandLine { get; set; }
@@ -16,29 +17,21 @@ public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFol
     public string? Executable { get; set; }
 
     /// <summary>Everything the process said on both streams so far.</summary>
-    public OutputLog Output { get; } = new();
+    public OutputLog Output => _process.Output;
 
-    public override async Task StartAsync(params string[] moreWords)
-    {
-        var ready = Output.WaitForAsync("Ambry.S3 is ready", Poll.Limit);
-        Launch(moreWords);
-        await ready;
-    }
+    public override Task StartAsync(params string[] moreWords) => _process.StartAsync(ToStart(moreWords));
 
     /// <summary>Starts the process and waits for its end: for what must not start.</summary>
-    public async Task<int> RunAsync(params string[] moreWords)
+    public Task<int> RunAsync(params string[] moreWords)
     {
-        Launch(moreWords);
-        using var limit = new CancellationTokenSource(Poll.Limit);
-        await _process!.WaitForExitAsync(limit.Token);
-        return _process.ExitCode;
+        _process.Start(ToStart(moreWords));
+        return _process.WaitForExitAsync();
     }
 
     /// <summary>kill -9: the process gets no chance to write anything.</summary>
     public async Task KillAsync()
     {
-        _process!.Kill();
-        await _process.WaitForExitAsync();
+        await _process.KillAsync();
         Output.Clear();
     }
 
@@ -50,31 +43,18 @@ public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFol
     }
 
     /// <summary>SIGTERM alone: the drain has begun, or is about to.</summary>
-    public async Task SendTerminateAsync()
-    {
-        using var kill = Process.Start("sh", ["-c", $"kill -TERM {_process!.Id}"]);
-        await kill.WaitForExitAsync();
-    }
+    public Task SendTerminateAsync() => _process.SignalAsync("TERM");
 
     public async Task<int> WaitForExitAsync()
     {
-        using var limit = new CancellationTokenSource(Poll.Limit);
-        await _process!.WaitForExitAsync(limit.Token);
+        int code = await _process.WaitForExitAsync();
         Output.Clear();
-        return _process.ExitCode;
+        return code;
     }
 
-    protected override async Task EndAsync()
-    {
-        if (_process is { HasExited: false })
-        {
-            await KillAsync();
-        }
+    protected override async Task EndAsync() => await _process.DisposeAsync();
 
-        _process?.Dispose();
-    }
-
-    private void Launch(string[] moreWords)
+    private ProcessStartInfo ToStart(string[] moreWords)
     {
         string[] words = [.. CommandLine ?? DevWords, .. moreWords];
         ProcessStartInfo start = Executable is null ? Programs.ToStart("ambry", words) : new(Executable, words);
@@ -85,7 +65,6 @@ public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFol
             start.Environment[name] = value;
         }
 
-        _process?.Dispose();
-        _process = ChildProcess.Launch(start, Output);
+        return start;
     }
 }

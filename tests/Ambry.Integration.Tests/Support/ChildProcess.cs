@@ -22,17 +22,6 @@ internal sealed class ChildProcess : Process
         return process;
     }
 
-    /// <summary>Adds the lines of both outputs to the log.</summary>
-    public static Process Launch(ProcessStartInfo start, OutputLog log)
-    {
-        Process process = Launch(start);
-        process.OutputDataReceived += (_, line) => log.Add(line.Data);
-        process.ErrorDataReceived += (_, line) => log.Add(line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        return process;
-    }
-
     /// <exception cref="TimeoutException">The program did not end, and was killed.</exception>
     public static async Task<(int Exit, string Output, string Error)> RunAsync(ProcessStartInfo start)
     {

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Ambry.Integration.Tests.Support;
-using Ambry.Testing.Metadata;
+using Ambry.Testing.Processes;
 
 namespace Ambry.SystemTests.Cluster;
 
@@ -13,17 +13,16 @@ namespace Ambry.SystemTests.Cluster;
 /// </summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
-
     private readonly HttpClient _client;
     private readonly string _folder;
-    private Process? _process;
+    private readonly Launcher _process;
 
     public ServerProcess(string name, string parent, HttpClient client)
     {
         Name = name;
         AdminPort = FreePorts.Next();
         _client = client;
+        _process = new Launcher(name) { Limit = TimeSpan.FromSeconds(90) };
         _folder = Directory.CreateDirectory(Path.Combine(parent, name)).FullName;
     }
 
@@ -33,7 +32,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public string Admin => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{AdminPort}");
 
-    public OutputLog Output { get; } = new();
+    public OutputLog Output => _process.Output;
 
     /// <summary>Starts it with these settings, beside those that every process here has.</summary>
     public async Task StartAsync(JsonObject settings, string clusterMap)
@@ -50,43 +49,11 @@ internal sealed class ServerProcess : IAsyncDisposable
         start.Environment["DOTNET_TieredPGO"] = "0";
         start.Environment["AMBRY_ACCESS_KEY"] = AmbryProcess.AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = AmbryProcess.SecretKey;
-        _process?.Dispose();
-        _process = ChildProcess.Launch(start, Output);
+        _process.Start(start);
     }
 
     /// <summary>Waits until it says that it serves, and every replica it holds does.</summary>
-    public async Task WaitForReadyAsync()
-    {
-        using var limit = new CancellationTokenSource(StartLimit);
-        string last = "nothing was answered";
-        while (true)
-        {
-            if (_process!.HasExited || limit.IsCancellationRequested)
-            {
-                throw new TimeoutException($"{Name} is not ready: {last}. It said:\n{Output}");
-            }
-
-            try
-            {
-                using var ready = await _client.GetAsync($"http://{Admin}/health/ready", limit.Token);
-                last = await ready.Content.ReadAsStringAsync(limit.Token);
-                string status = ready.IsSuccessStatusCode ? await GetAsync("/cluster/status") : "\"OFFLINE\"";
-                if (!status.Contains("\"BOOTSTRAP\"") && !status.Contains("\"OFFLINE\""))
-                {
-                    return;
-                }
-
-                last = ready.IsSuccessStatusCode ? status : last;
-            }
-            catch (Exception fault) when (fault is HttpRequestException or SocketException
-                or OperationCanceledException)
-            {
-                last = fault.Message;
-            }
-
-            await Pauses.ForAsync(50);
-        }
-    }
+    public Task WaitForReadyAsync() => _process.WaitUntilReadyAsync(FindFaultAsync, default);
 
     public async Task<string> GetAsync(string path)
     {
@@ -104,33 +71,28 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>SIGTERM, and the end that it makes of itself.</summary>
-    public async Task StopAsync()
+    public async Task StopAsync() => (await _process.StopAsync()).ShouldBe(0, Output.ToString());
+
+    public Task KillAsync() => _process.KillAsync();
+
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
+
+    private async Task<string?> FindFaultAsync(CancellationToken token)
     {
-        string id = _process!.Id.ToString(CultureInfo.InvariantCulture);
-        using (var signal = Process.Start("sh", ["-c", $"kill -TERM {id}"]))
+        try
         {
-            await signal.WaitForExitAsync();
+            using var ready = await _client.GetAsync($"http://{Admin}/health/ready", token);
+            if (!ready.IsSuccessStatusCode)
+            {
+                return await ready.Content.ReadAsStringAsync(token);
+            }
+
+            string status = await GetAsync("/cluster/status");
+            return status.Contains("\"BOOTSTRAP\"") || status.Contains("\"OFFLINE\"") ? status : null;
         }
-
-        using var limit = new CancellationTokenSource(StartLimit);
-        await _process.WaitForExitAsync(limit.Token);
-        _process.ExitCode.ShouldBe(0, Output.ToString());
-    }
-
-    public async Task KillAsync()
-    {
-        _process!.Kill();
-        await _process.WaitForExitAsync();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (_process is { HasExited: false })
+        catch (Exception fault) when (fault is HttpRequestException or SocketException or OperationCanceledException)
         {
-            _process.Kill();
-            await _process.WaitForExitAsync();
+            return fault.Message;
         }
-
-        _process?.Dispose();
     }
 }

@@ -3,31 +3,36 @@ using System.Net;
 using Ambry.ClusterMap;
 using Ambry.Integration.Tests.Support;
 using Ambry.Protocol;
+using Ambry.Testing.Processes;
 
 namespace Ambry.SystemTests.Host;
 
 /// <summary>`ambry server` as a process: what it refuses to start with, whom it answers, and how it ends.</summary>
-public sealed class ServerStartAndStopTests : IDisposable
+public sealed class ServerStartAndStopTests : IAsyncLifetime
 {
     private const string Token = "0123456789abcdef";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly string _folder = Directory.CreateTempSubdirectory("ambry-server-").FullName;
-    private readonly OutputLog _output = new();
+    private readonly Launcher _process = new("ambry");
     private readonly int _port = FreePorts.Next();
     private readonly int _admin = FreePorts.Next();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _process.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
 
     [Fact]
     public async Task A_file_with_faults_ends_it_with_all_of_them_and_nothing_made()
     {
-        using Process process = Launch($$"""{"roles": ["data"], "dataDir": "{{_folder}}/data", "typo": 1}""");
+        ProcessStartInfo start = ToStart($$"""{"roles": ["data"], "dataDir": "{{_folder}}/data", "typo": 1}""");
 
-        (await EndAsync(process)).ShouldBe(1);
+        (await RunAsync(start)).ShouldBe(1);
 
-        string said = _output.ToString();
+        string said = _process.Output.ToString();
         said.ShouldContain("node.json: typo: is not a known key");
         said.ShouldContain("node.json: node.host: is missing");
         said.ShouldContain("node.json: admin: is missing");
@@ -38,35 +43,33 @@ public sealed class ServerStartAndStopTests : IDisposable
     [Fact]
     public async Task A_file_that_is_not_there_ends_it_with_one_line()
     {
-        using Process process = Launch(null);
-        (await EndAsync(process)).ShouldBe(1);
-        _output.ToString().Split('\n').ShouldHaveSingleItem().ShouldContain("node.json cannot be read");
+        ProcessStartInfo start = ToStart(null);
+        (await RunAsync(start)).ShouldBe(1);
+        _process.Output.ToString().Split('\n').ShouldHaveSingleItem().ShouldContain("node.json cannot be read");
     }
 
     [Fact]
     public async Task Sigterm_twice_ends_it_with_zero_and_only_who_has_the_token_is_an_operator()
     {
         await WriteMapAsync();
-        var ready = _output.WaitForAsync("Ready at peers", Patience);
-        using Process process = Launch($$"""
+        ProcessStartInfo start = ToStart($$"""
             {
               "roles": ["data"], "node": {"host": "127.0.0.1", "port": {{_port}}}, "dataCenter": 1, "dataDir": "data",
               "clusterMap": "map.json", "admin": "127.0.0.1:{{_admin}}", "adminToken": "{{Token}}",
               "segmentSize": "8MiB"
             }
             """);
-        await ready;
+        await _process.StartAsync(start, "Ready at peers");
         using var http = new HttpClient();
         (await StatusAsync(http, "/health/ready", null)).ShouldBe(HttpStatusCode.OK);
         (await StatusAsync(http, "/cluster/status", null)).ShouldBe(HttpStatusCode.Unauthorized);
         (await StatusAsync(http, "/cluster/status", "fedcba9876543210")).ShouldBe(HttpStatusCode.Unauthorized);
         (await StatusAsync(http, "/cluster/status", Token)).ShouldBe(HttpStatusCode.OK);
 
-        await TerminateAsync(process);
-        await TerminateAsync(process);
+        await _process.SignalAsync("TERM");
 
-        (await EndAsync(process)).ShouldBe(0);
-        _output.ToString().ShouldContain("Stopped.");
+        (await _process.StopAsync()).ShouldBe(0);
+        _process.Output.ToString().ShouldContain("Stopped.");
     }
 
     [Fact]
@@ -76,27 +79,20 @@ public sealed class ServerStartAndStopTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_folder, "data"));
         await using var held = new FileStream(
             Path.Combine(_folder, "data", "lock"), FileMode.Create, FileAccess.ReadWrite, FileShare.None);
-        using Process process = Launch($$"""
+        ProcessStartInfo start = ToStart($$"""
             {
               "roles": ["data"], "node": {"host": "127.0.0.1", "port": {{_port}}}, "dataCenter": 1, "dataDir": "data",
               "clusterMap": "map.json", "admin": "127.0.0.1:{{_admin}}"
             }
             """);
-        (await EndAsync(process)).ShouldBe(1);
-        _output.ToString().ShouldContain("is held by another ambry process");
+        (await RunAsync(start)).ShouldBe(1);
+        _process.Output.ToString().ShouldContain("is held by another ambry process");
     }
 
-    private static async Task TerminateAsync(Process process)
+    private Task<int> RunAsync(ProcessStartInfo start)
     {
-        using var kill = Process.Start("sh", ["-c", $"kill -TERM {process.Id}"]);
-        await kill.WaitForExitAsync();
-    }
-
-    private static async Task<int> EndAsync(Process process)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        await process.WaitForExitAsync(limit.Token);
-        return process.ExitCode;
+        _process.Start(start);
+        return _process.WaitForExitAsync();
     }
 
     private async Task<HttpStatusCode> StatusAsync(HttpClient http, string path, string? token)
@@ -118,7 +114,7 @@ public sealed class ServerStartAndStopTests : IDisposable
         return File.WriteAllBytesAsync(Path.Combine(_folder, "map.json"), map.ToJson());
     }
 
-    private Process Launch(string? configuration)
+    private ProcessStartInfo ToStart(string? configuration)
     {
         string file = Path.Combine(_folder, "node.json");
         if (configuration is not null)
@@ -126,6 +122,6 @@ public sealed class ServerStartAndStopTests : IDisposable
             File.WriteAllText(file, configuration);
         }
 
-        return ChildProcess.Launch(Programs.ToStart("ambry", "server", "--config", file), _output);
+        return Programs.ToStart("ambry", "server", "--config", file);
     }
 }

@@ -9,6 +9,7 @@ using Ambry.Integration.Tests.Losses;
 using Ambry.Integration.Tests.Support;
 using Ambry.Node.Cluster;
 using Ambry.Node.Formation;
+using Ambry.Testing.Processes;
 
 namespace Ambry.SystemTests.Shapes;
 
@@ -75,11 +76,12 @@ internal sealed class StoreMachine(string root, int disks)
 
     private static async Task RunAsync(string programs, string[] words, CancellationToken stop)
     {
-        var (start, log) = (new ProcessStartInfo($"{programs}/ambry", words), new OutputLog());
+        var start = new ProcessStartInfo($"{programs}/ambry", words);
         Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
-        using Process process = ChildProcess.Launch(start, log);
+        await using var process = new Launcher(start.FileName) { Limit = Timeout.InfiniteTimeSpan };
+        process.Start(start);
         await process.WaitForExitAsync(stop);
-        throw new StartupException(log.ToString());
+        throw new StartupException(process.Output.ToString());
     }
 
     public async Task<ServerOptions> ReadOptionsAsync(string[] words, CancellationToken stop)

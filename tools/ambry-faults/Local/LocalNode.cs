@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Ambry.Faults.Disks;
 using Ambry.Faults.Targets;
+using Ambry.Testing.Processes;
 
 namespace Ambry.Faults.Local;
 
@@ -16,11 +17,9 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <summary>The exit code of a server that reported a fatal error. Any other code is a crash.</summary>
     private const int GaveUp = 1;
 
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(60);
-
     private readonly Dictionary<string, string> _diskStates = [];
-    private Process? _process;
-    private StreamWriter? _log;
+    private readonly Launcher _process =
+        new(name) { LogFile = Path.Combine(folder, "log"), Limit = TimeSpan.FromSeconds(60) };
 
     public string Name => name;
 
@@ -42,7 +41,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
 
     public string Folder => folder;
 
-    public string LogFile => Path.Combine(folder, "log");
+    public string LogFile => _process.LogFile!;
 
     private string DataFolder => Path.Combine(folder, "data");
 
@@ -54,8 +53,6 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         var start = new ProcessStartInfo(program ?? Environment.ProcessPath!)
         {
             RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             WorkingDirectory = folder,
         };
         if (program is null && Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet")
@@ -73,13 +70,7 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
             start.Environment[variable] = value;
         }
 
-        _log = new StreamWriter(LogFile, append: true) { AutoFlush = true };
-        TextWriter log = TextWriter.Synchronized(_log);
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => log.WriteLine(line.Data);
-        _process.ErrorDataReceived += (_, line) => log.WriteLine(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process.Start(start);
         WriteDiskFaults();
     }
 
@@ -87,19 +78,17 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <exception cref="FaultException">The process crashed.</exception>
     public async Task RestartIfEndedAsync(IReadOnlyDictionary<string, string> environment)
     {
-        if (_process is not { HasExited: true })
+        if (_process.ExitCode is not { } code)
         {
             return;
         }
 
-        if (_process.ExitCode != GaveUp)
+        if (code != GaveUp)
         {
-            throw new FaultException($"{name} ended by itself with {_process.ExitCode}; see {LogFile}.");
+            throw new FaultException($"{name} ended by itself with {code}; see {LogFile}.");
         }
 
-        // Its last lines must reach the log before that is closed.
         await _process.WaitForExitAsync();
-        await CloseAsync();
         Start(environment);
     }
 
@@ -107,33 +96,24 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     /// <exception cref="FaultException">The process does not exit, or exits with an error.</exception>
     public async Task StopAsync(CancellationToken token)
     {
-        await WaitUntilListeningAsync(token);
-        await SignalAsync("TERM", token);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(StopLimit);
+        int code;
         try
         {
-            await _process!.WaitForExitAsync(limit.Token);
+            await _process.WaitUntilReadyAsync(FindListenerFaultAsync, token);
+            code = await _process.StopAsync(token);
         }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        catch (LaunchException fault)
         {
-            throw new FaultException($"{name} has not ended {StopLimit.TotalSeconds} s after SIGTERM; see {LogFile}.");
+            throw new FaultException(fault.Message);
         }
 
-        int code = _process.ExitCode;
-        await CloseAsync();
         if (code != 0)
         {
             throw new FaultException($"{name} ended with {code} after SIGTERM; see {LogFile}.");
         }
     }
 
-    public async Task KillAsync()
-    {
-        _process!.Kill();
-        await _process.WaitForExitAsync();
-        await CloseAsync();
-    }
+    public Task KillAsync() => _process.KillAsync();
 
     /// <summary>Deletes all data of a stopped process.</summary>
     public void Wipe() => Directory.Delete(DataFolder, recursive: true);
@@ -164,40 +144,23 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         WriteDiskFaults();
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_process is { HasExited: false })
-        {
-            _process.Kill();
-            await _process.WaitForExitAsync();
-        }
-
-        await CloseAsync();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 
     /// <summary>
     /// A process that has only just started has no signal handler yet, and SIGTERM would kill it. It installs the
     /// handler before it listens, and opens its stores afterwards.
     /// </summary>
-    private async Task WaitUntilListeningAsync(CancellationToken token)
+    private async Task<string?> FindListenerFaultAsync(CancellationToken token)
     {
-        long began = Stopwatch.GetTimestamp();
-        while (!_process!.HasExited)
+        try
         {
-            try
-            {
-                using var probe = new TcpClient();
-                await probe.ConnectAsync(IPAddress.Loopback, adminPort, token);
-                return;
-            }
-            catch (SocketException) when (Stopwatch.GetElapsedTime(began) < StopLimit)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(100), token);
-            }
-            catch (SocketException)
-            {
-                throw new FaultException($"{name} does not listen after {StopLimit.TotalSeconds} s; see {LogFile}.");
-            }
+            using var probe = new TcpClient();
+            await probe.ConnectAsync(IPAddress.Loopback, adminPort, token);
+            return null;
+        }
+        catch (SocketException fault)
+        {
+            return fault.Message;
         }
     }
 
@@ -205,8 +168,8 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
     {
         try
         {
-            _process!.StandardInput.Write(string.Concat(_diskStates.Select(pair => $"{pair.Key} {pair.Value}\n")));
-            _process.StandardInput.Flush();
+            _process.Input.Write(string.Concat(_diskStates.Select(pair => $"{pair.Key} {pair.Value}\n")));
+            _process.Input.Flush();
         }
         catch (IOException)
         {
@@ -215,23 +178,10 @@ internal sealed class LocalNode(string name, string role, int? port, int adminPo
         }
     }
 
-    private async Task CloseAsync()
-    {
-        _process?.Dispose();
-        _process = null;
-        if (_log is not null)
-        {
-            await _log.DisposeAsync();
-            _log = null;
-        }
-    }
-
     private async Task SignalAsync(string signal, CancellationToken token)
     {
-        string id = _process!.Id.ToString(CultureInfo.InvariantCulture);
-        using Process kill = Process.Start("sh", ["-c", $"kill -{signal} {id}"]);
-        await kill.WaitForExitAsync(token);
-        if (kill.ExitCode != 0)
+        await _process.SignalAsync(signal).WaitAsync(token);
+        if (_process.ExitCode is not null)
         {
             throw new FaultException($"{name} could not be sent SIG{signal}.");
         }

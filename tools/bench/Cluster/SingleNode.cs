@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Ambry.Testing.Processes;
 
 namespace Ambry.Bench.Cluster;
 
@@ -12,11 +13,11 @@ internal sealed class SingleNode : IAsyncDisposable
     private const string AccessKey = "bench-access";
     private const string SecretKey = "bench-secret-key";
 
-    private readonly Process _process;
+    private readonly Launcher _process;
     private readonly string _folder;
     private bool _isStopped;
 
-    private SingleNode(Process process, string folder, S3Target target, Uri admin, TimeSpan start)
+    private SingleNode(Launcher process, string folder, S3Target target, Uri admin, TimeSpan start)
     {
         _process = process;
         _folder = folder;
@@ -49,31 +50,19 @@ internal sealed class SingleNode : IAsyncDisposable
         string listen = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{LocalCluster.FreePort()}");
         string admin = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{LocalCluster.FreePort()}");
         string[] arguments = ["dev", "--data", folder, "--listen", listen, "--admin", admin, .. options];
-        var start = new ProcessStartInfo(binary, arguments)
-        {
-            RedirectStandardOutput = true,
-        };
+        var start = new ProcessStartInfo(binary, arguments);
         start.Environment["AMBRY_ACCESS_KEY"] = AccessKey;
         start.Environment["AMBRY_SECRET_KEY"] = SecretKey;
         long begun = TimeProvider.System.GetTimestamp();
-        var process = Process.Start(start) ?? throw new InvalidOperationException($"{binary} does not start.");
-        while (await process.StandardOutput.ReadLineAsync(token) is { } line)
-        {
-            if (line.Contains("is ready", StringComparison.Ordinal))
-            {
-                // Drain later output, so that it cannot fill the pipe.
-                _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
-                string scheme = options.Contains(CertificateOption) ? "https" : "http";
-                return new SingleNode(
-                    process,
-                    folder,
-                    new S3Target(new Uri($"{scheme}://{listen}"), AccessKey, SecretKey, "us-east-1"),
-                    new Uri($"http://{admin}"),
-                    TimeProvider.System.GetElapsedTime(begun));
-            }
-        }
-
-        throw new InvalidOperationException($"{binary} ended before it was ready.");
+        var process = new Launcher(binary) { Errors = Console.Error, Limit = Timeout.InfiniteTimeSpan };
+        await process.StartAsync(start, token: token);
+        string scheme = options.Contains(CertificateOption) ? "https" : "http";
+        return new SingleNode(
+            process,
+            folder,
+            new S3Target(new Uri($"{scheme}://{listen}"), AccessKey, SecretKey, "us-east-1"),
+            new Uri($"http://{admin}"),
+            TimeProvider.System.GetElapsedTime(begun));
     }
 
     /// <summary>Ends the process and leaves its folder to the next one, which then deletes it.</summary>
@@ -81,13 +70,9 @@ internal sealed class SingleNode : IAsyncDisposable
     public async Task StopAsync(string signal)
     {
         _isStopped = true;
-        using (var kill = Process.Start("sh", ["-c", $"kill -{signal} {_process.Id}"]))
-        {
-            await kill.WaitForExitAsync();
-        }
-
+        await _process.SignalAsync(signal);
         await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process.DisposeAsync();
     }
 
     public async ValueTask DisposeAsync()

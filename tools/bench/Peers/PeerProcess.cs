@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.S3;
+using Ambry.Testing.Processes;
 
 namespace Ambry.Bench.Peers;
 
@@ -11,19 +12,12 @@ internal sealed class PeerProcess : IAsyncDisposable
     public const string SecretKey = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     public const string Region = "us-east-1";
 
-    private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(90);
-
-    private readonly Process _process;
-    private readonly string _log;
+    private readonly Launcher _process;
 
     /// <param name="command">The executable and its arguments.</param>
     public PeerProcess(string folder, int port, string[] command, params (string Name, string Value)[] variables)
     {
-        _log = Path.Combine(folder, "output.log");
-        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" >\"$0\" 2>&1", _log, .. command])
-        {
-            WorkingDirectory = folder,
-        };
+        var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = folder };
         start.Environment["HOME"] = folder;
         start.Environment.Remove("AMBRY_ACCESS_KEY");
         start.Environment.Remove("AMBRY_SECRET_KEY");
@@ -32,7 +26,8 @@ internal sealed class PeerProcess : IAsyncDisposable
             start.Environment[name] = value;
         }
 
-        _process = Process.Start(start) ?? throw new InvalidOperationException($"{command[0]} does not start.");
+        _process = new Launcher(command[0]) { LogFile = Path.Combine(folder, "output.log") };
+        _process.Start(start);
         Target = new S3Target(new Uri($"http://127.0.0.1:{port}"), AccessKey, SecretKey, Region);
     }
 
@@ -66,27 +61,20 @@ internal sealed class PeerProcess : IAsyncDisposable
     }
 
     /// <summary>Repeats a step of the set-up while the server is starting.</summary>
-    public async Task RetryAsync(Func<Task> step, CancellationToken token)
-    {
-        long begun = TimeProvider.System.GetTimestamp();
-        while (true)
+    public Task RetryAsync(Func<Task> step, CancellationToken token) => _process.WaitUntilReadyAsync(
+        async _ =>
         {
             try
             {
                 await step();
-                return;
+                return null;
             }
             catch (Exception fault) when (fault is HttpRequestException or InvalidOperationException)
             {
-                if (_process.HasExited || TimeProvider.System.GetElapsedTime(begun) > StartMax)
-                {
-                    throw new InvalidOperationException(await File.ReadAllTextAsync(_log, token), fault);
-                }
-
-                await Task.Delay(TimeSpan.FromMilliseconds(20), token);
+                return fault.Message;
             }
-        }
-    }
+        },
+        token);
 
     /// <summary>Returns once the bucket takes an object, which may be later than its creation.</summary>
     public async Task CreateBucketAsync(CancellationToken token)
@@ -96,10 +84,5 @@ internal sealed class PeerProcess : IAsyncDisposable
             () => Filling.PutAsync(Target, [$"/{S3Context.Bucket}/first"], S3Loads.Content(4 << 10), token), token);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 }

@@ -1,4 +1,4 @@
-namespace Ambry.Integration.Tests.Support;
+namespace Ambry.Testing.Processes;
 
 /// <summary>The lines that a process says, and a way to wait for one of them. Thread safe.</summary>
 public sealed class OutputLog
