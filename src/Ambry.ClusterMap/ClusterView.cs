@@ -14,6 +14,7 @@ public sealed class ClusterView
 
     private readonly FrozenDictionary<PartitionId, Partition> _partitions;
     private readonly FrozenDictionary<DataNodeId, Replica[]> _replicasByNode;
+    private readonly FrozenDictionary<DataNodeId, DataNodeId> _machines;
     private readonly uint _lastId;
 
     /// <exception cref="ArgumentException">The layout breaks a rule, or the data centre is not in it.</exception>
@@ -39,6 +40,10 @@ public sealed class ClusterView
         _partitions = Partitions.ToFrozenDictionary(p => p.Id);
         _replicasByNode = Partitions.SelectMany(p => p.Replicas).GroupBy(r => r.Node)
             .ToFrozenDictionary(g => g.Key, g => g.ToArray());
+        _machines = layout.HardwareLayout.Datacenters.SelectMany(d => d.DataNodes)
+            .Where(n => IsDiskSet && n.MachineId.Length > 0)
+            .GroupBy(n => n.MachineId, n => new DataNodeId(n.Hostname, n.Port))
+            .SelectMany(nodes => nodes.Select(node => KeyValuePair.Create(node, nodes.First()))).ToFrozenDictionary();
     }
 
     public ClusterLayout Layout { get; }
@@ -77,6 +82,9 @@ public sealed class ClusterView
         FindPartition(id) is ({ Cools: true } or { Tier: PartitionTier.Cooled }) and var partition
         && partition.Replicas.All(replica => replica.Node != node)
         && Planning.ClusterPlanner.FindNode(Layout, node) is { TakesReplicas: true, IsFast: true };
+
+    /// <summary>The first node of the same process. Only in a disk set do nodes share a process.</summary>
+    public DataNodeId MachineOf(DataNodeId node) => _machines.GetValueOrDefault(node, node);
 
     /// <summary>The replicas that a node holds; empty for a node that is not in the layout.</summary>
     public IReadOnlyList<Replica> ReplicasOf(DataNodeId node) => _replicasByNode.GetValueOrDefault(node) ?? [];

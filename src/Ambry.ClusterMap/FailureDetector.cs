@@ -5,10 +5,11 @@ namespace Ambry.ClusterMap;
 
 /// <summary>
 /// Passively detects failed nodes, disks and replicas from request results. Enough consecutive failures mark a resource
-/// down for a back-off. One probe then passes: success clears the state, and failure doubles the back-off. Thread safe;
-/// keeps a small state for each resource that has failed since its last success.
+/// down for a back-off. One probe then passes: success clears the state, and failure doubles the back-off. The replicas
+/// of a silent machine are down too, and get no probe. Thread safe; keeps a small state for each resource that has
+/// failed since its last success.
 /// </summary>
-public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider time)
+public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider time, MachineLiveness? machines = null)
 {
     private readonly ConcurrentDictionary<Resource, ResourceState> _states = new();
     private int _changes;
@@ -20,7 +21,7 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     /// Changes whenever a resource goes down, recovers, or hands out its probe. The result of
     /// <see cref="Look(Replica)"/> changes only then or when a back-off ends.
     /// </summary>
-    public int Changes => Volatile.Read(ref _changes);
+    public int Changes => Volatile.Read(ref _changes) + (machines?.Changes ?? 0);
 
     private bool AreAllUp => Volatile.Read(ref _statesMax) == 0;
 
@@ -30,18 +31,18 @@ public sealed class FailureDetector(FailureDetectorOptions options, TimeProvider
     /// </summary>
     public ReplicaHealth Check(Replica replica)
     {
-        if (AreAllUp)
-        {
-            return ReplicaHealth.Up;
-        }
-
-        long now = time.GetTimestamp();
-        ReplicaHealth health = Look(replica, now);
-        return health == ReplicaHealth.Probe && !TryTakeProbe(replica, now) ? ReplicaHealth.Down : health;
+        ReplicaHealth health = Look(replica);
+        return health == ReplicaHealth.Probe && !TryTakeProbe(replica, time.GetTimestamp())
+            ? ReplicaHealth.Down
+            : health;
     }
 
     /// <summary>Returns a replica's health without taking the probe.</summary>
     public ReplicaHealth Look(Replica replica) =>
+        machines?.IsSilent(replica.Node) == true ? ReplicaHealth.Down : LookAtOwnFailures(replica);
+
+    /// <summary>The same without the machine's silence, for a request that leaves out all that are down.</summary>
+    public ReplicaHealth LookAtOwnFailures(Replica replica) =>
         AreAllUp ? ReplicaHealth.Up : Look(replica, time.GetTimestamp());
 
     /// <summary>Whether a replica is up. Does not take the probe.</summary>

@@ -11,6 +11,9 @@ public sealed record ClusterMetadataSetup
 
     public required IMetadataClient Client { get; init; }
 
+    /// <summary>The instance that the process's layers share; by default the client has its own.</summary>
+    public MachineLiveness? Machines { get; init; }
+
     public required IIdSource Ids { get; init; }
 
     public required TimeProvider Time { get; init; }

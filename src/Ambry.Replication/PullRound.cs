@@ -102,15 +102,21 @@ internal sealed class PullRound(
     private async ValueTask<ChangedPartitionsResponse> AskChangesAsync(CancellationToken token)
     {
         using RequestTimeout timeout = services.StartTimeout(token);
+        long sentAt = services.Setup.Time.GetTimestamp();
+        ChangedPartitionsResponse response;
         try
         {
-            return await services.Setup.Client.GetChangedPartitionsAsync(
+            response = await services.Setup.Client.GetChangedPartitionsAsync(
                 link.Node, new ChangedPartitionsRequest(services.Setup.Self, link.Mark), timeout.Token);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return new ChangedPartitionsResponse(PeerError.Unreachable);
+            response = new ChangedPartitionsResponse(PeerError.Unreachable);
         }
+
+        // Every round begins with this request, so it reaches each peer even without clients.
+        services.Setup.Machines?.Report(link.Node, response.Error, sentAt);
+        return response;
     }
 
     private async ValueTask ChooseAsync(CancellationToken token)

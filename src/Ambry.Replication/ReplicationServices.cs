@@ -40,7 +40,8 @@ internal sealed class ReplicationServices(ReplicationSetup setup)
     /// <summary>Leaving replicas that wait for the <see cref="ConversionChecker"/>.</summary>
     public PartitionSet Unchecked { get; } = new();
 
-    public SilentPeers Silent { get; } = new();
+    /// <summary>Repair asks these peers last, so that it does not wait for a timeout with each blob.</summary>
+    public SuspectNodes Suspects { get; } = new(setup.Machines ?? new MachineLiveness(setup.Time));
 
     /// <summary>Since when every round with a node has failed.</summary>
     public ConcurrentDictionary<DataNodeId, TimeSpan> DownSince { get; } = new();

@@ -16,6 +16,9 @@ public sealed record ReplicationSetup
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The instance that the process's layers share; null if the node runs alone.</summary>
+    public MachineLiveness? Machines { get; init; }
+
     /// <summary>Null if the process is never idle.</summary>
     public ProcessActivity? Activity { get; init; }
 

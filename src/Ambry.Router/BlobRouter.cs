@@ -22,7 +22,7 @@ public sealed class BlobRouter : IBlobRouter
 
     /// <summary>For a cluster whose map never changes.</summary>
     /// <inheritdoc cref="BlobRouter(LiveClusterMap, IPeerClient, RouterOptions, IIdSource, TimeProvider,
-    /// ILogger{BlobRouter}, MemoryPool{byte}, IMeterFactory)"/>
+    /// ILogger{BlobRouter}, MemoryPool{byte}, IMeterFactory, MachineLiveness)"/>
     public BlobRouter(
         ClusterView view,
         IPeerClient peers,
@@ -40,6 +40,7 @@ public sealed class BlobRouter : IBlobRouter
     /// <param name="peers">Has to answer every request within a bounded time.</param>
     /// <param name="pool">The pool for chunk buffers; the shared pool unless a test counts them.</param>
     /// <param name="meters">The meter factory; null disables metrics.</param>
+    /// <param name="machines">The instance that the process's layers share; by default the router has its own.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public BlobRouter(
         LiveClusterMap map,
@@ -49,12 +50,14 @@ public sealed class BlobRouter : IBlobRouter
         TimeProvider time,
         ILogger<BlobRouter> logger,
         MemoryPool<byte>? pool = null,
-        IMeterFactory? meters = null)
+        IMeterFactory? meters = null,
+        MachineLiveness? machines = null)
     {
         options.Validate();
         RouterMetrics metrics = meters is null ? RouterMetrics.None : new RouterMetrics(meters);
+        machines ??= new MachineLiveness(time, node => map.Current.MachineOf(node));
         _services = new RouterServices(
-            map, peers, options, ids, time, logger, pool ?? MemoryPool<byte>.Shared, metrics);
+            map, peers, options, ids, time, logger, pool ?? MemoryPool<byte>.Shared, metrics, machines);
         var selector = new ReplicaSelector(_services);
         var fetcher = new BlobFetcher(_services, selector);
         BackgroundDeleter = new BackgroundDeleter(options, time, logger, metrics);

@@ -18,11 +18,12 @@ internal sealed record RouterServices(
     TimeProvider Time,
     ILogger Logger,
     MemoryPool<byte> Pool,
-    RouterMetrics Metrics)
+    RouterMetrics Metrics,
+    MachineLiveness Machines)
 {
     private const int ShortFromEighths = 7;
 
-    public FailureDetector FailureDetector { get; } = new(Options.FailureDetector, Time);
+    public FailureDetector FailureDetector { get; } = new(Options.FailureDetector, Time, Machines);
 
     public ByteBudget Budget { get; } = Options.CreateBudget(Options.MemoryBudgetBytes, Time);
 
@@ -55,6 +56,13 @@ internal sealed record RouterServices(
     /// Encryption adds 0.02% to the round sizes that clients use, which must not cost another buffer or request.
     /// </summary>
     public static int WithSlack(int bytes) => Math.Min(bytes + (bytes / 4096), BlobLimits.MaxContentBytes);
+
+    /// <summary>Records how a request ended that had enough time.</summary>
+    public void Report(Replica replica, PeerError error, long sentAt)
+    {
+        Machines.Report(replica.Node, error, sentAt);
+        FailureDetector.Report(replica, error);
+    }
 
     public bool IsInProcess(DataNodeId node) => Peers is IInProcessNodes nodes && nodes.IsInProcess(node);
 

@@ -274,6 +274,7 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         {
             Self = setup.Node,
             Client = client,
+            Machines = setup.Machines,
             Options = setup.ReplicationOptions,
             Time = setup.Time,
             Ids = setup.Ids,

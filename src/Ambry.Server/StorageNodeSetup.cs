@@ -20,6 +20,9 @@ public sealed record StorageNodeSetup(
     /// <summary>Shared by the nodes of one process. Without it, the node creates its own.</summary>
     public ReplicationMetrics? ReplicationMetrics { get; init; }
 
+    /// <inheritdoc cref="ReplicationSetup.Machines"/>
+    public MachineLiveness? Machines { get; init; }
+
     /// <summary>By default the node is never idle.</summary>
     public ProcessActivity Activity { get; init; } = new(Time);
 

@@ -26,8 +26,8 @@ internal sealed class ClusterMetadataComponents
         var limits = new RemoteLimits(setup.CallTimeout, setup.AttemptTimeout, setup.CallTimeout * 3);
         Snapshots = new SnapshotReading(
             MetadataSnapshots.Over(client, setup.Time), new SnapshotPullOptions(), setup.Ids, setup.Time, logger);
-        Caller = new MemberCaller(
-            new MetadataDirectory([.. seeds], setup.Time, logger), client, limits, setup.Ids, setup.Time, logger);
+        var directory = new MetadataDirectory([.. seeds], setup.Time, logger, setup.Machines);
+        Caller = new MemberCaller(directory, client, limits, setup.Ids, setup.Time, logger);
         Poll = new MemberPoll(Caller, setup.StatusPeriod, logger) { Self = setup.Self };
         Release = new MemberRelease(Caller, Poll, ShardOf(0));
         View = new SystemView(Caller, ShardOf(0), setup.WatchPeriod, setup.StaleAfter, logger);

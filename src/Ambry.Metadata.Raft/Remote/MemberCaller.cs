@@ -29,7 +29,11 @@ internal readonly record struct CallResult(CallEnd End, ReadOnlyMemory<byte> Pay
 /// <summary>A request to a shard's leader.</summary>
 /// <param name="MayRepeat">The request is idempotent and may be retried after an unknown outcome.</param>
 /// <param name="Limit">The time limit for all attempts together.</param>
-internal readonly record struct LeaderCall(int Shard, MetadataRequest Request, bool MayRepeat, TimeSpan Limit);
+internal readonly record struct LeaderCall(int Shard, MetadataRequest Request, bool MayRepeat, TimeSpan Limit)
+{
+    /// <summary>Whether it goes to a leader on a silent machine at once, to find out if that is only slow.</summary>
+    public bool IsProbe { get; init; }
+}
 
 /// <summary>
 /// Finds and calls a shard's leader. Follows hints, tries other members and waits through a failover, each within
@@ -82,12 +86,14 @@ internal sealed class MemberCaller(
     public async ValueTask<MetadataReply?> CallMemberAsync(
         DataNodeId node, MetadataRequest request, TimeSpan limit, CancellationToken token)
     {
-        var (reply, _) = await SendAsync(node, MetadataRequestCodec.Encode(request), limit, token)
+        long sentAt = time.GetTimestamp();
+        var (reply, error, _) = await SendAsync(node, MetadataRequestCodec.Encode(request), limit, token)
             .ConfigureAwait(false);
+        directory.Machines.Report(node, error, sentAt, needsDisk: request is not StatusRequest);
         return reply;
     }
 
-    private async ValueTask<(MetadataReply? Reply, bool WasSent)> SendAsync(
+    private async ValueTask<(MetadataReply? Reply, PeerError Error, bool WasSent)> SendAsync(
         DataNodeId node, byte[] request, TimeSpan limit, CancellationToken token)
     {
         // A separate timer could fire as the call ends, cancel the disposed source, and throw an exception that nothing
@@ -101,7 +107,7 @@ internal sealed class MemberCaller(
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return (null, WasSent: true);
+            return (null, PeerError.Unreachable, WasSent: true);
         }
 
         if (answer.Error != PeerError.None)
@@ -109,16 +115,16 @@ internal sealed class MemberCaller(
             Log.MemberSilent(logger, node, answer.Error);
 
             // A listener without a metadata service rejects a request before processing it.
-            return (null, answer.WasSent && answer.Error != PeerError.BadRequest);
+            return (null, answer.Error, answer.WasSent && answer.Error != PeerError.BadRequest);
         }
 
         if (MetadataReply.TryDecode(answer.Body) is not { } reply)
         {
             Log.NotAnAnswer(logger, node);
-            return (null, WasSent: true);
+            return (null, PeerError.None, WasSent: true);
         }
 
-        return (reply, WasSent: true);
+        return (reply, PeerError.None, WasSent: true);
     }
 
     /// <summary>Waits for the pause, or until a leader appears.</summary>
@@ -172,18 +178,47 @@ internal sealed class MemberCaller(
         public async ValueTask<CallResult?> AskAsync(DataNodeId node, CancellationToken token)
         {
             _asked.Add(node);
-            if (_hints.Count > 0 && !_hints.Contains(node) && caller.Directory.IsSuspect(node))
+            if (Postpones(node))
             {
-                // The others are replacing a silent leader. A call to it would outlast their election.
+                _unreached = _hints.Contains(node) ? node : _unreached;
                 return null;
             }
 
             Encode(node);
 
             // From here on a change is not cancelled: it may be in flight.
-            var (reply, wasSent) = await caller.SendAsync(
-                node, _request!, AttemptLimit(), call.MayRepeat ? token : CancellationToken.None)
-                .ConfigureAwait(false);
+            using var wanted = call.MayRepeat
+                ? CancellationTokenSource.CreateLinkedTokenSource(
+                    token, caller.Directory.UntilAnotherLeads(call.Shard, node))
+                : null;
+            long sentAt = caller.Time.GetTimestamp();
+            try
+            {
+                var (reply, error, wasSent) = await caller.SendAsync(
+                    node, _request!, AttemptLimit(), wanted?.Token ?? CancellationToken.None).ConfigureAwait(false);
+                caller.Directory.Machines.Report(node, error, sentAt);
+                return Judge(node, reply, wasSent);
+            }
+            catch (OperationCanceledException) when (wanted is { IsCancellationRequested: true })
+            {
+                // The new leader may have been asked while it was a follower.
+                token.ThrowIfCancellationRequested();
+                _asked.RemoveWhere(other => !IsOver && other == caller.Directory.LeaderOf(call.Shard));
+                _hints.Clear();
+                return null;
+            }
+        }
+
+        /// <summary>
+        /// A call to a silent leader would outlast the election, and leave the outcome of a change unknown. The others
+        /// still name it until they begin to elect. It is called if none of them answers.
+        /// </summary>
+        private bool Postpones(DataNodeId node) => _hints.Contains(node)
+            ? !call.IsProbe && Elapsed < caller.Limits.ForwardAfter && caller.Directory.Machines.IsSilent(node)
+            : _hints.Count > 0 && caller.Directory.IsSuspect(node);
+
+        private CallResult? Judge(DataNodeId node, MetadataReply? reply, bool wasSent)
+        {
             if (_relayed is { } lost && reply is not { Status: ReplyStatus.Done or ReplyStatus.Busy })
             {
                 caller.Directory.EndRelay(lost);

@@ -64,7 +64,7 @@ internal sealed class MemberPoll(MemberCaller caller, TimeSpan period, ILogger l
     private async Task AskLeaderAsync(int shard, CancellationToken token)
     {
         var read = new ReadRequest(shard, MayForward: false, new GetQuery(null, StateKeys.NextBucket));
-        var call = new LeaderCall(shard, read, MayRepeat: true, caller.Limits.Call);
+        var call = new LeaderCall(shard, read, MayRepeat: true, caller.Limits.Call) { IsProbe = true };
         try
         {
             await caller.CallLeaderAsync(call, token).ConfigureAwait(false);

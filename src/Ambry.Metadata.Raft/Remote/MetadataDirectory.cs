@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -24,7 +26,10 @@ internal sealed class MetadataDirectory
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Dictionary<DataNodeId, MetadataStatus> _statuses = [];
-    private readonly Dictionary<DataNodeId, long> _suspects = [];
+    private readonly SuspectNodes _suspects;
+
+    // Cancelled outside the lock, because the calls go on at once.
+    private readonly ConcurrentQueue<CancellationTokenSource> _superseded = new();
 
     // Unresponsive members that are reachable through a relay.
     private readonly HashSet<DataNodeId> _relayed = [];
@@ -36,13 +41,18 @@ internal sealed class MetadataDirectory
     private long? _systemLedAt;
     private TaskCompletionSource _changed = NewSignal();
 
-    public MetadataDirectory(IReadOnlyList<DataNodeId> seeds, TimeProvider time, ILogger logger)
+    public MetadataDirectory(
+        IReadOnlyList<DataNodeId> seeds, TimeProvider time, ILogger logger, MachineLiveness? machines = null)
     {
+        Machines = machines ?? new MachineLiveness(time);
+        _suspects = new SuspectNodes(Machines);
         _seeds = seeds;
         _time = time;
         _logger = logger;
         _members = [.. seeds.Distinct().Take(MaxMembers)];
     }
+
+    public MachineLiveness Machines { get; }
 
     /// <summary>The seeds, and all nodes that a member reports as being in a group.</summary>
     public IReadOnlyList<DataNodeId> Members
@@ -111,7 +121,7 @@ internal sealed class MetadataDirectory
         lock (_gate)
         {
             var isTrusted = _leads.Index().ToLookup(
-                lead => lead.Item is { Node: { } node, IsConfirmed: true } && !_suspects.ContainsKey(node));
+                lead => lead.Item is { Node: { } node, IsConfirmed: true } && !_suspects.Contains(node));
             foreach (var (_, lead) in isTrusted[true].Where(lead => lead.Index != 0))
             {
                 lead.ConfirmedAt = _time.GetTimestamp();
@@ -173,7 +183,7 @@ internal sealed class MetadataDirectory
                     continue;
                 }
 
-                if (!_suspects.ContainsKey(member))
+                if (!_suspects.Contains(member))
                 {
                     return member;
                 }
@@ -185,19 +195,18 @@ internal sealed class MetadataDirectory
         }
     }
 
-    public bool IsSuspect(DataNodeId node)
-    {
-        lock (_gate)
-        {
-            return _suspects.ContainsKey(node);
-        }
-    }
+    public bool IsSuspect(DataNodeId node) => _suspects.Contains(node);
 
-    public void Suspect(DataNodeId node)
+    public void Suspect(DataNodeId node) => _suspects.Add(node);
+
+    /// <summary>Cancelled when another node than this one confirms that it has become the shard's leader.</summary>
+    public CancellationToken UntilAnotherLeads(int shard, DataNodeId node)
     {
         lock (_gate)
         {
-            _suspects[node] = _time.GetTimestamp();
+            return shard < _leads.Length
+                ? (CollectionsMarshal.GetValueRefOrAddDefault(_leads[shard].Calls, node, out _) ??= new()).Token
+                : CancellationToken.None;
         }
     }
 
@@ -220,7 +229,7 @@ internal sealed class MetadataDirectory
     {
         lock (_gate)
         {
-            if (_suspects.ContainsKey(leader))
+            if (_suspects.Contains(leader))
             {
                 _relayed.Add(leader);
             }
@@ -253,6 +262,8 @@ internal sealed class MetadataDirectory
             AnsweredLocked(node);
             SetLocked(shard, node, _leads[shard].Term, isConfirmed: true);
         }
+
+        EndSupersededCalls();
     }
 
     /// <summary>Records a member's leader hint, which may be null.</summary>
@@ -296,8 +307,10 @@ internal sealed class MetadataDirectory
             }
 
             _hasNewMembers = true;
-            return true;
         }
+
+        EndSupersededCalls();
+        return true;
     }
 
     /// <summary>Discards the last status of an unresponsive member.</summary>
@@ -306,7 +319,7 @@ internal sealed class MetadataDirectory
         lock (_gate)
         {
             _statuses.Remove(node);
-            _suspects[node] = _time.GetTimestamp();
+            _suspects.Add(node);
         }
     }
 
@@ -356,6 +369,14 @@ internal sealed class MetadataDirectory
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private void EndSupersededCalls()
+    {
+        while (_superseded.TryDequeue(out var calls))
+        {
+            calls.Cancel();
+        }
+    }
+
     private long CommittedLocked(int shard) => _statuses.Values.Max(status => status.Shards[shard].CommittedIndex);
 
     private void AnsweredLocked(DataNodeId node)
@@ -364,9 +385,7 @@ internal sealed class MetadataDirectory
         _relayed.Remove(node);
     }
 
-    private bool IsSuspectLocked(DataNodeId node) =>
-        _suspects.TryGetValue(node, out long since)
-        && (_relayed.Contains(node) || _time.GetElapsedTime(since) < SuspectFor);
+    private bool IsSuspectLocked(DataNodeId node) => _relayed.Contains(node) || _suspects.Contains(node, SuspectFor);
 
     private bool MayLeadLocked(DataNodeId node) => _relayed.Contains(node) || !IsSuspectLocked(node);
 
@@ -433,6 +452,12 @@ internal sealed class MetadataDirectory
         if (isNews)
         {
             Log.LeaderLearnt(_logger, shard, node);
+            foreach (var other in lead.Calls.Keys.Where(other => other != node).ToList())
+            {
+                _superseded.Enqueue(lead.Calls[other]);
+                lead.Calls.Remove(other);
+            }
+
             var changed = _changed;
             _changed = NewSignal();
             changed.SetResult();
@@ -483,6 +508,9 @@ internal sealed class MetadataDirectory
         public bool IsConfirmed { get; set; }
 
         public long ConfirmedAt { get; set; }
+
+        /// <summary>The sources of <see cref="UntilAnotherLeads"/>. They have no timer, so need no disposal.</summary>
+        public Dictionary<DataNodeId, CancellationTokenSource> Calls { get; } = [];
 
         /// <summary>As the newest leader, or a member with a newer term, has reported them.</summary>
         public IReadOnlyList<DataNodeId> Members { get; set; } = [];

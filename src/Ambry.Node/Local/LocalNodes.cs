@@ -47,6 +47,8 @@ internal abstract class LocalNodes(NodeContext process, bool onlyReads)
 
     public ClusterMapStore Maps { get; private set; } = null!;
 
+    public MachineLiveness Liveness { get; private set; } = null!;
+
     /// <summary>Null without peers.</summary>
     public NodeNetwork? Network { get; private set; }
 
@@ -125,6 +127,7 @@ internal abstract class LocalNodes(NodeContext process, bool onlyReads)
     public async Task ConnectAsync(CancellationToken token)
     {
         Maps = Process.Lifetime.Own(await OpenMapsAsync(Process.Logs.CreateLogger("Ambry.Host.ClusterMap"), token));
+        Liveness = new MachineLiveness(Process.Time, node => Maps.Live.Current.MachineOf(node));
         Network = Options.Plan.HasPeers ? await NodeNetwork.OpenAsync(Process, Maps.Live, !OnlyReads, token) : null;
         if (OnlyReads && Network is not null)
         {

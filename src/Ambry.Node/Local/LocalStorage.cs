@@ -50,6 +50,7 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
             Mounts = _mounts,
             Positions = positions,
             Replication = local.Pulls,
+            Machines = local.Liveness,
             ReplicationOptions = _options.Replication,
         };
         Node = node.Lifetime.Own(await StorageNode.OpenAsync(setup, OpenDisk, token));

@@ -222,6 +222,7 @@ internal sealed class ProcessMetadata
     {
         Seeds = _settings.Members.Count > 0 || Member is null ? _settings.Members : [Member.Self],
         Client = _setup.Peers!,
+        Machines = _setup.Local?.Liveness,
         Ids = _setup.Ids,
         Time = _setup.Time,
         Logs = _setup.Logs,

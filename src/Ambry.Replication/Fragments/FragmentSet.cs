@@ -90,7 +90,7 @@ internal sealed class FragmentSet(ReplicationServices services, BlobId id, int b
                 using FetchBlobsResponse response = await read;
                 if (response.Error == PeerError.Unreachable)
                 {
-                    services.Silent.Add(peer.Node, services.Now);
+                    services.Suspects.Add(peer.Node);
                 }
 
                 foreach ((FragmentSet set, FetchedBlob blob) in sets.Zip(response.Blobs))

@@ -21,6 +21,8 @@ internal sealed class FragmentSource(
 
     private const int SmallFragmentBytes = BlobLimits.MaxContentBytes / DecodesMax;
 
+    private static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(30);
+
     private readonly FragmentId? _target = binding.Store.Fragment;
     private readonly ErasureCode _code = partition.Coding!.Value;
 
@@ -127,7 +129,7 @@ internal sealed class FragmentSource(
     ];
 
     private bool IsAvoided(Replica peer) => peer.Node != source?.Node
-        && (!ReplicaSyncState.IsPulledFrom(peer.State) || services.Silent.Contains(peer.Node, services.Now));
+        && (!ReplicaSyncState.IsPulledFrom(peer.State) || services.Suspects.Contains(peer.Node, AvoidedFor));
 
     private async ValueTask CopyAsync(Replica peer, WantedBlob[] blobs, CancellationToken token)
     {
@@ -138,7 +140,7 @@ internal sealed class FragmentSource(
             using FetchBlobsResponse response = await services.FetchAsync(peer.Node, partition.Id, ids, token);
             if (response.Error != PeerError.None)
             {
-                services.Silent.Add(peer.Node, services.Now);
+                services.Suspects.Add(peer.Node);
                 return;
             }
 
@@ -186,7 +188,7 @@ internal sealed class FragmentSource(
             await fragments.ReadAsync(next, token);
             foreach (Replica peer in next.Where(fragments.IsSilent))
             {
-                services.Silent.Add(peer.Node, services.Now);
+                services.Suspects.Add(peer.Node);
             }
         }
 

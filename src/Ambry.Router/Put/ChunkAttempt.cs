@@ -40,23 +40,24 @@ internal sealed record ChunkAttempt(
     }
 
     /// <summary>
-    /// Abandons a coded put two seconds after k fragments are stored. A code may need every machine, and a hung one
-    /// would hold the put for the network's whole time limit, while copies need only two.
+    /// Abandons a coded put two seconds after k fragments are stored, or sooner if it needs a silent machine. A code
+    /// may need every disk, and a hung one would hold the put for the network's whole time limit. Copies need two.
     /// </summary>
     /// <returns>Null for other partitions. The caller disposes it once the put is decided.</returns>
-    public ITimer? WatchForSilence(TimeProvider time, Partition partition) =>
-        partition.FragmentQuorum is { Domain: not FailureDomain.Node, Code.Data: var data } ? Watch(time, data) : null;
+    public ITimer? WatchForSilence(MachineLiveness machines, Partition partition) =>
+        partition.FragmentQuorum is { Domain: not FailureDomain.Node } quorum ? Watch(machines, quorum) : null;
 
     public void Dispose() => Scratch?.Dispose();
 
-    private ITimer Watch(TimeProvider time, int data)
+    private ITimer Watch(MachineLiveness machines, FragmentQuorum quorum)
     {
         int ticks = 0;
-        return time.CreateTimer(OnTick, null, Tick, Tick);
+        return machines.Time.CreateTimer(OnTick, null, Tick, Tick);
 
         void OnTick(object? state)
         {
-            if (Responses.Successes >= data && ++ticks == SilentTicksMax)
+            if (Responses.Successes >= quorum.Code.Data
+                && (++ticks == SilentTicksMax || !quorum.IsMetBy(replica => !machines.IsSilent(replica.Node))))
             {
                 FanOut.Abandon(areHanging: true);
             }

@@ -59,7 +59,7 @@ internal sealed class ChunkWriter(
 
                 BlobId id = NewId(view, options, kind, partition.Id);
                 (last, error) = await SendAsync(partition, id, options, userMetadata, buffer, slips > 0);
-                using (slips == 0 && view.IsDiskSet ? last?.WatchForSilence(services.Time, partition) : null)
+                using (slips == 0 && view.IsDiskSet ? last?.WatchForSilence(services.Machines, partition) : null)
                 {
                     await (last?.FanOut.Decided ?? Task.CompletedTask);
                 }

@@ -68,6 +68,7 @@ internal sealed class FanOut
 
         PeerError error;
         bool wasUnderWay = false;
+        long sentAt = _services.Time.GetTimestamp();
         CancellationToken abandoned = _several?.Abandoned.Token ?? CancellationToken.None;
         try
         {
@@ -93,7 +94,7 @@ internal sealed class FanOut
         bool hasHung = _wasHanging && !wasUnderWay && !replica.IsSlow;
         if (error != PeerError.Unreachable || !abandoned.IsCancellationRequested || hasHung)
         {
-            _services.FailureDetector.Report(replica, error);
+            _services.Report(replica, error, sentAt);
         }
 
         if (_several is null)

@@ -54,7 +54,7 @@ internal sealed record FetchRequest(GetBlobRequest Get, int? ExactLength, int An
             return;
         }
 
-        services.FailureDetector.Report(attempt.Replica, error);
+        services.Report(attempt.Replica, error, attempt.StartedAt);
         if (error == PeerError.None)
         {
             services.Latencies.Record(attempt.Replica.Node, attempt.IsLocal, Size, took);

@@ -271,5 +271,6 @@ public class PartitionChooserTests
         _time,
         NullLogger.Instance,
         new CountingMemoryPool(),
-        RouterMetrics.None);
+        RouterMetrics.None,
+        new MachineLiveness(_time));
 }

@@ -29,9 +29,13 @@ internal sealed class RouterWorld
         Peers = new InMemoryPeerClient(View, PeerPool);
         Options = new RouterOptions { ChunkSizeBytes = ChunkBytes };
         configure?.Invoke(Options);
+        Machines = new MachineLiveness(Time, node => Map.Current.MachineOf(node));
         Router = new BlobRouter(
-            Map, Peers, Options, new SequentialIds(seed: 20), Time, NullLogger<BlobRouter>.Instance, Pool, meters);
+            Map, Peers, Options, new SequentialIds(seed: 20), Time, NullLogger<BlobRouter>.Instance, Pool, meters,
+            Machines);
     }
+
+    public MachineLiveness Machines { get; }
 
     public LiveClusterMap Map { get; }
 
