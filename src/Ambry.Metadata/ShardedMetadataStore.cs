@@ -51,7 +51,9 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
         Sites = new SiteOperations(_shards, Feed);
         Trash = new Trash(_shards, time, isShared: gate is not null);
         Deletions = new DeletionSource(_shards);
-        Control = new ControlRouting(_shards, new LocalControl(_buckets, settings, Quotas, Feed), CatchUpAsync);
+        var local = new LocalControl(_buckets, settings, Quotas, Feed);
+        Control = new ControlRouting(_shards, local, CatchUpAsync);
+        Repeats = new RepeatedWrites(_shards, local);
     }
 
     /// <summary>The store-wide settings.</summary>
@@ -70,6 +72,8 @@ public abstract class ShardedMetadataStore : IMetadataStore, IAsyncDisposable
     public Trash Trash { get; }
 
     public DeletionSource Deletions { get; }
+
+    public RepeatedWrites Repeats { get; }
 
     public int ShardCount => _shards.Count;
 

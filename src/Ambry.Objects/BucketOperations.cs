@@ -90,7 +90,7 @@ public sealed class BucketOperations(IMetadataStore metadata, TimeProvider time,
     /// Aborts the uploads of an otherwise empty bucket. Returns false if it is not empty, or if uploads remain at the
     /// limit: a client that starts them faster than they are aborted is using the bucket.
     /// </summary>
-    private async ValueTask<bool> AbortUploadsOfEmptyAsync(BucketRecord bucket, CancellationToken token)
+    public async ValueTask<bool> AbortUploadsOfEmptyAsync(BucketRecord bucket, CancellationToken token)
     {
         const int PageMax = 100;
         var versions = await metadata.ListVersionsAsync(

@@ -123,7 +123,9 @@ internal sealed class BucketOperations(
         }
     }
 
-    public async ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token)
+    /// <param name="removal">Keeps the bucket for undo with this attribution; null lets the undo policy decide.</param>
+    public async ValueTask<MetadataError> DeleteBucketAsync(
+        BucketRecord bucket, Attribution? removal, CancellationToken token)
     {
         var error = shards.CheckBucket(bucket);
         if (error == MetadataError.NoSuchBucket && shards.Buckets.IsDeleting(bucket))
@@ -138,7 +140,7 @@ internal sealed class BucketOperations(
 
         // Check first, so that the common BucketNotEmpty does not hide the bucket briefly.
         error = shards.Buckets.Contains(bucket) ? await CheckEmptyAsync(bucket, token) : MetadataError.None;
-        return error == MetadataError.None ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: false) : error;
+        return error == MetadataError.None ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: false, removal) : error;
     }
 
     /// <summary>
@@ -150,7 +152,7 @@ internal sealed class BucketOperations(
         foreach (var bucket in shards.Buckets.Deleting.Take(MaxResumedAtOnce).ToList())
         {
             resumed.Add((bucket, await TryLearnUndoAsync()
-                ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: true)
+                ? await DeleteExclusivelyAsync(bucket, onlyIfMarked: true, removal: null)
                 : MetadataError.Unavailable));
         }
 
@@ -186,7 +188,8 @@ internal sealed class BucketOperations(
         }
     }
 
-    private async ValueTask<MetadataError> DeleteExclusivelyAsync(BucketRecord bucket, bool onlyIfMarked)
+    private async ValueTask<MetadataError> DeleteExclusivelyAsync(
+        BucketRecord bucket, bool onlyIfMarked, Attribution? removal)
     {
         try
         {
@@ -204,7 +207,7 @@ internal sealed class BucketOperations(
                     return MetadataError.NoSuchBucket;
                 }
 
-                var error = await DeleteStepwiseAsync(bucket, onlyIfMarked);
+                var error = await DeleteStepwiseAsync(bucket, onlyIfMarked, removal);
                 await refreshCache();
                 return error;
             }
@@ -219,7 +222,8 @@ internal sealed class BucketOperations(
         }
     }
 
-    private async ValueTask<MetadataError> DeleteStepwiseAsync(BucketRecord bucket, bool onlyIfMarked)
+    private async ValueTask<MetadataError> DeleteStepwiseAsync(
+        BucketRecord bucket, bool onlyIfMarked, Attribution? removal)
     {
         var begin = new BeginDeletionCommand(bucket.Id, bucket.Name, onlyIfMarked);
         var begun = await SystemShard.SubmitWithRetryAsync(CommandCodec.Encode(begin));
@@ -231,7 +235,7 @@ internal sealed class BucketOperations(
         var error = await CloseEverywhereAsync(bucket, CommandKind.CloseForDeletion, begun.Number);
         if (error == MetadataError.None)
         {
-            error = await EndAsync(bucket, CommandKind.RemoveDeleted, begun.Number);
+            error = await EndAsync(bucket, CommandKind.RemoveDeleted, begun.Number, removal);
         }
         else if (error == MetadataError.BucketNotEmpty)
         {
@@ -264,10 +268,12 @@ internal sealed class BucketOperations(
         return MetadataError.None;
     }
 
-    private ValueTask<MetadataError> EndAsync(BucketRecord bucket, CommandKind kind, ulong attempt) =>
-        StepAsync(
-            SystemShard,
-            shards.Undo.Wrap(shards.Feed.WrapIfOn(new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt))));
+    private ValueTask<MetadataError> EndAsync(
+        BucketRecord bucket, CommandKind kind, ulong attempt, Attribution? removal = null)
+    {
+        var end = shards.Feed.WrapIfOn(new EndDeletionCommand(kind, bucket.Id, bucket.Name, attempt));
+        return StepAsync(SystemShard, removal is { } given ? new RetainCommand(given, end) : shards.Undo.Wrap(end));
+    }
 
     private async ValueTask<MetadataError> CheckEmptyAsync(BucketRecord bucket, CancellationToken token)
     {

@@ -1,5 +1,6 @@
 using Ambry.Metadata.Feed;
 using Ambry.Metadata.Sites;
+using Ambry.Metadata.Undo;
 
 namespace Ambry.Metadata.Operations;
 
@@ -22,7 +23,12 @@ internal sealed class LocalControl(BucketOperations buckets, SystemSettings sett
         return result;
     }
 
-    public async ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token)
+    public ValueTask<MetadataError> DeleteBucketAsync(BucketRecord bucket, CancellationToken token) =>
+        DeleteBucketAsync(bucket, removal: null, token);
+
+    /// <inheritdoc cref="BucketOperations.DeleteBucketAsync"/>
+    public async ValueTask<MetadataError> DeleteBucketAsync(
+        BucketRecord bucket, Attribution? removal, CancellationToken token)
     {
         if (await buckets.FindBucketSettingAsync(bucket, BucketSettings.Notification, token) is { } rules)
         {
@@ -30,7 +36,7 @@ internal sealed class LocalControl(BucketOperations buckets, SystemSettings sett
             await feed.DeletedBuckets.KeepAsync(bucket.Id, deleted, token);
         }
 
-        return await buckets.DeleteBucketAsync(bucket, token);
+        return await buckets.DeleteBucketAsync(bucket, removal, token);
     }
 
     public ValueTask<SettingResult> ChangeSettingAsync(

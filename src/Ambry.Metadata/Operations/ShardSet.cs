@@ -67,8 +67,13 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
     /// </summary>
     public VersioningMode ModeOf(BucketRecord bucket) => (buckets.Find(bucket.Id) ?? bucket).Versioning;
 
+    public ValueTask<ObjectResult> ChangeObjectAsync(
+        BucketRecord bucket, ObjectKey key, Command command, CancellationToken token) =>
+        ChangeObjectAsync(bucket, key, command, retain: null, token);
+
+    /// <param name="retain">Decides in place of <see cref="Undo"/> whether the command keeps what it removes.</param>
     public async ValueTask<ObjectResult> ChangeObjectAsync(
-        BucketRecord bucket, ObjectKey key, Command command, CancellationToken token)
+        BucketRecord bucket, ObjectKey key, Command command, Func<Command, Command>? retain, CancellationToken token)
     {
         if (Feed.IsOn && command is not MergeTombstoneCommand
             && buckets.Find(bucket.Id)?.HasSetting(SharedNames.DeletionHold) == true)
@@ -85,17 +90,17 @@ internal sealed class ShardSet(IReadOnlyList<IShard> shards, BucketCache buckets
         bool fallsBack = command is ImportVersionCommand import
             && import.Fallback != Guid.Empty && import.Replaces == Guid.Empty;
         command = Feed.Wrap(command, bucket.Name, Feed.IsOn && ModeOf(bucket) != VersioningMode.Off, metadata);
-        command = fallsBack ? command : Undo.Wrap(command);
-        if (command is RetainCommand retain && ModeOf(bucket) is not VersioningMode.Off and var mode)
+        command = fallsBack ? command : retain?.Invoke(command) ?? Undo.Wrap(command);
+        if (command is RetainCommand kept && ModeOf(bucket) is not VersioningMode.Off and var mode)
         {
-            var refusal = UndoSwitch.MayRemoveMarker(retain, mode) ? await Undo.RaiseAsync(settings, token) : default;
+            var refusal = UndoSwitch.MayRemoveMarker(kept, mode) ? await Undo.RaiseAsync(settings, token) : default;
             if (refusal != MetadataError.None)
             {
                 return new(refusal, null);
             }
 
             command = settings.HasRaised(CommandLevel.History)
-                ? new RetainCommand(retain.Attribution, retain.Inner, CommandKind.RetainHistory)
+                ? new RetainCommand(kept.Attribution, kept.Inner, CommandKind.RetainHistory)
                 : command;
         }
 

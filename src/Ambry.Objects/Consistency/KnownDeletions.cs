@@ -18,6 +18,7 @@ internal sealed class KnownDeletions
     private readonly Dictionary<BlobId, DateTimeOffset> _deleted = [];
     private readonly HashSet<ReferenceKey> _live = [];
     private readonly Dictionary<(Guid ReferenceId, DateTimeOffset At), Deletion> _deletions = [];
+    private readonly HashSet<Guid> _replaced = [];
     private readonly HashSet<Guid> _outlived = [];
     private readonly Dictionary<Guid, Guid> _survivors = [];
     private readonly HashSet<Guid> _returned = [];
@@ -71,8 +72,12 @@ internal sealed class KnownDeletions
         _deleted.ContainsKey(blob) ? _needed.ContainsKey(blob) : _returned.Contains(referenceId);
 
     /// <summary>Whether the blob has a live reference beyond these. That of an overlarge set always is one.</summary>
-    public bool HasOther(BlobId blob, HashSet<ReferenceKey> references) => _needed.TryGetValue(blob, out var live)
+    public bool HasOther(BlobId blob, IReadOnlySet<ReferenceKey> references) =>
+        _needed.TryGetValue(blob, out var live)
         && Array.Exists(live, one => one.ReferenceId == Guid.Empty || !references.Contains(one));
+
+    /// <summary>Whether another object took the version's place when it was removed.</summary>
+    public bool WasReplaced(Guid referenceId) => _replaced.Contains(referenceId);
 
     /// <summary>Whether the version was removed, and the last removal under its key left another object.</summary>
     public bool IsOutlived(Guid referenceId) => _outlived.Contains(referenceId);
@@ -97,6 +102,7 @@ internal sealed class KnownDeletions
     /// <summary>Finds the removed versions whose keys were in use at the loss.</summary>
     private void FindOutlived()
     {
+        _replaced.UnionWith(_deletions.Where(one => one.Value.IsReplaced).Select(one => one.Key.ReferenceId));
         var followed = _deletions.Values.Select(one => one.Previous).ToHashSet();
         foreach (var last in _deletions.Where(one => one.Value.IsReplaced && !followed.Contains(one.Key)))
         {
