@@ -6,8 +6,8 @@ using static Ambry.Objects.BlobMetadataFields;
 namespace Ambry.Objects;
 
 /// <summary>
-/// A bucket's versioning mode when a blob write began. It may differ at commit, so a rebuild uses it only to count the
-/// versions that it could not restore.
+/// A bucket's versioning mode when a blob write began. It may differ at commit. A replay takes it to tell a null
+/// version from the others.
 /// </summary>
 internal enum VersionMode : byte
 {

@@ -12,7 +12,7 @@ namespace Ambry.Admin.Jobs;
 
 /// <summary>The long-running jobs that compare keys with blobs.</summary>
 internal sealed class ConsistencyJobs(
-    IMetadataStore metadataStore,
+    ShardedMetadataStore metadataStore,
     IBlobRouter router,
     IBlobListing listing,
     ObjectsMetrics? metrics,

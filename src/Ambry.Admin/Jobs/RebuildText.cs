@@ -17,6 +17,8 @@ internal static class RebuildText
         report.Buckets.SelectMany(LinesOf)
             .Concat(report.LostBuckets.Select(name => $"{name}: not recovered; it had only parts of uploads"))
             .Concat(report.DeletedBuckets.Select(name => $"{name}: stays deleted; see 'ambryctl undo buckets'"))
+            .Concat(report.HeldBuckets.Select(name => $"{name}: every version has a legal hold; set the retentions "
+                + "and the bucket's default again, and then lift the holds"))
             .Concat(report.StillLive.Select(key => $"{(PlainText)key}: was deleted or replaced, and is back because a "
                 + "lost copy, rename or undo replaced it or still used its content"))
             .Concat(report.AreDeletionsUnknown ? [UnknownDeletions] : [])
@@ -36,7 +38,6 @@ internal static class RebuildText
 
         (long Count, string What)[] losses =
         [
-            (bucket.Unused.GetValueOrDefault(UnusedBlob.OlderVersion), "older versions were not recovered"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.Older), "blobs of replaced or deleted objects are left over"),
             (bucket.Unused.GetValueOrDefault(UnusedBlob.Deleted),
                 "deleted or replaced objects have no key; 'ambryctl undo list' shows them if undo is on"),

@@ -48,15 +48,6 @@ public sealed class Trash
         return Policy;
     }
 
-    /// <summary>Undoes <see cref="RefreshAsync"/>, for a tool whose further removals must make no rows.</summary>
-    public void StopKeeping() => _shards.Undo.Forget();
-
-    /// <summary>
-    /// For a tool that repeats earlier writes, with undo on or after <see cref="StopKeeping"/>: until the calling
-    /// asynchronous method returns, its removals make rows with this attribution.
-    /// </summary>
-    public void KeepAs(Attribution removal) => _shards.Undo.KeepAs(removal);
-
     /// <summary>Undo owes no earlier removal of the bucket.</summary>
     internal DateTimeOffset FindRetentionStart(BucketRecord bucket) =>
         _time.GetUtcNow() - (Policy?.RetentionOf(bucket) ?? TimeSpan.Zero);

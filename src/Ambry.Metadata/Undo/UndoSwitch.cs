@@ -14,7 +14,6 @@ internal sealed class UndoSwitch(TimeProvider time)
     private static readonly TimeSpan RaisePause = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
-    private readonly AsyncLocal<Attribution?> _repeated = new();
     private volatile UndoPolicy? _policy;
     private ulong _version;
     private long? _refusedAt;
@@ -60,23 +59,8 @@ internal sealed class UndoSwitch(TimeProvider time)
         }
     }
 
-    public void Forget()
-    {
-        lock (_gate)
-        {
-            (_policy, _version) = (null, 0);
-        }
-    }
-
-    public void KeepAs(Attribution removal) => _repeated.Value = removal;
-
     public Command Wrap(Command command)
     {
-        if (_policy is not { Since: null } && _repeated.Value is { } removal && TrashCodec.MayRetain(command))
-        {
-            return new RetainCommand(removal, command);
-        }
-
         if (_policy?.Since is null || !TrashCodec.MayRetain(command))
         {
             return command;

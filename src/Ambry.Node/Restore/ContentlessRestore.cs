@@ -1,6 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Storage;
-using Ambry.Objects.Consistency;
+using Ambry.Objects.Replay;
 
 namespace Ambry.Node.Restore;
 
@@ -22,7 +22,7 @@ internal static class ContentlessRestore
     /// <param name="report">Of the search of the disks; null for a folder without a store.</param>
     /// <exception cref="MetadataRestoreException">The store has objects, and the disks have none of them.</exception>
     public static async Task RefuseAsync(
-        ShardedMetadataStore store, LaterObjectsReport? report, CancellationToken token)
+        ShardedMetadataStore store, ReplayReport? report, CancellationToken token)
     {
         if (report is null ? await HasObjectsAsync(store, token) : report.HasNoContent)
         {

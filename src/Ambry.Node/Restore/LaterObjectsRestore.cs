@@ -1,10 +1,11 @@
 using Ambry.Metadata;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Replay;
 using Ambry.Protocol;
 
 namespace Ambry.Node.Restore;
 
-/// <summary>Runs <see cref="LaterObjects"/> in a restore, and prints its progress and result. Used once.</summary>
+/// <summary>Runs a restore's <see cref="MetadataReplay"/>, and prints its progress and result. Used once.</summary>
 /// <param name="print">Prints a line for the operator.</param>
 internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time, Func<string, Task> print)
 {
@@ -24,8 +25,8 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         UsageReport usage = await store.Quotas.ReadAsync(token) ?? new([], []);
         UsageLine[] limited = [.. usage.Buckets.Concat(usage.Owners).Where(line => line.Quota != default)];
         await SetQuotasAsync(store, limited.Select(line => line with { Quota = default }), token);
-        LaterObjectsReport report = await new LaterObjects(blobs, blobs.Router, store, time, ProgressAsync)
-            .RunAsync(point, token);
+        ReplayReport report = await new MetadataReplay(blobs, blobs.Router, store, time, point, new(), ProgressAsync)
+            .RunAsync(token);
         if (NeedsContent)
         {
             await ContentlessRestore.RefuseAsync(store, report, token);
@@ -60,6 +61,26 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
             await print($"warning: check {key}: a write is left out, because it was probably refused or replaced.");
         }
 
+        await PrintBucketsAsync(store, report, token);
+    }
+
+    private async Task PrintBucketsAsync(ShardedMetadataStore store, ReplayReport report, CancellationToken token)
+    {
+        foreach ((string name, string first) in report.EarlierBuckets)
+        {
+            await print($"warning: {name} is an earlier bucket named {first}. If undo had restored it, copy the "
+                + $"objects that {first} lacks, and else delete it unless copies of its objects are missing.");
+        }
+
+        foreach (BucketRecord bucket in (await store.ListBucketsAsync(token))
+            .Where(one => BucketLock.Of(one) is not null))
+        {
+            string held = report.HeldBuckets.Contains(bucket.Name)
+                ? " Its later versions have a legal hold, so that no lock ends early: lift those holds afterwards."
+                : "";
+            await print($"warning: {bucket.Name} has object lock. Repeat its later holds and extensions.{held}");
+        }
+
         foreach ((BucketRecord bucket, _) in await store.Trash.ListBucketsAsync(token))
         {
             if (report.CreatedBuckets.Contains(bucket.Name))
@@ -86,7 +107,7 @@ internal sealed class LaterObjectsRestore(OfflineBlobs blobs, TimeProvider time,
         }
     }
 
-    private (long Count, string Line)[] Describe(LaterObjectsReport report) =>
+    private (long Count, string Line)[] Describe(ReplayReport report) =>
     [
         (1, $"{report.Added} later object(s) were found on the disks and added. {report.Removed} version(s) were "
             + "deleted or overwritten since, and are removed. The disks do not show later delete markers, the most "

@@ -5,6 +5,7 @@ using Ambry.Access.Policies;
 using Ambry.Metadata;
 using Ambry.Metadata.Sites;
 using Ambry.Metadata.Undo;
+using Ambry.Objects.Replay;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -42,7 +43,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(
             new SourceEnd(point.ShardTimes, point.LastBucket.Value), SourceEndJson.Default.SourceEnd);
-        LaterObjects.Require((await settings.PutAsync(RestorePoint.SettingName, json, null, token)).Error);
+        ReplayRefusedException.ThrowIfAny((await settings.PutAsync(RestorePoint.SettingName, json, null, token)).Error);
     }
 
     /// <summary>Returns false if some blobs could not be listed or read.</summary>
@@ -51,19 +52,20 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
     {
         var identity = await metadata.GetIdentityAsync(token);
         bool isSite = await metadata.Settings.FindAsync(SharedNames.Group, token) is not null;
-        var (point, report) = (await ReadPointAsync(identity.BornAt, token), new LaterObjectsReport());
-        var search = new LaterBlobSearch(listing, router, metadata, undo: null, point, report);
-        var newer = (await search.RunAsync(_ => Task.CompletedTask, token)).SelectMany(key => key)
-            .Select(blob => blob.Id).ToHashSet();
-        _stored = search.Found.ToDictionary(
-            blob => blob.Id, blob => (blob.CreatedAt, identity.Covers(blob.Root.StoreId)));
-        var keys = search.Found.Where(blob => !blob.MayBeEarlier && !identity.Covers(blob.Root.StoreId))
-            .OrderBy(blob => (blob.CreatedAt, blob.Root.LastModified))
-            .GroupBy(blob => (blob.Root.BucketName, blob.Root.BucketCreatedAt, blob.Key));
-        foreach (var key in keys)
+        var (point, report) = (await ReadPointAsync(identity.BornAt, token), new ReplayReport());
+        var census = new ReplayCensus(listing, router, point, new() { KeysPerPass = int.MaxValue }, report);
+        await census.TakeAsync(await metadata.ListBucketsAsync(token), token);
+        var hasBucket = (await census.ReadAsync(share: 0, token)).Blobs
+            .ToLookup(blob => !blob.Bucket.IsGone && !census.IsStranger(blob.StoreId));
+        _stored = hasBucket[true]
+            .ToDictionary(blob => blob.Id, blob => (blob.CreatedAt, identity.Covers(blob.StoreId)));
+        foreach (var key in hasBucket[true].OrderBy(blob => (blob.CreatedAt, blob.WrittenAt))
+            .GroupBy(blob => (blob.Bucket, blob.Key)))
         {
-            var lastNull = key.LastOrDefault(blob => blob.Root.Mode != VersionMode.On);
-            foreach (var blob in key.Where(blob => blob.Root.Mode == VersionMode.On || blob.Id == lastNull?.Id))
+            List<ReplayBlob> former = [.. key.Where(blob => !blob.MayBeEarlier && !identity.Covers(blob.StoreId))];
+            var newer = former.Count == 0 ? [] : await FindNewerAsync([.. key], point, token);
+            var lastNull = former.FindLast(blob => blob.Mode != VersionMode.On);
+            foreach (var blob in former.Where(blob => blob.Mode == VersionMode.On || blob.Id == lastNull?.Id))
             {
                 string? obstacle = isSite ? "the other sites may have it"
                     : blob.IsImported ? "it was imported"
@@ -74,8 +76,8 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         }
 
         // Older blobs of a bucket that is gone were deleted with it.
-        foreach (var blob in search.WithoutBucket
-            .Where(blob => blob.CreatedAt >= point.ShardTimes.Max() && !identity.Covers(blob.Root.StoreId)))
+        foreach (var blob in hasBucket[false]
+            .Where(blob => blob.CreatedAt >= point.ShardTimes.Max() && !identity.Covers(blob.StoreId)))
         {
             Leave(blob, "its bucket was deleted here");
         }
@@ -90,24 +92,43 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             ? new RestorePoint(end.ShardTimes) { LastBucket = new(end.LastBucket) }
             : new RestorePoint([.. Enumerable.Repeat(bornAt, metadata.ShardCount)]);
 
-    private async Task ReturnAsync(LaterBlob blob, string? obstacle, CancellationToken token)
+    /// <summary>Returns the blobs of one key that a replay would put on top of the key's present version.</summary>
+    private async Task<HashSet<BlobId>> FindNewerAsync(
+        List<ReplayBlob> blobs, RestorePoint point, CancellationToken token)
     {
-        var bucket = await LaterBlobSearch.FindBucketAsync(metadata, blob.Root, token);
+        var known = new KeyBase([]);
+        if (blobs[0].Bucket.Base is { } bucket)
+        {
+            var current = (await metadata.FindObjectAsync(bucket, blobs[0].Key, token)).Version;
+            known = new KeyBase(current is null ? [] : [current])
+            {
+                Known = await KeyReader.FindKnownAsync(metadata, bucket, blobs, point, token),
+            };
+        }
+
+        return [.. KeyReplay.Decide(known, blobs, new HashSet<BlobId>(), new(KnownDeletions.None, Now: default)).Entries
+            .Where(entry => entry is { IsAdded: true, GoesBelow: false }).Select(entry => entry.Id)];
+    }
+
+    private async Task ReturnAsync(ReplayBlob blob, string? obstacle, CancellationToken token)
+    {
+        var bucket = await metadata.FindBucketAsync(blob.Bucket.Name, token);
+        bucket = bucket?.CreatedAt == blob.Bucket.CreatedAt ? bucket : null;
 
         // The current version is read first. If another process then adds this blob, the commit's condition fails.
         var current = bucket is null ? null : (await metadata.FindObjectAsync(bucket, blob.Key, token)).Version;
         if (bucket is not null)
         {
             var use = await metadata.FindUseAsync(bucket.Id, blob.Key, blob.Id, token);
-            LaterObjects.Require(use.Error);
+            ReplayRefusedException.ThrowIfAny(use.Error);
             if (use.Kind != BlobUse.Free)
             {
                 return;
             }
         }
 
-        obstacle ??= bucket is null && await IsDeletedAsync(blob.Root, token) ? "its bucket was deleted later" : null;
-        bucket ??= obstacle is null ? await TryCreateAsync(blob.Root, token) : null;
+        obstacle ??= bucket is null && await IsDeletedAsync(blob.Bucket, token) ? "its bucket was deleted later" : null;
+        bucket ??= obstacle is null ? await TryCreateAsync(blob.Bucket, token) : null;
         obstacle ??= bucket is null
             ? "another bucket has the name"
             : await FindObstacleAsync(bucket, blob, current, token) ?? await CommitAsync(bucket, blob, current, token);
@@ -118,11 +139,11 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         }
     }
 
-    private void Leave(LaterBlob blob, string obstacle)
+    private void Leave(ReplayBlob blob, string obstacle)
     {
         if (++Left <= NamedMax)
         {
-            _left.Add($"{blob.Root.BucketName}/{blob.Key} ({obstacle})");
+            _left.Add($"{blob.Bucket.Name}/{blob.Key} ({obstacle})");
         }
     }
 
@@ -133,11 +154,11 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
             || policy.IsPublic);
 
     /// <summary>The rows of undo still own the blobs of such a bucket, and delete them when they expire.</summary>
-    private async Task<bool> IsDeletedAsync(ObjectBlobMetadata root, CancellationToken token)
+    private async Task<bool> IsDeletedAsync(ReplayBucket former, CancellationToken token)
     {
         foreach ((BucketRecord bucket, _) in await metadata.Trash.ListBucketsAsync(token))
         {
-            if (bucket.Name == root.BucketName && bucket.CreatedAt == root.BucketCreatedAt)
+            if (bucket.Name == former.Name && bucket.CreatedAt == former.CreatedAt)
             {
                 return true;
             }
@@ -146,30 +167,30 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
         return false;
     }
 
-    private async Task<BucketRecord?> TryCreateAsync(ObjectBlobMetadata root, CancellationToken token)
+    private async Task<BucketRecord?> TryCreateAsync(ReplayBucket former, CancellationToken token)
     {
         // A garbage scan would look for this bucket's keys under its former id.
-        LaterObjects.Require(await metadata.MarkRebuiltAsync(token));
-        var seed = new BucketSeed(root.BucketName, root.Owner, root.BucketRegion, 0, root.BucketCreatedAt);
+        ReplayRefusedException.ThrowIfAny(await metadata.MarkRebuiltAsync(token));
+        var seed = new BucketSeed(former.Name, former.Owner, former.Region, 0, former.CreatedAt);
         var created = await metadata.CreateBucketAsync(seed, token);
-        LaterObjects.Require(created.Error == MetadataError.BucketExists ? MetadataError.None : created.Error);
+        ReplayRefusedException.ThrowIfAny(created.Error == MetadataError.BucketExists ? default : created.Error);
         return created.Error == MetadataError.None ? created.Bucket : null;
     }
 
     private async Task<string?> FindObstacleAsync(
-        BucketRecord bucket, LaterBlob blob, ObjectVersion? current, CancellationToken token)
+        BucketRecord bucket, ReplayBlob blob, ObjectVersion? current, CancellationToken token)
     {
         var removed = current is not null ? null : await metadata.Trash
-            .WalkAsync(new(bucket, blob.Root.Key, IsKey: true), token).FirstOrDefaultAsync(token);
+            .WalkAsync(new(bucket, blob.Key.Bytes, IsKey: true), token).FirstOrDefaultAsync(token);
         return removed?.Removal.At > blob.CreatedAt ? "the key was deleted later"
             : current is not null && WrittenAt(current) > blob.CreatedAt ? "the key has a later write"
             : current is { Blob.OwningKey: not null } && current.Fields.Find(VersionFields.Installed) is null
                 ? "the key may have a later rename, which only undo dates"
-            : NeedsMasterKey(blob.Root.Fields) ? "its master key may have been created or rotated there"
-            : blob.Root.IsAppended && current is not null ? "it extends another state of the object"
-            : blob.Root.Fields.Find(VersionFields.Lock) is not null && BucketLock.Of(bucket) is null
+            : NeedsMasterKey(blob.Fields) ? "its master key may have been created or rotated there"
+            : blob.IsAppended && current is not null ? "it extends another state of the object"
+            : blob.Fields.Find(VersionFields.Lock) is not null && BucketLock.Of(bucket) is null
                 ? "it is locked, and its bucket has no object lock here"
-            : blob.Root.Mode == VersionMode.On && bucket.Versioning != VersioningMode.Enabled && current is not null
+            : blob.Mode == VersionMode.On && bucket.Versioning != VersioningMode.Enabled && current is not null
                 ? "it would replace an object, because its bucket has no versioning here"
             : await IsPublicAsync(bucket, token) ? "its bucket is public here, and may have been private there"
             : null;
@@ -192,7 +213,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
     }
 
     private async Task<string?> CommitAsync(
-        BucketRecord bucket, LaterBlob blob, ObjectVersion? current, CancellationToken token)
+        BucketRecord bucket, ReplayBlob blob, ObjectVersion? current, CancellationToken token)
     {
         var read = await router.GetPropertiesAsync(blob.Id, token);
         if (read.Properties is not { } properties || !ObjectBlobMetadata.TryDecode(read.UserMetadata, out var root)
@@ -224,7 +245,7 @@ public sealed class FormerWrites(IBlobListing listing, IBlobRouter router, Shard
 
         // The blob has the ACL of its upload, which may have been withdrawn since.
         version = version with { Fields = version.Fields.With(VersionFields.Access, null) };
-        await new LaterSharedParts(router, metadata).AddReferencesAsync([blob.Id], token);
+        await new SharedPartReferences(router, metadata).AddOfObjectsAsync([blob.Id], token);
         return (await metadata.CommitObjectAsync(bucket, blob.Key, version, condition, token)).Error switch
         {
             MetadataError.None => null,

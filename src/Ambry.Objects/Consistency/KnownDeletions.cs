@@ -1,5 +1,6 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Undo;
+using Ambry.Objects.Replay;
 using Ambry.Objects.Undo;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -40,7 +41,7 @@ internal sealed class KnownDeletions
     {
         var (found, isComplete) = await DeletionLog.SearchAsync(listing, token);
         List<(DeletionPage? Page, DateTimeOffset At)> pages = [];
-        foreach (var some in found.Chunk(LaterObjects.InFlight))
+        foreach (var some in found.Chunk(MetadataReplay.InFlight))
         {
             pages.AddRange(await Task.WhenAll(
                 some.Select(async one => (await DeletionLog.TryReadAsync(router, one.Key, token), one.Value))));

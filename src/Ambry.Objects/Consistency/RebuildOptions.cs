@@ -1,6 +1,6 @@
 namespace Ambry.Objects.Consistency;
 
-/// <summary>The options of a rebuild.</summary>
+/// <summary>The options of a replay. A restore has the defaults.</summary>
 public sealed class RebuildOptions
 {
     /// <summary>Only reports what it would do.</summary>
@@ -10,9 +10,9 @@ public sealed class RebuildOptions
     public double BlobsPerSecond { get; set; }
 
     /// <summary>
-    /// The number of keys tracked per pass, at about 150 bytes each. More keys take more passes over all blobs.
+    /// The number of objects' blobs in memory, at about 400 bytes each. More blobs take more passes over all of them.
     /// </summary>
-    public int KeysPerPass { get; set; } = 1_000_000;
+    public int KeysPerPass { get; set; } = 500_000;
 
     /// <summary>An ETag that was not stored is computed from contents up to this size.</summary>
     public long ETagBytesMax { get; set; } = 64L * 1024 * 1024;

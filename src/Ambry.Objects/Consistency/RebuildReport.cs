@@ -20,13 +20,10 @@ public enum UnusedBlob
     /// <summary>A later blob was written under the same key, which had been replaced or deleted.</summary>
     Older,
 
-    /// <summary>A noncurrent version in a versioned bucket.</summary>
-    OlderVersion,
-
     /// <summary>A part: of an object that lists it, or of an upload that was in progress.</summary>
     Part,
 
-    /// <summary>Written into an earlier bucket of the same name, which could not be created beside it.</summary>
+    /// <summary>Written into a bucket that is gone or could not be created, or by another store.</summary>
     EarlierBucket,
 
     /// <summary>Of another account or container.</summary>
@@ -81,6 +78,9 @@ public sealed record RebuildReport(
     /// <summary>The buckets that stay deleted. <see cref="Buckets"/> lacks them.</summary>
     public IReadOnlyList<string> DeletedBuckets { get; init; } = [];
 
+    /// <summary>The buckets with object lock, whose versions all got a legal hold.</summary>
+    public IReadOnlyList<string> HeldBuckets { get; init; } = [];
+
     /// <summary>A sample of the keys whose removed object is back, for a lost successor or a lost copy.</summary>
     public IReadOnlyList<string> StillLive { get; init; } = [];
 
@@ -95,7 +95,7 @@ public sealed record RebuildReport(
     [
         "Keys given by copying: a copy shares the blob of its source, which knows only the first key.",
         "Keys given by renaming: such an object is back under the key it was first written with.",
-        "Versions: of each key the newest blob became the object; older ones are there, but have no key.",
+        "Delete markers and version ids: all versions are back, and a key that a marker hid shows its newest one.",
         "Deletions: a key deleted or overwritten shortly before the loss, or while a copy of it was kept, is back.",
         "Undo: the deleted objects that it kept are back if the store has removed none since release 0.4.0.",
         "Restores by undo: such an object is back under the key it was first written with.",

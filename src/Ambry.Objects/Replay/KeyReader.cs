@@ -57,13 +57,12 @@ internal sealed class KeyReader(
         {
             var plan = KeyReplay.Decide(known, input.Blobs, unreadable, rules);
             int before = unreadable.Count;
-            foreach (var some in plan.Entries.Where(entry => entry.IsAdded && !made.ContainsKey(entry.Id))
-                .Chunk(MetadataReplay.InFlight))
+            foreach (var entry in plan.Entries.Where(entry => entry.IsAdded && !made.ContainsKey(entry.Id)))
             {
-                foreach (var (entry, one) in some.Zip(await Task.WhenAll(some.Select(one => MakeAsync(one.Id, token)))))
+                made[entry.Id] = await MakeAsync(entry.Id, token);
+                if (made[entry.Id].Version is null)
                 {
-                    made[entry.Id] = one;
-                    unreadable.UnionWith(one.Version is null ? [entry.Id] : []);
+                    unreadable.Add(entry.Id);
                 }
             }
 
@@ -87,21 +86,19 @@ internal sealed class KeyReader(
             RemovedAt = row?.Removal.At,
         };
         int found = 0;
-        foreach (var some in input.Versions.Where(one => !one.IsDeleteMarker).Chunk(MetadataReplay.InFlight))
+        foreach (var version in input.Versions.Where(one => !one.IsDeleteMarker))
         {
-            foreach (var (version, state) in some.Zip(await Task.WhenAll(some.Select(one => ProbeAsync(one, token)))))
+            var state = await ProbeAsync(version, token);
+            found += state is BlobState.Live or BlobState.Deleted ? 1 : 0;
+            if (state is BlobState.Deleted or BlobState.Absent)
             {
-                found += state is BlobState.Live or BlobState.Deleted ? 1 : 0;
-                if (state is BlobState.Deleted or BlobState.Absent)
-                {
-                    known.Missing[version.Blob.Id] = state == BlobState.Deleted;
-                }
+                known.Missing[version.Blob.Id] = state == BlobState.Deleted;
+            }
 
-                if (rules.Log.IsNeeded(version.Blob.Id, version.ReferenceId))
-                {
-                    known.References.UnionWith(
-                        await metadata.Deletions.ListReferencesAsync(bucket, input.Key, version, token));
-                }
+            if (rules.Log.IsNeeded(version.Blob.Id, version.ReferenceId))
+            {
+                known.References.UnionWith(
+                    await metadata.Deletions.ListReferencesAsync(bucket, input.Key, version, token));
             }
         }
 

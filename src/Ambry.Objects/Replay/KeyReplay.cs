@@ -117,7 +117,7 @@ internal sealed class KeyReplay
 
         // An earlier release imported versions with their old dates, but without their numbers.
         bool isOldImport = _rules.BaseBucket?.HasSetting(BucketSettings.Imported) == true
-            && blob.WrittenAt < blob.CreatedAt - BlobCensus.Overlap;
+            && blob.WrittenAt < blob.CreatedAt - ReplayCensus.Overlap;
         entry.GoesBelow = !isNewer && (!blob.MayBeEarlier || isOldImport);
         return isNewer || entry.GoesBelow;
     }

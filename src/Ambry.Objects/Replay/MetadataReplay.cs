@@ -25,7 +25,7 @@ public sealed class MetadataReplay
     private readonly TimeProvider _time;
     private readonly RestorePoint? _point;
     private readonly RebuildOptions _options;
-    private readonly BlobCensus _census;
+    private readonly ReplayCensus _census;
     private readonly ReplayTally _tally;
 
     /// <param name="point">Describes the base; null for an empty store.</param>
@@ -43,7 +43,7 @@ public sealed class MetadataReplay
         (_listing, _router, _metadata, _time, _point, _options) = (listing, router, metadata, time, point, options);
         Report = new ReplayReport { ListMax = options.ListMax };
         _tally = new ReplayTally(Report);
-        _census = new BlobCensus(listing, router, point, options, Report)
+        _census = new ReplayCensus(listing, router, point, options, Report)
         {
             Rate = new RateLimit(time, options.BlobsPerSecond),
             Progress = progress,
@@ -164,7 +164,7 @@ public sealed class MetadataReplay
         var writer = new KeyWriter(_metadata, bucket, rules, parts);
         await foreach (var some in keys.Chunk(InFlight))
         {
-            await _census.Rate.SpendAsync(some.Sum(key => key.Blobs.Count), token);
+            await _census.Rate!.SpendAsync(some.Sum(key => key.Blobs.Count), token);
             var planned = await Task.WhenAll(some.Select(key => reader.PlanAsync(key, rules, parts, token)));
             List<KeyEntry> adding = [.. planned.SelectMany(key => key.Plan.Entries).Where(entry => entry.IsAdded)];
             await buckets.PrepareAsync(bucket, adding, rules.HasLock, token);

@@ -1,6 +1,5 @@
 using Ambry.Metadata;
 using Ambry.Metadata.Undo;
-using Ambry.Objects.Consistency;
 
 namespace Ambry.Objects.Replay;
 
@@ -19,7 +18,7 @@ internal sealed class ReplayBuckets(ShardedMetadataStore metadata, TimeProvider 
     public required bool IsDryRun { get; init; }
 
     /// <summary>Returns the buckets that take part, oldest first, with their names and successors.</summary>
-    public static List<ReplayBucket> Choose(BlobCensus census)
+    public static List<ReplayBucket> Choose(ReplayCensus census)
     {
         var byName = census.Buckets.Where(bucket => bucket.IsDated).ToLookup(bucket => bucket.FirstName);
         foreach (var undated in census.Buckets.Where(bucket => !bucket.IsDated))
@@ -52,7 +51,7 @@ internal sealed class ReplayBuckets(ShardedMetadataStore metadata, TimeProvider 
         return chosen;
     }
 
-    /// <summary>Earlier buckets come last, and the newest of them first, because an owner's buckets are limited.</summary>
+    /// <summary>Earlier buckets come last, newest first, because an owner's buckets are limited.</summary>
     public async Task CreateAsync(IEnumerable<ReplayBucket> buckets, CancellationToken token)
     {
         var byAge = buckets.Where(bucket => bucket.Base is null).ToLookup(bucket => bucket.Name != bucket.FirstName);

@@ -31,11 +31,11 @@ public sealed class ReplayReport
     /// <summary>The base's versions, without delete markers.</summary>
     public long Checked { get; internal set; }
 
-    /// <summary>Whether the blob of any of them was read, be it live or deleted.</summary>
+    /// <summary>Whether a later blob was read, or that of any such version, be it live or deleted.</summary>
     public bool HasFoundAny { get; internal set; }
 
     /// <summary>Whether the base has objects, and the disks all answer and have no blob of its store.</summary>
-    public bool HasNoContent => Checked > 0 && !HasFoundAny && Added == 0 && Unlisted.Count == 0;
+    public bool HasNoContent => Checked > 0 && !HasFoundAny && Unlisted.Count == 0;
 
     /// <summary>The later blobs that could not be read, or that the store refused.</summary>
     public long Unreadable =>

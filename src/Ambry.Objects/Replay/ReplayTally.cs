@@ -19,7 +19,7 @@ internal sealed class ReplayTally(ReplayReport report)
         report.StillLive.UnionWith(NameIf(Doubts.StillLive));
         report.UncertainAdded.UnionWith(NameIf(Doubts.UncertainAdded));
         report.UncertainLeftOut.UnionWith(NameIf(Doubts.UncertainLeftOut));
-        report.HasFoundAny |= key.Found > 0;
+        report.HasFoundAny |= key.Found > 0 || key.Made.Count > key.Unreadable.Count;
         foreach (var entry in key.Plan.Entries)
         {
             bool stays = entry.Fate == Fate.Version && !refused.Contains(entry.Id);

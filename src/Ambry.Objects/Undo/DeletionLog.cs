@@ -3,6 +3,7 @@ using Ambry.Metadata;
 using Ambry.Metadata.Undo;
 using Ambry.Objects.Backups;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Replay;
 using Ambry.Protocol;
 using Ambry.Router;
 
@@ -113,7 +114,7 @@ internal sealed class DeletionLog(ShardedMetadataStore metadata, IBlobRouter rou
 
     public async ValueTask DeleteAsync(IEnumerable<BlobId> pages, CancellationToken token)
     {
-        foreach (var some in pages.Chunk(LaterObjects.InFlight))
+        foreach (var some in pages.Chunk(MetadataReplay.InFlight))
         {
             await Task.WhenAll(some.Select(DeleteOneAsync));
         }

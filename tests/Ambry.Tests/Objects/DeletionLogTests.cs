@@ -350,11 +350,9 @@ public sealed class DeletionLogTests : IAsyncLifetime
     {
         await PutAsync("b", 2);
         await DeleteAsync("a");
-        await Task.Run(async () =>
-        {
-            _store.Trash.KeepAs(new(_world.Routing.Time.GetUtcNow().AddMinutes(-1), "slow"));
-            await _world.DeleteAsync("b");
-        });
+        var (bucket, b) = ((await _store.FindBucketAsync(ObjectsWorld.Bucket, default))!, (await VersionsAsync())[0]);
+        var slow = _world.Routing.Time.GetUtcNow().AddMinutes(-1);
+        await _store.Repeats.RemoveAsync(bucket, new(b.Key), b.Version!, default, new(slow, "slow"), default);
         await RecordAsync();
         await RecordAsync();
 
@@ -466,7 +464,8 @@ public sealed class DeletionLogTests : IAsyncLifetime
 
     private async Task<List<VersionListItem>> VersionsAsync() =>
         await _store.FindBucketAsync(ObjectsWorld.Bucket, default) is { } bucket
-            ? await LaterObjects.ListVersionsAsync(_store, bucket, default, default).ToListAsync()
+            ? await _store.WalkVersionsAsync(bucket, VersionWalk.All, default)
+                .Where(item => !item.Version!.IsDeleteMarker).ToListAsync()
             : [];
 
     private async Task<string> KeysAsync()
@@ -517,9 +516,7 @@ public sealed class DeletionLogTests : IAsyncLifetime
 
         async Task AmendAsync(ShardedMetadataStore store, RestorePoint point)
         {
-            var report = await new LaterObjects(
-                _world.Listing, _world.Routing.Router, store, _world.Routing.Time, _ => Task.CompletedTask)
-                .RunAsync(point, default);
+            var report = await _world.NewReplay(store, point).RunAsync(default);
             (_named, _notes) = ([.. report.StillLive], [.. report.Notes.Describe()]);
         }
     }

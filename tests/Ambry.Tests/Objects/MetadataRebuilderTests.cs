@@ -101,10 +101,10 @@ public sealed class MetadataRebuilderTests
         var report = await RebuildAsync(world);
 
         var versioned = report.Buckets.Single(bucket => bucket.Name == "kept");
-        versioned.Unused.ShouldBe(new Dictionary<UnusedBlob, long> { [UnusedBlob.OlderVersion] = 2 });
+        (versioned.Objects, versioned.Unused.Count).ShouldBe((3L, 0));
         var plain = report.Buckets.Single(bucket => bucket.Name == ObjectsWorld.Bucket);
         (plain.Objects, plain.Unused[UnusedBlob.Older], plain.LooseParts).ShouldBe((2L, 2L, 1L));
-        report.Unused[UnusedBlob.OlderVersion].ShouldBe(2);
+        (await world.Metadata.FindBucketAsync("kept", default))!.Versioning.ShouldBe(VersioningMode.Enabled);
     }
 
     [Fact]
@@ -242,7 +242,7 @@ public sealed class MetadataRebuilderTests
         configure?.Invoke(options);
         var rebuilder = new MetadataRebuilder(
             world.Listing,
-            world.Metadata,
+            world.Shards,
             world.Routing.Router,
             world.Routing.Time,
             NullLogger<MetadataRebuilder>.Instance);

@@ -3,6 +3,7 @@ using System.Text;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Objects.Consistency;
+using Ambry.Objects.Replay;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Testing.Metadata;
@@ -98,6 +99,9 @@ internal sealed class ObjectsWorld : IAsyncDisposable
 
     public GarbageScan NewScan() => new(
         Listing, Metadata, Routing.Router, Routing.Time, NullLogger<GarbageScan>.Instance);
+
+    public MetadataReplay NewReplay(ShardedMetadataStore store, RestorePoint? point, RebuildOptions? options = null) =>
+        new(Listing, Routing.Router, store, Routing.Time, point, options ?? new(), _ => Task.CompletedTask);
 
     public async Task SetVersioningAsync(VersioningMode mode)
     {

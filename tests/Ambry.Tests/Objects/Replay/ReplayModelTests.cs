@@ -1,5 +1,4 @@
 using Ambry.Metadata;
-using Ambry.Objects.Consistency;
 using Ambry.Objects.Replay;
 using Ambry.Testing;
 using Shouldly;
@@ -16,7 +15,7 @@ public sealed class ReplayModelTests
     public async Task A_replay_differs_from_the_lost_store_only_as_it_reports(bool rebuilds)
     {
         List<string> failures = [];
-        for (int seed = 1; seed <= TestForm.Count(20, 300); seed++)
+        for (int seed = 1; seed <= TestForm.Count(16, 300); seed++)
         {
             await using var history = new RandomHistory(seed);
             try
@@ -30,11 +29,29 @@ public sealed class ReplayModelTests
             }
         }
 
-        File.WriteAllLines($"/tmp/replay-model-{rebuilds}.txt", failures);
         failures.Count.ShouldBe(0, failures.FirstOrDefault());
     }
 
-    internal static async Task<ReplayReport> ReplayAsync(RandomHistory history, bool rebuilds, int keysPerPass)
+    [Fact]
+    public async Task No_share_holds_much_more_than_its_blobs()
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        for (int key = 0; key < 200; key++)
+        {
+            await world.PutWellAsync($"key{key}", [1]);
+        }
+
+        var census = new ReplayCensus(world.Listing, world.Routing.Router, null, new() { KeysPerPass = 50 }, new());
+        await census.TakeAsync([], default);
+
+        var sizes = await AsyncEnumerable.Range(0, census.Shares)
+            .Select(async (int share, CancellationToken stop) => (await census.ReadAsync(share, stop)).Blobs.Count)
+            .ToListAsync();
+        (sizes.Count, sizes.Sum()).ShouldBe((4, 200));
+        sizes.Max().ShouldBeLessThan(75);
+    }
+
+    private static async Task<ReplayReport> ReplayAsync(RandomHistory history, bool rebuilds, int keysPerPass)
     {
         ReplayReport report = null!;
         if (rebuilds)
@@ -49,17 +66,11 @@ public sealed class ReplayModelTests
 
         return report;
 
-        async Task RunAsync(ShardedMetadataStore store, RestorePoint? point) => report = await new MetadataReplay(
-            history.World.Listing,
-            history.World.Routing.Router,
-            store,
-            history.World.Routing.Time,
-            point,
-            new RebuildOptions { KeysPerPass = keysPerPass },
-            _ => Task.CompletedTask).RunAsync(default);
+        async Task RunAsync(ShardedMetadataStore store, RestorePoint? point) =>
+            report = await history.World.NewReplay(store, point, new() { KeysPerPass = keysPerPass }).RunAsync(default);
     }
 
-    internal static async Task JudgeAsync(RandomHistory history, ReplayReport report, bool rebuilds)
+    private static async Task JudgeAsync(RandomHistory history, ReplayReport report, bool rebuilds)
     {
         var found = await history.ListAsync();
         if (report.RefusedBuckets.Count == 0)

@@ -17,7 +17,7 @@ internal sealed record KeyShare(List<ReplayBlob> Blobs, List<(ReferenceRelease R
 /// reads all blobs again for each share. Changes nothing. Not thread safe.
 /// </summary>
 /// <param name="point">Null without a base.</param>
-internal sealed class BlobCensus(
+internal sealed class ReplayCensus(
     IBlobListing listing, IBlobRouter router, RestorePoint? point, RebuildOptions options, ReplayReport report)
 {
     /// <summary>A blob is stored before its commit, which may wait for an election. Clocks differ too.</summary>
@@ -33,9 +33,10 @@ internal sealed class BlobCensus(
     private long _failures;
     private long _failuresMax;
 
-    public required RateLimit Rate { get; init; }
+    /// <summary>Null for no limit.</summary>
+    public RateLimit? Rate { get; init; }
 
-    public required Func<string, Task> Progress { get; init; }
+    public Func<string, Task> Progress { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>Those of the base, and those that any blob names.</summary>
     public IEnumerable<ReplayBucket> Buckets => _buckets.Values;
@@ -87,7 +88,7 @@ internal sealed class BlobCensus(
             await Progress($"searched {done} of {listing.Partitions.Count} partitions for later objects");
             foreach (var some in (await ListAsync(partition, token)).Chunk(MetadataReplay.InFlight))
             {
-                await Rate.SpendAsync(some.Length, token);
+                await (Rate?.SpendAsync(some.Length, token) ?? ValueTask.CompletedTask);
                 foreach (var read in await Task.WhenAll(some.Select(blob => ExamineAsync(blob, token))))
                 {
                     Add(read, share, found);
