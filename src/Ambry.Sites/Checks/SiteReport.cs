@@ -55,7 +55,7 @@ public sealed record PeerReport(
     public const string SiteFull = "siteFull";
     public const string BackupTooOld = "backupTooOld";
 
-    /// <summary>One of the constants; null for other faults, and while a gateway of 0.4.0 follows the peer.</summary>
+    /// <summary>One of the constants; null for other faults.</summary>
     public string? FaultCode { get; init; }
 
     /// <summary>Whether the peer has not answered this process since its start.</summary>

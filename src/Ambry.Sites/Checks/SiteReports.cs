@@ -89,7 +89,7 @@ internal sealed class SiteReports(SiteServices services)
             Describe(progress?.Failed),
             trouble?.Notes ?? [])
         {
-            FaultCode = trouble?.Code,
+            FaultCode = trouble?.DecodeFault(),
             IsUnreached = contact is null,
             IsRestoring = trouble?.Condition?.IsRestoring == true,
             IsAhead = trouble?.Condition?.IsAhead == true,

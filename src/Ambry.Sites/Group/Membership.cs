@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Ambry.Metadata.Sites;
-using Ambry.Sites.Checks;
 using Ambry.Sites.Pulling;
 using Ambry.Sites.Wire;
 
@@ -79,10 +78,7 @@ internal sealed class Membership(SiteServices services)
         {
             throw new SiteRefusedException(
                 $"{(own.IsTooOldFor(theirs) ? "this site" : "it")} was restored from a backup that lacks deletions "
-                + "whose tombstones are purged; remove that site, and join an empty store in its place")
-            {
-                Code = PeerReport.BackupTooOld,
-            };
+                + $"whose {PeerTrouble.Purged}; remove that site, and join an empty store in its place");
         }
 
         // A site that joins after a purge lacks those tombstones too.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Ambry.Metadata;
+using Ambry.Sites.Checks;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
 
@@ -66,9 +67,19 @@ internal sealed record PeerCondition(
 internal sealed record PeerTrouble(
     string? OfVersions, string? OfControl, IReadOnlyList<string> Notes, PeerCondition? Condition = null)
 {
-    /// <summary>The <see cref="Checks.PeerReport.FaultCode"/> of <see cref="OfVersions"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Code { get; init; }
+    /// <summary>Part of the stored form. Earlier releases write the same words, so they must not change.</summary>
+    public const string Full = "this site is full";
+
+    /// <inheritdoc cref="Full"/>
+    public const string Purged = "tombstones are purged";
 
     public static string SettingOf(SiteMember peer) => FormattableString.Invariant($"site/trouble/{peer.Number}");
+
+    /// <summary>The setting has only the text of a fault. No other place reads its words.</summary>
+    public string? DecodeFault() => OfVersions switch
+    {
+        { } text when text.StartsWith(Full, StringComparison.Ordinal) => PeerReport.SiteFull,
+        { } text when text.Contains(Purged, StringComparison.Ordinal) => PeerReport.BackupTooOld,
+        _ => null,
+    };
 }

@@ -67,7 +67,7 @@ internal sealed class PeerSession
         Membership membership,
         VersionCopier copier,
         SiteClient peer,
-        Action<Exception?> onState,
+        Action<string?> onState,
         CancellationToken token)
     {
         string name = PeerProgress.SettingOf(peer.Member);
@@ -99,7 +99,7 @@ internal sealed class PeerSession
         return (done, waiting);
     }
 
-    private async Task RunAsync(Action<Exception?> onState, CancellationToken token)
+    private async Task RunAsync(Action<string?> onState, CancellationToken token)
     {
         Task race = Lanes.RaceAsync(
             [stop => AddAsync(() => onState(null), stop), RemoveAsync, PassFailuresAsync, RetryAsync, KeepAsync],
@@ -112,7 +112,7 @@ internal sealed class PeerSession
 
         if (race.Exception?.InnerException is SiteFullException full)
         {
-            onState(full);
+            onState(full.Message);
             await MakeRoomAsync(token);
         }
 

@@ -1,4 +1,3 @@
-using Ambry.Sites.Checks;
 using Ambry.Sites.Control;
 using Ambry.Sites.Group;
 using Ambry.Sites.Wire;
@@ -13,7 +12,7 @@ internal sealed class PeerWorker : IAsyncDisposable
     private readonly SiteServices _services;
     private readonly CancellationTokenSource _stop = new();
     private readonly ControlCopier _control;
-    private readonly Exception?[] _faults = new Exception?[3];
+    private readonly string?[] _faults = new string?[3];
     private readonly Task _running;
 
     public PeerWorker(SiteServices services, Membership membership, VersionCopier copier, SiteClient peer)
@@ -31,17 +30,8 @@ internal sealed class PeerWorker : IAsyncDisposable
     /// <inheritdoc cref="ControlCopier.AppliedEpoch"/>
     public long AppliedEpoch => _control.AppliedEpoch;
 
-    public PeerTrouble Trouble
-    {
-        get
-        {
-            var (versions, control) = (Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]));
-            return new(versions?.Message, control?.Message, _control.Notes, _control.Condition)
-            {
-                Code = versions is SiteFullException ? PeerReport.SiteFull : (versions as SiteRefusedException)?.Code,
-            };
-        }
-    }
+    public PeerTrouble Trouble =>
+        new(Volatile.Read(ref _faults[0]), Volatile.Read(ref _faults[1]), _control.Notes, _control.Condition);
 
     public async ValueTask DisposeAsync()
     {
@@ -50,7 +40,7 @@ internal sealed class PeerWorker : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(int slot, string what, Func<Action<Exception?>, Task> run)
+    private async Task RepeatAsync(int slot, string what, Func<Action<string?>, Task> run)
     {
         while (!_stop.IsCancellationRequested)
         {
@@ -62,19 +52,19 @@ internal sealed class PeerWorker : IAsyncDisposable
             {
                 if (!_stop.IsCancellationRequested)
                 {
-                    Note(fault);
+                    Note(fault.Message);
                 }
             }
 
             await Lanes.EndOfAsync(_services.DelayAsync(RetryPause, _stop.Token));
         }
 
-        void Note(Exception? fault)
+        void Note(string? fault)
         {
-            Exception? former = Interlocked.Exchange(ref _faults[slot], fault);
+            string? former = Interlocked.Exchange(ref _faults[slot], fault);
             if (former is null && fault is not null)
             {
-                Log.PeerFails(_services.Logger, what, Peer.Name, fault.Message);
+                Log.PeerFails(_services.Logger, what, Peer.Name, fault);
             }
             else if (former is not null && fault is null)
             {

@@ -264,4 +264,5 @@ internal sealed record CopyJob(SiteClient Peer, Action<VersionKey, string?> Repo
 }
 
 /// <summary>This site has no room for a version.</summary>
-internal sealed class SiteFullException() : IOException("this site is full; only the peer's deletions are applied");
+internal sealed class SiteFullException()
+    : IOException($"{PeerTrouble.Full}; only the peer's deletions are applied");

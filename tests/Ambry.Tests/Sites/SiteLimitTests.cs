@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Testing.Simulation.Sites;
@@ -63,8 +64,12 @@ public sealed class SiteLimitTests
 
         (await b.HasAsync(Versioned, "replaced by a marker")).ShouldBeFalse();
         (await b.HasAsync(Plain, "deleted"), await b.HasAsync(Plain, "waiting")).ShouldBe((false, false));
-        (await b.ReportAsync()).Peers[0].Fault.ShouldNotBeNull().ShouldContain("full");
-        (await b.ReportAsync()).Peers[0].FaultCode.ShouldBe("siteFull");
+        var peer = (await b.ReportAsync()).Peers[0];
+        peer.Fault.ShouldNotBeNull().ShouldContain("full");
+        peer.FaultCode.ShouldBe("siteFull");
+        var stored = (await b.Store.Settings.FindAsync($"site/trouble/{peer.Number}", default)).ShouldNotBeNull();
+        JsonNode.Parse(stored.Value.Span)!.AsObject().Select(field => field.Key)
+            .ShouldBeSubsetOf(["ofVersions", "ofControl", "notes", "condition"], "the fields of release 0.4.0");
         (await a.ReportAsync()).AtRisk.ShouldNotBe(default);
         b.Router.IsFull = false;
         await new SiteChecks(world).EverythingAsync();
