@@ -112,8 +112,9 @@ internal sealed class KeyWriter(
         }
 
         // The blob has the lock as first written. A hold stands in for any that was extended or added since. The
-        // bucket's default may have been set while the content was uploaded.
-        var retention = ObjectLock.Of(version).Retention ?? BucketLock.Of(Bucket)?.RetentionFrom(entry.Blob.CreatedAt);
+        // bucket's default may have been set while the content was uploaded, but an import does not apply it.
+        var retention = ObjectLock.Of(version).Retention
+            ?? (version.IsImported ? null : BucketLock.Of(Bucket)?.RetentionFrom(entry.Blob.CreatedAt));
         return version with { Fields = new ObjectLock(retention, LegalHold: true).AddTo(version.Fields) };
     }
 }

@@ -254,6 +254,23 @@ public sealed class LaterObjectsTests : RestoreTestBase
     }
 
     [Fact]
+    public async Task A_later_imported_version_does_not_get_the_default_retention_that_its_import_spared_it()
+    {
+        await LockGuardTests.LockAsync(World);
+        await Store.Imports.RequireUpgradeAsync(default);
+        await BackUpAsync();
+        var put = ObjectsWorld.Request(World.Content([2]));
+        var imported = new ImportedVersion(VersionOrder.ImportedFrom + 1, "v1", DateTimeOffset.UnixEpoch, put);
+        await World.Store.OpenImports(Store.Imports)
+            .InsertAsync(await BucketAsync(), new(ObjectsWorld.Path("new").Key), default, imported, default);
+        ObjectLock.Of((await VersionsAsync()).Single(one => one.IsImported)).Retention.ShouldBeNull();
+
+        await RestoreAsync();
+
+        ObjectLock.Of((await VersionsAsync()).Single(one => one.IsImported)).ShouldBe(new(LegalHold: true));
+    }
+
+    [Fact]
     public async Task A_later_version_from_a_slow_clock_is_kept_below_a_version_from_a_fast_one()
     {
         await World.SetVersioningAsync(VersioningMode.Enabled);
