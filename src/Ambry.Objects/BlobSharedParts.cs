@@ -29,6 +29,12 @@ internal sealed class BlobSharedParts(
         CancellationToken token)
     {
         var version = source.Version;
+        if (version.IsDeleteMarker)
+        {
+            // It has no blob, and a shard stops at a command that names none.
+            return new SharedPart(ObjectError.NoSuchKey);
+        }
+
         var bucket = await metadata.FindRecordAsync(source.Path.Bucket, token);
         if (bucket is null)
         {

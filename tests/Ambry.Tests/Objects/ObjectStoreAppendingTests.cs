@@ -41,6 +41,25 @@ public sealed class ObjectStoreAppendingTests
         world.LiveBlobs.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData(true, ObjectError.NoSuchKey)]
+    [InlineData(false, ObjectError.Conflict)]
+    public async Task An_append_to_a_key_with_a_delete_marker_changes_nothing(bool hasSeenMarker, ObjectError refusal)
+    {
+        await using var world = await ObjectsWorld.CreateAsync();
+        await world.SetVersioningAsync(VersioningMode.Enabled);
+        var put = await world.PutWellAsync("k", Small);
+        await world.DeleteAsync("k");
+        var marker = (await world.Store.FindObjectAsync(ObjectsWorld.Path("k"), default)).Value!;
+        var blobs = world.LiveBlobs;
+
+        (await world.AppendAsync(hasSeenMarker ? marker : put, Small)).Error.ShouldBe(refusal);
+
+        await world.CollectGarbageAsync();
+        world.LiveBlobs.ShouldBe(blobs, ignoreOrder: true);
+        await world.PutWellAsync("k", Small);
+    }
+
     [Fact]
     public async Task A_copy_and_its_source_grow_apart()
     {
