@@ -1,4 +1,4 @@
-#pragma warning disable RS0030 // The real file system. A look at it must create nothing, and a FileDisk creates its folder.
+#pragma warning disable RS0030 // A look at the real file system must create nothing; a FileDisk creates its folder.
 namespace Ambry.Disks;
 
 /// <summary>The file system of the operating system. Stateless.</summary>

@@ -3,7 +3,6 @@ using Ambry.Configuration;
 using Ambry.Host.Components;
 using Ambry.Node;
 using Ambry.Node.DiskSets;
-using Ambry.Protocol;
 
 namespace Ambry.Host.Serving;
 
@@ -79,7 +78,7 @@ internal class StartWaits
             }
         }
 
-        /// <summary>New replicas take no writes before they have compared themselves. A refill takes too long.</summary>
+        /// <summary>New replicas take no writes before they have compared themselves. A refill is too long.</summary>
         private bool Serves(TimeSpan waited) => growth.Mapped.IsCompleted && Node.OwnFault is null
             && ((Node.WriteFault is null && !(waited < NewPartitionsLimit && HasNewPartition()))
                 || Node.DiskSetWarnings.Count > 0);

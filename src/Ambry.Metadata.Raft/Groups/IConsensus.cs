@@ -48,7 +48,7 @@ internal interface IConsensus : IAsyncDisposable
 
     ValueTask<bool> ResignAsync(CancellationToken token);
 
-    /// <summary>A member in standby votes and accepts entries, but does not campaign. False if nothing changed.</summary>
+    /// <summary>In standby, a member votes and accepts entries, but does not campaign. False if unchanged.</summary>
     ValueTask<bool> SetStandbyAsync(bool isStandby, CancellationToken token);
 
     /// <summary>Catches a node up, and commits a membership with it. False if it did not catch up.</summary>

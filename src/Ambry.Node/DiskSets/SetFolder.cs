@@ -141,7 +141,8 @@ internal sealed class SetFolder(string path, Machine machine) : IDisposable
             };
         }
 
-        string[] entries = disk != path && !_files.List(disk).Contains(MinioFolder.Nested) ? [] : [.. _files.List(path)];
+        string[] entries =
+            disk != path && !_files.List(disk).Contains(MinioFolder.Nested) ? [] : [.. _files.List(path)];
         var place = new FolderPlace(path, _files.IsMountPoint(disk), _files.IsOnRoot(disk));
         VolumeSpace space = _files.Measure(disk);
         FolderFacts facts = Classify(new FolderFacts(place, FolderKind.Empty)

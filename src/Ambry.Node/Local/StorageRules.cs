@@ -6,7 +6,7 @@ namespace Ambry.Node.Local;
 /// <param name="SegmentBytes">The size of a full log segment.</param>
 internal sealed record StorageRules(long SegmentBytes)
 {
-    /// <summary>Null unless an operator's map names the disks and their capacities. They must then be mounted.</summary>
+    /// <summary>Null unless an operator's map names the disks and their capacities. They must be mounted.</summary>
     public MountRegister? Mounts { get; init; }
 
     /// <summary>The factor of the limits on work in flight; null leaves them as they are.</summary>

@@ -21,7 +21,8 @@ internal sealed record RestoreSources(Stream? File, string? Backup, IReadOnlyLis
 /// <param name="blobs">Locked, and not yet open.</param>
 /// <param name="disk">The data folder that gets the store.</param>
 /// <param name="print">Prints a line for the operator.</param>
-internal sealed class StoreRestore(OfflineBlobs blobs, IFolderDisk disk, RestoreSources sources, Func<string, Task> print)
+internal sealed class StoreRestore(
+    OfflineBlobs blobs, IFolderDisk disk, RestoreSources sources, Func<string, Task> print)
 {
     private const string UndoWarning =
         "objects that were deleted since may be back if undo still kept them, and later undos are lost. "

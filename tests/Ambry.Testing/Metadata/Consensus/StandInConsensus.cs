@@ -165,7 +165,8 @@ internal sealed class StandInConsensus(
             do
             {
                 double rest = Math.Ceiling((IsLeader ? timeout : timeout - Waited).TotalMilliseconds);
-                await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(1, rest)), setup.Time, _stop.Token);
+                using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Max(1, rest)), setup.Time);
+                await timer.WaitForNextTickAsync(_stop.Token);
             }
             while (!await LockedAsync(() => Task.FromResult(TryGiveUpLeaderLocked(timeout))));
 
