@@ -173,7 +173,9 @@ internal sealed class ConsistencyJobs(
                 $"{deleted}{young} are too recent to decide; run it again after {then:yyyy-MM-dd HH:mm} UTC");
         }
 
-        return $"{deleted}none is left";
+        return report.Of(GarbageScanResult.OtherMapping).Blobs is var former and > 0
+            ? $"{deleted}{former} of another or an earlier metadata store are kept; see --give-up"
+            : $"{deleted}none is left";
     }
 
     /// <summary>Rebuilds keys from the blobs into an empty metadata store.</summary>
