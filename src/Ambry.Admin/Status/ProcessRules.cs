@@ -123,7 +123,8 @@ internal static class ProcessRules
             yield return Failing(
                 "gaps",
                 $"The node lacks blobs of {PartitionsOf(incomplete)} that no peer has supplied",
-                "`ambryctl cluster show` lists them. Bring back a disk that has them.",
+                "`ambryctl cluster show` lists them. Bring back a disk that has them. If none is left, run `ambryctl "
+                    + "cluster give-up BLOB` for each.",
                 "troubleshooting.md#a-cluster-change-is-stuck");
         }
     }
