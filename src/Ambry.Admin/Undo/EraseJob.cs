@@ -56,6 +56,12 @@ internal sealed class EraseJob(
             await RetryAsync(() => ReportOthersAsync(job, token), token);
         }
 
+        if (job.CountOf("newer") is var newer and > 0)
+        {
+            job.Find($"{newer} object(s) stay, because their gateway's clock dates their deletion after this job's "
+                + "start; to erase them, repeat the command");
+        }
+
         if (request.DryRun)
         {
             return new JobResult(IsClean: true, "dry run, nothing was changed");
