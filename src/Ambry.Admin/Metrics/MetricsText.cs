@@ -28,11 +28,12 @@ internal sealed class MetricsText : IDisposable
     private readonly SortedDictionary<string, InstrumentSeries> _instruments = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<GaugeReader>> _readers = [];
 
-    public MetricsText()
+    /// <param name="isOwn">Chooses among the instruments of several servers in one process; null takes all.</param>
+    public MetricsText(Func<Instrument, bool>? isOwn = null)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (IsExported(instrument.Meter.Name))
+            if (IsExported(instrument.Meter.Name) && isOwn?.Invoke(instrument) != false)
             {
                 listener.EnableMeasurementEvents(instrument, AddInstrument(instrument));
             }

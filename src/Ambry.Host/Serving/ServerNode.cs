@@ -3,7 +3,6 @@ using Ambry.Admin;
 using Ambry.Admin.Jobs;
 using Ambry.Admin.Minio.Import;
 using Ambry.Admin.Status;
-using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -12,7 +11,6 @@ using Ambry.Gateway;
 using Ambry.Gateway.Scanning;
 using Ambry.Host.Components;
 using Ambry.Identity.Iam;
-using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
 using Ambry.Import;
 using Ambry.Inventory;
@@ -23,7 +21,6 @@ using Ambry.Node.AccessLogs;
 using Ambry.Node.Cluster;
 using Ambry.Node.Credentials;
 using Ambry.Node.DiskSets;
-using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.MetadataStore;
 using Ambry.Node.Workers;
@@ -197,9 +194,15 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
         await (Local.Network?.DrainAsync() ?? Task.CompletedTask);
     }
 
-    /// <summary>Starts to record the history and to answer peers' status requests, until the node closes.</summary>
-    public StatusMonitor StartMonitor(ProcessView view) =>
-        _monitor = StatusMonitor.Start(view, _node, _home, Local.Network);
+    /// <summary>
+    /// Offers the node to admin operations. Until it closes, it then records the history, answers peers' status
+    /// requests and runs the controller.
+    /// </summary>
+    public StatusMonitor StartMonitor(ProcessView view)
+    {
+        view.Opened = this;
+        return view.Monitor = _monitor = StatusMonitor.Start(view, _node, _home, Local.Network);
+    }
 
     public Task DeliverBucketLogsAsync() => S3?.BucketLogs.FlushAsync(LeaveLimit) ?? Task.CompletedTask;
 

@@ -124,8 +124,7 @@ internal sealed class ServerProcess(ServerOptions options)
             options, s3Certificate, ToLevel(options.LogLevel), _isReopened, logs, stop);
         await using (var node = await OpenNodeAsync(machine?.Options ?? options, logs, meters, stop))
         {
-            view.Opened = node;
-            view.Monitor = node.StartMonitor(view);
+            node.StartMonitor(view);
             await UseGeneratedTokenAsync(access, node, logger, stop);
             await using BackgroundLoop? pool =
                 ProcessRuntime.Pool?.Watch(() => node.ReadsMayBlock, node.Workers, logger);
