@@ -99,6 +99,14 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
         }
     }
 
+    public bool DirectoryExists(string path)
+    {
+        lock (_gate)
+        {
+            return _tree.HasDirectory(path);
+        }
+    }
+
     public void CreateDirectory(string path)
     {
         lock (_gate)
@@ -138,7 +146,7 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
         lock (_gate)
         {
             ThrowIfDead();
-            if (!_tree.Files.ContainsKey(from))
+            if (!_tree.Files.ContainsKey(from) && !_tree.HasDirectory(from))
             {
                 throw new FileNotFoundException($"{from} is missing.", from);
             }

@@ -46,6 +46,12 @@ internal sealed class SimTree
     /// <summary>Within a folder one change; between two, one in each.</summary>
     public void Rename(string from, string to)
     {
+        if (Directories.Contains(from))
+        {
+            RenameDirectory(from, to);
+            return;
+        }
+
         SimNode node = Files[from];
         if (Parent(from) == Parent(to))
         {
@@ -170,6 +176,26 @@ internal sealed class SimTree
 
             return copy;
         }
+    }
+
+    /// <summary>Like a journal's commit, it is durable at once, with all changes of names before it.</summary>
+    private void RenameDirectory(string from, string to)
+    {
+        if (Files.Keys.Concat(Directories).Any(name => IsChild(name, to)))
+        {
+            throw new IOException($"The folder {to} is not empty.");
+        }
+
+        (string Path, SimNode Node)[] files = [.. Files.Select(file => (Moved(file.Key), file.Value))];
+        string[] directories = [.. Directories.Select(Moved)];
+        Array.ForEach([Files, _durableFiles], names => names.Clear());
+        Array.ForEach([Directories, _durableDirectories], names => names.Clear());
+        _pending.Clear();
+        Array.ForEach(directories, AddDurable);
+        Array.ForEach(files, file => AddDurable(file.Path, file.Node));
+
+        string Moved(string path) =>
+            $"{path}/".StartsWith($"{from}/", StringComparison.Ordinal) ? to + path[from.Length..] : path;
     }
 
     private void AddDurable(string directory)
