@@ -1,3 +1,6 @@
 using Ambry.Simulator;
+using Ambry.Simulator.Store;
 
-return await SimulatorCommand.Create().Parse(args).InvokeAsync();
+return args is [StoreWorker.Verb, ..]
+    ? StoreWorker.Run(args.Contains(StoreWorker.TraceFlag))
+    : SimulatorCommand.Create().Parse(args).Invoke();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Ambry.Simulator.Store;
 using Ambry.Testing.Simulation;
 using Ambry.Testing.Simulation.Cluster;
 using Ambry.Testing.Simulation.Sites;
@@ -16,11 +17,15 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
     public const string Tiers = "tiers";
     public const string Objects = "objects";
     public const string Sites = "sites";
+    public const string Store = "store";
     public const string OneReplica = "one-replica";
     public const string HastyVote = "hasty-witness";
     public const string OneSpareFragment = "one-spare-fragment";
     public const string SkipDespiteSilence = "skip-despite-silence";
     public const string SwappedFragments = "swapped-fragments";
+
+    /// <summary>Null unless the scenario is that of the whole store.</summary>
+    public StoreWorkers? Workers { get; init; }
 
     /// <summary>The arguments that run one seed again.</summary>
     public string ArgumentsOf(int seed)
@@ -33,6 +38,11 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
     /// <exception cref="SimulationFault">The seed fails.</exception>
     public string Run(int seed)
     {
+        if (Workers is not null)
+        {
+            return Workers.Run(seed);
+        }
+
         if (Name == Objects)
         {
             return ObjectSimulation.Run(new SimulationOptions(seed)).ToString();

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Simulator.Store;
 
 namespace Ambry.Simulator;
 
@@ -7,59 +8,84 @@ internal static class SimulatorCommand
 {
     private const int JobsMax = 64;
 
+    private static readonly Option<string> Seeds = new("--seeds")
+    {
+        Description = "One seed, or a range such as 1000-1999.",
+        DefaultValueFactory = _ => "1-200",
+    };
+
+    private static readonly Option<string> Name = new Option<string>("--scenario")
+    {
+        Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, both "
+            + "with coded partitions, the object store of one process, three sites, or the whole store.",
+        DefaultValueFactory = _ => Scenario.Cluster,
+    }.AcceptOnlyFromAmong(
+        Scenario.Cluster,
+        Scenario.Maps,
+        Scenario.Coded,
+        Scenario.Conversion,
+        Scenario.Tiers,
+        Scenario.Objects,
+        Scenario.Sites,
+        Scenario.Store);
+
+    private static readonly Option<int> Jobs = new("--jobs")
+    {
+        Description = "Threads, each with a seed of its own.",
+        DefaultValueFactory = _ => Math.Min(2, Environment.ProcessorCount),
+    };
+
+    private static readonly Option<string> Plant = new Option<string>("--plant")
+    {
+        Description = "A fault to put into the cluster. The last three need the scenario coded.",
+    }.AcceptOnlyFromAmong(
+        Scenario.OneReplica,
+        Scenario.HastyVote,
+        Scenario.OneSpareFragment,
+        Scenario.SkipDespiteSilence,
+        Scenario.SwappedFragments);
+
+    private static readonly Option<bool> Trace = new("--trace")
+    {
+        Description = "Writes every event of a cluster, of sites or of the whole store; for one seed.",
+    };
+
+    private static readonly Option<int?> Seconds = new("--seconds") { Description = "Begins no seed after this time." };
+
+    private static readonly Option<bool> KeepGoing = new("--keep-going") { Description = "Goes on after a failure." };
+
+    private static readonly Option<bool> Repeat = new("--repeat")
+    {
+        Description = "Runs each seed of the whole store again in another process, and compares the traces.",
+    };
+
     public static RootCommand Create()
     {
-        var seeds = new Option<string>("--seeds")
-        {
-            Description = "One seed, or a range such as 1000-1999.",
-            DefaultValueFactory = _ => "1-200",
-        };
-        var scenario = new Option<string>("--scenario")
-        {
-            Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, both "
-                + "with coded partitions, the object store of one process, or three sites.",
-            DefaultValueFactory = _ => Scenario.Cluster,
-        };
-        scenario.AcceptOnlyFromAmong(
-            Scenario.Cluster, Scenario.Maps, Scenario.Coded, Scenario.Conversion, Scenario.Tiers, Scenario.Objects,
-            Scenario.Sites);
-        var jobs = new Option<int>("--jobs")
-        {
-            Description = "Threads, each with a seed of its own.",
-            DefaultValueFactory = _ => Math.Min(2, Environment.ProcessorCount),
-        };
-        var plant = new Option<string?>("--plant")
-        {
-            Description = "A fault to put into the cluster. The last three need the scenario coded.",
-        };
-        plant.AcceptOnlyFromAmong(
-            Scenario.OneReplica,
-            Scenario.HastyVote,
-            Scenario.OneSpareFragment,
-            Scenario.SkipDespiteSilence,
-            Scenario.SwappedFragments);
-        var trace = new Option<bool>("--trace")
-        {
-            Description = "Writes every event of a cluster or of sites; for one seed.",
-        };
         var root = new RootCommand("Runs the simulations of the tests, as many seeds as you like.")
         {
-            seeds, scenario, jobs, plant, trace,
+            Seeds, Name, Jobs, Plant, Trace, Seconds, KeepGoing, Repeat,
         };
-        root.SetAction(line =>
-        {
-            if (!SeedRange.TryParse(line.GetRequiredValue(seeds), out SeedRange range))
-            {
-                Console.Error.WriteLine("--seeds takes a number, or two with a hyphen, the lower one first.");
-                return 2;
-            }
-
-            bool isTraced = line.GetValue(trace);
-            var chosen = new Scenario(
-                line.GetRequiredValue(scenario), line.GetValue(plant), isTraced ? Console.Out.WriteLine : null);
-            int threads = isTraced ? 1 : Math.Clamp(line.GetRequiredValue(jobs), 1, JobsMax);
-            return new SimulatorRun(chosen, range, threads, Console.Out, TimeProvider.System).Run();
-        });
+        root.SetAction(Run);
         return root;
+    }
+
+    private static int Run(ParseResult line)
+    {
+        if (!SeedRange.TryParse(line.GetRequiredValue(Seeds), out SeedRange range))
+        {
+            Console.Error.WriteLine("--seeds takes a number, or two with a hyphen, the lower one first.");
+            return 2;
+        }
+
+        string name = line.GetRequiredValue(Name);
+        Action<string>? write = line.GetValue(Trace) ? Console.Out.WriteLine : null;
+        using StoreWorkers? workers = name == Scenario.Store ? new(write, line.GetValue(Repeat)) : null;
+        var chosen = new Scenario(name, line.GetValue(Plant), write) { Workers = workers };
+        int threads = write is not null ? 1 : Math.Clamp(line.GetRequiredValue(Jobs), 1, JobsMax);
+        return new SimulatorRun(chosen, range, threads, Console.Out, TimeProvider.System)
+        {
+            Limit = line.GetValue(Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+            KeepsGoing = line.GetValue(KeepGoing),
+        }.Run();
     }
 }

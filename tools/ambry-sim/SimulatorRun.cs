@@ -14,25 +14,40 @@ internal sealed class SimulatorRun(
     private long _reported = time.GetTimestamp();
     private int _ended;
 
+    /// <summary>No seed begins after this time; null for no limit.</summary>
+    public TimeSpan? Limit { get; init; }
+
+    /// <inheritdoc cref="SeedRun{T}.KeepsGoing"/>
+    public bool KeepsGoing { get; init; }
+
     /// <summary>Returns 0 when every seed passed, else 1.</summary>
     public int Run()
     {
-        var run = new SeedRun<string>(scenario.Run) { Ended = OnEnded };
+        var run = new SeedRun<string>(scenario.Run)
+        {
+            Ended = OnEnded,
+            KeepsGoing = KeepsGoing,
+            IsOver = () => time.GetElapsedTime(_began) >= Limit,
+        };
         run.Run(range.From, range.To, jobs);
         if (range.Count == 1 && run.Results is [var only])
         {
             output.WriteLine(only.Result);
         }
 
-        if (run.Fault is { } fault)
+        foreach ((int seed, Exception fault) in run.Faults)
         {
-            output.WriteLine(fault.Fault.Message);
-            output.WriteLine(Line($"Seed {fault.Seed} fails. Again: ambry-sim {scenario.ArgumentsOf(fault.Seed)}"));
-            return 1;
+            output.WriteLine(fault.Message);
+            output.WriteLine(Line($"Seed {seed} fails. Again: ambry-sim {scenario.ArgumentsOf(seed)}"));
         }
 
-        output.WriteLine(Line($"{range.Count} seeds passed in {Elapsed():F1} s."));
-        return 0;
+        if (run.Results.Count > 1 && scenario.Workers is { } workers)
+        {
+            output.WriteLine(workers.Summarize());
+        }
+
+        output.WriteLine(Line($"{run.Results.Count} seeds passed in {Elapsed():F1} s."));
+        return run.Faults.Count == 0 ? 0 : 1;
     }
 
     private void OnEnded(int seed)

@@ -24,17 +24,26 @@ public sealed class SeedRun<T>(Func<int, T> run)
         }
     }
 
-    /// <summary>The lowest seed that failed; null when none did.</summary>
-    public (int Seed, Exception Fault)? Fault
+    /// <summary>In the order of the seeds.</summary>
+    public IReadOnlyList<(int Seed, Exception Fault)> Faults
     {
         get
         {
             lock (_gate)
             {
-                return _faults.Count == 0 ? null : _faults.MinBy(fault => fault.Seed);
+                return [.. _faults.OrderBy(fault => fault.Seed)];
             }
         }
     }
+
+    /// <summary>The lowest seed that failed; null when none did.</summary>
+    public (int Seed, Exception Fault)? Fault => Faults is [var first, ..] ? first : null;
+
+    /// <summary>Whether further seeds begin after a fault.</summary>
+    public bool KeepsGoing { get; init; }
+
+    /// <summary>Asked before each seed.</summary>
+    public Func<bool> IsOver { get; init; } = () => false;
 
     /// <summary>Told after each seed, by the thread that ran it.</summary>
     public Action<int>? Ended { get; init; }
@@ -85,7 +94,7 @@ public sealed class SeedRun<T>(Func<int, T> run)
         lock (_gate)
         {
             seed = _next;
-            return _faults.Count == 0 && _next++ <= _last;
+            return (KeepsGoing || _faults.Count == 0) && !IsOver() && _next++ <= _last;
         }
     }
 }

@@ -1,0 +1,82 @@
+using System.Net;
+using Ambry.Network;
+using Ambry.Protocol;
+using Ambry.Testing.Simulation;
+
+namespace Ambry.Simulator.Store;
+
+/// <summary>The network between the hosts of one world: who listens, and which messages arrive when.</summary>
+internal sealed class SimNet(SimTime time, Random random)
+{
+    private readonly Dictionary<DataNodeId, SimListener> _listeners = [];
+    private readonly HashSet<(string From, string To)> _cut = [];
+
+    /// <summary>Of the requests for blobs, and of their answers.</summary>
+    public int LossPercent { get; set; }
+
+    /// <summary>Whether no request of replication arrives, as on links that a backlog has filled.</summary>
+    public bool StarvesReplication { get; set; }
+
+    public void Cut(string from, string to) => _cut.Add((from, to));
+
+    public bool IsCut(string from, string to) => _cut.Contains((from, to));
+
+    public void Heal()
+    {
+        _cut.Clear();
+        (LossPercent, StarvesReplication) = (0, false);
+    }
+
+    public SimListener? Find(DataNodeId node) =>
+        _listeners.GetValueOrDefault(node) is { Process.Clock.HasEnded: false } listener ? listener : null;
+
+    public void Set(DataNodeId node, SimListener? listener)
+    {
+        _listeners.Remove(node);
+        if (listener is not null)
+        {
+            _listeners.Add(node, listener);
+        }
+    }
+
+    /// <summary>Returns whether the message arrives. Its delay is uneven, so that later ones overtake it.</summary>
+    public async Task<bool> TryCarryAsync(string from, string to, Traffic traffic)
+    {
+        bool isLost = IsCut(from, to) || (traffic == Traffic.Replication && StarvesReplication)
+            || (traffic == Traffic.Blobs && random.Next(100) < LossPercent);
+        await time.WaitAsync(TimeSpan.FromMicroseconds(100 + random.Next(random.Next(20) == 0 ? 10_000 : 300)));
+        return !isLost;
+    }
+}
+
+internal enum Traffic
+{
+    Blobs,
+    Replication,
+    Control,
+}
+
+/// <summary>The port of one node.</summary>
+internal sealed record SimListener(
+    SimProcess Process, PeerListenerOptions Options, IPeerService? Blobs, IMetadataService? Metadata) : IPeerListener
+{
+    private readonly CancellationTokenSource _closing = new();
+
+    public IReadOnlyCollection<IPAddress> UnprovenPeers => [];
+
+    public CancellationToken Closing => _closing.Token;
+
+    public void Start() => Process.Host.World.Net.Set(Options.Node!.Value, this);
+
+    public async Task DrainAsync(CancellationToken token) => await DisposeAsync();
+
+    public ValueTask DisposeAsync()
+    {
+        if (ReferenceEquals(Process.Host.World.Net.Find(Options.Node!.Value), this))
+        {
+            Process.Host.World.Net.Set(Options.Node.Value, null);
+        }
+
+        return new(_closing.CancelAsync());
+    }
+}
