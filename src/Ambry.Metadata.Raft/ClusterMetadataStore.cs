@@ -1,7 +1,10 @@
+using Ambry.Disks;
+using Ambry.Metadata.Cuts;
 using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Placement;
 using Ambry.Metadata.Raft.Remote;
 using Ambry.Metadata.Shards;
+using Ambry.Metadata.State;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 using Microsoft.Extensions.Logging;
@@ -13,7 +16,8 @@ namespace Ambry.Metadata.Raft;
 /// come from a cache that follows the system shard within a second and stops serving after several seconds without a
 /// refresh. A cache miss is confirmed with the system shard. Thread safe.
 /// </summary>
-public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetadataAdmin, IMetadataBackup
+public sealed partial class ClusterMetadataStore
+    : ShardedMetadataStore, IMetadataAdmin, IMetadataBackup, IMetadataCuts
 {
     private readonly ClusterMetadataComponents _parts;
     private readonly ClusterMetadataSetup _setup;
@@ -130,6 +134,16 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
     public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) =>
         MetadataBackup.DigestAsync(shard, OpenSnapshotAsync, _logger, token);
 
+    public ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token) => new ShardCutter(
+        ShardCount,
+        (shard, stop) => RemoteSnapshot.HoldAsync(_parts.Snapshots, shard, MembersOf(shard), stop),
+        _setup.Time,
+        _logger)
+    {
+        PrepareAsync = RequireLeaderAsync,
+        PauseAsync = _parts.Snapshots.PauseAsync,
+    }.CutAsync(spool, token);
+
     public override async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -153,13 +167,25 @@ public sealed partial class ClusterMetadataStore : ShardedMetadataStore, IMetada
             ? new MetadataChange([], refusal)
             : await _placements.SettleAsync(progress, token).ConfigureAwait(false);
 
-    /// <summary>Opens a snapshot on the leader, trying the last known leader first.</summary>
-    private ValueTask<IShardSnapshot> OpenSnapshotAsync(int shard, CancellationToken token)
+    private ValueTask<IShardSnapshot> OpenSnapshotAsync(int shard, CancellationToken token) =>
+        RemoteSnapshot.OpenAsync(_parts.Snapshots, shard, MembersOf(shard), token);
+
+    private async ValueTask RequireLeaderAsync(int shard, CancellationToken token)
+    {
+        var page = await _parts.ShardOf(shard).ReadAsync(new GetQuery(null, StateKeys.NextBucket), token)
+            .ConfigureAwait(false);
+        if (page.Error != MetadataError.None)
+        {
+            throw new SnapshotLostException($"Shard {shard} is unavailable: {page.Error}.");
+        }
+    }
+
+    /// <summary>The last known leader comes first.</summary>
+    private DataNodeId[] MembersOf(int shard)
     {
         var directory = _parts.Caller.Directory;
         var leader = directory.LeaderOf(shard);
-        DataNodeId[] members = [.. directory.CandidatesFor(shard).OrderBy(member => member == leader ? 0 : 1)];
-        return RemoteSnapshot.OpenAsync(_parts.Snapshots, shard, members, token);
+        return [.. directory.CandidatesFor(shard).OrderBy(member => member == leader ? 0 : 1)];
     }
 
     private void Start(WorkerRegistry workers) => _loops = Task.WhenAll(

@@ -1,5 +1,6 @@
 using Ambry.Disks;
 using Ambry.Log;
+using Ambry.Metadata.Cuts;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Metadata.Storage.Snapshots;
@@ -12,7 +13,7 @@ namespace Ambry.Metadata.Storage;
 /// The single-process metadata store: all shards in one folder, on one node log. A change is acknowledged once its log
 /// entry is durable and applied. Opening replays the unflushed entries. Thread safe.
 /// </summary>
-public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
+public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup, IMetadataCuts
 {
     /// <summary>One flush replaces a leaf; the next deletes the leaves that a backup had pinned.</summary>
     private const int FlushesToForget = 2;
@@ -138,6 +139,9 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
     public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) => MetadataBackup.DigestAsync(
         shard, (number, stop) => ((IShardSnapshots)Shards[number].State).TakeAsync(stop), _logger, token);
 
+    public ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token) =>
+        new ShardCutter(Shards.Count, HoldAsync, _time, _logger).CutAsync(spool, token);
+
     /// <summary>
     /// Erases replaced and deleted settings from the log, the leaves and the double-write journals. Takes a few flushes
     /// and does not block clients.
@@ -160,6 +164,14 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup
 
         await _maintenance.RunOnceAsync(token);
         await NodeLog.DropHistoryAsync(token);
+    }
+
+    internal async ValueTask<IShardHold> HoldAsync(int number, CancellationToken token)
+    {
+        Shard shard = Shards[number];
+        var subject = new HoldSubject(shard.State, shard.Loop.WhilePausedAsync, _ => new(shard.IsOpen));
+        return await ShardHold.TryBeginAsync(subject, _time, token)
+            ?? throw new IOException($"Shard {number} has stopped.");
     }
 
     /// <summary>Runs one iteration of the maintenance loop.</summary>

@@ -57,6 +57,8 @@ internal sealed class RaftShard : IShard
 
     public RaftGroup Group => _group;
 
+    public CommandLoop Loop => _commands;
+
     public bool IsLeader => IsOpen && _group.IsLeader;
 
     /// <summary>The last known leader, as a hint for callers that got NoLeader.</summary>

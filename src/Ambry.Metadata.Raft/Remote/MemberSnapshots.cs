@@ -16,6 +16,9 @@ internal sealed class MemberSnapshots : IAsyncDisposable
         Source = new SnapshotSource(
             shard => Find(states, shard) is { } state && node.Shards.Find(shard) is { } hosted
                 ? new SnapshotSubject(state, hosted.TermAt, hosted.Group.Reads.CanReadAsync)
+                {
+                    Hold = new HoldSubject(state, hosted.Loop.WhilePausedAsync, hosted.Group.Reads.CanReadAsync),
+                }
                 : null,
             setup.Ids,
             setup.Time,

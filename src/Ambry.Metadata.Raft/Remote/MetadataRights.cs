@@ -3,6 +3,7 @@ using Ambry.Metadata.Commands;
 using Ambry.Metadata.Placement;
 using Ambry.Metadata.Shards;
 using Ambry.Metadata.State;
+using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Raft.Remote;
@@ -28,7 +29,7 @@ internal static class MetadataRights
             [MetadataRequestKind.AddMember] = Metadata,
             [MetadataRequestKind.RemoveMember] = Metadata,
             [MetadataRequestKind.GiveLeadership] = Metadata,
-            [MetadataRequestKind.Snapshot] = Metadata,
+            [MetadataRequestKind.Snapshot] = Metadata | PeerRoles.Gateway,
             [MetadataRequestKind.Promote] = Metadata,
             [MetadataRequestKind.Log] = Metadata,
             [MetadataRequestKind.RemoveIf] = Metadata,
@@ -50,6 +51,10 @@ internal static class MetadataRights
         {
             SubmitRequest submit => AllowsChange(caller, submit),
             ReadRequest read => caller.HasFlag(PeerRoles.Gateway) || IsOfNodes(read),
+
+            // A gateway makes cuts for backups. It may read and change every key anyway.
+            SnapshotRequest snapshot => SnapshotPageCodec.DecodeRequest(snapshot.Body.Span)
+                is HoldShard or ResumeShard or ReadSnapshot or CloseSnapshot,
             _ => true,
         });
 

@@ -33,6 +33,21 @@ internal sealed class EngineSnapshots(
         }
     }
 
+    /// <summary>Takes one short job, which is not cancelled, so that no pin is left without an owner.</summary>
+    public async ValueTask<IShardSnapshot> CaptureAsync()
+    {
+        return await thread.RunAsync(Capture, CancellationToken.None).ConfigureAwait(false);
+
+        // Only this thread begins a flush, so the next leaves to be committed are those below the active memtable.
+        CapturedSnapshot Capture()
+        {
+            ShardView view = memtables.View;
+            var request = new SnapshotRequest(view.ImmutableIndex);
+            Enqueue(request);
+            return new CapturedSnapshot(this, request, view.Active, view.AppliedIndex);
+        }
+    }
+
     /// <summary>Reads a leaf of a snapshot in one short job, without adding it to the cache.</summary>
     /// <exception cref="CorruptRecordException">The leaf is damaged. The shard keeps running.</exception>
     public async Task<SortedBlock> ReadPinnedAsync(LeafRef leaf, CancellationToken token)

@@ -177,6 +177,8 @@ internal sealed class ShardEngine : IShardState, IShardSnapshots
     /// <exception cref="CorruptRecordException">The flush needs a damaged leaf.</exception>
     public ValueTask<IShardSnapshot> TakeAsync(CancellationToken token) => _snapshots.TakeAsync(token);
 
+    public ValueTask<IShardSnapshot> CaptureAsync(CancellationToken token) => _snapshots.CaptureAsync();
+
     /// <inheritdoc/>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public async ValueTask<bool> TryForgetAsync(CancellationToken token)

@@ -7,6 +7,11 @@ internal interface IShardSnapshots
 {
     /// <summary>Pins everything flushed so far until the snapshot is disposed. Costs disk space, not memory.</summary>
     ValueTask<IShardSnapshot> TakeAsync(CancellationToken token);
+
+    /// <summary>
+    /// The same for everything applied so far, without waiting for a flush. Costs the memory of one memtable too.
+    /// </summary>
+    ValueTask<IShardSnapshot> CaptureAsync(CancellationToken token) => TakeAsync(token);
 }
 
 /// <summary>A shard as it was at one index, in key order. One reader at a time.</summary>

@@ -19,6 +19,12 @@ internal interface ISnapshotTransport
 
     /// <summary>Releases the snapshot, which would otherwise expire.</summary>
     ValueTask CloseAsync(DataNodeId from, Guid session, CancellationToken token);
+
+    /// <summary>Makes a shard's leader begin a <see cref="ShardHold"/>. Release 0.4.0 answers BadRequest.</summary>
+    ValueTask<SnapshotOpened> HoldAsync(DataNodeId from, int shard, CancellationToken token);
+
+    /// <inheritdoc cref="IShardHold.ResumeAsync"/>
+    ValueTask<bool> ResumeAsync(DataNodeId from, Guid session, CancellationToken token);
 }
 
 /// <param name="At">The snapshot's last log entry.</param>

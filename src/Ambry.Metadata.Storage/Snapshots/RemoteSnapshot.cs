@@ -1,4 +1,5 @@
 using Ambry.Log;
+using Ambry.Metadata.Cuts;
 using Ambry.Protocol;
 
 namespace Ambry.Metadata.Storage.Snapshots;
@@ -10,7 +11,7 @@ internal sealed class SnapshotLostException(string message) : IOException(messag
 /// A snapshot on another Raft member. Failed calls are retried while the session exists, whatever the connection fault.
 /// Retries and waits are bounded. One reader at a time.
 /// </summary>
-internal sealed class RemoteSnapshot : IShardSnapshot
+internal sealed class RemoteSnapshot : IShardHold
 {
     private readonly SnapshotReading _reading;
     private readonly int _shard;
@@ -69,6 +70,31 @@ internal sealed class RemoteSnapshot : IShardSnapshot
         var (error, snapshot) = await TryOpenAsync(reading, wanted, sources, first: 0, token).ConfigureAwait(false);
         return snapshot ?? throw new SnapshotLostException($"No member gives a snapshot of shard {shard}: {error}.");
     }
+
+    /// <summary>Asks each member once and without a wait, because the other shards are paused meanwhile.</summary>
+    /// <exception cref="SnapshotLostException">No member leads the shard.</exception>
+    public static async ValueTask<IShardHold> HoldAsync(
+        SnapshotReading reading, int shard, IReadOnlyList<DataNodeId> sources, CancellationToken token)
+    {
+        DataNodeId? older = null;
+        foreach (var from in sources)
+        {
+            var opened = await reading.Transport.HoldAsync(from, shard, token).ConfigureAwait(false);
+            if (opened.Error == SnapshotError.None)
+            {
+                return new RemoteSnapshot(reading, shard, from, opened);
+            }
+
+            older ??= opened.Error == SnapshotError.BadRequest ? from : null;
+        }
+
+        throw older is null
+            ? new SnapshotLostException($"No member pauses shard {shard}.")
+            : new OlderReleaseException($"{older} runs an older release. Finish the upgrade first.");
+    }
+
+    public ValueTask<bool> ResumeAsync(CancellationToken token) =>
+        _reading.Transport.ResumeAsync(From, _opened.Session, token);
 
     public async ValueTask<SnapshotPage> TryReadAsync(
         ReadOnlyMemory<byte> after, int bytesMax, CancellationToken token)

@@ -45,6 +45,9 @@ internal static partial class SnapshotLog
     [LoggerMessage(5323, LogLevel.Error, "Shard {Shard}: a page of a snapshot cannot be read.")]
     public static partial void ReadFailed(ILogger logger, int shard, Exception fault);
 
+    [LoggerMessage(5324, LogLevel.Information, "The cut of all shards is repeated: {Cause}")]
+    public static partial void CutRepeated(ILogger logger, string cause);
+
     [LoggerMessage(5330, LogLevel.Information, "Shard {Shard}: its state is pulled from {Node}, at index {Index}.")]
     public static partial void PullBegun(ILogger logger, int shard, DataNodeId node, long index);
 

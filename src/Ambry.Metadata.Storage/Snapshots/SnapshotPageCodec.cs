@@ -16,6 +16,11 @@ internal sealed record AwaitSnapshot(Guid Session) : SnapshotQuestion;
 
 internal sealed record CloseSnapshot(Guid Session) : SnapshotQuestion;
 
+/// <summary>Opens a session on a <see cref="ShardHold"/>.</summary>
+internal sealed record HoldShard(int Shard) : SnapshotQuestion;
+
+internal sealed record ResumeShard(Guid Session) : SnapshotQuestion;
+
 /// <summary>
 /// Encodes snapshot requests and responses, each with a checksum of its own. Layout: docs/formats.md, "Metadata:
 /// backup". Decoding never throws on bad input.
@@ -30,6 +35,8 @@ internal static class SnapshotPageCodec
     private const byte Read = 2;
     private const byte Close = 3;
     private const byte Await = 4;
+    private const byte Hold = 5;
+    private const byte Resume = 6;
     private const int ShardsMax = 1 << 16;
     private const int KeyBytesMax = 4096;
 
@@ -58,6 +65,14 @@ internal static class SnapshotPageCodec
                 writer.Byte(Close);
                 writer.Id(close.Session);
                 break;
+            case HoldShard hold:
+                writer.Byte(Hold);
+                writer.Count(hold.Shard, ShardsMax);
+                break;
+            case ResumeShard resume:
+                writer.Byte(Resume);
+                writer.Id(resume.Session);
+                break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(request));
         }
@@ -82,6 +97,8 @@ internal static class SnapshotPageCodec
                 reader.Id(), reader.Bytes(KeyBytesMax).ToArray(), reader.Count(PageBytesMax)),
             Close => new CloseSnapshot(reader.Id()),
             Await => new AwaitSnapshot(reader.Id()),
+            Hold => new HoldShard(reader.Count(ShardsMax)),
+            Resume => new ResumeShard(reader.Id()),
             _ => null,
         };
         return reader.AtEnd ? request : null;
@@ -136,6 +153,19 @@ internal static class SnapshotPageCodec
         return reader.AtEnd ? new SnapshotPage(error, items) : SnapshotPage.Refused(Cut(error));
     }
 
+    /// <inheritdoc cref="DecodeOpened"/>
+    public static SnapshotError DecodeClosed(ReadOnlySpan<byte> bytes)
+    {
+        if (!TryUnseal(bytes, out var body))
+        {
+            return SnapshotError.Unavailable;
+        }
+
+        var reader = new RecordReader(body);
+        var error = ReadAnswer(ref reader, Close);
+        return reader.AtEnd ? error : Cut(error);
+    }
+
     /// <summary>Preserves the error code of a refusal encoded as another kind of response.</summary>
     private static SnapshotError Cut(SnapshotError error) =>
         error == SnapshotError.None ? SnapshotError.Unavailable : error;
@@ -152,12 +182,12 @@ internal static class SnapshotPageCodec
     private static SnapshotError ReadAnswer(ref RecordReader reader, byte kind)
     {
         reader.Version(Version);
-        if (reader.Byte() != kind)
+        var (stated, error) = (reader.Byte(), reader.Byte());
+        if (stated != kind)
         {
             reader.Fail();
         }
 
-        byte error = reader.Byte();
         return error <= (byte)SnapshotError.Flushing ? (SnapshotError)error : SnapshotError.Unavailable;
     }
 

@@ -9,15 +9,22 @@ namespace Ambry.Metadata.Storage.Snapshots;
 /// <param name="IsCurrentAsync">Whether the state has every change that any member acknowledged before the
 /// call.</param>
 internal readonly record struct SnapshotSubject(
-    IShardSnapshots State, Func<long, long?> TermAt, Func<CancellationToken, ValueTask<bool>> IsCurrentAsync);
+    IShardSnapshots State, Func<long, long?> TermAt, Func<CancellationToken, ValueTask<bool>> IsCurrentAsync)
+{
+    /// <summary>Null if the shard takes no part in cuts.</summary>
+    public HoldSubject? Hold { get; init; }
+}
 
 /// <summary>
 /// Serves snapshots to other Raft members. Each of a few sessions pins one snapshot until it is closed or idle for a
-/// minute. Thread safe.
+/// minute. A cut has a session on every shard at once, so those have a limit of their own. Thread safe.
 /// </summary>
 internal sealed class SnapshotSource : IAsyncDisposable
 {
     public const int SessionsMax = 4;
+
+    /// <summary>For each shard. The sessions of an interrupted cut stay until they are idle.</summary>
+    public const int HoldsMax = 16;
 
     /// <summary>A pinned snapshot costs disk space for every leaf that changes.</summary>
     public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(60);
@@ -67,7 +74,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
         lock (_gate)
         {
             _departures.RemoveAll(one => _time.GetElapsedTime(one.At) >= IdleMax);
-            return _sessions.Values.Where(one => one.Shard == shard).Select(one => one.Snapshot.Index)
+            return _sessions.Values.Where(one => one.Shard == shard && one.Snapshot is not IShardHold)
+                .Select(one => one.Snapshot.Index)
                 .Concat(_departures.Where(one => one.Shard == shard).Select(one => one.Index))
                 .DefaultIfEmpty(long.MaxValue)
                 .Min();
@@ -89,6 +97,13 @@ internal sealed class SnapshotSource : IAsyncDisposable
             case CloseSnapshot close:
                 await CloseAsync(close.Session).ConfigureAwait(false);
                 return SnapshotPageCodec.EncodeClosed(SnapshotError.None);
+            case HoldShard hold:
+                return SnapshotPageCodec.Encode(await HoldAsync(hold.Shard, token).ConfigureAwait(false));
+            case ResumeShard resume:
+                return SnapshotPageCodec.EncodeClosed(
+                    Find(resume.Session)?.Snapshot is not IShardHold held ? SnapshotError.Gone
+                    : await held.ResumeAsync(token).ConfigureAwait(false) ? SnapshotError.None
+                    : SnapshotError.NotCurrent);
             default:
                 return SnapshotPageCodec.EncodeClosed(SnapshotError.BadRequest);
         }
@@ -112,7 +127,8 @@ internal sealed class SnapshotSource : IAsyncDisposable
         Task<SnapshotOpened> opening;
         lock (_gate)
         {
-            if (_isDisposed || _sessions.Keys.Union(_openings.Keys).Count() >= SessionsMax)
+            var plain = _sessions.Where(one => one.Value.Snapshot is not IShardHold).Select(one => one.Key);
+            if (_isDisposed || plain.Union(_openings.Keys).Count() >= SessionsMax)
             {
                 return SnapshotOpened.Refused(SnapshotError.Busy);
             }
@@ -168,7 +184,7 @@ internal sealed class SnapshotSource : IAsyncDisposable
         Session? session;
         lock (_gate)
         {
-            if (_sessions.Remove(id, out session))
+            if (_sessions.Remove(id, out session) && session.Snapshot is not IShardHold)
             {
                 _departures.Add(new Departure(session.Shard, session.Snapshot.Index, _time.GetTimestamp()));
             }
@@ -199,6 +215,43 @@ internal sealed class SnapshotSource : IAsyncDisposable
         {
             await CloseAsync(id).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask<SnapshotOpened> HoldAsync(int shard, CancellationToken token)
+    {
+        if (_find(shard)?.Hold is not { } subject)
+        {
+            return SnapshotOpened.Refused(SnapshotError.NotHere);
+        }
+
+        ShardHold? hold;
+        try
+        {
+            hold = await ShardHold.TryBeginAsync(subject, _time, token).ConfigureAwait(false);
+        }
+        catch (Exception fault) when (fault is IOException or ObjectDisposedException)
+        {
+            SnapshotLog.TakeFailed(_logger, shard, fault);
+            return SnapshotOpened.Refused(SnapshotError.Unavailable);
+        }
+
+        if (hold is null)
+        {
+            return SnapshotOpened.Refused(SnapshotError.NotCurrent);
+        }
+
+        var opened = new SnapshotOpened(SnapshotError.None, _ids.NextId(), new InstalledSnapshot(hold.Index, 0));
+        lock (_gate)
+        {
+            if (!_isDisposed && _sessions.Values.Count(one => one.Shard == shard) < HoldsMax)
+            {
+                _sessions[opened.Session] = new(shard, hold) { Opened = opened, LastUse = _time.GetTimestamp() };
+                return opened;
+            }
+        }
+
+        await hold.DisposeAsync().ConfigureAwait(false);
+        return SnapshotOpened.Refused(SnapshotError.Busy);
     }
 
     private ValueTask<SnapshotOpened> WaitAsync(Guid id, CancellationToken token)

@@ -46,6 +46,15 @@ internal sealed class SnapshotTransport(SnapshotCall call, TimeProvider time) : 
     public async ValueTask CloseAsync(DataNodeId from, Guid session, CancellationToken token) =>
         _ = await AskAsync(from, new CloseSnapshot(session), token).ConfigureAwait(false);
 
+    public async ValueTask<SnapshotOpened> HoldAsync(DataNodeId from, int shard, CancellationToken token) =>
+        await AskAsync(from, new HoldShard(shard), token).ConfigureAwait(false) is { } body
+            ? SnapshotPageCodec.DecodeOpened(body.Span)
+            : SnapshotOpened.Refused(SnapshotError.Unavailable);
+
+    public async ValueTask<bool> ResumeAsync(DataNodeId from, Guid session, CancellationToken token) =>
+        await AskAsync(from, new ResumeShard(session), token).ConfigureAwait(false) is { } body
+        && SnapshotPageCodec.DecodeClosed(body.Span) == SnapshotError.None;
+
     private async ValueTask<ReadOnlyMemory<byte>?> AskAsync(
         DataNodeId node, SnapshotQuestion request, CancellationToken token)
     {

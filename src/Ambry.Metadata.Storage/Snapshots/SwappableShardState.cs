@@ -239,6 +239,13 @@ internal sealed class SwappableShardState : IShardState, IShardSnapshots
         return await engine.TakeAsync(token).ConfigureAwait(false);
     }
 
+    public async ValueTask<IShardSnapshot> CaptureAsync(CancellationToken token)
+    {
+        var engine = await EnterAsync(token).ConfigureAwait(false);
+        Leave();
+        return await engine.CaptureAsync(token).ConfigureAwait(false);
+    }
+
     /// <summary>Makes everything applied so far durable in the state.</summary>
     public async ValueTask FlushAsync(CancellationToken token)
     {

@@ -29,6 +29,7 @@ internal sealed class Shard : IShard
         _logger = logger;
         Machine = new ShardMachine(state, buckets);
         _queue = new CommandQueue(limits);
+        Loop = new CommandLoop(_queue, inFlightMax: 1, CommitAsync, Fail);
     }
 
     public ShardMachine Machine { get; }
@@ -36,6 +37,8 @@ internal sealed class Shard : IShard
     public int Number { get; }
 
     public IShardState State { get; }
+
+    public CommandLoop Loop { get; }
 
     /// <summary>Started, not stopped, and its log and state have not failed.</summary>
     public bool IsOpen => _isOpen && !State.HasFailed;
@@ -70,7 +73,7 @@ internal sealed class Shard : IShard
 
         NoteLostCopy();
         _isOpen = true;
-        _loop = new CommandLoop(_queue, inFlightMax: 1, CommitAsync, Fail).RunAsync();
+        _loop = Loop.RunAsync();
     }
 
     /// <summary>

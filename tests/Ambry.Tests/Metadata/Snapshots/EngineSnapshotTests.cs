@@ -41,8 +41,8 @@ public sealed class EngineSnapshotTests(ITestOutputHelper output)
                     break;
                 case 6 when held.Count < 4:
                     long applied = engine.AppliedIndex;
-                    held.Add(await engine.TakeAsync(None));
-                    held[^1].Index.ShouldBeGreaterThanOrEqualTo(applied);
+                    held.Add(await (step % 2 == 0 ? engine.TakeAsync(None) : engine.CaptureAsync(None)));
+                    held[^1].Index.ShouldBe(applied);
                     break;
                 case 7 when held.Count > 0:
                     await ShouldBeTheStateAsync(held[random.Next(held.Count)], model, random);

@@ -1,0 +1,16 @@
+using Ambry.Disks;
+
+namespace Ambry.Metadata.Cuts;
+
+/// <summary>A metadata store that can show all its shards at one moment; see ADR 0175. Thread safe.</summary>
+public interface IMetadataCuts
+{
+    /// <summary>Pauses all writes for a moment, and copies the state of that moment to a file.</summary>
+    /// <param name="spool">Is overwritten. It must stay open while the cut is read, and need not be durable.</param>
+    /// <exception cref="OlderReleaseException">A shard's leader cannot take part in a cut.</exception>
+    /// <exception cref="IOException">A shard is unavailable, or the file cannot be written.</exception>
+    ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token);
+}
+
+/// <summary>The work needs a newer release on another node. Nothing has changed.</summary>
+public sealed class OlderReleaseException(string message) : IOException(message);
