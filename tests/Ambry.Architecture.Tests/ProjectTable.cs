@@ -116,6 +116,17 @@ internal static class ProjectTable
         // Gateway writes the reports, but may not use the metadata store, which holds their schedule.
         new("Inventory", ["Protocol", "Metadata", "Objects", "S3", "Gateway"], []) { UsesAspNet = true },
 
+        // Router and Objects, for the stored bytes of versions; Disks and S3.Client, for its targets.
+        new(
+            "Backup",
+            [
+                "Protocol", "Disks", "Router", "Metadata", "Objects", "S3.Client",
+            ],
+            ["BouncyCastle.Cryptography"])
+        {
+            UsesAspNet = true,
+        },
+
         // Keeps the Parquet library in. The embedded package lacks this project.
         new("Columnar", [], ["Parquet*"]),
 
@@ -162,7 +173,7 @@ internal static class ProjectTable
             [
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Replication", "Router", "Metadata",
                 "Objects", "S3", "Server", "Gateway", "Identity", "Configuration", "Node", "Admin.Api", "S3.Client",
-                "Import", "Feed", "Sites", "Inventory",
+                "Import", "Feed", "Sites", "Inventory", "Backup",
             ],
             [])
         {
@@ -198,7 +209,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory", "Admin.Minio",
+                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory", "Admin.Minio", "Backup",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {
@@ -211,7 +222,7 @@ internal static class ProjectTable
             ["Disks", "Log", "Metadata", "S3", "Gateway", "Configuration", "Node", "Admin", "Host"],
             [
                 "DotNext*", "Konscious.*", "LiteDB", "Microsoft.IdentityModel.*", "Polly.Core", "System.IO.Hashing",
-                "YamlDotNet", "DnsClient", "Markdig", "System.DirectoryServices.Protocols",
+                "YamlDotNet", "DnsClient", "Markdig", "System.DirectoryServices.Protocols", "BouncyCastle.Cryptography",
             ])
         {
             UsesAspNet = true,

@@ -1,0 +1,165 @@
+using System.Security.Cryptography;
+using Ambry.Backup.Format.Age;
+
+namespace Ambry.Backup.Format;
+
+/// <summary>
+/// Reads the plaintext of one manifest's packs by range. A pack that is read in order is fetched in windows that double
+/// up to 4 MiB, one of them ahead; a lone read fetches only its chunks. A damaged chunk fails only its own readers.
+/// Thread safe, under <c>_gate</c>.
+/// </summary>
+internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackEntry> packs) : IAsyncDisposable
+{
+    private const int WindowChunksMax = 64;
+
+    /// <summary>64 MiB: room for several runs' packs, whose rows alternate.</summary>
+    private const int CachedChunksMax = 1024;
+
+    private const int WindowsMax = 128;
+
+    private readonly Dictionary<string, PackEntry> _packs = packs.ToDictionary(pack => pack.Name);
+    private readonly CancellationTokenSource _closing = new();
+    private readonly Lock _gate = new();
+
+    // The most recently used window is last.
+    private readonly List<Window> _windows = [];
+
+    /// <summary>Whether the manifest lists the pack, and the range lies within it.</summary>
+    public bool Holds(PackExtent extent) =>
+        _packs.TryGetValue(extent.Pack, out PackEntry? pack) && (long)extent.Offset + extent.Length <= pack.PlainBytes;
+
+    /// <summary>Returns the start of the extent, up to the end of a chunk. The bytes never change.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(PackExtent extent, CancellationToken token)
+    {
+        string path = BackupNames.OfPack(extent.Pack);
+        PackEntry pack = Holds(extent) ? _packs[extent.Pack] : throw BackupException.Damaged(path, "it is not listed");
+        (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
+        Window window = Find(pack, chunk, AgeFile.ChunksOf(within + extent.Length));
+        ReadOnlyMemory<byte> plain = (await window.Chunks.UnlessCancelledAsync(token))[chunk - window.First];
+        return plain.IsEmpty
+            ? throw BackupException.Damaged(path, $"chunk {chunk} fails its check")
+            : plain.Slice(within, Math.Min(extent.Length, plain.Length - within));
+    }
+
+    /// <summary>Starts to fetch an extent that will be read soon.</summary>
+    public void Prefetch(PackExtent extent)
+    {
+        if (Holds(extent))
+        {
+            (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
+            Find(_packs[extent.Pack], chunk, AgeFile.ChunksOf(within + extent.Length));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _closing.Cancel();
+        Window[] windows;
+        lock (_gate)
+        {
+            windows = [.. _windows];
+            _windows.Clear();
+        }
+
+        foreach (Window window in windows)
+        {
+            await window.Chunks.CatchAsync();
+        }
+    }
+
+    private Window Find(PackEntry pack, int chunk, int wanted)
+    {
+        lock (_gate)
+        {
+            // A failed window is fetched again, because the target may have recovered.
+            _windows.RemoveAll(one => one.Chunks is { IsCompleted: true, IsCompletedSuccessfully: false });
+            Window window = FindLocked(pack, chunk) ?? StartLocked(pack, chunk, wanted);
+            _windows.Remove(window);
+            _windows.Add(window);
+            bool isStreaming = window.Count == WindowChunksMax && (window.Follows || chunk + wanted > window.End);
+            if (isStreaming && window.End < AgeFile.ChunksOf(pack.PlainBytes) && FindLocked(pack, window.End) is null)
+            {
+                StartLocked(pack, window.End, WindowChunksMax);
+            }
+
+            return window;
+        }
+    }
+
+    private Window? FindLocked(PackEntry pack, int chunk) =>
+        _windows.FindLast(one => ReferenceEquals(one.Pack, pack) && chunk >= one.First && chunk < one.End);
+
+    private Window StartLocked(PackEntry pack, int chunk, int wanted)
+    {
+        Window? before = _windows.FindLast(
+            one => ReferenceEquals(one.Pack, pack) && chunk >= one.End && chunk <= one.End + one.Count);
+        int left = AgeFile.ChunksOf(pack.PlainBytes) - chunk;
+        int count = Math.Min(Math.Min(WindowChunksMax, left), Math.Max(wanted, 2 * (before?.Count ?? 0)));
+        Task<AgeHeader> header =
+            _windows.FindLast(one => ReferenceEquals(one.Pack, pack))?.Header ?? ReadHeaderAsync(pack);
+        while (_windows.Count >= WindowsMax || _windows.Sum(one => one.Count) + count > CachedChunksMax)
+        {
+            _windows.RemoveAt(0);
+        }
+
+        var window = new Window(pack, chunk, count, before is not null, header, FetchAsync(pack, header, chunk, count));
+        _windows.Add(window);
+        return window;
+    }
+
+    private async Task<AgeHeader> ReadHeaderAsync(PackEntry pack)
+    {
+        string path = BackupNames.OfPack(pack.Name);
+        byte[] start = new byte[AgeHeader.BytesMax];
+        int count = await repository.Target.ReadAsync(path, 0, start, _closing.Token);
+        try
+        {
+            AgeHeader header = AgeHeader.Open(repository.Key, start.AsSpan(0, count), path);
+            return header.Mac == pack.Mac ? header : throw BackupException.Damaged(path, "it has another's content");
+        }
+        catch (BackupException fault) when (fault.Fault == BackupFault.WrongKey)
+        {
+            throw BackupException.Damaged(path, "the manifest's key does not open it");
+        }
+    }
+
+    /// <summary>A chunk that is damaged or cut off is empty.</summary>
+    private async Task<ReadOnlyMemory<byte>[]> FetchAsync(PackEntry pack, Task<AgeHeader> opening, int first, int count)
+    {
+        AgeHeader header = await opening;
+        int plainBytes = Math.Min(count * AgeFile.ChunkBytes, pack.PlainBytes - (first * AgeFile.ChunkBytes));
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(plainBytes + (count * AgeFile.TagBytes));
+        int read = await repository.Target.ReadAsync(
+            BackupNames.OfPack(pack.Name), header.Length + (first * AgeFile.SealedChunkBytes), bytes, _closing.Token);
+        using var cipher = new ChaCha20Poly1305(header.PayloadKey);
+        var chunks = new ReadOnlyMemory<byte>[count];
+        for (int i = 0, at = 0; i < count; i++, at += AgeFile.SealedChunkBytes)
+        {
+            Memory<byte> slot = bytes.AsMemory(at, Math.Min(AgeFile.SealedChunkBytes, bytes.Length - at));
+            bool isIntact = at + slot.Length <= read
+                && AgeFile.TryOpenChunk(cipher, slot.Span, first + i, AgeFile.ChunksOf(pack.PlainBytes));
+            chunks[i] = isIntact ? slot[..^AgeFile.TagBytes] : default;
+        }
+
+        return chunks;
+    }
+
+    private sealed class Window(
+        PackEntry pack, int first, int count, bool follows, Task<AgeHeader> header, Task<ReadOnlyMemory<byte>[]> chunks)
+    {
+        public PackEntry Pack => pack;
+
+        public int First => first;
+
+        public int Count => count;
+
+        public int End => first + count;
+
+        /// <summary>Whether the pack is being read in order.</summary>
+        public bool Follows => follows;
+
+        public Task<AgeHeader> Header => header;
+
+        public Task<ReadOnlyMemory<byte>[]> Chunks => chunks;
+    }
+}
