@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Ambry.Gateway.Encryption;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Kms;
@@ -20,43 +19,19 @@ namespace Ambry.Sites.Transport;
 internal sealed class SiteSecrets(IMetadataStore metadata, ISystemSettings settings, SecretSeal seal, TimeProvider time)
     : ISiteSecrets
 {
-    /// <summary>Takes the place of the ring key's id in a portable version of a master key.</summary>
-    private const string Plain = "plain:";
-
     /// <summary>How long a master key counts as present after its deletion.</summary>
     private static readonly TimeSpan CacheLife = TimeSpan.FromSeconds(5);
 
     private readonly KmsKeyStore _store = new(settings, seal, time);
     private readonly ConcurrentDictionary<string, (KmsKey Key, long ReadAt)> _keys = new(StringComparer.Ordinal);
 
-    public ValueTask<byte[]> ExportAsync(string name, ReadOnlyMemory<byte> stored, CancellationToken token) => new(
-        (IsBelow(name, CredentialRecord.Prefix) ? ExportCredential(name, stored)
-            : IsBelow(name, KmsKey.Prefix) ? ExportKey(stored)
-            : name == SessionState.SettingName ? ExportSessions(stored)
-            : null) ?? stored.ToArray());
+    public ValueTask<byte[]> ExportAsync(string name, ReadOnlyMemory<byte> stored, CancellationToken token) =>
+        new(PortableSecrets.Export(name, stored, seal));
 
-    public async ValueTask<byte[]> ImportAsync(string name, byte[] portable, CancellationToken token) =>
-        (IsBelow(name, CredentialRecord.Prefix) ? await ImportCredentialAsync(name, portable, token)
-            : IsBelow(name, KmsKey.Prefix) ? await ImportKeyAsync(portable, token)
-            : name == SessionState.SettingName ? await ImportSessionsAsync(portable, token)
-            : null) ?? portable;
+    public ValueTask<byte[]> ImportAsync(string name, byte[] portable, CancellationToken token) =>
+        new PortableSecrets(settings, seal, time).ImportAsync(name, portable, token);
 
-    /// <summary>A version that the first site cannot open is taken from the second, so no site loses it.</summary>
-    public byte[] JoinKeys(byte[] deciding, byte[] other)
-    {
-        if (TryParseKey(deciding) is not { } first || TryParseKey(other) is not { } second)
-        {
-            return deciding;
-        }
-
-        KeyVersion[] versions =
-        [
-            .. second.Versions.Where(one => first.FindVersion(one.Id) is null),
-            .. first.Versions.Select(
-                one => !IsPlain(one) && second.FindVersion(one.Id) is { } copy && IsPlain(copy) ? copy : one),
-        ];
-        return versions.SequenceEqual(first.Versions) ? deciding : ToJson(first with { Versions = versions });
-    }
+    public byte[] JoinKeys(byte[] deciding, byte[] other) => PortableSecrets.JoinKeys(deciding, other);
 
     /// <summary>A secret that no ring here opens would replace a good one, and stop this site's next start.</summary>
     public byte[]? KeepSecret(string name, byte[] deciding, byte[]? own)
@@ -160,25 +135,6 @@ internal sealed class SiteSecrets(IMetadataStore metadata, ISystemSettings setti
 
     private static bool IsBelow(string name, string prefix) => name.StartsWith(prefix, StringComparison.Ordinal);
 
-    private static bool IsPlain(KeyVersion version) => version.Sealed.StartsWith(Plain, StringComparison.Ordinal);
-
-    private static byte[] ToJson(KmsKey key) => JsonSerializer.SerializeToUtf8Bytes(key, KmsKey.Json);
-
-    private static KmsKey? TryParseKey(ReadOnlyMemory<byte> value)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<KmsKey>(value.Span, KmsKey.Json) is { } key
-                && key.Versions.All(one => one is not null)
-                    ? key
-                    : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>No key that arrives later would open an envelope that does not decode.</summary>
     private static Envelope? TryParseEnvelope(ObjectVersion version)
     {
@@ -196,71 +152,8 @@ internal sealed class SiteSecrets(IMetadataStore metadata, ISystemSettings setti
     private string? IdentifySecret(Setting setting) =>
         setting.Name == SessionState.SettingName ? SessionState.Parse(setting).TryOpenKey(seal.Ring)
         : setting.Name == KmsKey.Prefix + IKeyService.DefaultKey ? seal.Ring?.FirstId
-        : IsBelow(setting.Name, KmsKey.Prefix) ? (TryParseKey(setting.Value)?.Versions is [.., var v] ? v.Id : null)
+        : IsBelow(setting.Name, KmsKey.Prefix)
+            ? (PortableSecrets.TryParseKey(setting.Value)?.Versions is [.., var v] ? v.Id : null)
         : CredentialRecord.TryParse(setting.Name, setting.Value) is { } record ? seal.TryOpen(record)
         : null;
-
-    private byte[]? ExportCredential(string name, ReadOnlyMemory<byte> stored) =>
-        CredentialRecord.TryParse(name, stored) is { } record && seal.TryOpen(record) is { } secret
-            ? (record with { SecretKey = secret, SealedSecret = null }).ToJson()
-            : null;
-
-    private byte[]? ExportKey(ReadOnlyMemory<byte> stored)
-    {
-        return TryParseKey(stored) is { } key ? ToJson(key with { Versions = [.. key.Versions.Select(Open)] }) : null;
-
-        KeyVersion Open(KeyVersion version) => key.TryOpen(version, seal.Ring) is { } material
-            ? version with { Sealed = Plain + Convert.ToBase64String(material) }
-            : version;
-    }
-
-    private byte[]? ExportSessions(ReadOnlyMemory<byte> stored)
-    {
-        if (SessionState.Parse(stored.Span) is not { Revoked: not null } state
-            || state.TryOpenKey(seal.Ring) is not { } key)
-        {
-            return null;
-        }
-
-        var revoked = new SortedDictionary<string, Revocation>(state.Revoked.ToDictionary(), StringComparer.Ordinal);
-        return (state with { Key = key, SealedKey = null, Revoked = revoked }).ToJson();
-    }
-
-    private async ValueTask<byte[]?> ImportCredentialAsync(string name, byte[] portable, CancellationToken token)
-    {
-        if (CredentialRecord.TryParse(name, portable) is not { SealedSecret: null } record)
-        {
-            return null;
-        }
-
-        (CredentialRecord? stored, string? fault) = await seal.CloseAsync(record, settings, token);
-        return stored?.ToJson() ?? throw new IOException(fault);
-    }
-
-    private async ValueTask<byte[]?> ImportKeyAsync(byte[] portable, CancellationToken token)
-    {
-        if (TryParseKey(portable) is not { } key || !key.Versions.Any(IsPlain))
-        {
-            return null;
-        }
-
-        try
-        {
-            (KeyRing ring, string id) = await _store.RequireRingKeyAsync(token);
-            var versions = key.Versions.Select(one => IsPlain(one)
-                ? key.Seal(one.Id, Convert.FromBase64String(one.Sealed[Plain.Length..]), ring, id)
-                : one);
-            return ToJson(key with { Versions = [.. versions] });
-        }
-        catch (Exception fault) when (fault is KmsRefusedException or FormatException)
-        {
-            // Passing the key through would store its material in plaintext.
-            throw new IOException($"this site cannot store the master key {key.Name}: {fault.Message}", fault);
-        }
-    }
-
-    private async ValueTask<byte[]?> ImportSessionsAsync(byte[] portable, CancellationToken token) =>
-        SessionState.Parse(portable) is { Key: not null, SealedKey: null } state
-            ? (await new SessionStore(settings, seal).CloseAsync(state, token)).ToJson()
-            : null;
 }

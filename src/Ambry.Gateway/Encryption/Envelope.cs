@@ -32,7 +32,7 @@ public sealed record Envelope(EncryptionKind Kind, string KeyName, string Contex
         fields.Find(VersionFields.Encryption) is { } field ? Decode(field.Span) : null;
 
     /// <summary>Everything but the wrapped key, which authenticates these bytes.</summary>
-    internal byte[] EncodeHeader() =>
+    public byte[] EncodeHeader() =>
     [
         Format, (byte)Kind, HasBucketKey ? (byte)1 : (byte)0, checked((byte)KeyName.Length),
         (byte)(Context.Length & 0xFF), checked((byte)(Context.Length >> 8)),

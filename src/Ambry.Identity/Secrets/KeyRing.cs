@@ -21,8 +21,10 @@ internal sealed class KeyRing
     private const int KeysMax = 16;
 
     private readonly FrozenDictionary<string, byte[]> _keys;
+    private readonly string[] _lines;
 
-    private KeyRing(string firstId, FrozenDictionary<string, byte[]> keys) => (FirstId, _keys) = (firstId, keys);
+    private KeyRing(string firstId, FrozenDictionary<string, byte[]> keys, string[] lines) =>
+        (FirstId, _keys, _lines) = (firstId, keys, lines);
 
     /// <summary>The id of the sealing key.</summary>
     public string FirstId { get; }
@@ -50,11 +52,15 @@ internal sealed class KeyRing
             .Select(key => (Derive(key, "id", IdBytes), Derive(key, "secrets", KeyBytes)))
             .Select(key => (Convert.ToHexStringLower(key.Item1), key.Item2))
             .DistinctBy(key => key.Item1)];
-        return new KeyRing(keys[0].Id, keys.ToFrozenDictionary(key => key.Id, key => key.Key, StringComparer.Ordinal));
+        var byId = keys.ToFrozenDictionary(key => key.Id, key => key.Key, StringComparer.Ordinal);
+        return new KeyRing(keys[0].Id, byId, lines);
     }
 
     /// <summary>The id of the key that sealed a value.</summary>
     public static string IdOf(string sealedText) => sealedText.Split(':')[0];
+
+    /// <summary>The keys as the text of a key ring file, for an encrypted backup.</summary>
+    public string Export() => string.Concat(_lines.Select(line => line + "\n"));
 
     public bool Has(string id) => _keys.ContainsKey(id);
 

@@ -12,7 +12,7 @@ internal sealed class OutboundSecrets(ISystemSettings settings, SecretSeal seal)
     /// <summary>Begins the names of secrets whose loss needs no operator.</summary>
     public const string Dispensable = "dispensable/";
 
-    private const string Prefix = "outbound-secret/";
+    public const string Prefix = "outbound-secret/";
 
     /// <summary>The ring key of each sealed secret that is needed, by the secret's name.</summary>
     public static async Task<IEnumerable<(string Name, string RingKeyId)>> ListSealedAsync(
@@ -21,6 +21,18 @@ internal sealed class OutboundSecrets(ISystemSettings settings, SecretSeal seal)
         let box = Parse(setting).Sealed
         where box is not null && !setting.Name.StartsWith(Prefix + Dispensable, StringComparison.Ordinal)
         select (setting.Name[Prefix.Length..], KeyRing.IdOf(box));
+
+    /// <summary>Returns a setting's value with its secret in plaintext; null if the ring does not open it.</summary>
+    public static byte[]? TryExport(string setting, ReadOnlyMemory<byte> stored, KeyRing? ring) =>
+        TryOpen(new Setting(setting, 1, stored), ring) is { } secret
+            ? JsonSerializer.SerializeToUtf8Bytes(new Stored(secret, null))
+            : null;
+
+    /// <summary>Reverses <see cref="TryExport"/>; null for a value that is still sealed.</summary>
+    public async Task<byte[]?> TryImportAsync(string setting, byte[] portable, CancellationToken token) =>
+        TryOpen(new Setting(setting, 1, portable), ring: null) is { } secret
+            ? await CloseAsync(setting[Prefix.Length..], secret, token)
+            : null;
 
     public async Task PutAsync(string name, string secret, CancellationToken token) =>
         Require(await settings.PutAsync(Prefix + name, await CloseAsync(name, secret, token), null, token));
