@@ -120,7 +120,8 @@ internal static class ProjectTable
         new(
             "Backup",
             [
-                "Protocol", "Disks", "Router", "Metadata", "Objects", "S3.Client",
+                "Protocol", "Disks", "Router", "Metadata", "Objects", "S3.Client", "Access", "S3", "Gateway",
+                "Identity", "Import",
             ],
             ["BouncyCastle.Cryptography"])
         {
