@@ -44,11 +44,12 @@ public sealed class FileDisk : IFolderDisk, ISnapshotView
     public FileDisk(string root, FileDiskOptions options)
     {
         options.Validate();
-        _handles = options.OpenFilesMax is { } max ? new FileHandles(max) : FileHandles.OfProcess;
+        _handles = options.OnlyReads ? new FileHandles(options.OpenFilesMax ?? 16) { Access = FileAccess.Read }
+            : options.OpenFilesMax is { } max ? new FileHandles(max) : FileHandles.OfProcess;
         _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
         Guard(_root, DiskPermissions.MakeRoot);
         _permissions = DiskPermissions.Of(_root);
-        _copiesOnWrite = OperatingSystem.IsLinux() && LibC.IsOnBtrfs(_root);
+        _copiesOnWrite = !options.OnlyReads && OperatingSystem.IsLinux() && LibC.IsOnBtrfs(_root);
         (_mirror, _usesBallast) = (_copiesOnWrite ? BtrfsMirror.Of(_root) : null, options.UsesBallast);
         Upkeep = _mirror is null ? null : new MirrorUpkeep(_mirror, _root, _permissions);
         Sharing = OperatingSystem.IsLinux() ? LibC.SharingOf(_root)
@@ -124,7 +125,7 @@ public sealed class FileDisk : IFolderDisk, ISnapshotView
         string full = Full(path);
         FileHandle? file = null;
         Guard(full, _ => file = _mirror is null ? OpenHandle() : _mirror.Open(OpenHandle));
-        if (Path.GetDirectoryName(full) == _root)
+        if (Path.GetDirectoryName(full) == _root && _handles.Access != FileAccess.Read)
         {
             // No folder of the store lies above this file to protect it.
             _permissions.Close(full);

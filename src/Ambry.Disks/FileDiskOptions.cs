@@ -50,6 +50,9 @@ public sealed record FileDiskOptions
     /// <summary>Whether a write to a full btrfs mirror may use its ballast, which is there for deletes.</summary>
     public bool UsesBallast { get; init; } = true;
 
+    /// <summary>Whether files are opened only for reading, so that they need not be writable.</summary>
+    public bool OnlyReads { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     internal void Validate()

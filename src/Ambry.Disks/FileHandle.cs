@@ -173,7 +173,7 @@ internal sealed class FileHandle : IDisposable
                 return File.OpenHandle(
                     path,
                     FileMode.Open,
-                    FileAccess.ReadWrite,
+                    all.Access,
                     FileShare.ReadWrite | FileShare.Delete,
                     FileOptions.Asynchronous);
             }

@@ -26,6 +26,8 @@ internal sealed class FileHandles(int max)
     public static FileHandles OfProcess { get; } = new(
         (int)Math.Clamp((FileDisk.OpenFilesLimit - OfRuntime) / 3, 16, Most));
 
+    public FileAccess Access { get; init; } = FileAccess.ReadWrite;
+
     public int Count
     {
         get

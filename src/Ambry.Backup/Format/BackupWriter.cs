@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Ambry.Backup.Targets;
+using Ambry.Backup.Upkeep;
 using Ambry.Metadata;
 using Ambry.Router;
 
@@ -45,7 +46,7 @@ public sealed class BackupWriter : IAsyncDisposable
 
     private IBackupTarget Target => _repository.Target;
 
-    /// <summary>Checks the target's marker, and lists its packs.</summary>
+    /// <summary>Checks the target's marker, and deletes the packs of runs that failed before any manifest.</summary>
     public static async Task<BackupWriter> BeginAsync(
         BackupRepository repository, RunOptions options, CancellationToken token)
     {
@@ -55,7 +56,12 @@ public sealed class BackupWriter : IAsyncDisposable
         IBackupTarget target = repository.Target;
         DateTimeOffset? locked =
             options.Lock is { } span ? await target.ReadLockClockAsync(token) + span + SpareLock : null;
-        var listed = options.Base is null ? [] : await target.ListAsync(BackupNames.Packs, token);
+        IReadOnlyList<TargetFile> listed = await target.ListAsync(BackupNames.Packs, token);
+        if (locked is null)
+        {
+            await Pruning.SweepFailedRunsAsync(repository, listed, options, token);
+        }
+
         return new BackupWriter(repository, options, new BaseCatalog(repository, options, listed), locked);
     }
 

@@ -29,7 +29,7 @@ public sealed class FolderTarget : IBackupTarget
         TimeProvider time,
         CancellationToken token)
     {
-        var options = new FileDiskOptions { ReadThreads = 4, Time = time, UsesBallast = false };
+        var options = new FileDiskOptions { Time = time, UsesBallast = false, OnlyReads = use == TargetUse.Read };
         using var limit = new CancellationTokenSource(options.ReadLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         Task<IFolderDisk> opening = files.StartBlockingAsync(() => Task.FromResult(Open(files, folder, use, options)));
@@ -205,8 +205,9 @@ public sealed class FolderTarget : IBackupTarget
     private static BackupException Explain(string folder, Exception fault) => fault switch
     {
         DiskFullException => new(BackupFault.Full, $"The folder {folder} is full. Free space, or forget old backups."),
-        UnauthorizedAccessException or { InnerException: UnauthorizedAccessException } =>
+        UnauthorizedAccessException or DiskException { Fault: DiskFault.ReadOnly } =>
             new(BackupFault.Refused, $"The folder {folder} denies access: {fault.Message}"),
+        DiskException { Fault: DiskFault.Gone } => new(BackupFault.NotFound, fault.Message),
         _ => new(BackupFault.Unavailable, $"The folder {folder} fails: {fault.Message}"),
     };
 
