@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Ambry.Configuration;
+using Ambry.Host.Backups;
 using Ambry.Host.Dev;
 using Ambry.Host.Serving;
 
@@ -19,7 +20,7 @@ internal static class CommandLine
         var root = new RootCommand("Ambry.S3: an S3-compatible object store.")
         {
             DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(), SalvageCommand.Create(),
-            ForkCommand.Create(),
+            ForkCommand.Create(), BackupCommand.Create(),
         };
         args = MinioFlags.Normalize(args, "server");
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));

@@ -1,4 +1,6 @@
 using System.Buffers;
+using Ambry.Metadata;
+using Ambry.Objects.Encryption;
 using Ambry.Router;
 
 namespace Ambry.Objects;
@@ -12,6 +14,11 @@ public abstract class ObjectReader : IAsyncDisposable
     /// <summary>Reads content as it is stored.</summary>
     /// <param name="blob">Belongs to the new reader.</param>
     public static ObjectReader Of(IBlobReader blob) => new Plain(blob);
+
+    /// <summary>Decrypts all stored bytes of a version.</summary>
+    /// <param name="blob">Belongs to the new reader.</param>
+    public static ObjectReader Decrypting(IBlobReader blob, ObjectVersion version, byte[] dataKey) =>
+        new DecryptingReader(blob, EncryptedRange.Of(version, 0, version.SizeBytes), dataKey);
 
     /// <summary>The next verified block, valid until the next call; empty at the end.</summary>
     /// <exception cref="IOException">The rest is unreadable; the caller must abort its operation.</exception>

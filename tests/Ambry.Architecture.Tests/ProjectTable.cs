@@ -120,6 +120,7 @@ internal static class ProjectTable
         new(
             "Backup",
             [
+                "Network",
                 "Protocol", "Disks", "Router", "Metadata", "Objects", "S3.Client", "Access", "S3", "Gateway",
                 "Identity", "Import",
             ],
@@ -210,7 +211,7 @@ internal static class ProjectTable
                 "Protocol", "Access", "Disks", "Log", "Store", "ClusterMap", "Network", "Replication", "Router",
                 "Metadata", "Metadata.Storage", "Metadata.Raft", "Objects", "S3", "Server", "Gateway", "Handles",
                 "Identity", "Configuration", "Node", "Admin.Api", "Admin", "WebConsole", "Import", "Feed", "Sites",
-                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory", "Admin.Minio", "Backup",
+                "Columnar", "Feed.Brokers", "Sites.Transport", "Inventory", "Admin.Minio", "Backup", "S3.Client",
             ],
             ["System.CommandLine", "OpenTelemetry*"])
         {

@@ -82,24 +82,16 @@ internal sealed class SourceOpener(IReadOnlyList<string> folders, TimeProvider t
 
     private static X509ChainPolicy Trust(string pem)
     {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
         try
         {
-            policy.CustomTrustStore.ImportFromPem(pem.TrimStart('\uFEFF'));
+            return OutboundNetwork.TrustOnly(pem) is { CustomTrustStore.Count: > 0 } policy
+                ? policy
+                : throw SourceException.Refused("the source's authority has no PEM certificate");
         }
         catch (CryptographicException fault)
         {
             throw SourceException.Refused($"the source's authority is damaged: {fault.Message.TrimEnd('.')}");
         }
-
-        return policy.CustomTrustStore.Count > 0
-            ? policy
-            : throw SourceException.Refused("the source's authority has no PEM certificate");
     }
 
     private IImportSource OpenFolder(ImportDefinition import)

@@ -25,6 +25,20 @@ public sealed record OutboundNetwork
     /// <summary>Looks up a host name, or throws a SocketException.</summary>
     public Func<string, CancellationToken, Task<IPAddress[]>> Resolver { get; init; } = Dns.GetHostAddressesAsync;
 
+    /// <summary>A chain policy that trusts only the certificates in a PEM text, which may have none.</summary>
+    /// <exception cref="CryptographicException">A certificate is damaged.</exception>
+    public static X509ChainPolicy TrustOnly(string pem)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.ImportFromPem(pem.TrimStart('\uFEFF'));
+        return policy;
+    }
+
     /// <summary>The handler follows no redirect, which would lead to an origin that the caller has not named.</summary>
     /// <param name="configure">Runs for each pool of connections. A chain policy replaces all other trust.</param>
     public HttpMessageHandler CreateHandler(
