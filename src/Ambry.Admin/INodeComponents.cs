@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Backup.Runs;
 using Ambry.Feed;
 using Ambry.Gateway;
 using Ambry.Gateway.Scanning;
@@ -68,6 +69,8 @@ internal interface INodeComponents
     Scanners? Scanners { get; }
 
     InventoryWorker? Inventories { get; }
+
+    FullBackupWorker? FullBackups { get; }
 
     ImportServices? Imports { get; }
 

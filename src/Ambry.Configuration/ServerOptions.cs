@@ -81,6 +81,8 @@ internal sealed record ServerOptions
 
     public ImportSettings Import { get; init; } = new([], 0, false);
 
+    public BackupSettings Backup { get; init; } = new([]);
+
     /// <summary>The drives of MinIO in which a single server's folders lie; mostly none.</summary>
     public IReadOnlyList<string> MinioDrives =>
         Minio is null || Line is not null ? [] : [.. Folders.Select(MinioFolder.DriveOf).OfType<string>()

@@ -125,6 +125,8 @@ public sealed class S3Gateway : IDisposable
 
     public ObjectSearch Search { get; }
 
+    public ClientLoad Load { get; } = new();
+
     public RootBuckets RootBuckets { get; }
 
     public UnlistedProxies Proxies { get; }
@@ -220,6 +222,7 @@ public sealed class S3Gateway : IDisposable
         ServerTiming.Promise(call, _time, started);
         Proxies.Note(context);
         Search.Pace.NoteRequest();
+        Load.Begin();
         try
         {
             if (visit is null)
@@ -242,6 +245,7 @@ public sealed class S3Gateway : IDisposable
         }
         finally
         {
+            Load.End();
             call.ReturnShares();
         }
 

@@ -134,7 +134,7 @@ public sealed partial class ClusterMetadataStore
     public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) =>
         MetadataBackup.DigestAsync(shard, OpenSnapshotAsync, _logger, token);
 
-    public ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token) => new ShardCutter(
+    public ValueTask<MetadataCut> CutAsync(IDisk disk, string spool, CancellationToken token) => new ShardCutter(
         ShardCount,
         (shard, stop) => RemoteSnapshot.HoldAsync(_parts.Snapshots, shard, MembersOf(shard), stop),
         _setup.Time,
@@ -142,7 +142,7 @@ public sealed partial class ClusterMetadataStore
     {
         PrepareAsync = RequireLeaderAsync,
         PauseAsync = _parts.Snapshots.PauseAsync,
-    }.CutAsync(spool, token);
+    }.CutAsync(disk, spool, token);
 
     public override async ValueTask DisposeAsync()
     {

@@ -139,8 +139,8 @@ public sealed class LocalMetadataStore : ShardedMetadataStore, IMetadataBackup, 
     public ValueTask<ulong> DigestAsync(int shard, CancellationToken token) => MetadataBackup.DigestAsync(
         shard, (number, stop) => ((IShardSnapshots)Shards[number].State).TakeAsync(stop), _logger, token);
 
-    public ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token) =>
-        new ShardCutter(Shards.Count, HoldAsync, _time, _logger).CutAsync(spool, token);
+    public ValueTask<MetadataCut> CutAsync(IDisk disk, string spool, CancellationToken token) =>
+        new ShardCutter(Shards.Count, HoldAsync, _time, _logger).CutAsync(disk, spool, token);
 
     /// <summary>
     /// Erases replaced and deleted settings from the log, the leaves and the double-write journals. Takes a few flushes

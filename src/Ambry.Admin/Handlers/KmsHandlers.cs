@@ -42,7 +42,7 @@ internal static class KmsHandlers
         Change(KmsApi.Disable, "disabled", (keys, name, token) => keys.EnableAsync(name, false, token));
 
     public static readonly AdminHandler ScheduleDeletion = JobHandlers.Starting(
-        KmsApi.ScheduleDeletion, (call, request) => PlanDeletion(KmsOf(call), NameOf(request.Name), request.Days));
+        KmsApi.ScheduleDeletion, (call, request) => PlanDeletion(call, NameOf(request.Name), request.Days));
 
     public static readonly AdminHandler CancelDeletion =
         Change(KmsApi.CancelDeletion, "stays, disabled", (keys, name, token) => keys.CancelDeletionAsync(name, token));
@@ -99,17 +99,21 @@ internal static class KmsHandlers
         }
     }
 
-    private static JobPlan PlanDeletion(NodeKms kms, string name, long days)
+    private static JobPlan PlanDeletion(AdminContext call, string name, long days)
     {
+        NodeKms kms = KmsOf(call);
         return new JobPlan("schedule-deletion", ScheduleAsync) { Claim = $"schedule-deletion {name}" };
 
         async Task<JobResult> ScheduleAsync(AdminJob job, CancellationToken token)
         {
             try
             {
+                var backups = await Status.FullBackupRules.ListAsync(call.Process, token) ?? [];
                 DateTimeOffset at = await kms.Administration.ScheduleDeletionAsync(name, days, token);
                 kms.Service.Invalidate();
-                return new JobResult(IsClean: true, $"{name} is disabled, and will be deleted after {at:u}");
+                string names = Status.Findings.Name("backup", backups.Select(one => one.Name));
+                string kept = backups is [] ? "" : $"; the runs of the {names} keep the key until they are deleted";
+                return new JobResult(IsClean: true, $"{name} is disabled, and will be deleted after {at:u}{kept}");
             }
             catch (KmsRefusedException refusal)
             {

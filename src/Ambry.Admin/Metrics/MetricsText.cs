@@ -66,6 +66,10 @@ internal sealed class MetricsText : IDisposable
     public void WatchLosses(Func<Objects.Losses.LossReport?> latest, TimeProvider time) =>
         LossMetrics.Watch(_process, latest, time);
 
+    /// <inheritdoc cref="FullBackupMetrics.Watch"/>
+    public void WatchBackups(Func<IReadOnlyList<Backup.Runs.NamedBackup>?> latest, TimeProvider time) =>
+        FullBackupMetrics.Watch(_process, latest, time);
+
     /// <inheritdoc cref="AuditMetrics.Watch"/>
     public void WatchAudit(Func<AuditResult?> latest, TimeProvider time) => AuditMetrics.Watch(_process, latest, time);
 

@@ -149,6 +149,7 @@ internal static class ProcessRules
     private static IEnumerable<StatusFinding> CheckJobs(ProcessFacts facts) => facts.Jobs
         .Where(entry => entry.Job.State is not (JobReport.Running or "cancelled"))
         .Where(entry => entry.Job is not { Kind: RestoreJob.Kind or EraseJob.Kind or DropJob.Kind, State: "found" })
+        .Where(entry => !FullBackupJobs.IsRecorded(entry.Job))
         .GroupBy(entry => (entry.Job.Kind, entry.Claim), entry => entry.Job)
         .SelectMany(runs => runs.Take(1).Union(runs.Where(job => job.IsClean || job.State == "found").Take(1)))
         .Where(job => !job.IsClean && job.Line != ConsistencyJobs.NoBucket

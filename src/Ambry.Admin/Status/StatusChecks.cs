@@ -14,6 +14,7 @@ internal static class StatusChecks
         new("the targets", TargetRules.AskAsync),
         new("the imports", ImportRules.AskAsync),
         new("the inventories", InventoryRules.AskAsync),
+        new("the backups", FullBackupRules.AskAsync),
     ];
 
     /// <summary>Their notes change no verdict.</summary>
@@ -24,6 +25,7 @@ internal static class StatusChecks
         new("the addresses in policies", ProxyAdvice.FindAsync),
         new("the grants of undo", UndoGrantAdvice.FindAsync),
         new("the suspended people", PeopleRules.FindNotesAsync),
+        new("the age of backups", FullBackupRules.FindNotesAsync),
     ];
 }
 

@@ -89,6 +89,7 @@ internal sealed class StatusMonitor
         if (view.Node.ServesS3)
         {
             view.Metrics.WatchLosses(() => monitor.Keys.Worker?.Latest, view.Time);
+            view.Metrics.WatchBackups(() => view.Opened?.FullBackups?.Latest, view.Time);
             monitor.Keys.Drive();
         }
 

@@ -215,7 +215,7 @@ internal sealed class EraseJob(
     private async Task ReportOthersAsync(AdminJob job, CancellationToken token)
     {
         var others = new OtherCopies(view);
-        List<OtherCopy> found = [.. await others.ListSitesAsync(token)];
+        List<OtherCopy> found = [.. await others.ListSitesAsync(token), .. await others.ListBackupsAsync(token)];
         foreach (TrashRange range in ranges)
         {
             bool meansHistory = !request.All && job.CountOf("erased") == 0;

@@ -33,6 +33,14 @@ internal sealed class OtherCopies(ProcessView view)
                 $"the site {peer.Name} keeps its own copies; run the command there, once it has the deletions"))
             : [];
 
+    /// <summary>Also a later run may refer to a pack that has the content among its dead bytes.</summary>
+    public async Task<IEnumerable<OtherCopy>> ListBackupsAsync(CancellationToken token) =>
+        from backup in await Status.FullBackupRules.ListAsync(view, token) ?? []
+        where backup.State is not { LastRun: 0 }
+        select new OtherCopy(
+            $"the backup {backup.Name} may hold the content; run 'ambryctl backup run {backup.Name} --compact', "
+            + "and then forget all its earlier runs");
+
     /// <summary>The replicas and the sources of imports.</summary>
     /// <param name="wasSent">Whether an erased version has a record of a replica.</param>
     public async Task<List<OtherCopy>> ListOutsideAsync(TrashRange range, bool wasSent, CancellationToken token)

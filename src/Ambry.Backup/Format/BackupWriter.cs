@@ -244,6 +244,7 @@ public sealed class BackupWriter : IAsyncDisposable
     private async Task<BackupManifest> WriteAsync(BackupManifest manifest, CancellationToken token)
     {
         manifest = manifest with { Packs = [.. manifest.Packs.OrderBy(pack => pack.Name, StringComparer.Ordinal)] };
+        await _options.AnnounceAsync(manifest.Backup.Id);
         await _repository.WriteManifestAsync(manifest, token);
         return await _repository.ReadManifestAsync(manifest.Backup.Id, token);
     }

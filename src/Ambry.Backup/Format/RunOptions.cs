@@ -19,6 +19,9 @@ public sealed record RunOptions(string Store, long Run, BackupManifest? Base, Ti
     /// <summary>The packs that a check has found damaged. Their content is read from the store again.</summary>
     public IReadOnlyCollection<string> DamagedPacks { get; init; } = [];
 
+    /// <summary>Receives a manifest's id before it is written. An exception passes through, and ends the run.</summary>
+    public Func<string, Task> AnnounceAsync { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>The plaintext of a full pack. Tests and simulations lower it.</summary>
     public int PackBytes { get; init; } = ManifestCodec.PackBytesMax;
 

@@ -21,7 +21,11 @@ public sealed record PruneOptions(BackupSummary Committed, Retention? Keep)
 /// <param name="Forgotten">The ids of the finished backups that were deleted.</param>
 /// <param name="StoredBytes">The packs that remain, also those that only a lock keeps.</param>
 public sealed record PruneResult(
-    IReadOnlyList<BackupSummary> Kept, IReadOnlyList<string> Forgotten, long FreedBytes, long StoredBytes);
+    IReadOnlyList<BackupSummary> Kept, IReadOnlyList<string> Forgotten, long FreedBytes, long StoredBytes)
+{
+    /// <summary>The ids of the kept backups that need a damaged or missing pack.</summary>
+    public IReadOnlyList<string> Broken { get; init; } = [];
+}
 
 /// <summary>
 /// Deletes expired manifests, and then the packs that no remaining manifest lists. It touches no pack of the committed
@@ -63,7 +67,10 @@ public static class Pruning
 
         long freed = await SweepAsync(target, packs.Where((_, at) => !needed[at]), own.Run, token);
         await SweepAsync(target, manifests.Where(file => IsTemporary(file.Path)), own.Run, token);
-        return new PruneResult(kept, forgotten, freed, packs.Sum(file => file.SizeBytes) - freed);
+        return new PruneResult(kept, forgotten, freed, packs.Sum(file => file.SizeBytes) - freed)
+        {
+            Broken = [.. from one in found where !one.IsWhole && kept.Contains(one.Summary) select one.Summary.Id],
+        };
     }
 
     /// <summary>Deletes one manifest, even an unreadable one. The next pruning frees its packs.</summary>
@@ -118,7 +125,7 @@ public static class Pruning
 
             BackupMarks marks = isWhole ? backup.Marks : backup.Marks with { IsIncomplete = true };
             found.Add(backup.Store == options.Committed.Store
-                ? new Found(backup, backup with { Marks = marks }, uses)
+                ? new Found(backup, backup with { Marks = marks }, uses) { IsWhole = isWhole }
                 : throw new BackupException(BackupFault.OtherStore, $"Nothing is pruned: {id} is another store's."));
         }
 
@@ -163,5 +170,8 @@ public static class Pruning
 
     /// <param name="Rated">As retention sees it.</param>
     /// <param name="Uses">Its packs, by their place in the listing.</param>
-    private sealed record Found(BackupSummary Summary, BackupSummary Rated, BitArray Uses);
+    private sealed record Found(BackupSummary Summary, BackupSummary Rated, BitArray Uses)
+    {
+        public bool IsWhole { get; init; }
+    }
 }

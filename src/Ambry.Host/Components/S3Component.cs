@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Backup.Runs;
 using Ambry.Configuration;
 using Ambry.Feed;
 using Ambry.Gateway;
@@ -115,7 +116,8 @@ internal static class S3Component
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
         LdapComponent.Drive(parts, setup.Query.Iam, workerLog);
         parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval.OrUntilWork(), time, workerLog);
-        return new OpenS3(gateway, query, consistency, lifecycle, inventories, imports, targets, sites);
+        var backups = BackupComponent.Open(parts, setup, imports);
+        return new OpenS3(gateway, query, consistency, lifecycle, inventories, imports, targets, sites, backups);
     }
 
     /// <summary>Runs the worker that deletes the blobs of deleted objects.</summary>
@@ -159,6 +161,12 @@ internal sealed record S3ComponentSetup(
     public SecretSeal? Seal { get; init; }
 
     public Func<ClusterMap.ClusterLayout>? Layout { get; init; }
+
+    /// <summary>For the process's scratch files.</summary>
+    public Disks.IDisk? Home { get; init; }
+
+    /// <summary>Returns the root keys, which a rotation changes.</summary>
+    public Func<RootCredentials?>? Root { get; init; }
 }
 
 /// <param name="Consistency">Compares keys with blobs.</param>
@@ -170,4 +178,5 @@ internal sealed record OpenS3(
     InventoryWorker Inventories,
     ImportServices Imports,
     TargetHost Targets,
-    SiteNode Sites);
+    SiteNode Sites,
+    FullBackupWorker Backups);

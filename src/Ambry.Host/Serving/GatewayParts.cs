@@ -80,6 +80,8 @@ internal sealed class GatewayParts(LocalNodes local, NodeSecrets secrets, Access
             Leads = MetadataStore.Leads,
             Seal = Seal,
             Layout = () => Maps.Current.Layout,
+            Home = local.OpenHome(),
+            Root = () => secrets.Accounts?.RootKeys,
         };
         Gateway = _node.Lifetime.Own(new LateGateway(
             WaitForStoreAndKeysAsync,

@@ -4,6 +4,7 @@ using Ambry.Admin.Jobs;
 using Ambry.Admin.Minio.Import;
 using Ambry.Admin.Status;
 using Ambry.ClusterMap.Planning;
+using Ambry.Backup.Runs;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Feed;
@@ -111,6 +112,8 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     public LifecycleServices? Lifecycle => Gateway?.S3?.Lifecycle;
 
     public InventoryWorker? Inventories => Gateway?.S3?.Inventories;
+
+    public FullBackupWorker? FullBackups => Gateway?.S3?.Backups;
 
     public ImportServices? Imports => Gateway?.S3?.Imports;
 

@@ -23,6 +23,8 @@ internal sealed class ShardCutter(
     /// <summary>One page of every shard. A reader of the cut has as much in memory.</summary>
     private const int RoundBytes = 16 << 20;
 
+    private const int PageBytesMax = 256 << 10;
+
     /// <summary>Finds each shard's leader, so that no shard is paused while another has none.</summary>
     public Func<int, CancellationToken, ValueTask>? PrepareAsync { get; init; }
 
@@ -30,7 +32,7 @@ internal sealed class ShardCutter(
     public Func<int, CancellationToken, Task>? PauseAsync { get; init; }
 
     /// <inheritdoc cref="IMetadataCuts.CutAsync"/>
-    public async ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token)
+    public async ValueTask<MetadataCut> CutAsync(IDisk disk, string spool, CancellationToken token)
     {
         for (int attempt = 0, changed = 0; ; attempt++)
         {
@@ -40,7 +42,7 @@ internal sealed class ShardCutter(
                 var (moment, isExact) = await HoldAsync(holds, token);
                 if (isExact || ++changed == ChangedMax || attempt + 1 == AttemptsMax)
                 {
-                    return new MetadataCut(await SpoolAsync(holds, spool, token), moment, isExact);
+                    return new MetadataCut(await SpoolAsync(holds, new(disk, spool), token), moment, isExact);
                 }
 
                 SnapshotLog.CutRepeated(logger, "a shard changed during the pause");
@@ -74,10 +76,9 @@ internal sealed class ShardCutter(
     }
 
     /// <summary>Reads the shards in turns, so that no remote snapshot expires while it waits.</summary>
-    private async Task<CutSpool> SpoolAsync(IShardHold?[] holds, IDiskFile file, CancellationToken token)
+    private async Task<CutSpool> SpoolAsync(IShardHold?[] holds, CutSpool spool, CancellationToken token)
     {
-        var spool = new CutSpool(file);
-        int pageBytes = Math.Min(RoundBytes / shardCount, BackupFormat.PageBytes / 4);
+        int pageBytes = Math.Min(RoundBytes / shardCount, PageBytesMax);
         var turns = new Queue<(int Shard, ReadOnlyMemory<byte> After)>(
             Enumerable.Range(0, shardCount).Select(shard => (shard, CutSpool.StartOf(shard))));
         while (turns.TryDequeue(out var turn))

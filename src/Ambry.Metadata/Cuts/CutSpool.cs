@@ -9,9 +9,10 @@ namespace Ambry.Metadata.Cuts;
 /// <summary>
 /// Keeps what a backup needs of the shards' snapshots: versions in a file, buckets and settings in memory. The file is
 /// a row of extents, each with versions of one bucket and shard. Only this object knows their places and checksums, so
-/// the file has no use after the process. One caller at a time.
+/// the file has no use after the process. It is open only during a call, so that its disk can be unmounted. One
+/// caller at a time.
 /// </summary>
-internal sealed class CutSpool(IDiskFile file)
+internal sealed class CutSpool(IDisk disk, string path)
 {
     private const int HeadBytes = 2 * sizeof(int);
 
@@ -56,6 +57,7 @@ internal sealed class CutSpool(IDiskFile file)
 
         if (begun > 0)
         {
+            using IDiskFile file = await OpenAsync(create: _end == 0);
             await file.WriteAsync(_end, [_buffer.WrittenMemory], token);
             _end += begun;
         }
@@ -101,14 +103,7 @@ internal sealed class CutSpool(IDiskFile file)
     {
         foreach (var extent in extents)
         {
-            Memory<byte> rest = GC.AllocateUninitializedArray<byte>(extent.Length);
-            if (await file.ReadAsync(extent.Offset, rest, token) != extent.Length
-                || Crc32C.Compute(rest.Span) != extent.Checksum)
-            {
-                throw new IOException("The local copy of the metadata has changed on its disk.");
-            }
-
-            while (!rest.IsEmpty)
+            for (Memory<byte> rest = await ReadAsync(extent, token); !rest.IsEmpty;)
             {
                 int key = BinaryPrimitives.ReadInt32LittleEndian(rest.Span);
                 int value = BinaryPrimitives.ReadInt32LittleEndian(rest.Span[sizeof(int)..]);
@@ -116,6 +111,23 @@ internal sealed class CutSpool(IDiskFile file)
                 rest = rest[(HeadBytes + key + value)..];
             }
         }
+    }
+
+    private async ValueTask<byte[]> ReadAsync(Extent extent, CancellationToken token)
+    {
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(extent.Length);
+        using IDiskFile file = await OpenAsync(create: false);
+        int count = await file.ReadAsync(extent.Offset, bytes, token);
+        return count == extent.Length && Crc32C.Compute(bytes) == extent.Checksum
+            ? bytes
+            : throw new IOException("The local copy of the metadata has changed on its disk.");
+    }
+
+    private async ValueTask<IDiskFile> OpenAsync(bool create)
+    {
+        IDiskFile file = null!;
+        await disk.CallAsync(own => file = own.Open(path, create));
+        return file;
     }
 
     private readonly record struct Extent(long Offset, int Length, uint Checksum);

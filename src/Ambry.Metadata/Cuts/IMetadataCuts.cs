@@ -6,10 +6,10 @@ namespace Ambry.Metadata.Cuts;
 public interface IMetadataCuts
 {
     /// <summary>Pauses all writes for a moment, and copies the state of that moment to a file.</summary>
-    /// <param name="spool">Is overwritten. It must stay open while the cut is read, and need not be durable.</param>
+    /// <param name="spool">The path of the file, which is overwritten. The caller deletes it after the cut.</param>
     /// <exception cref="OlderReleaseException">A shard's leader cannot take part in a cut.</exception>
     /// <exception cref="IOException">A shard is unavailable, or the file cannot be written.</exception>
-    ValueTask<MetadataCut> CutAsync(IDiskFile spool, CancellationToken token);
+    ValueTask<MetadataCut> CutAsync(IDisk disk, string spool, CancellationToken token);
 }
 
 /// <summary>The work needs a newer release on another node. Nothing has changed.</summary>

@@ -28,7 +28,7 @@ internal sealed class AdminRelay(AdminDispatcher dispatcher, ListedGateways list
         "POST /buckets/{bucket}/cache-defaults", "POST /buckets/{bucket}/scan", "DELETE /buckets/{bucket}/scan",
         "POST /buckets/{bucket}/inventory/run", "POST /rate-limits", "DELETE /rate-limits",
         "POST /mapping/verify", "POST /mapping/backups/take", "POST /compact", "DELETE /jobs/{id}",
-        "POST /mapping/lost/drop",
+        "POST /mapping/lost/drop", "POST /backups/{name}/run", "POST /backups/{name}/verify",
         "POST /imports", "POST /imports/{name}/finish", "POST /imports/free", "POST /imports/confirm",
         "POST /tiers/flush", "POST /buckets/{bucket}/tier", "POST /feed/enable", "POST /targets/{name}",
         "POST /targets/{name}/retry", "POST /targets/{name}/skip", "POST /buckets/{bucket}/slashes",

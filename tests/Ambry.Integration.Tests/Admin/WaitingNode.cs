@@ -55,6 +55,8 @@ internal sealed class WaitingNode(ProcessMetadata metadata) : INodeComponents
 
     public InventoryWorker? Inventories => null;
 
+    public Backup.Runs.FullBackupWorker? FullBackups => null;
+
     public ImportServices? Imports => null;
 
     public IAccountImport? AccountImport => null;

@@ -38,7 +38,7 @@ public sealed class CutTests(ITestOutputHelper output)
             listed.AddRange(found.Version is { } version ? [$"k{i} {version.ETag}"] : []);
         }
 
-        var cut = await store.CutAsync(_spools.Open("spool", create: true), None);
+        var cut = await store.CutAsync(_spools, "spool", None);
         await BackupTesting.CommitAsync(store, bucket, MetadataSamples.Key("too late"), Version());
 
         cut.Buckets.Select(one => one.Name).ShouldBe(["another", "bucket", "empty"]);
@@ -54,7 +54,7 @@ public sealed class CutTests(ITestOutputHelper output)
         await using var store = await BackupTesting.OpenAsync(new SimDisk());
         var bucket = await BackupTesting.FillAsync(store, store.Settings, seed: 1, steps: 20);
         using var spool = _spools.Open("spool", create: true);
-        var cut = await store.CutAsync(spool, None);
+        var cut = await store.CutAsync(_spools, "spool", None);
 
         await spool.WriteAsync(spool.LengthBytes - 4, [new byte[] { 9, 9, 9, 9 }], None);
 
@@ -79,7 +79,7 @@ public sealed class CutTests(ITestOutputHelper output)
         Task<IShardHold> first = null!;
         int done = 0;
         var cutter = new ShardCutter(2, HoldAsync, _time, NullLogger.Instance);
-        var cut = await cutter.CutAsync(_spools.Open("spool", create: true), None);
+        var cut = await cutter.CutAsync(_spools, "spool", None);
 
         (cut.IsExact, cut.VersionCount).ShouldBe((isExact, isExact ? renames : renames - 1));
 
@@ -121,7 +121,7 @@ public sealed class CutTests(ITestOutputHelper output)
         await ShouldCutBesideRenamesAsync(client, cuts: 10);
 
         await cluster.KillAsync((await cluster.LeaderAsync(0)).Self, seed: 1);
-        var cut = await client.CutAsync(_spools.Open("spool", create: true), None);
+        var cut = await client.CutAsync(_spools, "spool", None);
 
         cut.VersionCount.ShouldBe(Chains);
     }
@@ -142,7 +142,7 @@ public sealed class CutTests(ITestOutputHelper output)
             NullLogger.Instance);
 
         await Should.ThrowAsync<OlderReleaseException>(
-            async () => await cutter.CutAsync(_spools.Open("spool", create: true), None));
+            async () => await cutter.CutAsync(_spools, "spool", None));
     }
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class CutTests(ITestOutputHelper output)
         {
             for (var seen = new HashSet<string>(); seen.Count < cuts && !renaming.IsCompleted;)
             {
-                var cut = await store.CutAsync(_spools.Open("spool", create: true), None);
+                var cut = await store.CutAsync(_spools, "spool", None);
                 var keys = await cut.ReadAsync(bucket, None).Select(row => $"{row.Key}".Split('/')).ToListAsync();
                 var chains = keys.ToLookup(key => key[0], key => Convert.ToInt32(key[1], provider: null));
                 if (cut.IsExact)

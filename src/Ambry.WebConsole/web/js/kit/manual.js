@@ -14,6 +14,7 @@ const PAGES = new Map([
     ["people/sign-on", "console.md#sign-on-settings"],
     ["master-keys", "encryption.md#master-keys"],
     ["import", "operations/import.md"],
+    ["backups", "operations/backup.md"],
     ["targets", "operations/targets.md"],
     ["sites", "sites.md"],
     ["activity", "access-log.md"],

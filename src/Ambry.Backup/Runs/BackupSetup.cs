@@ -1,0 +1,138 @@
+using System.Text.Json;
+using Ambry.Backup.Format;
+using Ambry.Backup.Targets;
+
+namespace Ambry.Backup.Runs;
+
+/// <summary>
+/// Adds a backup, or replaces its options. The definition is stored last, once the target has accepted the keys. A
+/// refusal is a <see cref="BackupException"/>. Thread safe.
+/// </summary>
+internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog)
+{
+    /// <summary>Each has a lease, a spool and about 200 MiB of buffers while it runs.</summary>
+    public const int BackupsMax = 16;
+
+    /// <param name="wanted">Its id, store, secret and time are ignored.</param>
+    /// <param name="takesOver">Whether the runs at the target become this backup's, whoever wrote them.</param>
+    /// <returns>Whether the backup is new.</returns>
+    public async Task<bool> AddAsync(
+        BackupDefinition wanted, BackupSecrets secrets, bool takesOver, CancellationToken token)
+    {
+        BackupKey key = BackupKey.TryParse(secrets.Key, out BackupKey? parsed, out string? problem)
+            ? parsed
+            : throw Refused(problem);
+        TargetAddress address = BackupCatalog.AddressOf(wanted.Target, wanted.Authority, secrets);
+        BackupState? before = await catalog.FindAsync(wanted.Name, token);
+
+        // The empty mount point of a backup that has runs must not become its target.
+        bool isUsed = before is { Kept.Count: > 0 } && !takesOver;
+        using IBackupTarget target =
+            await services.OpenTargetAsync(address, isUsed ? TargetUse.Write : TargetUse.Create, 0, token);
+        await RequireFreeAsync(wanted, target.Name, token);
+        if (wanted.Lock is not null)
+        {
+            await target.ReadLockClockAsync(token);
+        }
+
+        var repository = new BackupRepository(target, key);
+        string store = (takesOver ? await FindOwnerAsync(repository, token) : before?.Definition!.Store)
+            ?? await catalog.GetStoreIdAsync(token);
+        await (isUsed ? repository.RequireAsync(store, token) : repository.ClaimAsync(store, token));
+        BackupState? taken = takesOver ? await AdoptAsync(repository, token) : null;
+        IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
+        BackupRun.RequireOwn(taken ?? await catalog.FindAsync(wanted.Name, token) ?? new(), listed, target.Name);
+
+        BackupDefinition backup = wanted with
+        {
+            Id = takesOver || before is null ? services.Ids.NextId() : before.Definition!.Id,
+            Target = target.Name,
+            Store = store,
+            Secret = $"backup/{wanted.Name}/{services.Ids.NextId():N}",
+            AddedAt = before?.Definition!.AddedAt ?? services.Time.GetUtcNow(),
+        };
+        await StoreAsync(backup, secrets with { Key = key.Identity }, before?.Definition, taken, token);
+        return before is null;
+    }
+
+    private static BackupException Refused(string message) => new(BackupFault.Refused, message);
+
+    private static async Task<string?> FindOwnerAsync(BackupRepository repository, CancellationToken token) =>
+        await repository.FindOwnerAsync(token)
+        ?? (await repository.ListIdsAsync(token) is [.., var newest]
+            ? (await repository.ReadManifestAsync(newest, token)).Backup.Store
+            : null);
+
+    /// <summary>An unreadable manifest is kept as a damaged run, which only the operator deletes.</summary>
+    private static async Task<BackupState> AdoptAsync(BackupRepository repository, CancellationToken token)
+    {
+        IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
+        ListedBackup[] partial = [.. listed.Where(one => one.Summary is { IsPartial: true })];
+        KeptRun[] kept =
+        [
+            .. listed.Except(partial).Select(one => one.Summary is { } summary
+                ? KeptRun.Of(summary)
+                : new KeptRun(one.Id, DateTimeOffset.UnixEpoch, 0, 0) { IsDamaged = true }),
+        ];
+        return new BackupState
+        {
+            // The former owner may have begun the next run.
+            LastRun = listed is [.., var last] ? last.Run + 1 : 0,
+            Base = kept.LastOrDefault()?.Id,
+            Kept = kept,
+            Announced = [.. partial.Select(one => one.Id)],
+        };
+    }
+
+    private async Task RequireFreeAsync(BackupDefinition wanted, string target, CancellationToken token)
+    {
+        NamedBackup[] others = [.. (await catalog.ListAsync(token)).Where(other => other.Name != wanted.Name)];
+        if (Array.Find(others, other => other.State?.Definition!.Target == target) is { } twin)
+        {
+            throw Refused($"The backup {twin.Name} already uses {target}.");
+        }
+
+        if (others.Length >= BackupsMax)
+        {
+            throw Refused($"A store has at most {BackupsMax} backups.");
+        }
+
+        if (!wanted.WaivesHandles && (services.ServesHandles || others.Any(other => other.State?.HasHandles == true)))
+        {
+            throw Refused("A backup leaves out the blobs of the handle API. Accept that with --waive handles.");
+        }
+    }
+
+    private async Task StoreAsync(
+        BackupDefinition backup,
+        BackupSecrets secrets,
+        BackupDefinition? former,
+        BackupState? taken,
+        CancellationToken token)
+    {
+        string json = JsonSerializer.Serialize(secrets, RunJson.Default.BackupSecrets);
+        await catalog.Secrets.PutAsync(backup.Secret, json, token);
+        try
+        {
+            await catalog.SettingOf(backup.Name).ChangeAsync(Change, token);
+        }
+        catch (BackupException)
+        {
+            await catalog.Secrets.DeleteAsync(backup.Secret, token);
+            throw;
+        }
+
+        await (former is null ? Task.CompletedTask : catalog.Secrets.DeleteAsync(former.Secret, token));
+
+        BackupState Change(BackupState state)
+        {
+            if (state.Definition?.Secret != former?.Secret && state.Definition?.Secret != backup.Secret)
+            {
+                throw Refused($"Another command has changed the backup {backup.Name} meanwhile. Repeat this one.");
+            }
+
+            BackupState next = taken is null ? state : taken with { LastRun = Math.Max(taken.LastRun, state.LastRun) };
+            return next with { Definition = backup, Attempts = 0, Failure = null, HasHandles = false };
+        }
+    }
+}

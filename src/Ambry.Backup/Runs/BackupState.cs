@@ -1,0 +1,138 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Ambry.Backup.Format;
+using Ambry.Protocol;
+
+namespace Ambry.Backup.Runs;
+
+/// <summary>
+/// A backup's definition and all that the store knows of its runs, in one setting, so that one compare-and-swap guards
+/// both. Layout: docs/formats.md, "Backup state". Immutable.
+/// </summary>
+internal sealed record BackupState
+{
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RetryMax = TimeSpan.FromHours(1);
+
+    /// <summary>A slow target holds up a run's progress for minutes.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>Null if the backup was removed.</summary>
+    public BackupDefinition? Definition { get; init; }
+
+    /// <summary>The highest run number that was taken.</summary>
+    public long LastRun { get; init; }
+
+    /// <summary>The manifest that was committed last, partial or not.</summary>
+    public string? Base { get; init; }
+
+    /// <summary>Stands in for an unreadable base. No pruning, however late, deletes it or its packs.</summary>
+    public string? Fallback { get; init; }
+
+    /// <summary>The committed runs, by ascending number.</summary>
+    public IReadOnlyList<KeptRun> Kept { get; init; } = [];
+
+    /// <summary>This store's other manifests: partial ones, and those that a run was about to write.</summary>
+    public IReadOnlyList<string> Announced { get; init; } = [];
+
+    public IReadOnlyList<string> DamagedPacks { get; init; } = [];
+
+    /// <summary>The packs' turn to be read back.</summary>
+    public long Turn { get; init; }
+
+    public RunProgress? Running { get; init; }
+
+    /// <summary>Those since the last commit. One is counted at its start, so a crash is not repeated at once.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>When the last attempt began, failed or was committed.</summary>
+    public DateTimeOffset AttemptedAt { get; init; }
+
+    public RunFailure? Failure { get; init; }
+
+    /// <summary>Whether a gateway that serves the handle API has seen this backup.</summary>
+    public bool HasHandles { get; init; }
+
+    [JsonIgnore]
+    public KeptRun? NewestGood => Kept.LastOrDefault(run => run.Result == RunResult.Good);
+
+    public RunProgress? RunningAt(DateTimeOffset now) => now - Running?.At < SilenceMax ? Running : null;
+
+    /// <summary>A manifest that this store never began to write shows a clone or a rollback.</summary>
+    public string? FindForeign(IEnumerable<string> listed) =>
+        listed.Except(Announced.Concat(Kept.Select(run => run.Id))).FirstOrDefault();
+
+    /// <summary>Times in the future count by their distance, so that a wrong clock does not stop the runs.</summary>
+    public bool IsDue(DateTimeOffset now)
+    {
+        if (Definition?.Every is not { Ticks: > 0 } every)
+        {
+            return false;
+        }
+
+        TimeSpan pauseMax = every < RetryMax ? every : RetryMax;
+        TimeSpan since = (now - AttemptedAt).Duration();
+        bool isScheduled = Kept is not [.., var newest] || (now - newest.Moment).Duration() >= every
+            || (newest.Result is RunResult.Damaged or RunResult.Missing && since >= pauseMax);
+        return isScheduled && (Attempts == 0 || since >= Backoff.Doubled(FirstRetry, pauseMax, Attempts - 1));
+    }
+
+    public BackupState WithRuns(Func<KeptRun, KeptRun> change) => this with { Kept = [.. Kept.Select(change)] };
+}
+
+internal enum RunResult
+{
+    Good,
+    Inexact,
+    Incomplete,
+
+    /// <summary>A check has found its manifest or one of its packs damaged.</summary>
+    Damaged,
+
+    /// <summary>The target's last listing lacked its manifest.</summary>
+    Missing,
+}
+
+/// <param name="Bytes">The content of its versions.</param>
+internal sealed record KeptRun(string Id, DateTimeOffset Moment, long Versions, long Bytes)
+{
+    public bool IsInexact { get; init; }
+
+    public bool IsIncomplete { get; init; }
+
+    public bool IsDamaged { get; init; }
+
+    public bool IsMissing { get; init; }
+
+    [JsonIgnore]
+    public long Run => BackupNames.RunOf(Id);
+
+    [JsonIgnore]
+    public RunResult Result => IsMissing ? RunResult.Missing
+        : IsDamaged ? RunResult.Damaged
+        : IsIncomplete ? RunResult.Incomplete
+        : IsInexact ? RunResult.Inexact
+        : RunResult.Good;
+
+    [JsonIgnore]
+    public string ResultName => JsonNamingPolicy.CamelCase.ConvertName(Result.ToString());
+
+    public static KeptRun Of(BackupSummary backup) => new(backup.Id, backup.Moment, backup.Versions, backup.StoredBytes)
+    {
+        IsInexact = backup.Marks.IsInexact,
+        IsIncomplete = backup.Marks.IsIncomplete,
+    };
+}
+
+/// <param name="At">When the run had come so far.</param>
+internal sealed record RunProgress(
+    long Run, DateTimeOffset StartedAt, DateTimeOffset At, long Versions, long TotalVersions, long CopiedBytes);
+
+/// <param name="NeedsOperator">Whether no further attempt will mend it.</param>
+internal sealed record RunFailure(DateTimeOffset At, string Message, bool NeedsOperator);
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(BackupState))]
+[JsonSerializable(typeof(BackupSecrets))]
+internal sealed partial class RunJson : JsonSerializerContext;
