@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Ambry.Identity.Secrets;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
@@ -18,6 +19,10 @@ internal sealed record ImportDefinition(string Name, string From)
 
     /// <summary>The bucket that a whole folder is.</summary>
     public string? Into { get; init; }
+
+    /// <summary>Null unless <see cref="From"/> is the target of a backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RestoreScope? Restore { get; init; }
 
     public string? Authority { get; init; }
 
@@ -90,10 +95,12 @@ internal sealed class ImportCatalog(ISystemSettings settings, OutboundSecrets se
     public async Task<IEnumerable<ImportDefinition>> ListAsync(CancellationToken token) =>
         (await settings.ListAsync(Prefix, token)).Select(Parse);
 
-    public async Task<S3Keys?> FindKeysAsync(string name, CancellationToken token) =>
-        await secrets.FindAsync(Prefix + name, token) is { } json ? JsonSerializer.Deserialize<S3Keys>(json) : null;
+    public async Task<T?> FindKeysAsync<T>(string name, CancellationToken token)
+        where T : class =>
+        await secrets.FindAsync(Prefix + name, token) is { } json ? JsonSerializer.Deserialize<T>(json) : null;
 
-    public Task PutKeysAsync(string name, S3Keys? keys, CancellationToken token) => keys is null
+    public Task PutKeysAsync<T>(string name, T? keys, CancellationToken token)
+        where T : class => keys is null
         ? secrets.DeleteAsync(Prefix + name, token)
         : secrets.PutAsync(Prefix + name, JsonSerializer.Serialize(keys), token);
 

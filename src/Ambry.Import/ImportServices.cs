@@ -8,6 +8,7 @@ using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
 using Ambry.Protocol;
+using Ambry.S3.Client;
 
 namespace Ambry.Import;
 
@@ -39,6 +40,9 @@ internal sealed record ImportServices(
 
     /// <summary>Set once, before any job runs: the gateway is built over the fall-back, which needs the rest.</summary>
     public S3Gateway Gateway { get; set; } = null!;
+
+    /// <summary>Set once, before any job runs or any request arrives.</summary>
+    public IBackupRestores Restores { get; set; } = null!;
 
     /// <summary>How long other gateways may go on with a bucket's former settings.</summary>
     public TimeSpan CacheAge { get; init; }
@@ -85,5 +89,7 @@ internal sealed record ImportServices(
     }
 
     public async Task<IImportSource> OpenAsync(ImportDefinition import, bool isPatient, CancellationToken token) =>
-        Sources.Open(import, await Catalog.FindKeysAsync(import.Name, token), isPatient);
+        import.Restore is null
+            ? Sources.Open(import, await Catalog.FindKeysAsync<S3Keys>(import.Name, token), isPatient)
+            : await Restores.OpenAsync(import, token);
 }

@@ -96,6 +96,7 @@ internal sealed partial class ImportStart(ImportServices services)
 
         ImportDefinition? Check(ImportDefinition? old) =>
             old?.IsEnding == true ? throw SourceException.Refused($"the import {old.Name} is ending; finish it first")
+            : old?.Restore is not null ? throw SourceException.Refused($"a restore has the name {old.Name}")
             : old is not null && (old.Into != asked.Into || (old.From != asked.From && !hasOwnName))
                 ? throw SourceException.Refused($"the import {old.Name} has another source or target; give a name")
             : old;

@@ -16,14 +16,17 @@ internal static class KeyGroups
     public const int VersionsMax = 100_000;
 
     public static IAsyncEnumerable<KeyGroup<SourceVersion>> ByKeyAsync(this IAsyncEnumerable<SourceVersion> listing) =>
-        GroupAsync(listing, entry => (entry.Key, entry.IsPrefix ? null : entry), VersionsMax + 1);
+        GroupAsync(listing, entry => (entry.Key, entry.IsPrefix ? null : entry), LimitOf);
+
+    /// <summary>A backup has only what a store like this one has held.</summary>
+    public static int LimitOf(SourceVersion version) => version.Saved is null ? VersionsMax : int.MaxValue;
 
     /// <summary>Lists the versions here, from the query's markers to the end.</summary>
     /// <exception cref="IOException">The store is unavailable.</exception>
     public static IAsyncEnumerable<KeyGroup<ObjectVersion>> ListByKeyAsync(
         this IObjectStore store, BucketRecord bucket, VersionListQuery query, CancellationToken token) =>
         GroupAsync(
-            ListAsync(store, bucket, query, token), item => (new ObjectKey(item.Key), item.Version), int.MaxValue);
+            ListAsync(store, bucket, query, token), item => (new ObjectKey(item.Key), item.Version), _ => int.MaxValue);
 
     /// <summary>All versions of one key here, without their parts.</summary>
     public static async Task<List<ObjectVersion>> ListKeyAsync(
@@ -62,7 +65,7 @@ internal static class KeyGroups
         VersionWalk.RunAsync(first, async query => (await store.ListVersionsAsync(bucket.Ref, query, token)).Require());
 
     private static async IAsyncEnumerable<KeyGroup<T>> GroupAsync<TEntry, T>(
-        IAsyncEnumerable<TEntry> listing, Func<TEntry, (ObjectKey Key, T? Version)> split, int versionsMax)
+        IAsyncEnumerable<TEntry> listing, Func<TEntry, (ObjectKey Key, T? Version)> split, Func<T, int> limitOf)
         where T : class
     {
         KeyGroup<T>? group = null;
@@ -76,7 +79,7 @@ internal static class KeyGroups
             }
 
             group ??= new KeyGroup<T>(key, []);
-            if (version is not null && group.Versions.Count < versionsMax)
+            if (version is not null && group.Versions.Count <= limitOf(version))
             {
                 group.Versions.Add(version);
             }

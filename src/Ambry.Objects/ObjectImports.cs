@@ -73,6 +73,47 @@ public sealed class ObjectImports
             bucket, key, fallback, version, imported.Replaces, CancellationToken.None));
     }
 
+    /// <summary>
+    /// Stores a version of a backup with all its fields. Exceptions of the stream propagate, and nothing is stored.
+    /// </summary>
+    /// <param name="saved">Has an imported number, and neither a reference id nor a blob.</param>
+    /// <param name="content">The bytes as they were stored, so encrypted ones stay encrypted.</param>
+    public async ValueTask<ObjectError> InsertStoredAsync(
+        BucketRecord bucket, ObjectKey key, Guid fallback, ObjectVersion saved, Stream content, CancellationToken token)
+    {
+        var version = saved with { ReferenceId = _ids.NextId() };
+        if (version.IsDeleteMarker)
+        {
+            return ErrorOf(await _imports.InsertAsync(bucket, key, fallback, version, replaces: null, token));
+        }
+
+        if (await _metadata.CheckQuotaAsync(bucket, key, version.SizeBytes, part: null, token)
+            is not MetadataError.None and var refusal)
+        {
+            return ObjectErrorMap.From(refusal);
+        }
+
+        long length = version.StoredBytes();
+        var begun = await _pending.BeginAsync(bucket, key, version.Owner, version.ReferenceId, token);
+        begun = begun with { CommitDeadline = begun.CommitDeadline.AddSeconds(length / BytesPerSecondMin) };
+        var tier = ObjectPlacement.Of(bucket, version.Headers);
+        var put = await new SlicedPut(_router, _pending, begun.Describe(version), SlicedPut.SliceBytesUsual, tier)
+            .PutAsync(content, length, token);
+        if (put.Error != RouterError.None)
+        {
+            return ObjectErrorMap.From(put.Error);
+        }
+
+        if (put.SizeBytes != length)
+        {
+            await _pending.DiscardAsync(put.Id, DeleteScope.Unused);
+            return ObjectError.Corrupt;
+        }
+
+        return await CommitAsync(begun, put.Id, () => _imports.InsertAsync(
+            bucket, key, fallback, version with { Blob = new BlobReference(put.Id) }, null, CancellationToken.None));
+    }
+
     /// <summary>Gives a version the request's content and envelope. Its size stays, so no quota applies.</summary>
     public async ValueTask<ObjectError> ReplaceContentAsync(
         BucketRecord bucket, ObjectKey key, ObjectVersion wrong, PutObjectRequest request, CancellationToken token)

@@ -21,8 +21,7 @@ public sealed class SiteContent
     internal SiteContent(SiteOperations sites, IBlobRouter router, LockClock locks, PendingBlobs pending) =>
         (_sites, _router, _locks, _pending) = (sites, router, locks, pending);
 
-    /// <summary>Below the largest part of an upload, which every store takes in one put.</summary>
-    internal long SliceBytes { get; set; } = 4L << 30;
+    internal long SliceBytes { get; set; } = SlicedPut.SliceBytesUsual;
 
     /// <summary>The time by which locks end at this site.</summary>
     internal DateTimeOffset Now => _locks.Check(bypassesGovernance: false).Now;

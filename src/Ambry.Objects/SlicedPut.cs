@@ -10,6 +10,9 @@ namespace Ambry.Objects;
 internal sealed class SlicedPut(
     IBlobRouter router, PendingBlobs pending, ObjectBlobMetadata described, long sliceBytes, BlobPlacement tier)
 {
+    /// <summary>Below the largest part of an upload, which every store takes in one put.</summary>
+    public const long SliceBytesUsual = 4L << 30;
+
     private readonly List<BlobPart> _slices = [];
 
     public async ValueTask<PutBlobResult> PutAsync(Stream content, long length, CancellationToken token)

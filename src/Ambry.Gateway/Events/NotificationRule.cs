@@ -1,3 +1,4 @@
+using Ambry.Gateway.Documents;
 using Ambry.Metadata.Feed;
 using Ambry.S3.Errors;
 using Ambry.S3.Xml;
@@ -52,6 +53,13 @@ public sealed record NotificationRule(
                End = binding["End"] is { } end ? FeedCursor.TryParse(end.Text) : null,
            },
     ];
+
+    /// <summary>Returns the present rules of another store's document, bound to this feed; null for none.</summary>
+    public static ReadOnlyMemory<byte>? Rebind(ReadOnlyMemory<byte> stored, FeedCursor start) =>
+        AllOf(stored).Where(rule => rule.End is null).Select(rule => (rule with { Start = start }).ToStored()).ToList()
+            is [_, ..] rules
+            ? BucketDocument.ToBytes(new XmlTree(Root, "", rules))
+            : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Returns the name of the record's event if this rule asks for it, and else null.</summary>
     public string? Match(FeedRecord record) =>

@@ -14,7 +14,9 @@ internal static class CopyRules
 
     /// <summary>Returns the key and why none of its versions can be copied; null if they can.</summary>
     public static string? FindRefusal(ObjectKey key, IReadOnlyList<SourceVersion> listed) =>
-        listed.Count > KeyGroups.VersionsMax ? $"{key}: it has more than {KeyGroups.VersionsMax} versions" : null;
+        listed is [var newest, ..] && listed.Count > KeyGroups.LimitOf(newest)
+            ? $"{key}: it has more than {KeyGroups.VersionsMax} versions"
+            : null;
 
     /// <summary>Only MinIO's drives show a version's attributes and files without a request. Blocks for them.</summary>
     public static string? FindRefusal(SourceBucket bucket, SourceVersion version, bool canLock)

@@ -161,7 +161,8 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
         {
             bool hasArrived = state.HasArrived(version);
             bool isWanted = at == 0 || work.Only is null || work.Only == KeyState.IdOf(version);
-            if (!isWanted || state.IsOverwritten(version) || (hasArrived && !work.Refreshes))
+            if (!isWanted || state.IsOverwritten(version)
+                || (hasArrived && !(work.Refreshes && version.Saved is null)))
             {
                 continue;
             }
@@ -208,6 +209,13 @@ internal sealed class KeyCopier(ImportServices services, BucketPair pair)
         if (number == 0 || same is { IsNull: false })
         {
             throw SourceException.Refused("the versions that were imported earlier contradict the source's history");
+        }
+
+        if (version.Saved is not null)
+        {
+            // A backup never changes, so no later run needs a receipt.
+            await Versions.CopySavedAsync(version, token);
+            return;
         }
 
         Receipt receipt = await Versions.CopyAsync(version, number, same, token);

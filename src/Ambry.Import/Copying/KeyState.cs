@@ -72,7 +72,10 @@ internal sealed class KeyState
     public ulong[] AssignNumbers()
     {
         ulong[] numbers =
-            [.. Source.Select(one => HasArrived(one) && Find(one)!.IsImported ? Find(one)!.Number : 0)];
+        [
+            .. Source.Select(
+                one => one.Saved?.Number ?? (HasArrived(one) && Find(one)!.IsImported ? Find(one)!.Number : 0)),
+        ];
         var taken = Local.Select(version => version.Number).ToHashSet();
 
         // From the newest: the highest number that leaves room for the newer versions.

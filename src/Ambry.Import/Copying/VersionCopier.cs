@@ -89,9 +89,24 @@ internal sealed class VersionCopier(ImportServices services, BucketPair pair)
         Task<Receipt> CopyNowAsync() => CopyOnceAsync(version, imported, earlier, token);
     }
 
+    /// <summary>Copies a version of a backup, whose content stays as it was stored.</summary>
+    public async Task CopySavedAsync(SourceVersion version, CancellationToken token)
+    {
+        ObjectVersion saved = version.Saved!;
+        await using Stream content = saved.IsDeleteMarker
+            ? Stream.Null
+            : await pair.Source.OpenRangeAsync(pair.There, version, 0, SiteContent.StoredBytesOf(saved), token);
+        Require(await services.Objects.InsertStoredAsync(pair.Here, version.Key, pair.Fallback, saved, content, token));
+    }
+
     /// <summary>A version as it would be stored, without a blob. Its envelope opens, and encrypts nothing.</summary>
     public async Task<ObjectVersion> DescribeAsync(SourceVersion version, CancellationToken token)
     {
+        if (version.Saved is not null)
+        {
+            return version.ToListed(pair.Here.Owner);
+        }
+
         await using SourceObject opened = await pair.Source.OpenAsync(pair.There, version, withContent: false, token);
         var content = new ObjectContent(Stream.Null, 0, () => new ContentDigest(version.ETag, opened.Checksums));
         var imported = new ImportedVersion(

@@ -3,6 +3,7 @@ using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
 using Ambry.Objects;
+using Ambry.Objects.Encryption;
 
 namespace Ambry.Import.Fallback;
 
@@ -113,7 +114,7 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
             return new SourceReader(Stream.Null, length);
         }
 
-        if (length < remote.SizeBytes)
+        if (length < remote.SizeBytes || pair.Import.Restore is not null)
         {
             Stream range = await pair.Source.OpenRangeAsync(pair.There, version, offset, length, token);
             return new SourceReader(range, length) { Lease = pair.Source.Own?.Readers.Enter($"{version.Key}") };
@@ -172,8 +173,8 @@ internal sealed class FallbackKeys(ImportServices services, Pulls pulls)
         bool mayStream,
         CancellationToken token)
     {
-        // A response needs the ETag, which a file gets only when it is read.
-        mayStream &= !wanted.IsMarker && wanted.ETag.Length > 0;
+        // A response needs the ETag, which a file gets only when it is read. A backup has no plaintext.
+        mayStream &= !wanted.IsMarker && wanted.ETag.Length > 0 && wanted.Saved?.IsEncrypted() != true;
         if (mayStream && copier.Pair.Source.Own?.Room.HasSpare(wanted.SizeBytes + listed[0].SizeBytes) == false)
         {
             await RequireReadableAsync(copier.Pair, wanted, token);

@@ -39,6 +39,12 @@ internal sealed record SourceVersion(
     /// <summary>Its place on MinIO's drives, so that a key's description is read once for all its versions.</summary>
     public StoredVersion? Stored { get; init; }
 
+    /// <summary>
+    /// The version of a backup as it is stored here, with its number and without a blob. Its source then reads stored
+    /// bytes, and checks a read of all of them.
+    /// </summary>
+    public ObjectVersion? Saved { get; init; }
+
     /// <summary>Whether it stands for all versions of a key whose description cannot be read.</summary>
     public bool IsUnknown => Obstacle is not null && Stored is null;
 
@@ -53,8 +59,9 @@ internal sealed record SourceVersion(
         && (ETag.Length == 0 || local.ETag == ETag);
 
     /// <summary>The form for a listing. It has no reference id, as it is not stored.</summary>
-    public ObjectVersion ToListed(string owner) =>
-        new ImportedVersion(VersionOrder.ImportedFrom, Id, LastModified, Put: null).Describe(owner) with
+    public ObjectVersion ToListed(string owner) => Saved is not null
+        ? Saved with { Blob = NoBlob }
+        : new ImportedVersion(VersionOrder.ImportedFrom, Id, LastModified, Put: null).Describe(owner) with
         {
             Kind = IsMarker ? VersionKind.DeleteMarker : VersionKind.Object,
             Blob = NoBlob,
