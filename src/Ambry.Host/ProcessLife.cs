@@ -68,7 +68,7 @@ internal static class ProcessLife
     }
 
     /// <summary>The first signal starts the drain. A repeated one ends the process unless it is set to wait.</summary>
-    private static PosixSignalRegistration OnSignal(
+    public static PosixSignalRegistration OnSignal(
         PosixSignal signal, CancellationTokenSource stop, bool ignoresRepeats) =>
         PosixSignalRegistration.Create(signal, context =>
         {

@@ -13,6 +13,7 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
     public const string Kind = "import";
     public const string FinishKind = "import finish";
     public const string FreeKind = "import free";
+    public const string RestoreKind = "backup restore";
 
     private IAccountImport Accounts => node.AccountImport!;
 
@@ -50,8 +51,10 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
     public JobPlan PlanFinish(ImportDefinition import, bool isForced) => new(FinishKind, async (job, token) =>
     {
         var report = new Report(job, isForced ? Waivers.All : import.Waived, services.Metrics);
-        JobResult result = await RecordAsync(
-            import, report, new ImportEnd(services).FinishAsync(import, isForced, Accounts, report, token), token);
+        Task<string> end = import.Restore is null
+            ? new ImportEnd(services).FinishAsync(import, isForced, Accounts, report, token)
+            : services.Restores.FinishAsync(import, isForced, report, token);
+        JobResult result = await RecordAsync(import, report, end, token);
 
         // An earlier backup would fall back to files that the operator may now remove.
         if (result.IsClean && import.Name == OwnDrives.Name)
@@ -68,10 +71,24 @@ internal sealed class ImportJobs(ImportServices services, INodeComponents node)
     public async Task<JobResult> RunAsync(AdminJob job, CancellationToken token)
     {
         ImportProgress progress = job.StateAs<ImportProgress>();
-        return await services.Catalog.FindAsync(progress.Name, token) is { IsEnding: false } import
+        if (await services.Catalog.FindAsync(progress.Name, token) is not { IsEnding: false } import)
+        {
+            return new JobResult(IsClean: false, "the import was ended before this job; start it again to compare");
+        }
+
+        var report = new Report(job, [], services.Metrics);
+        return import.Restore is null
             ? await RunAsync(job, import, await services.OpenAsync(import, isPatient: true, token), progress, token)
-            : new JobResult(IsClean: false, "the import was ended before this job; start it again to compare");
+            : await RecordAsync(import, report, services.Restores.RunAsync(import, report, progress, token), token);
     }
+
+    /// <param name="plan">Returns the last line of the report.</param>
+    public static JobPlan PlanRestoreDryRun(Func<IImportJob, CancellationToken, Task<string>> plan) =>
+        new($"{RestoreKind} plan", async (job, token) =>
+        {
+            var report = new Report(job, [], metrics: null);
+            return ResultOf(report, await plan(report, token));
+        });
 
     /// <param name="stamp">MinIO's last write before the operator gave the command.</param>
     public JobPlan PlanFree(long stamp) =>

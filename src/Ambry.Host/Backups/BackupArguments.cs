@@ -1,8 +1,8 @@
 #pragma warning disable RS0030 // The operator's own files.
 using System.CommandLine;
-using System.Globalization;
 using Ambry.Backup;
 using Ambry.Backup.Format;
+using Ambry.Backup.Restore;
 using Ambry.Backup.Targets;
 using Ambry.Configuration;
 using Ambry.Disks;
@@ -51,7 +51,7 @@ internal static class BackupArguments
                 result.AddError($"{AccessKey.Name} and {SecretKey.Name} go together.");
             }
 
-            if (result.GetResult(At)?.Tokens is [{ Value: var text }] && ParseTime(text) is null)
+            if (result.GetResult(At)?.Tokens is [{ Value: var text }] && BackupChoice.ParseTime(text) is null)
             {
                 result.AddError($"{At.Name} takes a time such as 2027-01-31T12:00Z.");
             }
@@ -77,6 +77,9 @@ internal static class BackupArguments
         return address.IsFolder ? address with { Location = Path.GetFullPath(address.Location) } : address;
     }
 
+    public static DateTimeOffset? ReadTime(ParseResult parsed) =>
+        parsed.GetValue(At) is { } text ? BackupChoice.ParseTime(text) : null;
+
     /// <summary>Uses the proxy that the environment names.</summary>
     public static async Task<IBackupTarget> OpenAsync(TargetAddress address, CancellationToken token)
     {
@@ -90,15 +93,11 @@ internal static class BackupArguments
     public static async Task<BackupManifest> ChooseAsync(
         ParseResult parsed, BackupRepository repository, CancellationToken token)
     {
-        DateTimeOffset? at = parsed.GetValue(At) is { } text ? ParseTime(text) : null;
-
-        // Times are printed without their fractions.
-        bool IsDue(BackupSummary one) => !one.IsPartial && !(one.Moment >= at?.AddSeconds(1));
-        IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
-        BackupSummary? chosen = listed.Select(one => one.Summary).OfType<BackupSummary>().LastOrDefault(IsDue);
-        foreach (ListedBackup lost in listed.Where(one => one.Fault is not null && one.Run >= (chosen?.Run ?? 0)))
+        DateTimeOffset? at = ReadTime(parsed);
+        (BackupSummary? chosen, var passedOver) = await BackupChoice.FindAsync(repository, at, token);
+        foreach (BackupException lost in passedOver)
         {
-            await ProcessLife.PrintErrorAsync($"a newer backup is passed over. {lost.Fault!.Message}");
+            await ProcessLife.PrintErrorAsync($"a newer backup is passed over. {lost.Message}");
         }
 
         if (chosen is null)
@@ -118,13 +117,6 @@ internal static class BackupArguments
     }
 
     private static string Show(DateTimeOffset time) => $"{time.UtcDateTime:s}Z";
-
-    private static DateTimeOffset? ParseTime(string text) =>
-        text is [_, _, _, _, '-', ..]
-        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        && time.Year < 9999
-            ? time
-            : null;
 
     private static string ReadSecret(string given)
     {

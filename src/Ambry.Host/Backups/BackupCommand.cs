@@ -7,6 +7,6 @@ internal static class BackupCommand
 {
     public static Command Create() => new("backup", "Read a backup without a server. It needs the target and the key.")
     {
-        ExportCommand.Create(),
+        DrillCommand.Create(), ExportCommand.Create(),
     };
 }

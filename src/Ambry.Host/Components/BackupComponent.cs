@@ -1,6 +1,8 @@
+using Ambry.Backup.Restore;
 using Ambry.Backup.Runs;
 using Ambry.Backup.Settings;
 using Ambry.Backup.Targets;
+using Ambry.Gateway.Events;
 using Ambry.Import;
 using Ambry.Node;
 using Ambry.Node.Workers;
@@ -16,14 +18,19 @@ internal static class BackupComponent
         new(node.Options.Backup.Folders, node.Machine.Files, node.Options.Outbound, node.Time);
 
     /// <param name="imports">With its gateway.</param>
-    public static FullBackupWorker Open(ComponentLifetime parts, S3ComponentSetup setup, ImportServices imports)
+    public static FullBackupWorker Open(
+        ComponentLifetime parts, S3ComponentSetup setup, ImportServices imports, ITargetDirectory targets)
     {
         NodeContext node = setup.Node;
+        TargetOpener opener = OpenerOf(node);
+        var restores = new BackupRestores(
+            imports, targets, setup.Seal!, (address, token) => opener.OpenAsync(address, TargetUse.Read, 0, token));
+        imports.Restores = restores;
         var services = new BackupServices(
             imports.Metadata,
             setup.Router,
             setup.Seal!,
-            OpenerOf(node).OpenAsync,
+            opener.OpenAsync,
             setup.Home!,
             node.Ids,
             node.Time,
@@ -32,6 +39,7 @@ internal static class BackupComponent
             IsShared = node.Options.SharesMetadata,
             ServesHandles = node.Options.Handle is not null,
             Root = () => setup.Root?.Invoke() is { } root ? new RootKeys(root.AccessKey, root.SecretKey) : null,
+            ListRestoredAsync = restores.ListPinnedAsync,
             WatchClients = imports.Gateway.Load.Watch,
         };
         FullBackupWorker worker = parts.Own(new FullBackupWorker(new BackupRunner(services)));

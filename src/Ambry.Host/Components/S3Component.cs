@@ -116,7 +116,7 @@ internal static class S3Component
         parts.Drive("key use", uses.RunOnceAsync, KeyUseWriter.Interval, time, workerLog);
         LdapComponent.Drive(parts, setup.Query.Iam, workerLog);
         parts.Drive("bucket logs", gateway.BucketLogs.RunOnceAsync, QueueInterval.OrUntilWork(), time, workerLog);
-        var backups = BackupComponent.Open(parts, setup, imports);
+        var backups = BackupComponent.Open(parts, setup, imports, targets);
         return new OpenS3(gateway, query, consistency, lifecycle, inventories, imports, targets, sites, backups);
     }
 

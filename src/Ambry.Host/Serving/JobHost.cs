@@ -31,7 +31,7 @@ internal sealed class JobHost(ServerNode node, TimeProvider time) : IJobHost
             (ConsistencyJobs.VerifyKind, { } s3) => s3.Consistency.VerifyAsync,
             (ConsistencyJobs.ScanKind, { } s3) => s3.Consistency.ScanGarbageAsync,
             (LifecycleDryRun.Kind, { } s3) => new LifecycleDryRun(s3.Lifecycle).RunAsync,
-            (ImportJobs.Kind, { } s3) => new ImportJobs(s3.Imports, node).RunAsync,
+            (ImportJobs.Kind or ImportJobs.RestoreKind, { } s3) => new ImportJobs(s3.Imports, node).RunAsync,
             (ImportJobs.FreeKind, { } s3) => new ImportJobs(s3.Imports, node).FreeAsync,
             (RestoreJob.Kind, { } s3) => new RestoreJob(node.MetadataStore.Store!, s3.Gateway, time).RunAsync,
             _ => null,

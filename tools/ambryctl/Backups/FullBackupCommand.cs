@@ -43,6 +43,7 @@ internal static class FullBackupCommand
             Name,
             Compact),
         CreateList(io),
+        RestoreBackupCommand.Create(io),
         JobVerbs.Verb(
             io,
             "verify",

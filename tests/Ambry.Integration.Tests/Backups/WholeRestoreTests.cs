@@ -1,0 +1,82 @@
+using Ambry.Backup.Format;
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Backups;
+
+/// <summary>Faults in whole restores. `compat-tests/run --suite backup` compares restored stores.</summary>
+public sealed class WholeRestoreTests : IAsyncLifetime
+{
+    private readonly RestoreKit _kit = new();
+
+    public Task InitializeAsync() => _kit.InitializeAsync();
+
+    public Task DisposeAsync() => _kit.DisposeAsync();
+
+    [Fact]
+    public async Task A_backup_without_a_version_of_the_default_key_fails_the_drill_and_the_restore()
+    {
+        await _kit.Old.CreateAsync("sealed");
+        await _kit.Old.PutAsync("sealed", "a", "secret", put => put.ServerSideEncryptionMethod = "AES256");
+        await _kit.BackUpAsync();
+        (await DrillAsync(0)).ShouldContain("Read 1 of 1 versions");
+        await _kit.ForgeAsync(
+            state => state with { Settings = state.Settings.Where(one => one.Key != "kms/aws/s3").ToDictionary() });
+        RestoreStore store = await _kit.StartAsync();
+
+        (await DrillAsync(1)).ShouldContain("problem: sealed/a");
+        (await store.RestoreAsync(1, [.. _kit.From, "--all"])).ShouldContain("sealed/a: neither the backup nor this");
+        await store.RestoreAsync(1, [.. _kit.From, "--all"]);
+        await store.RunAsync(1, "import", "finish", "restore");
+        (await store.RunAsync(0, "import", "finish", "restore", "--force")).ShouldContain("given up");
+    }
+
+    [Fact]
+    public async Task Damage_costs_only_its_own_keys_and_uncovers_no_older_version()
+    {
+        await _kit.Old.CreateAsync("docs", isVersioned: true);
+        await _kit.Old.PutAsync("docs", "a", "unredacted");
+        await _kit.Old.PutAsync("docs", "b", "intact");
+        await _kit.Old.CreateAsync("other");
+        await _kit.Old.PutAsync("other", "a", "intact");
+        await _kit.BackUpAsync();
+        await _kit.Old.PutAsync("docs", "a", new string('r', 300_000));
+        await _kit.BackUpAsync();
+        await _kit.DamageAsync("docs", "a");
+        RestoreStore store = await _kit.StartAsync();
+
+        string report = await store.RestoreAsync(1, [.. _kit.From, "--all"]);
+
+        report.ShouldContain("problem: docs/a (version");
+        report.ShouldContain("versions not restored 2, versions restored 2");
+        (await store.ReadAsync("docs", "a")).ShouldBe("NoSuchKey");
+        (await store.ReadAsync("docs", "b")).ShouldBe("intact");
+        await DrillAsync(1);
+        await _kit.DamageAsync("docs", "a", inPage: true);
+        (await store.RestoreAsync(1, [.. _kit.From, "--all"])).ShouldContain("3 versions of these keys are lost");
+    }
+
+    [Fact]
+    public async Task A_second_run_revives_no_revoked_key_and_a_wrong_key_or_a_damaged_manifest_starts_nothing()
+    {
+        await _kit.Old.RunAsync(0, "user", "add", "--id", "ann", "--name", "ann", "--access-key", "ann-key",
+            "--secret-key", "the-secret-of-ann");
+        await _kit.BackUpAsync();
+        await _kit.BackUpAsync();
+        string newest = Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!;
+        await File.WriteAllTextAsync(newest.Replace("0000000002-", "0000000003-", StringComparison.Ordinal), "torn");
+        RestoreStore store = await _kit.StartAsync();
+
+        (await store.RestoreAsync(1, _kit.Folder, "--all", "--key", BackupKey.Generate().Identity))
+            .ShouldContain("another key");
+        (await store.RestoreAsync(1, [.. _kit.From, "--all"])).ShouldContain("takes the backup before it");
+        await store.RestoreAsync(0, [.. _kit.From, "--all", "--at", "2999-01-01"]);
+        await store.RunAsync(0, "credential", "delete", "ann-key");
+        await store.RestoreAsync(0, [.. _kit.From, "--all"]);
+
+        (await store.RunAsync(0, "credential", "list")).ShouldNotContain("ann-key");
+        await store.RunAsync(0, "import", "finish", "restore");
+    }
+
+    private Task<string> DrillAsync(int exit) =>
+        Programs.AmbryAsync(["backup", "drill", .. _kit.From]).ShouldExitAsync(exit);
+}
