@@ -19,6 +19,7 @@ disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 drives      1.5   55    shared  the start on MinIO's drives, imports
 undo        0.4   7     shared  undo, imports, bucket replication, sites
+backup      0.5   5     shared  backups, restores, new settings
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API
@@ -159,10 +160,10 @@ run_samples() {
 lint_scripts() {
   shellcheck -x .ci/{run,install,self-test,*.sh} compat-tests/manual compat-tests/feed/run.sh compat-tests/console/lint \
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
-    compat-tests/suites/{earlier,everyday,published,ldap,domain,people,miniosdks,release4,undo}.sh compat-tests/lib/releases.sh \
+    compat-tests/suites/{earlier,everyday,published,ldap,domain,people,miniosdks,release4,undo,backup}.sh compat-tests/lib/releases.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
     ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
-      compat-tests/{behaviour,differential,disks,import,feed,mixed,pages,sites,releases,undo} compat-tests/packages/{compose,maintenance}.py \
+      compat-tests/{behaviour,differential,disks,import,feed,mixed,pages,sites,releases,undo,backup} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap,leavers,domain,people,miniosdks}_suite.py \
       compat-tests/suites/directory_store.py compat-tests/lib
 }
@@ -219,6 +220,8 @@ run_replication() {
 }
 
 run_undo() { COMPAT_SUITE_SECONDS=2400 suites undo --suite undo; }
+
+run_backup() { COMPAT_SUITE_SECONDS=2400 suites backup --suite backup; }
 
 run_rejections() { COMPAT_SUITE_SECONDS=2400 suites rejections --suite rejections; }
 

@@ -101,6 +101,9 @@ class Command:
     def has_ended(self):
         return self._process.poll() is not None
 
+    def code(self):
+        return self._process.poll()
+
     def exits(self, *codes):
         assert self._process.wait(patience_seconds()) in codes, self
         return self
