@@ -1,0 +1,153 @@
+using System.Net;
+using Ambry.Backup;
+using Ambry.Backup.Targets;
+using Microsoft.Extensions.Time.Testing;
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.Backup.BackupModel;
+
+namespace Ambry.Tests.Backup;
+
+/// <summary>The answers that MinIO does not give. BackupToMinioTests has those that it gives.</summary>
+public sealed class S3BackupTargetTests : HttpMessageHandler
+{
+    private const string OneFile = "<L><IsTruncated>false</IsTruncated>"
+        + "<Version><Key>one/packs/a</Key><VersionId>v</VersionId><Size>4</Size></Version></L>";
+
+    private readonly FakeTimeProvider _time = new();
+    private Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> _serve = null!;
+    private int _requests;
+
+    [Theory]
+    [InlineData(507, "XMinioStorageFull", BackupFault.Full, 1)]
+    [InlineData(403, "QuotaExceeded", BackupFault.Full, 1)]
+    [InlineData(403, "AccessDenied", BackupFault.Refused, 1)]
+    [InlineData(404, "NoSuchBucket", BackupFault.NotFound, 1)]
+    [InlineData(503, "SlowDown", BackupFault.Unavailable, 5)]
+    [InlineData(400, "BadDigest", BackupFault.Unavailable, 5)]
+    public async Task A_refusal_has_a_type_and_only_a_passing_one_is_repeated(
+        int status, string code, BackupFault fault, int requests)
+    {
+        Serve(_ => Error(status, code));
+
+        (await FaultOfAsync(() => RunAsync(Open().WriteAsync("packs/a", new byte[4], null, default)))).ShouldBe(fault);
+
+        _requests.ShouldBe(requests);
+    }
+
+    [Fact]
+    public async Task A_target_that_hangs_is_given_up()
+    {
+        _serve = (_, token) => new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(token);
+
+        (await FaultOfAsync(() => RunAsync(Open().ListAsync("packs", default)))).ShouldBe(BackupFault.Unavailable);
+
+        _requests.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task An_upload_keeps_to_the_bandwidth_and_its_waits_are_no_stall()
+    {
+        _serve = async (request, token) =>
+        {
+            await request.Content!.CopyToAsync(Stream.Null, token);
+            return Answer(200, "");
+        };
+        DateTimeOffset start = _time.GetUtcNow();
+
+        await RunAsync(Open(bytesPerSecond: 1024).WriteAsync("packs/a", new byte[200 * 1024], null, default));
+
+        (_time.GetUtcNow() - start).TotalSeconds.ShouldBeGreaterThanOrEqualTo(200);
+        _requests.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("<html><body>Welcome</body></html>")]
+    [InlineData("Welcome")]
+    [InlineData("<L><IsTruncated>true</IsTruncated></L>")]
+    [InlineData("<L><IsTruncated>false</IsTruncated><Version><Key>two/packs/a</Key></Version></L>")]
+    public async Task Another_document_is_no_empty_listing(string body)
+    {
+        Serve(_ => Answer(200, body));
+
+        (await FaultOfAsync(() => Open().ListAsync("packs", default))).ShouldBe(BackupFault.Refused);
+    }
+
+    [Fact]
+    public async Task A_server_without_versions_and_conditions_works()
+    {
+        Serve(request => request.RequestUri!.Query.Contains("versions") || request.Headers.Contains("if-none-match")
+            ? Error(501, "NotImplemented")
+            : Answer(200, request.RequestUri.Query.Contains("marker=")
+                ? "<L><IsTruncated>false</IsTruncated><Contents><Key>one/packs/b</Key><Size>2</Size></Contents></L>"
+                : "<L><IsTruncated>true</IsTruncated><Contents><Key>one/packs/a</Key><Size>1</Size></Contents></L>"));
+
+        await Open().WriteAsync("packs/a", new byte[1], null, default);
+
+        (await Open().ListAsync("packs", default)).ShouldBe([new("packs/a", 1), new("packs/b", 2)]);
+    }
+
+    [Fact]
+    public async Task A_write_whose_answer_was_lost_succeeds_but_overwrites_nothing()
+    {
+        Serve(request => request.Method == HttpMethod.Put ? Error(412, "PreconditionFailed")
+            : Answer(200, request.RequestUri!.Query.Contains("versions") ? OneFile : "ours"));
+
+        await Open().WriteAsync("packs/a", "ours"u8.ToArray(), null, default);
+
+        (await FaultOfAsync(() => Open().WriteAsync("packs/a", new byte[4], null, default)))
+            .ShouldBe(BackupFault.Refused);
+    }
+
+    [Fact]
+    public async Task A_response_that_ends_early_is_no_damage()
+    {
+        Serve(request =>
+        {
+            HttpResponseMessage answer = Answer(206, request.RequestUri!.Query.Contains("versions") ? OneFile : "ou");
+            answer.Content.Headers.ContentRange = new(0, 3, 4);
+            return answer;
+        });
+
+        (await FaultOfAsync(() => RunAsync(Open().ReadAsync("packs/a", 0, new byte[9], default))))
+            .ShouldBe(BackupFault.Unavailable);
+    }
+
+    [Fact]
+    public async Task A_denied_deletion_is_no_lock()
+    {
+        Serve(request => request.RequestUri!.Query.Contains("versions") ? Answer(200, OneFile) : Error(403, "Denied"));
+
+        (await FaultOfAsync(() => Open().DeleteAsync("packs/a", default))).ShouldBe(BackupFault.Refused);
+    }
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        _requests++;
+        return _serve(request, cancellationToken);
+    }
+
+    private static HttpResponseMessage Answer(int status, string body) =>
+        new((HttpStatusCode)status) { Content = new StringContent(body) };
+
+    private static HttpResponseMessage Error(int status, string code) =>
+        Answer(status, $"<Error><Code>{code}</Code></Error>");
+
+    private void Serve(Func<HttpRequestMessage, HttpResponseMessage> answer) =>
+        _serve = (request, _) => Task.FromResult(answer(request));
+
+    private S3BackupTarget Open(long bytesPerSecond = 0) =>
+        new(new Uri("http://127.0.0.1/vault/one/"), new("access", "secret"), this, bytesPerSecond, _time);
+
+    private async Task RunAsync(Task work)
+    {
+        while (!work.IsCompleted)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.Yield();
+        }
+
+        await work;
+    }
+}
