@@ -35,7 +35,7 @@ inventory   -     1     shared  inventories
 website     -     1     shared  websites, purges
 site_group  -     3     alone   sites, the change feed: two clusters
 seeds       -     4     alone   the log, the store, the router, replication between nodes, objects, sites
-mutation    -     70    alone   the parsers of sites, formation, scanners, cursors, MinIO's admin bodies, listings
+mutation    -     80    alone   the parsers of sites, formation, scanners, cursors, MinIO's admin bodies, listings, backups
 allocations -     1     alone   hot paths
 big_import  -     20    alone   the memory of imports, the index and the metadata store
 nuget       -     3     alone   the embedded, client and Aspire packages, project references

@@ -12,7 +12,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-from commands import PAGES, ROOT, blocks, find, spans
+from commands import PAGES, ROOT, blocks, find, sample, spans
 from others import CANNOT, ELSEWHERE
 
 FROM_TEXT, BY_VERB, BY_OTHER, NOT_RUN = "run from the text", "named and run with other arguments", "run by another test", "not run"
@@ -57,6 +57,8 @@ def judge(page, command):
 trial = re.search(r"## Try one on this machine\n.*?\n## ", PAGES["own-map"].read_text(), re.S)[0]
 for command in blocks("tutorial") + blocks("checklist") + [command for command in blocks("own-map") if command in trial]:
     known[command] = FROM_TEXT, "manual"
+recipe = sample("backup-targets", "sh")
+known |= {command: (FROM_TEXT, "BackupFolderTests") for command in blocks("backup-targets") if command in recipe}
 for story in sorted(Path(__file__).parent.glob("story_*.py")):
     read_story(story)
 for page, part, test, evidence in ELSEWHERE:

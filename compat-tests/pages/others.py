@@ -1,6 +1,7 @@
 """The commands that no story runs. Each is named by its page and a part of its text."""
 
 PACKAGES, DIFFERENTIAL, CONTROL = "compat-tests/packages", "compat-tests/differential", "tests/Ambry.Tests/Control"
+BACKUPS = "tests/Ambry.Integration.Tests/Backups"
 RUNNING_COPY = "tests/Ambry.System.Tests/Losses/RunningCopyTests.cs"
 
 # The test that runs the command with arguments of its own, and a text by which account.py sees that it still does.
@@ -10,6 +11,8 @@ ELSEWHERE = [
     ("backup", "subvolume snapshot", RUNNING_COPY, "btrfs subvolume snapshot -r"),
     ("backup", "tar -C", RUNNING_COPY, "tar -C $1/mnt/snapshot"),
     ("backup", "subvolume delete", RUNNING_COPY, "btrfs subvolume delete"),
+    ("backup-targets", "export /mnt", f"{BACKUPS}/BackupFolderTests.cs", '"backup", "export"'),
+    ("backup-targets", "export https", f"{BACKUPS}/BackupToMinioTests.cs", '"backup", "export"'),
     ("bucket-replication", "resync start", f"{DIFFERENTIAL}/replicate.py", "resync start"),
     ("copies", "fork$", "tests/Ambry.System.Tests/Shapes/CopyTests.cs", 'RunAsync("fork"'),
     ("copies", "--data /copy --yes", "tests/Ambry.System.Tests/Shapes/CopyTests.cs", 'RunAsync("fork"'),

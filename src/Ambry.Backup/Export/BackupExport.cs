@@ -5,7 +5,6 @@ using Ambry.Disks;
 using Ambry.Gateway.Encryption;
 using Ambry.Metadata;
 using Ambry.Objects;
-using Ambry.Objects.Encryption;
 
 namespace Ambry.Backup.Export;
 

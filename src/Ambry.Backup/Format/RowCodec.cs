@@ -67,7 +67,7 @@ internal static class RowCodec
             JsonElement json = document.RootElement;
             var content = new StoredContent(
                 json.TryGetProperty("sha256"u8, out JsonElement hash) ? Text(hash) : null,
-                ReadList(json, "extents"u8, one => new PackExtent(Text(one[0]), one[1].GetInt32(), one[2].GetInt32())));
+                ReadList(json, "extents"u8, ReadExtent));
             var row = new BackupRow(bucket, ReadKey(json.GetProperty("key"u8)), ReadVersion(json), content);
             return IsConsistent(row) ? row : null;
         }
@@ -135,6 +135,11 @@ internal static class RowCodec
 
     private static KeyValuePair<string, string> ReadPair(JsonElement pair) => new(Text(pair[0]), Text(pair[1]));
 
+    private static PackExtent ReadExtent(JsonElement json) => new(
+        Text(json.GetProperty("pack"u8)),
+        json.GetProperty("offset"u8).GetInt32(),
+        json.GetProperty("length"u8).GetInt32());
+
     private static T[] ReadList<T>(JsonElement json, ReadOnlySpan<byte> name, Func<JsonElement, T> read) =>
         json.TryGetProperty(name, out JsonElement list) ? [.. list.EnumerateArray().Select(read)] : [];
 
@@ -157,9 +162,7 @@ internal static class RowCodec
         json.WriteStartArray(name);
         foreach (T item in items)
         {
-            json.WriteStartArray();
             write(json, item);
-            json.WriteEndArray();
         }
 
         json.WriteEndArray();
@@ -167,28 +170,36 @@ internal static class RowCodec
 
     private static void WritePair(Utf8JsonWriter json, KeyValuePair<string, string> pair)
     {
+        json.WriteStartArray();
         json.WriteStringValue(pair.Key);
         json.WriteStringValue(pair.Value);
+        json.WriteEndArray();
     }
 
     private static void WritePart(Utf8JsonWriter json, PartSummary part)
     {
+        json.WriteStartArray();
         json.WriteNumberValue(part.Number);
         json.WriteNumberValue(part.SizeBytes);
         json.WriteStringValue(part.Checksum);
         json.WriteStringValue(part.Salt);
+        json.WriteEndArray();
     }
 
     private static void WriteField(Utf8JsonWriter json, VersionField field)
     {
+        json.WriteStartArray();
         json.WriteNumberValue(field.Number);
         json.WriteBase64StringValue(field.Value.Span);
+        json.WriteEndArray();
     }
 
     private static void WriteExtent(Utf8JsonWriter json, PackExtent extent)
     {
-        json.WriteStringValue(extent.Pack);
-        json.WriteNumberValue(extent.Offset);
-        json.WriteNumberValue(extent.Length);
+        json.WriteStartObject();
+        json.WriteString("pack"u8, extent.Pack);
+        json.WriteNumber("offset"u8, extent.Offset);
+        json.WriteNumber("length"u8, extent.Length);
+        json.WriteEndObject();
     }
 }

@@ -40,6 +40,9 @@ public sealed class MutationTests(ITestOutputHelper output)
     public void Import_listings() => Survive(ListingSamples.Create(), cases: 1000);
 
     [Fact]
+    public async Task Backup_files() => Survive(await BackupSamples.CreateAsync(), cases: 600);
+
+    [Fact]
     public void A_planted_crash_is_found_and_its_case_repeats_alone()
     {
         MutationTarget target =
