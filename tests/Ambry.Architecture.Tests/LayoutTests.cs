@@ -140,7 +140,8 @@ public sealed class LayoutTests
     private static bool MayReference(ProjectRow row, string assembly) => assembly switch
     {
         "System.IO.Hashing" or "System.CommandLine" or "LiteDB" or "Polly.Core" or "MessagePack"
-            or "Konscious.Security.Cryptography.Argon2" or "DnsClient" or "System.DirectoryServices.Protocols" =>
+            or "Konscious.Security.Cryptography.Argon2" or "DnsClient" or "System.DirectoryServices.Protocols"
+            or "BouncyCastle.Cryptography" =>
             ProjectTable.Allows(row.Packages, assembly),
 
         // Everyone else is handed a peer client, and the simulator hands out one without a network. The host opens the

@@ -120,9 +120,8 @@ internal static class ProjectTable
         new(
             "Backup",
             [
-                "Network",
                 "Protocol", "Disks", "Router", "Metadata", "Objects", "S3.Client", "Access", "S3", "Gateway",
-                "Identity", "Import",
+                "Identity", "Import", "Network",
             ],
             ["BouncyCastle.Cryptography"])
         {

@@ -3,7 +3,10 @@ using Ambry.Router;
 
 namespace Ambry.Backup.Format;
 
-/// <summary>Reads extents in order. With a hash, it withholds the last block unless all bytes match it.</summary>
+/// <summary>
+/// Reads extents in order, and holds one window of up to 4 MiB. With a hash, it withholds the last block unless all
+/// bytes match it.
+/// </summary>
 internal sealed class ExtentReader(PackCache packs, IEnumerable<PackExtent> extents, string? sha256) : IBlobReader
 {
     private readonly Queue<PackExtent> _following = new(extents);
@@ -11,6 +14,7 @@ internal sealed class ExtentReader(PackCache packs, IEnumerable<PackExtent> exte
         sha256 is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     private PackExtent _rest;
+    private PackCache.Window? _window;
 
     public static IEnumerable<PackExtent> Slice(IReadOnlyList<PackExtent> extents, long offset, long length)
     {
@@ -31,18 +35,23 @@ internal sealed class ExtentReader(PackCache packs, IEnumerable<PackExtent> exte
     {
         if (_rest.Length == 0)
         {
+            _window = null;
             if (!_following.TryDequeue(out _rest))
             {
                 return default;
             }
+        }
 
-            if (_following.TryPeek(out PackExtent next))
+        if (_window?.Covers(_rest.Pack, _rest.Offset) != true)
+        {
+            _window = packs.Find(_rest);
+            if (_window.Covers(_rest.Pack, _rest.Offset + _rest.Length - 1) && _following.TryPeek(out PackExtent next))
             {
                 packs.Prefetch(next);
             }
         }
 
-        ReadOnlyMemory<byte> block = await packs.ReadAsync(_rest, token);
+        ReadOnlyMemory<byte> block = await _window.ReadAsync(_rest, token);
         _hash?.AppendData(block.Span);
         if (_hash is not null && block.Length == _rest.Length && _following.Count == 0
             && Convert.ToHexStringLower(_hash.GetHashAndReset()) != sha256)

@@ -17,6 +17,9 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
 
     private const int WindowsMax = 128;
 
+    /// <summary>Many readers keep the target busy by themselves, and would evict each other's windows unread.</summary>
+    private const int AheadMax = 4;
+
     private readonly Dictionary<string, PackEntry> _packs = packs.ToDictionary(pack => pack.Name);
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _gate = new();
@@ -28,26 +31,17 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
     public bool Holds(PackExtent extent) =>
         _packs.TryGetValue(extent.Pack, out PackEntry? pack) && (long)extent.Offset + extent.Length <= pack.PlainBytes;
 
-    /// <summary>Returns the start of the extent, up to the end of a chunk. The bytes never change.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(PackExtent extent, CancellationToken token)
-    {
-        string path = BackupNames.OfPack(extent.Pack);
-        PackEntry pack = Holds(extent) ? _packs[extent.Pack] : throw BackupException.Damaged(path, "it is not listed");
-        (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
-        Window window = Find(pack, chunk, AgeFile.ChunksOf(within + extent.Length));
-        ReadOnlyMemory<byte> plain = (await window.Chunks.UnlessCancelledAsync(token))[chunk - window.First];
-        return plain.IsEmpty
-            ? throw BackupException.Damaged(path, $"chunk {chunk} fails its check")
-            : plain.Slice(within, Math.Min(extent.Length, plain.Length - within));
-    }
+    /// <summary>Returns the window with the start of an extent. It stays readable after its eviction.</summary>
+    public Window Find(PackExtent extent) => Holds(extent)
+        ? Find(extent, isAhead: false)!
+        : throw BackupException.Damaged(BackupNames.OfPack(extent.Pack), "it is not listed");
 
-    /// <summary>Starts to fetch an extent that will be read soon.</summary>
+    /// <summary>Starts to fetch an extent that will be read next, if there is room.</summary>
     public void Prefetch(PackExtent extent)
     {
         if (Holds(extent))
         {
-            (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
-            Find(_packs[extent.Pack], chunk, AgeFile.ChunksOf(within + extent.Length));
+            Find(extent, isAhead: true);
         }
     }
 
@@ -67,23 +61,44 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
         }
     }
 
-    private Window Find(PackEntry pack, int chunk, int wanted)
+    private Window? Find(PackExtent extent, bool isAhead)
     {
+        PackEntry pack = _packs[extent.Pack];
+        (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
+        int wanted = AgeFile.ChunksOf(within + extent.Length);
         lock (_gate)
         {
             // A failed window is fetched again, because the target may have recovered.
             _windows.RemoveAll(one => one.Chunks is { IsCompleted: true, IsCompletedSuccessfully: false });
+            if (isAhead)
+            {
+                return StartAheadLocked(pack, chunk, wanted);
+            }
+
             Window window = FindLocked(pack, chunk) ?? StartLocked(pack, chunk, wanted);
+            window.IsAhead = false;
             _windows.Remove(window);
             _windows.Add(window);
-            bool isStreaming = window.Count == WindowChunksMax && (window.Follows || chunk + wanted > window.End);
-            if (isStreaming && window.End < AgeFile.ChunksOf(pack.PlainBytes) && FindLocked(pack, window.End) is null)
+            if (window.Count == WindowChunksMax && (window.Follows || chunk + wanted > window.End)
+                && window.End < AgeFile.ChunksOf(pack.PlainBytes))
             {
-                StartLocked(pack, window.End, WindowChunksMax);
+                StartAheadLocked(pack, window.End, WindowChunksMax);
             }
 
             return window;
         }
+    }
+
+    private Window? StartAheadLocked(PackEntry pack, int chunk, int wanted)
+    {
+        if (_windows.Count(one => one.IsAhead) >= AheadMax || FindLocked(pack, chunk) is not null)
+        {
+            return null;
+        }
+
+        Window window = StartLocked(pack, chunk, wanted);
+        window.IsAhead = true;
+        return window;
     }
 
     private Window? FindLocked(PackEntry pack, int chunk) =>
@@ -144,7 +159,8 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
         return chunks;
     }
 
-    private sealed class Window(
+    /// <summary>Consecutive chunks of a pack, fetched by one request.</summary>
+    internal sealed class Window(
         PackEntry pack, int first, int count, bool follows, Task<AgeHeader> header, Task<ReadOnlyMemory<byte>[]> chunks)
     {
         public PackEntry Pack => pack;
@@ -161,5 +177,21 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
         public Task<AgeHeader> Header => header;
 
         public Task<ReadOnlyMemory<byte>[]> Chunks => chunks;
+
+        /// <summary>Whether no reader has asked for it yet. Guarded by the cache's lock.</summary>
+        public bool IsAhead { get; set; }
+
+        public bool Covers(string name, int offset) =>
+            name == pack.Name && offset / AgeFile.ChunkBytes is var chunk && chunk >= first && chunk < End;
+
+        /// <summary>Returns the start of the extent, up to the end of a chunk. The bytes never change.</summary>
+        public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(PackExtent extent, CancellationToken token)
+        {
+            (int chunk, int within) = Math.DivRem(extent.Offset, AgeFile.ChunkBytes);
+            ReadOnlyMemory<byte> plain = (await chunks.UnlessCancelledAsync(token))[chunk - first];
+            return plain.IsEmpty
+                ? throw BackupException.Damaged(BackupNames.OfPack(pack.Name), $"chunk {chunk} fails its check")
+                : plain.Slice(within, Math.Min(extent.Length, plain.Length - within));
+        }
     }
 }

@@ -12,10 +12,10 @@ public sealed class FolderTarget : IBackupTarget
     /// <summary>The unit of the bandwidth limit, and of the disk's timeout.</summary>
     private const int PieceBytes = 1 << 20;
 
-    private readonly IFolderDisk _disk;
+    private readonly IDisk _disk;
     private readonly RateLimit _bandwidth;
 
-    private FolderTarget(IFolderDisk disk, RateLimit bandwidth) => (_disk, _bandwidth) = (disk, bandwidth);
+    internal FolderTarget(IDisk disk, RateLimit bandwidth) => (_disk, _bandwidth) = (disk, bandwidth);
 
     public string Name => _disk.Name;
 
@@ -95,6 +95,12 @@ public sealed class FolderTarget : IBackupTarget
 
             return count;
         }
+        catch (DiskException fault) when (fault.Fault == DiskFault.Device && path != BackupNames.Marker)
+        {
+            // A bad sector is the loss of one file. Taken for an outage, it would stop every run and restore.
+            bool isLost = await IsAnsweringAsync(token);
+            throw isLost ? BackupException.Damaged(path, "the device cannot read it") : Explain(Name, fault);
+        }
         catch (Exception fault) when (IsOfDisk(fault))
         {
             throw IsGone(fault) ? BackupException.Missing(path) : Explain(Name, fault);
@@ -157,7 +163,7 @@ public sealed class FolderTarget : IBackupTarget
     public Task ExtendLockAsync(string path, DateTimeOffset until, CancellationToken token) =>
         Task.FromException(NoLocks());
 
-    public void Dispose() => _disk.Dispose();
+    public void Dispose() => (_disk as IDisposable)?.Dispose();
 
     private static IFolderDisk Open(IFileSystem files, string folder, TargetUse use, FileDiskOptions options)
     {
@@ -235,6 +241,20 @@ public sealed class FolderTarget : IBackupTarget
         disk.Delete(temporary);
         return disk.Open(temporary, create: true);
     });
+
+    private async Task<bool> IsAnsweringAsync(CancellationToken token)
+    {
+        try
+        {
+            using IDiskFile marker = await CallAsync(disk => disk.Open(BackupNames.Marker, create: false));
+            marker.DropCached();
+            return await marker.ReadAsync(0, new byte[1], token) > 0;
+        }
+        catch (Exception fault) when (IsOfDisk(fault))
+        {
+            return false;
+        }
+    }
 
     /// <summary>Gives a full disk its space back. Pruning removes a file that stays.</summary>
     private async Task<bool> TryRemoveAsync(string path)

@@ -96,7 +96,13 @@ public static class Pruning
     {
         long last = (await repository.ListIdsAsync(token)).Select(BackupNames.RunOf)
             .Append(run.Base?.Backup.Run ?? 0).Max();
-        await SweepAsync(repository.Target, packs.Where(file => RunOf(file) > last), run.Run, token);
+        Task sweep = SweepAsync(repository.Target, packs.Where(file => RunOf(file) > last), run.Run, token);
+
+        // Keys that may not delete can still back up. The pruning after the run reports them.
+        if (await sweep.CatchAsync() is not BackupException { Fault: BackupFault.Refused })
+        {
+            await sweep;
+        }
     }
 
     private static async Task<List<Found>> ReadAllAsync(

@@ -12,7 +12,9 @@ using Ambry.Objects.Encryption;
 using Ambry.Router;
 using Ambry.Testing;
 using Ambry.Testing.Peers;
+#pragma warning disable IDE0005 // The integration tests, which also compile this file, import it everywhere.
 using Shouldly;
+#pragma warning restore IDE0005
 
 namespace Ambry.Tests.Backup;
 

@@ -191,6 +191,40 @@ public sealed class BackupWriterTests
     }
 
     [Fact]
+    public async Task More_readers_than_the_cache_has_room_for_fetch_each_window_once()
+    {
+        const int Readers = 20;
+        _model.Options = run => run;
+        _model.Put("large", Readers << 22);
+        await using BackupReader reader = _model.Repository.OpenReader(await _model.BackUpAsync());
+        BackupRow row = await reader.FindAsync("photos", KeyOf("large"), default).SingleAsync();
+        IBlobReader[] ranges = [.. Enumerable.Range(0, Readers).Select(at => reader.Open(row, at << 22, 1 << 22))];
+        int reads = 0;
+        _target.Reading = _ => reads++;
+
+        foreach (IBlobReader range in Enumerable.Repeat(ranges, 64).SelectMany(turn => turn))
+        {
+            (await range.ReadAsync(default)).Length.ShouldBe(65_536);
+        }
+
+        reads.ShouldBeLessThan(Readers + 10);
+    }
+
+    [Fact]
+    public async Task Keys_that_may_not_delete_still_back_up_after_a_failed_run()
+    {
+        _model.Put("large", 900_000);
+        _target.CapacityBytes = 500_000;
+        (await FaultOfAsync(() => _model.BackUpAsync())).ShouldBe(BackupFault.Full);
+        _target.CapacityBytes = long.MaxValue;
+        _target.Changing = path => _target.Files.ContainsKey(path)
+            ? throw new BackupException(BackupFault.Refused, "denied")
+            : Task.CompletedTask;
+
+        await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+    }
+
+    [Fact]
     public async Task A_run_that_is_stopped_again_and_again_still_advances()
     {
         PutMany(60, 5000);
