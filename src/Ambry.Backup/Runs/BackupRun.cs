@@ -45,7 +45,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
         RequireOwn(pass.State, listed, repository.Target.Name);
         DateTimeOffset now = Time.GetUtcNow();
-        await pass.SaveAsync(state => state.WithRuns(run => run with { IsMissing = !listed.Contains(run.Id) }) with
+        await pass.SaveAsync(state => state.WithListing(listed) with
         {
             LastRun = state.LastRun + 1,
             Running = _progress = new RunProgress(state.LastRun + 1, now, now, 0, 0, 0),
@@ -124,6 +124,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         {
             Kept = [.. state.Kept, KeptRun.Of(manifest.Backup)],
             Announced = [.. state.Announced.Except([id])],
+            IsPruning = true,
             Running = null,
             Attempts = 0,
             AttemptedAt = Time.GetUtcNow(),

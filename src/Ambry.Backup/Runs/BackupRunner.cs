@@ -96,6 +96,10 @@ internal sealed class BackupRunner(BackupServices services)
         using IBackupTarget target = repository.Target;
         await repository.RequireAsync(before.Definition!.Store, token);
         IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
+
+        // Read after the listing, so that it shows a pruning that has begun before.
+        BackupState since = await Catalog.SettingOf(name).ReadAsync(token);
+        string[] lost = [.. since.WithListing(listed).Kept.Where(run => run.IsMissing).Select(run => run.Id)];
         VerifyResult found = await Verification.CheckAllAsync(repository, progress, token);
         BackupState after = await Catalog.SettingOf(name).ChangeAsync(Record, token);
         string[] missing = [.. after.Kept.Where(run => run.IsMissing).Select(run => run.Id)];
@@ -112,8 +116,9 @@ internal sealed class BackupRunner(BackupServices services)
 
         // A run that has changed since the start has newer findings than this check.
         KeptRun Judge(KeptRun run) => found.DamagedBackups.Contains(run.Id) ? run with { IsDamaged = true }
-            : before.Kept.Contains(run) ? run with { IsDamaged = false, IsMissing = !listed.Contains(run.Id) }
-            : run;
+            : !before.Kept.Contains(run) ? run
+            : listed.Contains(run.Id) ? run with { IsDamaged = false, IsMissing = false }
+            : run with { IsMissing = lost.Contains(run.Id) };
     }
 
     private BackupPass PassOf(string name, Action<RunProgress> report)

@@ -35,6 +35,9 @@ internal sealed record BackupState
     /// <summary>This store's other manifests: partial ones, and those that a run was about to write.</summary>
     public IReadOnlyList<string> Announced { get; init; } = [];
 
+    /// <summary>From a commit to the end of its pruning. A manifest that goes meanwhile is no loss.</summary>
+    public bool IsPruning { get; init; }
+
     public IReadOnlyList<string> DamagedPacks { get; init; } = [];
 
     /// <summary>The packs' turn to be read back.</summary>
@@ -72,10 +75,25 @@ internal sealed record BackupState
 
         TimeSpan pauseMax = every < RetryMax ? every : RetryMax;
         TimeSpan since = (now - AttemptedAt).Duration();
+
+        // One early run follows a deficient one. A deficiency that lasts must not multiply the runs.
+        bool mayMend = Kept is [.., { Result: not RunResult.Good }] and ([_] or [.., { Result: RunResult.Good }, _]);
         bool isScheduled = Kept is not [.., var newest] || (now - newest.Moment).Duration() >= every
-            || (newest.Result is RunResult.Damaged or RunResult.Missing && since >= pauseMax);
+            || (mayMend && since >= pauseMax);
         return isScheduled && (Attempts == 0 || since >= Backoff.Doubled(FirstRetry, pauseMax, Attempts - 1));
     }
+
+    /// <summary>Marks the runs whose manifests are gone, and drops those that a pruning may have deleted.</summary>
+    public BackupState WithListing(IReadOnlyCollection<string> listed) => this with
+    {
+        Kept =
+        [
+            .. from run in Kept
+               let isListed = listed.Contains(run.Id)
+               where isListed || run.IsMissing || !IsPruning || run.Id == Base || run.Id == Fallback
+               select run with { IsMissing = !isListed },
+        ],
+    };
 
     public BackupState WithRuns(Func<KeptRun, KeptRun> change) => this with { Kept = [.. Kept.Select(change)] };
 }

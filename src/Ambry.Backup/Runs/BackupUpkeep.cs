@@ -43,7 +43,8 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         IReadOnlyList<string> mended = result.Broken is [] ? before.DamagedPacks : [];
         await pass.SaveAsync(state => state with
         {
-            Kept = [.. Mark(state, result.Broken).Kept.Where(run => listed.Contains(run.Id))],
+            Kept = [.. Mark(state, result.Broken).WithListing(listed).Kept.ExceptBy(result.Forgotten, run => run.Id)],
+            IsPruning = false,
             Announced = [.. state.Announced.Where(listed.Contains).Union(state.Announced.TakeLast(UnwrittenMax))],
             DamagedPacks = [.. state.DamagedPacks.Except(mended)],
         });

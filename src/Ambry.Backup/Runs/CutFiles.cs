@@ -6,7 +6,8 @@ namespace Ambry.Backup.Runs;
 /// <summary>The spool files of a process's cuts, one for each backup. Thread safe.</summary>
 internal sealed class CutFiles(BackupServices services)
 {
-    private const string Folder = "backup-cuts";
+    /// <summary>Within a folder that every release knows as the store's own.</summary>
+    private const string Folder = "admin_jobs/cuts";
 
     // Tells this process's files from those that a crash has left.
     private readonly string _prefix = $"{services.Ids.NextId():N}-";

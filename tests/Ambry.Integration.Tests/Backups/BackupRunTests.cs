@@ -68,6 +68,7 @@ public sealed class BackupRunTests
             store.BeforeTarget = (_, _) => Task.CompletedTask;
             expected[(await store.RunAsync()).Run.Run] = keys;
             Directory.GetFiles($"{store.Folder}/manifests").Length.ShouldBeInRange(1, 2);
+            (await store.StateAsync()).Kept.ShouldAllBe(run => run.Result == RunResult.Good);
             failing.ShouldBeLessThan(60);
         }
 
@@ -110,8 +111,8 @@ public sealed class BackupRunTests
         KeptRun first = (await store.RunAsync()).Run;
         await store.S3.DeleteObjectAsync(Bucket, "old");
         await store.RunAsync();
-        store.BeforeTarget = (method, _) =>
-            method == "WriteAsync" ? store.ControlAsync("backup remove nas", 0) : Task.CompletedTask;
+        store.BeforeTarget = (method, path) =>
+            method == "WriteAsync" && path[0] == 'm' ? store.ControlAsync("backup remove nas", 0) : Task.CompletedTask;
 
         await Should.ThrowAsync<IOException>(() => store.RunAsync());
 
@@ -231,6 +232,22 @@ public sealed class BackupRunTests
         await store.ControlAsync("backup forget nas 1 --yes", 0);
         await store.ControlAsync("backup verify nas", 0);
         (await store.ControlAsync("backup list", 0)).ShouldNotContain("damaged");
+    }
+
+    [Fact]
+    public async Task A_run_that_was_deleted_at_the_target_is_reported_until_it_is_forgotten()
+    {
+        await using BackedUpStore store = await StartAsync();
+        KeptRun first = (await store.RunAsync()).Run;
+        await store.RunAsync();
+        File.Delete($"{store.Folder}/manifests/{first.Id}");
+
+        (await store.ControlAsync("backup verify nas", 1)).ShouldContain($"{first.Id} is missing");
+        await store.RunAsync();
+
+        (await store.ControlAsync("status", 1)).ShouldContain("has lost or damaged files of the run 1");
+        await store.ControlAsync("backup forget nas 1 --yes", 0);
+        await store.ControlAsync("status", 0);
     }
 
     [Fact]

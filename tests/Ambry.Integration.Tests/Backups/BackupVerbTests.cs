@@ -38,7 +38,7 @@ public sealed class BackupVerbTests
         (await store.ControlAsync($"undo erase {Bucket} --overwrite --yes", 1)).ShouldContain("the backup nas");
         await store.ControlAsync("kms create unused", 0);
         (await store.ControlAsync("kms schedule-deletion unused", 0)).ShouldContain("the backup nas");
-        Directory.GetFiles($"{store.Server.DataFolder}/backup-cuts").ShouldBeEmpty();
+        Directory.GetFiles($"{store.Server.DataFolder}/admin_jobs/cuts").ShouldBeEmpty();
 
         await store.ControlAsync("backup forget nas 1", 2);
         (await store.ControlAsync("backup forget nas 1 2 3 --yes", 1)).ShouldContain("run 2 stays: it is the newest");
@@ -126,6 +126,15 @@ public sealed class BackupVerbTests
         BackupState state = Daily with { Kept = [RunAt(1, Noon)], Attempts = attempts, AttemptedAt = Noon.AddDays(1) };
 
         state.IsDue(Noon.AddHours(hours)).ShouldBe(isDue);
+    }
+
+    [Fact]
+    public void One_early_run_follows_a_deficient_one()
+    {
+        KeptRun bad = RunAt(2, Noon) with { IsIncomplete = true };
+        bool IsDue(params KeptRun[] runs) => (Daily with { Kept = runs, AttemptedAt = Noon }).IsDue(Noon.AddHours(1));
+
+        (IsDue(bad), IsDue(RunAt(1, Noon), bad), IsDue(bad, bad)).ShouldBe((true, true, false));
     }
 
     [Fact]
