@@ -55,6 +55,8 @@ internal sealed class ShapedStore : IAsyncDisposable
     /// <summary>The machines whose URLs are on the command line.</summary>
     public Range Line { get; set; } = Range.All;
 
+    public string LogLevel { get; init; } = "error";
+
     public int Shards { get; init; } = 2;
 
     /// <summary>Of a cluster with its own map.</summary>
@@ -292,7 +294,7 @@ internal sealed class ShapedStore : IAsyncDisposable
             .. Machines.Take(Line)
                 .SelectMany(one => one.Folders, (one, folder) => (_shape == Shape.Urls ? one.Url : "") + folder),
             $"--address={machine.Host}:{machine.Port}", $"--console-address={machine.Admin}", "--segment-size=8MiB",
-            $"--metadata-shards={Shards}", $"--certs-dir={_root}", "--log-level=error",
+            $"--metadata-shards={Shards}", $"--certs-dir={_root}", $"--log-level={LogLevel}",
         ];
 
     private async Task<string> WriteNodeFileAsync(StoreMachine machine)

@@ -41,6 +41,9 @@ internal sealed class StoreMachine(string root, int disks)
 
     public List<string> Folders { get; } = [.. Enumerable.Range(1, disks).Select(number => $"{root}/d{number}")];
 
+    /// <summary>Null while the machine has served only in this process.</summary>
+    public Launcher? Process { get; private set; }
+
     public bool IsRunning => _stop is not null;
 
     /// <summary>Whether the server sees that its folders are on one device.</summary>
@@ -74,11 +77,11 @@ internal sealed class StoreMachine(string root, int disks)
         }
     }
 
-    private static async Task RunAsync(string programs, string[] words, CancellationToken stop)
+    private async Task RunAsync(string programs, string[] words, CancellationToken stop)
     {
         var start = new ProcessStartInfo($"{programs}/ambry", words);
         Variables.ToList().ForEach(variable => start.Environment[variable.Key] = variable.Value);
-        await using var process = new Launcher(start.FileName) { Limit = Timeout.InfiniteTimeSpan };
+        await using var process = Process = new Launcher(start.FileName) { Limit = Timeout.InfiniteTimeSpan };
         process.Start(start);
         await process.WaitForExitAsync(stop);
         throw new StartupException(process.Output.ToString());
