@@ -543,6 +543,34 @@ tests:
             exp_annotations:
               summary: "ambry has more than 10 GiB that no other site has."
 
+  - name: a backup of the whole store misses two intervals, and one without a schedule cannot
+    interval: 1m
+    input_series:
+      - series: ambry_full_backup_age_seconds{job="ambry",instance="a",backup="nas"}
+        values: 7000+60x90
+      - series: ambry_full_backup_interval_seconds{job="ambry",instance="a",backup="nas"}
+        values: 3600+0x90
+      - series: ambry_full_backup_problems{job="ambry",instance="a",backup="nas"}
+        values: 0+0x3 1+0x86
+      - series: ambry_full_backup_age_seconds{job="ambry",instance="a",backup="manual"}
+        values: 90000+60x90
+      - series: ambry_full_backup_interval_seconds{job="ambry",instance="a",backup="manual"}
+        values: 0+0x90
+    alert_rule_test:
+      - { alertname: AmbryFullBackupOld, eval_time: 12m, exp_alerts: [] }
+      - alertname: AmbryFullBackupOld
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: ambry, backup: nas }
+            exp_annotations:
+              summary: "The backup nas of ambry has had no good run for two intervals."
+      - alertname: AmbryFullBackupProblem
+        eval_time: 66m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ambry, backup: nas }
+            exp_annotations:
+              summary: "The backup nas of ambry needs attention."
+
   - name: two gateways report the same lost keys
     interval: 1m
     input_series:

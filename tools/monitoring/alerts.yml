@@ -66,6 +66,24 @@ groups:
         annotations:
           summary: "The newest metadata backup of {{ $labels.job }} is more than two intervals old."
 
+      - alert: AmbryFullBackupOld
+        expr: |
+          min by (job, backup) (ambry_full_backup_age_seconds)
+          > 2 * max by (job, backup) (ambry_full_backup_interval_seconds > 0)
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The backup {{ $labels.backup }} of {{ $labels.job }} has had no good run for two intervals."
+
+      - alert: AmbryFullBackupProblem
+        expr: max by (job, backup) (ambry_full_backup_problems) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup {{ $labels.backup }} of {{ $labels.job }} needs attention."
+
       - alert: AmbryDiskUnhealthy
         expr: ambry_server_disk_state{state!="Healthy"} == 1
         for: 2m
