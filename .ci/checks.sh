@@ -19,7 +19,7 @@ disks       1.5   35    shared  disk sets, clusters from URLs, coding
 import      1     4     shared  imports, the fall-back
 drives      1.5   55    shared  the start on MinIO's drives, imports
 undo        0.4   7     shared  undo, imports, bucket replication, sites
-backup      0.5   5     shared  backups, restores, new settings
+backup      0.5   7     shared  backups, restores, new settings
 replication 1     3     shared  bucket replication, the change feed
 events      0.5   3     shared  notifications, brokers, the change feed
 minio       1     25    shared  MinIO's command line, variables, extensions and admin API

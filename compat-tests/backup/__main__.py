@@ -42,8 +42,9 @@ def count_packs(place):
     return sum(1 for _ in place.minio.s3.listing("vault", "v2", prefix=f"{prefix}/packs/"))
 
 
-def back_up(store, place):
-    until(lambda: store.type("backup run", place).exits(0, 1).code() == 0, "a run succeeds", pause=2)
+def add_and_back_up(store, place):
+    store.type("backup add offsite", place).exits(0)
+    store.type("backup run", place).exits(0)
 
 
 def back_up_with_kills(store, place):
@@ -56,7 +57,7 @@ def back_up_with_kills(store, place):
         machine.kill()
         machine.start()
     least = load.count
-    back_up(store, place)
+    until(lambda: store.type("backup run", place).exits(0, 1).code() == 0, "a run succeeds", pause=2)
     return least
 
 
@@ -76,6 +77,7 @@ def restore_with_a_fallback(store, place):
     until(lambda: job.refresh().counters["fallback"], lambda: f"clients can connect: {job}", pause=0.01)
     store.server.ctl("mapping", "job", job.id, "--cancel").exits(0, 1)
     if job.wait_for_end().state == "cancelled":
+        print(f"    {job.counters['versions done']} of {job.counters['versions']} versions have arrived", flush=True)
         store.type("import finish", place).exits(1)
     compare(expected_early, contents.record(store.count_usage(), has_rules=False))
     store.type("backup restore https", place).exits(0)
@@ -106,8 +108,7 @@ step("the drill passes without a server", lambda: place.drill().exits(0))
 for number, (before, kind) in enumerate(itertools.pairwise(SHAPES)):
     if number > 0:
         place = Place(vault, f"store{number}")
-        step(f"the restored {before} starts a new backup", lambda store, to: (store.type("backup add offsite", to).exits(0), back_up(store, to)),
-             old, place)
+        step(f"the restored {before} starts a new backup", add_and_back_up, old, place)
     old.destroy()
     old = Shape(kind, f"store{number + 1}")
     how, restore = ("with a fall-back", restore_with_a_fallback) if number % 2 else ("through a kill", restore_with_a_kill)

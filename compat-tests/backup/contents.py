@@ -30,7 +30,8 @@ class Contents:
     def __init__(self, store, seeds, minio):
         store.prepare()
         access, secret = minio.s3.keys
-        store.admin("POST", "/targets/backup", {"type": "s3", "settings": {"endpoint": minio.url, "access_key": access, "secret_key": secret}})
+        settings = {"endpoint": minio.url, "access_key": access, "secret_key": secret}
+        store.admin("POST", "/targets/backup", {"type": "s3", "settings": settings})
         self.buckets = [SEALED]
         for seed in seeds:
             bucket = Bucket(store.root, f"drill-{seed}", random.Random(seed), VERSIONING[seed % len(VERSIONING)])
@@ -49,7 +50,8 @@ class Contents:
         reading = json.dumps({"Version": "2012-10-17", "Statement": [
             {"Effect": "Allow", "Action": "s3:Get*", "Resource": f"arn:aws:s3:::{SEALED}/kms*"}]})
         iam.create_group(GroupName="readers")
-        iam.attach_group_policy(GroupName="readers", PolicyArn=iam.create_policy(PolicyName="read", PolicyDocument=reading)["Policy"]["Arn"])
+        policy = iam.create_policy(PolicyName="read", PolicyDocument=reading)["Policy"]
+        iam.attach_group_policy(GroupName="readers", PolicyArn=policy["Arn"])
         self._keys = {}
         for name in ("ann", "gone"):
             iam.create_user(UserName=name)
@@ -88,7 +90,8 @@ class Contents:
         view["iam"] = views.answer(connect_to(store, "iam"), "get_account_authorization_details")
         view["accounts"] = [user for user in store.admin("GET", "/users")["users"] if user["id"] == USER]
         keys = [key for key in store.admin("GET", "/kms/keys")["keys"] if key["name"] != "aws/s3"]
-        view["keys"] = [{name: value for name, value in key.items() if name != "deleteAt" and (has_rules or name != "state")} for key in keys]
+        later = {"deleteAt"} if has_rules else {"deleteAt", "state"}
+        view["keys"] = [{name: key[name] for name in key.keys() - later} for key in keys]
         if has_rules:
             view["targets"] = [(one["name"], one["type"], one["settings"]) for one in store.admin("GET", "/targets")["targets"]]
             view["quotas"] = {line["owner"]: line["quota"] for line in store.admin("GET", "/usage")["owners"]}

@@ -50,6 +50,8 @@ class Shape(Store):
         super().__init__(self.machines[0])
         for machine in self.machines[1:]:
             machine.wait_for(machine.answers)
+        if kind == "set":
+            assert re.search(r"\d\+\d", shown := self.server.ctl("cluster", "show").exits(0).output()), shown
 
     def type(self, part, place, swap=None, add=""):
         """Starts the command of backup.md that contains `part`, for the backups in `place`."""

@@ -36,6 +36,13 @@ internal static class ImportRules
                     : ""),
                 "Keep its source. Mend or waive the problems that its job names, and start it again.",
                 "import.md#the-report")),
+            .. imports.Where(one => one is { Restore.Bucket: null, ProblemCount: 0 }).Select(one => Findings.Attention(
+                "import",
+                "The restore is not finished, so lifecycle rules, targets and quotas wait",
+                one.IsIdle
+                    ? $"Run 'ambryctl import finish {one.Name}'."
+                    : "Wait for its job. If none runs, start the restore again.",
+                "backup.md#restore-a-lost-store")),
             .. lifted,
             .. await MisreadRules.AskAsync(view.Node.Imports, token),
             .. await MoveConfirmation.AskAsync(view.Node, token),

@@ -80,7 +80,8 @@ internal sealed class BackupRestores(
         ImportDefinition import, IImportJob job, ImportProgress progress, CancellationToken token)
     {
         BackupSource? opened = null;
-        await Patience.RepeatAsync(services, async stop => opened = await OpenSourceAsync(import, stop), token);
+        await new Patience(services, job)
+            .RepeatAsync(async stop => opened = await OpenSourceAsync(import, stop), token);
         await using BackupSource source = opened!;
         return await new RestoreRun(services, seal, source, import, job).RunAsync(progress, token);
     }

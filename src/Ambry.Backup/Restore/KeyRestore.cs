@@ -11,7 +11,8 @@ namespace Ambry.Backup.Restore;
 
 /// <summary>What the keys of one bucket share. Immutable.</summary>
 /// <param name="Here">Null in a dry run, for a bucket that does not exist yet.</param>
-internal sealed record BucketRestore(ImportServices Services, BackupSource Source, BucketRecord? Here)
+internal sealed record BucketRestore(
+    ImportServices Services, Patience Patience, BackupSource Source, BucketRecord? Here)
 {
     /// <summary>Whether all versions here are newer than the backup, because the bucket began with it.</summary>
     public bool IsNew { get; init; }
@@ -30,7 +31,7 @@ internal sealed record RestoredRow(BackupRow Row, SourceVersion Version, KeyAcce
 /// <summary>
 /// Restores one key, in slices of any number. The newest version comes first, and the others only once it is here, so
 /// the key never shows a version that a newer one hid. A slice may be repeated, also beside a fall-back. One caller
-/// adds the slices; each runs after the one before.
+/// adds the slices; each runs after the one before. The results may be read once the last has ended.
 /// </summary>
 internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 {
@@ -39,9 +40,18 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
     /// <summary>A key's further problems are only counted.</summary>
     private const int ProblemsMax = 10;
 
+    /// <summary>The older versions of a long history share the syncs of the logs.</summary>
+    private const int SmallVersionsInFlight = 32;
+
+    private const int SmallBytesMax = 32 << 10;
+
     private readonly ImportServices _services = bucket.Services;
     private Task _last = Task.CompletedTask;
-    private Mode _mode;
+    private volatile Mode _mode;
+    private long _restored;
+    private long _restoredBytes;
+    private long _present;
+    private long _kept;
 
     private enum Mode
     {
@@ -70,14 +80,14 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
     public long Bytes { get; private set; }
 
-    public long Restored { get; private set; }
+    public long Restored => _restored;
 
-    public long RestoredBytes { get; private set; }
+    public long RestoredBytes => _restoredBytes;
 
-    public long Present { get; private set; }
+    public long Present => _present;
 
     /// <summary>The versions that a client's change has made obsolete.</summary>
-    public long Kept { get; private set; }
+    public long Kept => _kept;
 
     public List<string> Problems { get; } = [];
 
@@ -90,18 +100,20 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
     private async Task RunAsync(Task before, IReadOnlyList<RestoredRow> rows, bool isLast, CancellationToken token)
     {
         await before;
-        foreach (RestoredRow row in rows)
+        int together = rows.All(row => row.Version.SizeBytes <= SmallBytesMax) ? SmallVersionsInFlight : 1;
+        RestoredRow[][] newest = rows is [{ Version.IsLatest: true } first, ..] ? [[first]] : [];
+        foreach (RestoredRow[] some in newest.Concat(rows.Skip(newest.Length).Chunk(together)))
         {
-            await Patience.RepeatAsync(_services, stop => RestoreAsync(row, stop), token);
-            (Versions, Bytes) = (Versions + 1, Bytes + row.Row.Content.SizeBytes);
+            await Task.WhenAll(some.Select(row => bucket.Patience.RepeatAsync(stop => RestoreAsync(row, stop), token)));
         }
+
+        (Versions, Bytes) = (Versions + rows.Count, Bytes + rows.Sum(row => row.Row.Content.SizeBytes));
 
         // A marked key no longer depends on the backup's target.
         if (isLast && !IsCutOff && Problems is [] && _mode is Mode.Empty or Mode.Filling && bucket.Fallback != default
             && !bucket.IsDryRun)
         {
-            await Patience.RepeatAsync(
-                _services,
+            await bucket.Patience.RepeatAsync(
                 async stop => (await _services.Metadata.Imports
                     .MarkAsync(bucket.Here!, key, bucket.Fallback, KeyMark.Arrived, stop)).Require(),
                 token);
@@ -120,7 +132,7 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
         {
             if (_mode == Mode.Kept)
             {
-                Kept++;
+                Interlocked.Increment(ref _kept);
             }
             else if (_mode != Mode.Stopped)
             {
@@ -131,7 +143,10 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
             fault is SourceException { Fault: not SourceFault.Unavailable } or StoreException { ConcernsOneKey: true })
         {
             Fail($"{version}: {fault.Message}");
-            _mode = version.IsLatest ? Mode.Stopped : _mode;
+            if (version.IsLatest)
+            {
+                _mode = Mode.Stopped;
+            }
         }
     }
 
@@ -173,7 +188,7 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
         if (_mode == Mode.Present)
         {
-            Present++;
+            Interlocked.Increment(ref _present);
         }
         else if (_mode == Mode.Empty || !await TryCountAsync(row.Version, token))
         {
@@ -204,7 +219,8 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
         if (error == ObjectError.None)
         {
-            (Restored, RestoredBytes) = (Restored + 1, RestoredBytes + row.Version.SizeBytes);
+            Interlocked.Increment(ref _restored);
+            Interlocked.Add(ref _restoredBytes, row.Version.SizeBytes);
         }
         else if (error != ObjectError.PreconditionFailed)
         {
@@ -212,7 +228,8 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
         }
         else if (await FindMarkAsync(token) == KeyMark.Changed)
         {
-            (_mode, Kept) = (Mode.Kept, Kept + 1);
+            _mode = Mode.Kept;
+            Interlocked.Increment(ref _kept);
         }
         else if (!await TryCountAsync(row.Version, token))
         {
@@ -232,11 +249,11 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
         if (version.Matches(local))
         {
-            Present++;
+            Interlocked.Increment(ref _present);
         }
         else if (bucket.IsNew && !local.IsImported)
         {
-            Kept++;
+            Interlocked.Increment(ref _kept);
         }
         else
         {
@@ -258,9 +275,9 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
     private void Fail(string line)
     {
-        if (Problems.Count < ProblemsMax)
+        lock (Problems)
         {
-            Problems.Add(line);
+            Problems.AddRange(Problems.Count < ProblemsMax ? [line] : []);
         }
     }
 }

@@ -28,6 +28,7 @@ internal sealed class RestoreRun(
     private readonly RestoreScope _scope = import.Restore!;
     private readonly StateInstaller _installer = new(services.Metadata, seal, services.Time, source.State);
     private readonly Destinations _destinations = new(services, source.State);
+    private readonly Patience _patience = new(services, job);
     private ImportProgress _progress = null!;
     private long _checkpointAt;
 
@@ -50,7 +51,7 @@ internal sealed class RestoreRun(
         if (_progress.Stage == ImportStage.Plan)
         {
             Describe();
-            await (IsDryRun ? Task.CompletedTask : Patience.RepeatAsync(services, SetUpAsync, token));
+            await (IsDryRun ? Task.CompletedTask : _patience.RepeatAsync(SetUpAsync, token));
             await (IsDryRun || import.Fallback == default ? Task.CompletedTask : AnnounceFallbackAsync(token));
             await CheckpointAsync(_progress with { Stage = ImportStage.Copy }, token);
         }
@@ -67,7 +68,7 @@ internal sealed class RestoreRun(
         }
 
         job.Count(ImportCounters.Versions, job.CountOf(ImportCounters.VersionsDone));
-        await (IsDryRun ? Task.CompletedTask : Patience.RepeatAsync(services, EndAsync, token));
+        await (IsDryRun ? Task.CompletedTask : _patience.RepeatAsync(EndAsync, token));
         return Conclude();
     }
 
@@ -195,7 +196,13 @@ internal sealed class RestoreRun(
             throw SourceException.Refused("the bucket here is missing, or is not the one that the restore has made");
         }
 
-        var bucket = new BucketRestore(services, source, here)
+        if (IsDryRun && !IsWhole && here is null)
+        {
+            job.Conclude($"{name}: it would be created "
+                + (isClosed ? "for the root's own keys alone" : "with its former settings"));
+        }
+
+        var bucket = new BucketRestore(services, _patience, source, here)
         {
             IsNew = IsWhole,
             IsClosed = isClosed,
@@ -249,7 +256,7 @@ internal sealed class RestoreRun(
     {
         try
         {
-            await Patience.RepeatAsync(services, stop => step(bucket, stop), token);
+            await _patience.RepeatAsync(stop => step(bucket, stop), token);
         }
         catch (IOException fault) when (fault is SourceException or StoreException { Error: ObjectError.NoSuchBucket })
         {
@@ -263,8 +270,8 @@ internal sealed class RestoreRun(
         if (!IsDryRun)
         {
             await job.CheckpointAsync(progress);
-            await Patience.RepeatAsync(
-                services, async stop => RequireOwn(await services.Catalog.FindAsync(import.Name, stop)), token);
+            await _patience.RepeatAsync(
+                async stop => RequireOwn(await services.Catalog.FindAsync(import.Name, stop)), token);
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed class RunCopier(BackupServices services, BackupWriter writer, Fu
                 if ((isSame && present!.Blob.Id == version.Blob.Id) || replacements == ReplacementsMax)
                 {
                     NoteUnreadable(plan, fault.Error);
-                    return null;
+                    return item.IsCurrent && item.Bucket.Versioning != VersioningMode.Off ? ToMarker(plan) : null;
                 }
 
                 // A repair keeps the version. A new null version is the key's newest, so it can only be the first row.
@@ -148,6 +148,19 @@ internal sealed class RunCopier(BackupServices services, BackupWriter writer, Fu
                 plan = await writer.PlanAsync(plan.Bucket, plan.Key, present, token);
             }
         }
+    }
+
+    /// <summary>Without this row, a restore or an export would show the older version that this one hid.</summary>
+    private static BackupRow ToMarker(ContentPlan plan)
+    {
+        ObjectVersion lost = plan.Version;
+        var marker = ObjectVersion.Marker(new MarkerSeed(lost.ReferenceId, lost.LastModified, lost.Owner)) with
+        {
+            Number = lost.Number,
+            IsNull = lost.IsNull,
+            Fields = [.. lost.Fields.Where(field => field.Number == VersionFields.SourceId)],
+        };
+        return BackupRow.Of(plan.Bucket, plan.Key, marker, StoredContent.None);
     }
 
     private StoredReader Open(ObjectVersion version, long offset, long length) =>

@@ -1,8 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Ambry.Backup.Restore;
 using Ambry.Gateway.Encryption;
 using Ambry.Identity.Kms;
 using Ambry.Identity.Secrets;
+using Ambry.Import.Setup;
 using Ambry.Metadata;
 using Ambry.Objects;
 
@@ -136,6 +138,10 @@ internal sealed record SavedState(
         if (bucket.HasSetting(BucketSettingNames.Fallback))
         {
             gaps.Add($"{bucket.Name}: it falls back to the source of an import, which may have further objects");
+        }
+        else if (BucketSetup.ImportOf(bucket) == BackupRestores.Name)
+        {
+            gaps.Add($"{bucket.Name}: its restore is not finished, so it may lack objects and rules");
         }
 
         var settings = bucket.Settings.Where(one => SettingTable.FindOfBucket(one.Key) != SettingUse.Local)

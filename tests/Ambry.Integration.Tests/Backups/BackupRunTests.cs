@@ -162,6 +162,22 @@ public sealed class BackupRunTests
     }
 
     [Fact]
+    public async Task An_unreadable_current_version_uncovers_no_older_one()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.S3.PutBucketVersioningAsync(
+            new() { BucketName = BackedUpStore.Bucket, VersioningConfig = new() { Status = "Enabled" } });
+        await store.PutAsync("redacted");
+        await store.PutAsync("redacted");
+        BlobId lost = await BlobOfAsync(store, "redacted");
+        store.BeforeRead = blob => Task.FromResult(blob == lost ? RouterError.Corrupt : RouterError.None);
+
+        RunReport report = await store.RunAsync();
+
+        (await store.ReadAsync(report.Run.Id)).Select(one => one.Row.Version.IsDeleteMarker).ShouldBe([true, false]);
+    }
+
+    [Fact]
     public async Task Content_that_is_unavailable_for_a_moment_is_waited_for()
     {
         await using BackedUpStore store = await StartAsync();

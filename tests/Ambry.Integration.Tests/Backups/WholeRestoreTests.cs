@@ -77,6 +77,22 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         await store.RunAsync(0, "import", "finish", "restore");
     }
 
+    [Fact]
+    public async Task A_store_whose_restore_is_not_finished_needs_attention_and_has_no_good_backup()
+    {
+        await _kit.Old.CreateAsync("docs");
+        await _kit.BackUpAsync();
+        RestoreStore store = await _kit.StartAsync();
+        await store.RestoreAsync(0, [.. _kit.From, "--all"]);
+        await store.RunAsync(
+            0, "backup", "add", "new", $"{_kit.Folder}-2", "--key", _kit.Key.Identity, "--every", "0s");
+
+        (await store.RunAsync(1, "backup", "run", "new")).ShouldContain("docs: its restore is not finished");
+        (await store.RunAsync(1, "status")).ShouldContain("ambryctl import finish restore");
+        await store.RunAsync(0, "import", "finish", "restore");
+        await store.RunAsync(0, "backup", "run", "new");
+    }
+
     private Task<string> DrillAsync(int exit) =>
         Programs.AmbryAsync(["backup", "drill", .. _kit.From]).ShouldExitAsync(exit);
 }
