@@ -3,6 +3,8 @@ using System.Text.RegularExpressions;
 using Ambry.Backup.Settings;
 using Ambry.Metadata;
 using Ambry.Objects;
+using Shouldly;
+using Xunit;
 
 namespace Ambry.Architecture.Tests;
 
