@@ -19,7 +19,7 @@ var root = new RootCommand(
     CrowdCommand.Create(), ListingsCommand.Create(), LifecycleCommand.Create(), S3Command.CreatePeers(),
     S3Command.CreateDisks(), S3Command.CreateGrowth(), PoliciesCommand.Create(), ChildCommand.Create(),
     MetadataChildCommand.Create(), FeedCommand.Create(), SitesCommand.Create(), RateLimitCommand.Create(),
-    S3Command.CreateFind(), SlowServer.Create(), KeyCheckCommand.Create(),
+    S3Command.CreateFind(), SlowServer.Create(), KeyCheckCommand.Create(), S3Command.CreateBackup(),
 };
 ParseResult parsed = root.Parse(args);
 SlowServer.Prepare(parsed);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Ambry.Bench.Backups;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.DiskSets;
 using Ambry.Bench.Engine;
@@ -196,6 +197,32 @@ internal static class S3Command
             ContextOf(parsed) with { Keys = parsed.GetValue(Quick) ? 2_000 : parsed.GetValue(Keys) },
             parsed.GetValue(Json),
             token));
+        return command;
+    }
+
+    public static Command CreateBackup()
+    {
+        var only = BenchOptions.Only(["small", "large"]);
+        var small = new Option<int>("--keys") { Description = "Objects of 4 KiB.", DefaultValueFactory = _ => 50_000 };
+        var large = new Option<int>("--large") { Description = "Objects of 64 MiB.", DefaultValueFactory = _ => 32 };
+        var command = new Command("backup", "Backups beside `rclone sync` and restic. Needs those, MinIO and wrk.")
+        {
+            Dir, Binary, Quick, only, Rounds, Seconds, small, large, Json,
+        };
+        command.SetAction((parsed, token) =>
+        {
+            bool quick = parsed.GetValue(Quick);
+            IS3Case[] cases =
+            [
+                new BackupCase("small", quick ? 200 : parsed.GetValue(small), 4 << 10),
+                new BackupCase("large", quick ? 1 : parsed.GetValue(large), 64 << 20),
+            ];
+            return RunAsync(
+                cases.Where(one => parsed.GetValue(only) is not [_, ..] names || names.Contains(one.Name)),
+                ContextOf(parsed),
+                parsed.GetValue(Json),
+                token);
+        });
         return command;
     }
 
