@@ -56,6 +56,8 @@ public sealed class S3BackupTarget : IBackupTarget
     public async Task WriteAsync(
         string path, ReadOnlyMemory<byte> bytes, DateTimeOffset? lockedUntil, CancellationToken token)
     {
+        // Lets the caller fill its next pack during the MD5.
+        await Task.Yield();
         ClientRequest put = WithMd5(new ClientRequest(HttpMethod.Put, $"{_root}/{path}"), bytes);
         if (lockedUntil is { } until)
         {
