@@ -157,11 +157,23 @@ internal sealed class BackupExport(BackupReader reader, IDisk disk, Func<string,
             return ObjectReader.Of(reader.Open(row));
         }
 
-        byte[] key = _state?.TryOpenDataKey(envelope) ?? throw new InvalidDataException(
+        byte[] key = FindDataKey(envelope) ?? throw new InvalidDataException(
             envelope.Kind == EncryptionKind.Customer
                 ? "It is encrypted with its owner's key (SSE-C). Restore it, and read it with that key."
                 : $"The backup lacks its master key {envelope.KeyName}. If Vault has that key, restore the object.");
         return ObjectReader.Decrypting(reader.Open(row), row.Version, key);
+    }
+
+    private byte[]? FindDataKey(Envelope envelope)
+    {
+        try
+        {
+            return _state?.TryOpenDataKey(envelope);
+        }
+        catch (FormatException)
+        {
+            throw new InvalidDataException($"Its master key {envelope.KeyName} is damaged in the backup.");
+        }
     }
 
     private Task FailAsync(string sentence)

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text;
 using Ambry.Backup;
 using Ambry.Backup.Export;
 using Ambry.Backup.Format;
@@ -82,6 +83,11 @@ internal sealed class BackupSamples
             Weight = 24,
             FixedBytes = ReadAheadBytes,
         };
+
+        byte[] masterKey = Manifest.State.GetProperty("settings").GetProperty("kms/known").GetBytesFromBase64();
+        string json = Encoding.UTF8.GetString(Expand(packed));
+        string WithKey(byte[] key) => json.Replace(Convert.ToBase64String(masterKey), Convert.ToBase64String(key));
+        yield return new("master key", masterKey, key => ForgeAsync(Compress(Encoding.UTF8.GetBytes(WithKey(key)))));
 
         string pages = Manifest.Pages.Single().Extents.Single().Pack;
         foreach (PackEntry pack in Manifest.Packs.OrderBy(one => one.PlainBytes))

@@ -14,7 +14,7 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
     private const string OneFile = "<L><IsTruncated>false</IsTruncated>"
         + "<Version><Key>one/packs/a</Key><VersionId>v</VersionId><Size>4</Size></Version></L>";
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly HastyTime _time = new();
     private Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> _serve = null!;
     private int _requests;
 
@@ -30,7 +30,7 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
     {
         Serve(_ => Error(status, code));
 
-        (await FaultOfAsync(() => RunAsync(Open().WriteAsync("packs/a", new byte[4], null, default)))).ShouldBe(fault);
+        (await FaultOfAsync(() => Open().WriteAsync("packs/a", new byte[4], null, default))).ShouldBe(fault);
 
         _requests.ShouldBe(requests);
     }
@@ -38,9 +38,13 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
     [Fact]
     public async Task A_target_that_hangs_is_given_up()
     {
-        _serve = (_, token) => new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(token);
+        _serve = (_, token) =>
+        {
+            _time.Advance(S3Calls.StallLimit);
+            return new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(token);
+        };
 
-        (await FaultOfAsync(() => RunAsync(Open().ListAsync("packs", default)))).ShouldBe(BackupFault.Unavailable);
+        (await FaultOfAsync(() => Open().ListAsync("packs", default))).ShouldBe(BackupFault.Unavailable);
 
         _requests.ShouldBe(2);
     }
@@ -55,9 +59,9 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
         };
         DateTimeOffset start = _time.GetUtcNow();
 
-        await RunAsync(Open(bytesPerSecond: 1024).WriteAsync("packs/a", new byte[200 * 1024], null, default));
+        await Open(bytesPerSecond: 10).WriteAsync("packs/a", new byte[2000], null, default);
 
-        (_time.GetUtcNow() - start).TotalSeconds.ShouldBeGreaterThanOrEqualTo(200);
+        (_time.GetUtcNow() - start).TotalSeconds.ShouldBeInRange(199, 201);
         _requests.ShouldBe(1);
     }
 
@@ -109,7 +113,7 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
             return answer;
         });
 
-        (await FaultOfAsync(() => RunAsync(Open().ReadAsync("packs/a", 0, new byte[9], default))))
+        (await FaultOfAsync(() => Open().ReadAsync("packs/a", 0, new byte[9], default)))
             .ShouldBe(BackupFault.Unavailable);
     }
 
@@ -140,14 +144,14 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
     private S3BackupTarget Open(long bytesPerSecond = 0) =>
         new(new Uri("http://127.0.0.1/vault/one/"), new("access", "secret"), this, bytesPerSecond, _time);
 
-    private async Task RunAsync(Task work)
+    /// <summary>Every pause passes at once. The limit of a stall passes only with them.</summary>
+    private sealed class HastyTime : FakeTimeProvider
     {
-        while (!work.IsCompleted)
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            _time.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Yield();
+            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
+            Advance(dueTime == S3Calls.StallLimit ? TimeSpan.Zero : dueTime);
+            return timer;
         }
-
-        await work;
     }
 }

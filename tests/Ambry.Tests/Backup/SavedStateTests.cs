@@ -3,6 +3,8 @@ using Ambry.Backup.Settings;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Secrets;
 using Ambry.Metadata;
+using Shouldly;
+using Xunit;
 
 namespace Ambry.Tests.Backup;
 
