@@ -49,7 +49,7 @@ public sealed class BackupKey
                 "The key's checksum is wrong. A character is missing or mistyped.",
             [var line] when line.StartsWith("age1", StringComparison.Ordinal) =>
                 "This is a public key. A backup needs the secret one, which begins with AGE-SECRET-KEY-1.",
-            _ => "A backup's key is one line that begins with AGE-SECRET-KEY-1, without a passphrase.",
+            _ => "A backup's key is one line that begins with AGE-SECRET-KEY-1. To name a file, write @FILE.",
         };
         return key is not null;
     }
