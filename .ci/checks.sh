@@ -7,6 +7,7 @@ NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
+whole_store 1.2   80    alone   the start, the status, moves, restores, undo, the metadata store
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
@@ -162,7 +163,7 @@ lint_scripts() {
     compat-tests/suites/{harness,format2,release3,differential,console,disks,import,events,replication,mixed,rejections,targets,website,sites,inventory,scan}.sh \
     compat-tests/suites/{earlier,everyday,published,ldap,domain,people,miniosdks,release4,undo,backup}.sh compat-tests/lib/releases.sh \
     compat-tests/packages/{minio,kubernetes}.sh tools/packaging/image/entrypoint &&
-    ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof compat-tests/suites/format2*.py \
+    ruff check --no-cache --line-length 140 --select E,F,W,B,I .ci/*.py tools/proof tools/ambry-sim/cures compat-tests/suites/format2*.py \
       compat-tests/{behaviour,differential,disks,import,feed,mixed,pages,sites,releases,undo,backup} compat-tests/packages/{compose,maintenance}.py \
       compat-tests/suites/{inventory,scan,scan_boot,ldap,leavers,domain,people,miniosdks}_suite.py \
       compat-tests/suites/directory_store.py compat-tests/lib
@@ -274,6 +275,17 @@ run_seeds() {
   for scenario in objects cluster maps coded conversion tiers sites; do
     check "seeds of $scenario" tool ambry-sim --scenario $scenario --seeds "$first-$((first + 39))"
   done
+}
+
+# The short form repeats its seeds, so that a change is judged by the same ones each time.
+run_whole_store() {
+  if ! is_long; then
+    check "the whole store" tool ambry-sim --scenario store --seeds 1-100 --seconds 60
+    return
+  fi
+  check "the whole store repeats its traces" tool ambry-sim --scenario store --seeds 1-100 --repeat
+  check "the whole store" tool ambry-sim --scenario store --seeds 101-2000 --keep-going
+  check "the whole store without its cures" tools/ambry-sim/cures
 }
 
 run_mutation() {
