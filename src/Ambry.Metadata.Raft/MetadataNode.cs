@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.Log;
 using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Groups;
@@ -34,6 +35,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private readonly ShardRepair _repair;
     private readonly List<IDisposable> _gauges = [];
     private readonly BalanceTiming _balancing = new();
+
+    /// <summary>The shards whose start has failed, such as by a passing disk fault. Each round tries again.</summary>
+    private readonly ConcurrentDictionary<RaftShard, bool> _unstarted = new();
     private IMetadataCalls? _calls;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isStarted;
@@ -201,6 +205,9 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     internal async ValueTask SuperviseOnceAsync(CancellationToken token)
     {
         _parts.Logs.RetainFor(_parts.States.Sum(state => state?.StoredBytes ?? 0));
+        await Task.WhenAll(_shards
+            .Where(shard => !_isDraining && _unstarted.ContainsKey(shard) && !shard.Group.HasFailed)
+            .Select(StartAsync)).ConfigureAwait(false);
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
         {
             await _repair.LookAsync(shard, token).ConfigureAwait(false);
@@ -337,10 +344,14 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
         try
         {
             await shard.StartAsync(_stop.Token).ConfigureAwait(false);
+            _unstarted.TryRemove(shard, out _);
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
-            Log.RaftStartFailed(_logger, failure, shard.Number);
+            if (_unstarted.TryAdd(shard, true))
+            {
+                Log.RaftStartFailed(_logger, failure, shard.Number);
+            }
         }
     }
 

@@ -101,7 +101,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     /// <summary>The members that the leader can reach.</summary>
     public IEnumerable<DataNodeId> LiveMembers => _cluster?.LiveMembers ?? [];
 
-    /// <summary>Starts the apply loop and joins the group.</summary>
+    /// <summary>Starts the apply loop and joins the group. After an exception it may be called again.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
         if (!LacksState)
@@ -113,6 +113,12 @@ internal sealed partial class RaftGroup : IAsyncDisposable
         try
         {
             await StartClusterAsync(token).ConfigureAwait(false);
+        }
+        catch
+        {
+            await StopClusterAsync().ConfigureAwait(false);
+            await Applier.StopAsync().ConfigureAwait(false);
+            throw;
         }
         finally
         {
