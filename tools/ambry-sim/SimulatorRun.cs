@@ -26,6 +26,7 @@ internal sealed class SimulatorRun(
         var run = new SeedRun<string>(scenario.Run)
         {
             Ended = OnEnded,
+            Failed = OnFailed,
             KeepsGoing = KeepsGoing,
             IsOver = () => time.GetElapsedTime(_began) >= Limit,
         };
@@ -35,12 +36,6 @@ internal sealed class SimulatorRun(
             output.WriteLine(only.Result);
         }
 
-        foreach ((int seed, Exception fault) in run.Faults)
-        {
-            output.WriteLine(fault.Message);
-            output.WriteLine(Line($"Seed {seed} fails. Again: ambry-sim {scenario.ArgumentsOf(seed)}"));
-        }
-
         if (run.Results.Count > 1 && scenario.Workers is { } workers)
         {
             output.WriteLine(workers.Summarize());
@@ -48,6 +43,15 @@ internal sealed class SimulatorRun(
 
         output.WriteLine(Line($"{run.Results.Count} seeds passed in {Elapsed():F1} s."));
         return run.Faults.Count == 0 ? 0 : 1;
+    }
+
+    private void OnFailed(int seed, Exception fault)
+    {
+        lock (_gate)
+        {
+            output.WriteLine(fault.Message);
+            output.WriteLine(Line($"Seed {seed} fails. Again: ambry-sim {scenario.ArgumentsOf(seed)}"));
+        }
     }
 
     private void OnEnded(int seed)

@@ -48,6 +48,9 @@ public sealed class SeedRun<T>(Func<int, T> run)
     /// <summary>Told after each seed, by the thread that ran it.</summary>
     public Action<int>? Ended { get; init; }
 
+    /// <summary>Told of each fault at once, by the thread that met it.</summary>
+    public Action<int, Exception>? Failed { get; init; }
+
     /// <summary>Runs the seeds from one to another, both included; returns when all threads are done.</summary>
     public void Run(int from, int to, int jobs)
     {
@@ -83,6 +86,8 @@ public sealed class SeedRun<T>(Func<int, T> run)
                 {
                     _faults.Add((seed, fault));
                 }
+
+                Failed?.Invoke(seed, fault);
             }
 
             Ended?.Invoke(seed);

@@ -40,13 +40,36 @@ internal sealed class HandleClient(SimWorld world)
     /// <summary>After a loss beyond the tolerance, nothing is promised for the blobs so far.</summary>
     public void Forget() => _blobs.Clear();
 
+    /// <summary>Puts blobs until it knows as many as it may.</summary>
+    public async Task FillAsync()
+    {
+        for (int missing = KnownMax - _blobs.Count; missing > 0; missing--)
+        {
+            await PutAsync();
+        }
+    }
+
+    /// <summary>Deletes the oldest blob that is free. Returns it at the acknowledgement; null without one.</summary>
+    public async Task<BlobId?> TryDeleteAsync()
+    {
+        if (_blobs.Find(one => one is { IsBusy: false, IsDeleted: false }) is not { } blob)
+        {
+            return null;
+        }
+
+        await ChangeAsync(blob);
+        return _blobs.Contains(blob) ? blob.Id : null;
+    }
+
+    public Task<RouterError> FindAsync(BlobId id) =>
+        CallAsync(async router => (await router.GetPropertiesAsync(id, CancellationToken.None)).Error);
+
     /// <summary>Call it when the clients have stopped, and the replicas are in sync.</summary>
     public async Task CheckAsync()
     {
         foreach (Blob blob in _blobs)
         {
-            RouterError found = await CallAsync(
-                async router => (await router.GetPropertiesAsync(blob.Id, CancellationToken.None)).Error);
+            RouterError found = await FindAsync(blob.Id);
             StoreRun.Demand(
                 (found == RouterError.None) != blob.IsDeleted && found != RouterError.Unavailable,
                 $"The blob {blob.Id} was {(blob.IsDeleted ? "deleted" : "stored")}, and its read ends with {found}.");

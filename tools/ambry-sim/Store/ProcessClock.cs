@@ -6,6 +6,8 @@ namespace Ambry.Simulator.Store;
 /// <param name="skew">How far its wall clock is ahead.</param>
 internal sealed class ProcessClock(SimTime time, TimeSpan skew) : TimeProvider
 {
+    /// <summary>They keep what waits for them alive, because a finalizer would wake it at a random moment.</summary>
+    private readonly List<ITimer> _endedTimers = [];
     private TaskCompletionSource? _paused;
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
@@ -85,6 +87,7 @@ internal sealed class ProcessClock(SimTime time, TimeSpan skew) : TimeProvider
             if (_clock.HasEnded)
             {
                 Dispose();
+                _clock._endedTimers.Add(this);
             }
             else if (_clock.Running.IsCompleted)
             {

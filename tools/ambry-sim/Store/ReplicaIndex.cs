@@ -6,7 +6,25 @@ namespace Ambry.Simulator.Store;
 /// <summary>Folds a replica's records, without the listing that the garbage scan relies on. Stateless.</summary>
 internal static class ReplicaIndex
 {
-    public static async Task<HashSet<BlobId>> ReadLiveAsync(StorageNode storage, PartitionId partition)
+    public static async Task<List<(PartitionId Partition, bool IsCopy, HashSet<BlobId> Live)>> ListAsync(SimWorld world)
+    {
+        List<(PartitionId, bool, HashSet<BlobId>)> replicas = [];
+        foreach (SimProcess process in world.Serving.ToList())
+        {
+            foreach (var storage in process.Node!.StorageNodes)
+            {
+                foreach (var replica in storage.View.ReplicasOf(storage.Id))
+                {
+                    HashSet<BlobId> live = await process.RunAsync(() => ReadLiveAsync(storage, replica.Partition));
+                    replicas.Add((replica.Partition, replica.Fragment is null, live));
+                }
+            }
+        }
+
+        return replicas;
+    }
+
+    private static async Task<HashSet<BlobId>> ReadLiveAsync(StorageNode storage, PartitionId partition)
     {
         HashSet<BlobId> live = [];
         for (long lsn = 0, last = 1; lsn < last;)

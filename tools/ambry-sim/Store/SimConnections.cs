@@ -150,6 +150,12 @@ internal sealed class SimConnections(SimProcess from, TcpPeerClientOptions optio
             return fail(PeerError.Unreachable);
         }
 
+        if (Net.Resets(to.Process.Host.Name, traffic))
+        {
+            await from.Clock.WaitAsync(TimeSpan.FromMicroseconds(300));
+            return fail(PeerError.Unreachable);
+        }
+
         var answer = new TaskCompletionSource<T>();
         _ = CarryAsync(to, traffic, serve, fail, answer);
         TimeSpan limit = traffic == Traffic.Control ? options.MetadataTimeout : options.RequestTimeout;

@@ -82,7 +82,6 @@ internal sealed class SimHost(SimWorld world, string name, TimeSpan skew)
         {
             Process = null;
             process.End();
-            world.Run.Processes.Remove(process);
             Drives.ForEach(drive => drive.Remount(isPowerCut ? world.Random.Next() : null));
         }
     }

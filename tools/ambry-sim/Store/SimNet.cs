@@ -11,8 +11,8 @@ internal sealed class SimNet(SimTime time, Random random)
     private readonly Dictionary<DataNodeId, SimListener> _listeners = [];
     private readonly HashSet<(string From, string To)> _cut = [];
 
-    /// <summary>Of the requests for blobs, and of their answers.</summary>
-    public int LossPercent { get; set; }
+    /// <summary>During a storm, the one host that gets all requests for blobs; otherwise null.</summary>
+    public string? Sheltered { get; set; }
 
     /// <summary>Whether no request of replication arrives, as on links that a backlog has filled.</summary>
     public bool StarvesReplication { get; set; }
@@ -24,7 +24,7 @@ internal sealed class SimNet(SimTime time, Random random)
     public void Heal()
     {
         _cut.Clear();
-        (LossPercent, StarvesReplication) = (0, false);
+        (Sheltered, StarvesReplication) = (null, false);
     }
 
     public SimListener? Find(DataNodeId node) =>
@@ -43,10 +43,16 @@ internal sealed class SimNet(SimTime time, Random random)
     public async Task<bool> TryCarryAsync(string from, string to, Traffic traffic)
     {
         bool isLost = IsCut(from, to) || (traffic == Traffic.Replication && StarvesReplication)
-            || (traffic == Traffic.Blobs && random.Next(100) < LossPercent);
+            || (IsStormy(to, traffic) && random.Next(50) == 0);
         await time.WaitAsync(TimeSpan.FromMicroseconds(100 + random.Next(random.Next(20) == 0 ? 10_000 : 300)));
         return !isLost;
     }
+
+    /// <summary>Whether a request finds its connection reset.</summary>
+    public bool Resets(string to, Traffic traffic) => IsStormy(to, traffic) && random.Next(3) == 0;
+
+    private bool IsStormy(string to, Traffic traffic) =>
+        traffic == Traffic.Blobs && Sheltered is not null && Sheltered != to;
 }
 
 internal enum Traffic

@@ -1,4 +1,5 @@
 using Ambry.Admin.Api;
+using Ambry.Node.DiskSets;
 using Ambry.Testing.Simulation;
 
 namespace Ambry.Simulator.Store;
@@ -11,9 +12,6 @@ internal sealed class StoreAdmin(SimWorld world)
 
     /// <summary>These stay for a time after their cause, so that an operator sees them.</summary>
     private static readonly string[] Afterglow = ["serverErrors", "job", "metadataDisk", "accessLog", "corruption"];
-
-    /// <summary>These tiny disks soon have as many cooled partitions as they may.</summary>
-    private const string Crowded = "tierLimit";
 
     /// <summary>The kinds of findings that the run has caused on purpose, and that nothing mends.</summary>
     public List<string> Standing { get; } = [];
@@ -70,13 +68,13 @@ internal sealed class StoreAdmin(SimWorld world)
     public Task<StatusSummary> SettleAsync(params string[] accepted) =>
         UntilAsync(status => IsSettled(status, accepted), "settle");
 
-    public Task<StatusSummary> AwaitWellAsync() =>
-        UntilAsync(status => status.Findings.All(finding => finding.Kind == Crowded), "become well");
+    public Task<StatusSummary> AwaitWellAsync(params string[] accepted) =>
+        UntilAsync(status => !ProblemsOf(status).Except(accepted).Any(), "become well");
 
     /// <param name="accepted">The kinds of findings that may stay.</param>
     public bool IsSettled(StatusSummary status, params string[] accepted) =>
         status is { Tolerance.InSync: true, Progress: null }
-        && !status.Findings.Select(f => f.Kind).Except([.. Afterglow, Crowded, .. Standing, .. accepted]).Any();
+        && !ProblemsOf(status).Except([.. Afterglow, .. Standing, .. accepted]).Any();
 
     /// <exception cref="SimulationFault">The status does not get there.</exception>
     public async Task<StatusSummary> UntilAsync(Func<StatusSummary, bool> holds, string goal)
@@ -130,6 +128,12 @@ internal sealed class StoreAdmin(SimWorld world)
 
         return job is { IsClean: true } ? job : throw new SimulationFault($"{operation.Template} ends: {job?.Line}");
     }
+
+    /// <summary>These tiny disks soon have as many cooled partitions as they may, and a retired one stays in.</summary>
+    private static IEnumerable<string> ProblemsOf(StatusSummary status) =>
+        from finding in status.Findings
+        where finding.Kind != "tierLimit" && !finding.Problem.Contains(SetRules.Retired, StringComparison.Ordinal)
+        select finding.Kind;
 
     private SimProcess? PickRunning() =>
         world.Serving.Where(process => process.Clock.Running.IsCompleted).ToList() is [_, ..] running

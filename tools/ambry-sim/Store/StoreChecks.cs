@@ -1,10 +1,12 @@
 using Ambry.Configuration;
 using Ambry.Disks;
+using Ambry.Protocol;
+using Ambry.Router;
 
 namespace Ambry.Simulator.Store;
 
 /// <summary>The first two invariants: acknowledged versions stay, and the status's tolerance is true.</summary>
-internal sealed class StoreChecks(SimWorld world, StoreClients clients, StoreAdmin admin)
+internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleClient handles, StoreAdmin admin)
 {
     /// <summary>Longer than an election, and than the 30 seconds for which a restarted replica does not vote.</summary>
     private const double Patience = 60;
@@ -17,6 +19,43 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, StoreAdm
         StoreContents contents = await ReadAsync();
         contents.Expect(clients.Keys, clients.Keys);
         StoreRun.Demand(!contents.Unreadable.Any(), $"{string.Join(", ", contents.Unreadable)} cannot be read.");
+    }
+
+    /// <summary>Demands that the copies of each replicated partition hold the same blobs.</summary>
+    public async Task ExpectEqualCopiesAsync()
+    {
+        string? difference = null;
+        for (int tries = 0; tries < 10 && (difference = await FindDifferenceAsync()) is not null; tries++)
+        {
+            await world.WaitAsync(5);
+        }
+
+        StoreRun.Demand(difference is null, $"The replicas stay different: {difference}");
+    }
+
+    /// <summary>If the status lets a disk fail, a blob stays deleted although that disk dies at the answer.</summary>
+    public async Task CheckDeleteAsync(SimDrive lost)
+    {
+        if ((await admin.AskAsync())?.Tolerance is not { Disks: > 0 } || await handles.TryDeleteAsync() is not { } id)
+        {
+            return;
+        }
+
+        int place = world.Drives.FindIndex(one => one.Drive == lost);
+        world.Run.Count("fork after a delete", $"without {SimWorld.NamesOf([world.Drives[place]])}");
+        await world.InForkAsync(async fork =>
+        {
+            fork.Drives[place].Drive.Disk.Broken = DiskFault.Device;
+            await Task.WhenAll(fork.Hosts.Where(host => host.Drives.Exists(drive => drive.Disk.Broken is null))
+                .Select(host => host.StartAsync()));
+            await fork.WaitAsync(5);
+            var reader = new HandleClient(fork);
+            for (int tries = 0; await reader.FindAsync(id) == RouterError.None; tries++)
+            {
+                StoreRun.Demand(tries < 10, $"The blob {id} was deleted, and is back after the loss of one disk.");
+                await fork.WaitAsync(4);
+            }
+        });
     }
 
     /// <summary>Forks the disks, removes what the status allows, and reads all that was acknowledged before.</summary>
@@ -49,6 +88,17 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, StoreAdm
             world.Run.Count("fork", $"with {kept}");
             await ReadForkAsync(fork, hosts, promised, $"The status said \"{tolerance.Text}\" With {kept},");
         });
+    }
+
+    private async Task<string?> FindDifferenceAsync()
+    {
+        var copies = (await ReplicaIndex.ListAsync(world)).FindAll(replica => replica.IsCopy);
+        return (from replica in copies
+                from other in copies
+                where other.Partition == replica.Partition
+                from blob in replica.Live.Except(other.Live)
+                where !clients.IsRunning || blob.Account == HandleClient.Account
+                select $"not all copies have {blob}").FirstOrDefault();
     }
 
     private async Task ReadForkAsync(SimWorld fork, List<SimHost> hosts, KeyModel[] promised, string claim)

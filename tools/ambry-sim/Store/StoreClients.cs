@@ -13,7 +13,6 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
     private readonly Random _random = new(world.Random.Next());
     private readonly SortedDictionary<string, bool> _buckets = new(StringComparer.Ordinal);
     private Task _running = Task.CompletedTask;
-    private bool _isRunning;
     private int _contents;
 
     public StoreS3 S3 { get; } = new(world);
@@ -21,6 +20,8 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
     public List<KeyModel> Keys { get; } = [];
 
     public IEnumerable<string> Buckets => _buckets.Keys;
+
+    public bool IsRunning { get; private set; }
 
     public int Acknowledged { get; private set; }
 
@@ -38,9 +39,9 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
 
     public void Start()
     {
-        if (!_isRunning)
+        if (!IsRunning)
         {
-            _isRunning = true;
+            IsRunning = true;
             _running = Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => RunAsync()));
         }
     }
@@ -48,7 +49,7 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
     /// <summary>Completes when no request is under way.</summary>
     public Task StopAsync()
     {
-        _isRunning = false;
+        IsRunning = false;
         return _running;
     }
 
@@ -77,7 +78,7 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
     {
         try
         {
-            while (_isRunning)
+            while (IsRunning)
             {
                 // A key rests for longer than the hosts' clocks differ.
                 KeyModel? key = world.Serving.Any() ? Choose() : null;

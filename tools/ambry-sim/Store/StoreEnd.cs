@@ -7,23 +7,16 @@ namespace Ambry.Simulator.Store;
 /// <summary>The fourth invariant: after the faults, the store becomes well and idle, and leaks no blob.</summary>
 internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients clients)
 {
+    /// <summary>A scan reads one replica of each partition, and a stray fragment may lie on any other.</summary>
+    private const int ScansMax = 60;
+
     /// <summary>Longer than a failed job stays in the status, and than the scan spares a blob.</summary>
     private static readonly TimeSpan Night = TimeSpan.FromHours(25);
 
+    private bool _hasFailedJob;
+
     /// <summary>The time that the run has skipped.</summary>
     public TimeSpan Skipped { get; private set; }
-
-    /// <summary>Demands that the copies of each replicated partition hold the same blobs.</summary>
-    public async Task ExpectEqualCopiesAsync()
-    {
-        string? difference = null;
-        for (int tries = 0; tries < 10 && (difference = FindDifference(await ListAsync())) is not null; tries++)
-        {
-            await world.WaitAsync(5);
-        }
-
-        StoreRun.Demand(difference is null, $"The replicas stay different: {difference}");
-    }
 
     public async Task CheckAsync()
     {
@@ -34,17 +27,9 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
         await world.WaitAsync(5);
         await admin.SettleAsync();
         await ExpectNoBlobsAsync();
-        await admin.AwaitWellAsync();
+        await admin.AwaitWellAsync(_hasFailedJob ? ["job"] : []);
         await ExpectIdleAsync();
     }
-
-    private static string? FindDifference(List<(PartitionId Partition, bool IsCopy, HashSet<BlobId> Live)> replicas) =>
-        (from replica in replicas
-         where replica.IsCopy
-         from other in replicas
-         where other.IsCopy && other.Partition == replica.Partition
-         from blob in replica.Live.Except(other.Live)
-         select $"not all copies have {blob}").FirstOrDefault();
 
     private async Task DeleteAllAsync()
     {
@@ -71,12 +56,12 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
     private async Task ExpectNoBlobsAsync()
     {
         BlobId[] left = [];
-        for (int tries = 0; tries < 4; tries++)
+        for (int tries = 0; tries < ScansMax; tries++)
         {
             // A scan releases a reference, the queue then deletes the list, and a further scan finds stray chunks.
             string spared = await ScanAsync();
-            await world.WaitAsync(2 + (10 * tries));
-            left = [.. (await ListAsync()).SelectMany(replica => replica.Live).Distinct()
+            await (tries < 4 ? world.WaitAsync(2 + (10 * tries)) : world.WaitAsync(0, 1));
+            left = [.. (await ReplicaIndex.ListAsync(world)).SelectMany(replica => replica.Live).Distinct()
                 .Where(id => (id.Account, id.Container) == (ObjectStore.Account, ObjectStore.Container))
                 .Where(id => !spared.Contains($"{id}: OtherMapping", StringComparison.Ordinal))];
             if (left is [])
@@ -85,7 +70,7 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
             }
         }
 
-        var replicas = await ListAsync();
+        var replicas = await ReplicaIndex.ListAsync(world);
         var counts = left.Select(id => $"{id} on {replicas.Count(replica => replica.Live.Contains(id))} replicas");
         StoreRun.Demand(false, $"Every object is deleted, and these blobs are left: {string.Join(", ", counts)}");
     }
@@ -104,6 +89,7 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
 
         StoreRun.Demand(!scan.Line!.EndsWith("none is left", StringComparison.Ordinal), $"The scan says {scan.Line}.");
         JobReport? forced = await admin.TryRunAsync(MetadataApi.ScanGarbage, request with { GiveUp = former });
+        _hasFailedJob |= forced is { IsClean: false };
         world.Run.Count(forced is { IsClean: true } ? "former blobs given up" : "former blobs kept");
         return forced is { IsClean: true } ? "" : string.Join('\n', scan.Findings);
     }
@@ -123,25 +109,5 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
         int CountWrites() => world.Drives.Sum(one => one.Drive.Disk.Writes);
 
         bool IsIdle() => world.Serving.All(process => process.Node!.Workers.Activity.IsIdle);
-    }
-
-    /// <summary>Reads the index of each replica, without the listing that the garbage scan relies on.</summary>
-    private async Task<List<(PartitionId Partition, bool IsCopy, HashSet<BlobId> Live)>> ListAsync()
-    {
-        List<(PartitionId, bool, HashSet<BlobId>)> replicas = [];
-        foreach (SimProcess process in world.Serving.ToList())
-        {
-            foreach (var storage in process.Node!.StorageNodes)
-            {
-                foreach (var replica in storage.View.ReplicasOf(storage.Id))
-                {
-                    HashSet<BlobId> live =
-                        await process.RunAsync(() => ReplicaIndex.ReadLiveAsync(storage, replica.Partition));
-                    replicas.Add((replica.Partition, replica.Fragment is null, live));
-                }
-            }
-        }
-
-        return replicas;
     }
 }

@@ -21,6 +21,7 @@ internal sealed class StoreFaults(SimWorld world, StoreAdmin admin, StoreChecks 
         ("hung disk", 2, () => HurtDiskAsync(drive => drive.Hang())),
         ("failing disk", HasCopies ? 2 : 0, () => HurtDiskAsync(drive => drive.Disk.Broken = DiskFault.Device)),
         ("lost disk", HasCopies ? 3 : 0, LoseDiskAsync),
+        ("loss after a delete", HasCopies ? 1 : 0, () => checks.CheckDeleteAsync(world.Pick(world.Drives).Drive)),
         ("hung host", world.Shape.IsCluster ? 2 : 0, HangHostAsync),
         ("partition", world.Shape.IsCluster ? 2 : 0, CutAsync),
         ("lost host", world.Shape.IsCluster ? 4 : 0, LoseHostAsync),
@@ -79,12 +80,13 @@ internal sealed class StoreFaults(SimWorld world, StoreAdmin admin, StoreChecks 
     {
         if ((await admin.SettleAsync()).Tolerance!.Disks > 0)
         {
-            await StormAsync();
-            SimDrive drive = world.Pick(world.Drives).Drive;
+            (SimHost host, SimDrive drive) = world.Pick(world.Drives);
+            await StormAsync(host);
             drive.Disk.Broken = DiskFault.Device;
+            world.Net.Heal();
             await world.WaitAsync(0, 10);
             drive.Replace();
-            await admin.SettleAsync();
+            await SettleAsync();
         }
     }
 
@@ -92,24 +94,36 @@ internal sealed class StoreFaults(SimWorld world, StoreAdmin admin, StoreChecks 
     {
         if ((await admin.SettleAsync()).Tolerance!.Machines > 0)
         {
-            await StormAsync();
             SimHost host = world.Pick(world.Hosts);
+            await StormAsync(host);
             host.Kill();
             host.Drives.ForEach(drive => drive.Replace());
+            world.Net.Heal();
             await world.WaitAsync(1, 10);
             await host.StartAsync();
-            await admin.SettleAsync();
+            await SettleAsync();
         }
     }
 
-    /// <summary>Lets the replicas drift apart, so that changes rest on bare quorums when a disk is lost.</summary>
-    private async Task StormAsync()
+    /// <summary>Lets the replicas drift apart, so that changes rest on bare quorums that include one host.</summary>
+    private async Task StormAsync(SimHost sheltered)
     {
         double pause = handles.Pause;
-        (world.Net.StarvesReplication, world.Net.LossPercent, handles.Pause) = (true, 10, 0.1);
-        await world.WaitAsync(1, world.Shape.IsCluster ? 12 : 2);
-        world.Net.Heal();
+        await handles.StopAsync();
+        await handles.FillAsync();
+        (world.Net.StarvesReplication, world.Net.Sheltered, handles.Pause) = (true, sheltered.Name, 0.2);
+        handles.Start();
+        await world.WaitAsync(0.5, 3);
+        await handles.StopAsync();
         handles.Pause = pause;
+    }
+
+    /// <summary>The next change of a blob would hide that its last one is lost.</summary>
+    private async Task SettleAsync()
+    {
+        await admin.SettleAsync();
+        await checks.ExpectEqualCopiesAsync();
+        await handles.CheckAsync();
     }
 
     /// <summary>A snapshot of a virtual disk returns. Its host restarts twice before its peers can notice.</summary>
@@ -121,17 +135,17 @@ internal sealed class StoreFaults(SimWorld world, StoreAdmin admin, StoreChecks 
         }
 
         SimDisk snapshot = drive.Disk.CrashedCopy(world.Random.Next());
+        await handles.FillAsync();
         await world.WaitAsync(1, 4);
+        await admin.SettleAsync();
         host.Kill();
         (drive.Disk, world.Net.StarvesReplication) = (snapshot, true);
         await host.StartAsync();
-        await world.WaitAsync(2, 5);
-        await StormAsync();
-        world.Net.StarvesReplication = true;
+        await StormAsync(host);
         host.Kill();
         await host.StartAsync();
         world.Net.Heal();
-        await admin.SettleAsync();
+        await SettleAsync();
     }
 
     /// <summary>A drive without a metadata replica, which must never be rolled back alone.</summary>

@@ -20,7 +20,7 @@ internal sealed class StoreRun(PoolLoop loop, Action<string>? write)
     /// <summary>How often each step and each check was made.</summary>
     public SortedDictionary<string, int> Counts { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The processes that have not ended.</summary>
+    /// <summary>All processes so far. One that has ended stays, so that none of its finalizers runs.</summary>
     public List<SimProcess> Processes { get; } = [];
 
     /// <summary>The time that has passed in all worlds, without the leaps.</summary>

@@ -21,7 +21,7 @@ internal sealed class StoreSimulation
     private StoreSimulation(SimWorld world)
     {
         (_world, _admin, _clients, _handles) = (world, new(world), new(world), new(world));
-        _checks = new StoreChecks(world, _clients, _admin);
+        _checks = new StoreChecks(world, _clients, _handles, _admin);
     }
 
     /// <summary>Runs on a thread outside the pool, in a process whose pool has one thread.</summary>
@@ -34,7 +34,7 @@ internal sealed class StoreSimulation
         var simulation = new StoreSimulation(SimWorld.Create(run, StoreShape.Of(random), random));
         try
         {
-            run.Loop.Run(simulation.RunAsync, Patience);
+            run.Loop.Run(() => simulation.RunAsync(seed), Patience);
             return new(seed, $"{simulation._world.Shape}", run.Simulated.TotalSeconds, run.Hash, run.Counts);
         }
         catch (Exception fault) when (fault is not TimeoutException)
@@ -59,12 +59,13 @@ internal sealed class StoreSimulation
         }
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(int seed)
     {
+        SeededRuntime.Reset(seed);
         _world.Run.Note($"{_world.Shape}");
         await FormAsync();
         await _clients.PrepareAsync();
-        var steps = new StoreSteps(_world, _admin, _clients);
+        var steps = new StoreSteps(_world, _admin, _clients, _handles, _checks);
         var faults = new StoreFaults(_world, _admin, _checks, _handles);
         var disasters = new StoreDisasters(_world, _admin, _clients, _handles, _checks, steps);
         for (int round = _world.Random.Next(2, 6); round > 0; round--)
@@ -81,7 +82,7 @@ internal sealed class StoreSimulation
         await _admin.SettleAsync();
         await _checks.ExpectAllAsync();
         var end = new StoreEnd(_world, _admin, _clients);
-        await end.ExpectEqualCopiesAsync();
+        await _checks.ExpectEqualCopiesAsync();
         await _handles.CheckAsync();
         await end.CheckAsync();
         _world.Run.Simulated += _world.Time.Elapsed - end.Skipped;

@@ -6,7 +6,8 @@ using Ambry.Objects;
 namespace Ambry.Simulator.Store;
 
 /// <summary>What an operator does to a healthy store. Long work goes on while the next steps hit it.</summary>
-internal sealed class StoreSteps(SimWorld world, StoreAdmin admin, StoreClients clients)
+internal sealed class StoreSteps(
+    SimWorld world, StoreAdmin admin, StoreClients clients, HandleClient handles, StoreChecks checks)
 {
     private const int DisksMax = 7;
 
@@ -60,14 +61,24 @@ internal sealed class StoreSteps(SimWorld world, StoreAdmin admin, StoreClients 
     private async Task GrowAsync()
     {
         SimHost host = world.Hosts[0];
+        bool converts = host.Drives.Count == 1;
+        await handles.StopAsync();
+        await handles.FillAsync();
         await admin.SettleAsync();
         await host.StopAsync();
-        for (int added = host.Drives.Count == 1 ? 2 : world.Random.Next(1, 3); added > 0; added--)
+        for (int added = converts ? 2 : world.Random.Next(1, 3); added > 0; added--)
         {
             host.Drives.Add(new SimDrive($"/data{host.Drives.Count + 1}", isFast: false));
         }
 
         await host.StartAsync();
+
+        // Late in a conversion, the first disk has the last full replica.
+        for (int deletes = converts ? world.Random.Next(8) : 0; deletes > 0; deletes--)
+        {
+            await checks.CheckDeleteAsync(host.Drives[0]);
+            await world.WaitAsync(0.2, 2);
+        }
     }
 
     private async Task RetireAsync()

@@ -12,8 +12,12 @@ internal static class StoreWorker
     public const string Verb = "store-worker";
     public const string TraceFlag = "--trace";
 
+    /// <summary>Processes that were killed close nothing, and a part of their memory stays with the worker.</summary>
+    private const long HeapBytesMax = 2L << 30;
+
     public static int Run(bool isTraced)
     {
+        SeededRuntime.Install();
         PoolLoop.LimitPool();
         while (int.TryParse(Console.In.ReadLine(), out int seed))
         {
@@ -35,7 +39,11 @@ internal static class StoreWorker
         return 0;
     }
 
-    private static void Answer(WorkerAnswer answer) => Console.Out.WriteLine(JsonSerializer.Serialize(answer));
+    private static void Answer(WorkerAnswer answer)
+    {
+        bool isFull = GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax;
+        Console.Out.WriteLine(JsonSerializer.Serialize(answer with { IsLast = answer.IsLast || isFull }));
+    }
 }
 
 /// <param name="Result">Null if the seed has failed.</param>

@@ -19,11 +19,15 @@ internal sealed class StoreWorkers(Action<string>? write, bool repeats) : IDispo
     public string Run(int seed)
     {
         long began = TimeProvider.System.GetTimestamp();
-        StoreResult result = Ask(_idle, seed);
+        List<string> first = [], second = [];
+        StoreResult result = Ask(_idle, seed, repeats ? first.Add + write : write);
         _results.Enqueue((result, TimeProvider.System.GetElapsedTime(began)));
         if (repeats)
         {
-            StoreRun.Demand(Ask(_idleRepeaters, seed).Hash == result.Hash, "A second run has another trace.");
+            StoreResult again = Ask(_idleRepeaters, seed, second.Add);
+            (string? was, string? now) = first.Zip(second).FirstOrDefault(lines => lines.First != lines.Second);
+            StoreRun.Demand(
+                was is null && again.Hash == result.Hash, $"A second run has another trace:\n{was}\n{now}");
         }
 
         return $"{result}";
@@ -51,14 +55,14 @@ internal sealed class StoreWorkers(Action<string>? write, bool repeats) : IDispo
         }
     }
 
-    private StoreResult Ask(ConcurrentQueue<Process> idle, int seed)
+    private StoreResult Ask(ConcurrentQueue<Process> idle, int seed, Action<string>? trace)
     {
         Process worker = idle.TryDequeue(out Process? waiting) ? waiting : Start();
         worker.StandardInput.WriteLine(seed);
         string? line;
         while ((line = worker.StandardOutput.ReadLine()) is not (null or ['{', ..]))
         {
-            write?.Invoke(line);
+            trace?.Invoke(line);
         }
 
         WorkerAnswer answer = line is null
@@ -89,13 +93,16 @@ internal sealed class StoreWorkers(Action<string>? write, bool repeats) : IDispo
         [
             isHosted ? typeof(StoreWorker).Assembly.Location : null,
             StoreWorker.Verb,
-            write is null ? null : StoreWorker.TraceFlag,
+            write is null && !repeats ? null : StoreWorker.TraceFlag,
         ];
         arguments.OfType<string>().ToList().ForEach(start.ArgumentList.Add);
 
         // The server sizes its budgets by these two, so a seed means the same on every machine.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
         start.Environment["DOTNET_GCHeapHardLimit"] = "C0000000";
+
+        // With it, uploads share their MD5 by a count of the process, which killed uploads never leave.
+        start.Environment["DOTNET_EnableAVX2"] = "0";
 
         // The worker has one core for the run, its collections and its compiler.
         start.Environment["DOTNET_GCgen0size"] = "4000000";
