@@ -49,6 +49,9 @@ internal interface INodeComponents
     /// <summary>Those of <see cref="Warnings"/> that are about the disk set.</summary>
     IReadOnlyList<string> DiskSetWarnings { get; }
 
+    /// <summary>Null without a disk set.</summary>
+    SetGrowth? Growth => null;
+
     MetadataMaintenance? Maintenance { get; }
 
     BlobRouter? Router { get; }

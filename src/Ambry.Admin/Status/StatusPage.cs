@@ -24,6 +24,12 @@ internal sealed class StatusPage(ProcessView view, ClusterObserver observer, Pro
             checks.Hurry();
             advice.Hurry();
         }
+        else if (status.Tolerance is { Disks: > 0 } && view.Node.Growth is { } growth)
+        {
+            // A start that does not know the newest replica would refuse the loss that this status allows.
+            await checks.RunAsync<object>(
+                "the disks' labels", async limit => await growth.RecordMembersAsync(limit), token);
+        }
 
         StatusFinding[] findings =
         [

@@ -90,6 +90,9 @@ internal sealed class ServerNode : INodeComponents, IAsyncDisposable
     /// <inheritdoc cref="LocalNodes.Set"/>
     public RunningSet? Disks => Local.Set;
 
+    /// <summary>Null without a disk set.</summary>
+    public SetGrowth? Growth => field ??= Disks is { } set ? new SetGrowth(set, Local, () => SharedMap) : null;
+
     public IReadOnlyList<StorageNode> StorageNodes => Local.StorageNodes;
 
     public IReadOnlyList<FolderReport> Folders => Disks?.Folders ?? [];

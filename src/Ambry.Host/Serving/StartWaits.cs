@@ -15,11 +15,10 @@ internal class StartWaits
     /// <summary>After this, the process starts unready and opens its gateway later.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <param name="growth">Null without a disk set.</param>
-    public static StartWaits For(ServerNode node, SetGrowth? growth) =>
+    public static StartWaits For(ServerNode node) =>
         node.Local.Process.Options.SharesMetadata ? new StartWaits()
-        : growth is null ? new OfFolder(node)
-        : new OfSet(node, growth);
+        : node.Growth is { } growth ? new OfSet(node, growth)
+        : new OfFolder(node);
 
     /// <summary>Waits until the access keys are cached. Returns whether the store is known to be a site.</summary>
     public virtual Task<bool> ForSettingsAsync(CancellationToken token) => Task.FromResult(false);

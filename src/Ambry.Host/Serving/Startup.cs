@@ -66,11 +66,10 @@ internal sealed class Startup(NodeContext process)
         Begin(StartStage.FollowingSettings);
         var node = new ServerNode(local, secrets);
         node.FollowSettings();
-        SetGrowth? growth = local.Set is { } set ? new SetGrowth(set, local, () => node.SharedMap) : null;
-        growth?.Drive();
+        node.Growth?.Drive();
 
         Begin(StartStage.OpeningGateway);
-        var waits = StartWaits.For(node, growth);
+        var waits = StartWaits.For(node);
         bool isSite = await waits.ForSettingsAsync(token);
         await secrets.WatchAccessFileAsync(local.Metadata, isSite, token);
         if (local.Process.Options.Has(NodeRole.Gateway))

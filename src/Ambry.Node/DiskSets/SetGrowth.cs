@@ -63,6 +63,29 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
     }
 
     /// <summary>The nodes that every shard has; null while a shard has no leader.</summary>
+    /// <summary>Writes the metadata replicas to the disks' labels, by which a start judges a loss.</summary>
+    public async ValueTask<int> RecordMembersAsync(CancellationToken token)
+    {
+        if (local.Metadata.Placement is { } placement)
+        {
+            await ChangeAsync(roster => roster.WithPlacement(placement.Members));
+        }
+        else if (local.Metadata.Cluster is { } store
+            && MembersOf(await store.StatusAsync(token)) is { Length: > 0 } members)
+        {
+            await ChangeAsync(roster =>
+                roster.Shards == store.ShardCount && members.ToHashSet().SetEquals(roster.Members)
+                    ? roster
+                    : roster with { Shards = store.ShardCount, Members = members });
+        }
+
+        return 0;
+
+        // A hung disk may hold the roster's lock.
+        Task ChangeAsync(Func<SetRoster, SetRoster> change) =>
+            set.Roster is var known && change(known) == known ? Task.CompletedTask : set.ChangeRosterAsync(change);
+    }
+
     private static DataNodeId[]? MembersOf(MetadataOverview overview)
     {
         MetadataShardStatus[] led =
@@ -123,26 +146,5 @@ internal sealed class SetGrowth(RunningSet set, LocalNodes local, Func<SharedClu
         }
 
         return 1;
-    }
-
-    private async ValueTask<int> RecordMembersAsync(CancellationToken token)
-    {
-        if (local.Metadata.Placement is { } placement)
-        {
-            await set.ChangeRosterAsync(roster => roster.WithPlacement(placement.Members));
-            return 0;
-        }
-
-        if (local.Metadata.Cluster is not { } store
-            || MembersOf(await store.StatusAsync(token)) is not { Length: > 0 } members)
-        {
-            return 0;
-        }
-
-        await set.ChangeRosterAsync(roster =>
-            roster.Shards == store.ShardCount && members.ToHashSet().SetEquals(roster.Members)
-                ? roster
-                : roster with { Shards = store.ShardCount, Members = members });
-        return 0;
     }
 }
