@@ -18,6 +18,7 @@ internal sealed record Scenario(string Name, string? Plant, Action<string>? Writ
     public const string Objects = "objects";
     public const string Sites = "sites";
     public const string Store = "store";
+    public const string Backups = "backups";
     public const string OneReplica = "one-replica";
     public const string HastyVote = "hasty-witness";
     public const string OneSpareFragment = "one-spare-fragment";

@@ -17,7 +17,7 @@ internal static class SimulatorCommand
     private static readonly Option<string> Name = new Option<string>("--scenario")
     {
         Description = "The scenario: a cluster of nodes and gateways, the same while its map changes, both "
-            + "with coded partitions, the object store of one process, three sites, or the whole store.",
+            + "with coded partitions, the object store of one process, three sites, the whole store, or its backups.",
         DefaultValueFactory = _ => Scenario.Cluster,
     }.AcceptOnlyFromAmong(
         Scenario.Cluster,
@@ -27,7 +27,8 @@ internal static class SimulatorCommand
         Scenario.Tiers,
         Scenario.Objects,
         Scenario.Sites,
-        Scenario.Store);
+        Scenario.Store,
+        Scenario.Backups);
 
     private static readonly Option<int> Jobs = new("--jobs")
     {
@@ -79,7 +80,9 @@ internal static class SimulatorCommand
 
         string name = line.GetRequiredValue(Name);
         Action<string>? write = line.GetValue(Trace) ? Console.Out.WriteLine : null;
-        using StoreWorkers? workers = name == Scenario.Store ? new(write, line.GetValue(Repeat)) : null;
+        using StoreWorkers? workers = name is Scenario.Store or Scenario.Backups
+            ? new(write, line.GetValue(Repeat), hasBackups: name == Scenario.Backups)
+            : null;
         var chosen = new Scenario(name, line.GetValue(Plant), write) { Workers = workers };
         int threads = write is not null ? 1 : Math.Clamp(line.GetRequiredValue(Jobs), 1, JobsMax);
         return new SimulatorRun(chosen, range, threads, Console.Out, TimeProvider.System)

@@ -27,6 +27,10 @@ internal enum ChangeKind
 /// </summary>
 internal sealed class KeyModel(string path, bool isVersioned)
 {
+    /// <summary>Each state that the key has had, from the start of its change to the end of the next one.</summary>
+    private readonly List<(TimeSpan From, TimeSpan Until, ImmutableList<Stored> Versions)> _past = [];
+    private TimeSpan _since;
+
     public string Path => path;
 
     public bool IsVersioned => isVersioned;
@@ -65,6 +69,8 @@ internal sealed class KeyModel(string path, bool isVersioned)
     /// <param name="id">The id of the version that the change has made, if it made one.</param>
     public void Acknowledge(TimeSpan now, string? id)
     {
+        _past.Add((_since, now, Versions));
+        _since = Changes[^1].At;
         bool isNew = isVersioned && Pending is [.., { Id: null }];
         Take(now, isNew ? Pending!.SetItem(Pending.Count - 1, Pending[^1] with { Id = id }) : Pending!);
     }
@@ -74,12 +80,22 @@ internal sealed class KeyModel(string path, bool isVersioned)
         (Versions, Pending, SettledAt) = (versions, null, now);
 
     /// <summary>Whether the store's versions are possible ones. One that cannot be read matches any object.</summary>
-    public bool Allows(IReadOnlyList<Stored> found, bool keepsIds = true) => Possible.Any(
-        versions => versions.Count == found.Count && versions.Zip(found).All(pair =>
-            (pair.First.Content == pair.Second.Content
-                || (pair.First.Content > 0 && pair.Second.Content == StoreS3.Unreadable))
-            && (!keepsIds || pair.First.Id is null || pair.First.Id == pair.Second.Id)));
+    public bool Allows(IReadOnlyList<Stored> found, bool keepsIds = true) =>
+        Possible.Any(versions => Match(versions, found, keepsIds));
+
+    /// <summary>Whether the key may have had these readable versions at some moment of a span.</summary>
+    public bool AllowedBetween(TimeSpan first, TimeSpan last, IReadOnlyList<Stored> found) =>
+        !found.Any(version => version.Content == StoreS3.Unreadable)
+        && _past.Append((From: _since, Until: TimeSpan.MaxValue, Versions))
+            .Append(Pending is null ? default : (From: Changes[^1].At, Until: TimeSpan.MaxValue, Versions: Pending))
+            .Any(state => state.From <= last && first <= state.Until && Match(state.Versions, found, keepsIds: true));
 
     public override string ToString() =>
         $"{path} [{string.Join("] or [", Possible.Select(versions => string.Join(' ', versions)))}]";
+
+    private static bool Match(ImmutableList<Stored> versions, IReadOnlyList<Stored> found, bool keepsIds) =>
+        versions.Count == found.Count && versions.Zip(found).All(pair =>
+            (pair.First.Content == pair.Second.Content
+                || (pair.First.Content > 0 && pair.Second.Content == StoreS3.Unreadable))
+            && (!keepsIds || pair.First.Id is null || pair.First.Id == pair.Second.Id));
 }

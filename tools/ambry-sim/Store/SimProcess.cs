@@ -34,7 +34,10 @@ internal sealed class SimProcess : IPeerTransport, IMeterFactory
         Host = host;
         Clock = new ProcessClock(host.World.Time, host.Skew);
         var ids = new SequentialIds(random.Next());
-        var files = new SimFiles(host.Drives, Clock, new Random(random.Next())) { Ending = Ending };
+        var files = new SimFiles([.. host.Drives, host.World.Share], Clock, new Random(random.Next()))
+        {
+            Ending = Ending,
+        };
         Machine = new Machine(Clock, ids, files, this, StandInConsensus.Factory(ids), new FilterBudget(1 << 30));
         _log = new ProcessLog(this);
     }

@@ -5,6 +5,11 @@ namespace Ambry.Simulator.Store;
 /// <summary>The hosts of one store, their network and their time. A fork is a world of its own.</summary>
 internal sealed class SimWorld
 {
+    /// <summary>How far a host's clock may be ahead.</summary>
+    public static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(10);
+
+    private TimeSpan _skipped;
+
     private SimWorld(StoreRun run, StoreShape shape, SimTime time, Random random)
     {
         (Run, Shape, Time, Random) = (run, shape, time, random);
@@ -23,6 +28,12 @@ internal sealed class SimWorld
 
     public List<SimHost> Hosts { get; } = [];
 
+    /// <summary>Every host has it mounted.</summary>
+    public SimDrive Share { get; } = new(FullBackups.Share, isFast: false);
+
+    /// <summary>The time that has passed, without the leaps.</summary>
+    public TimeSpan Simulated => Time.Elapsed - _skipped;
+
     public IEnumerable<SimProcess> Serving =>
         Hosts.Select(host => host.Process).OfType<SimProcess>().Where(process => process.IsServing);
 
@@ -30,12 +41,12 @@ internal sealed class SimWorld
         [.. Hosts.SelectMany(host => host.Drives, (host, drive) => (host, drive))];
 
     /// <summary>A world with empty disks, in which nothing runs yet.</summary>
-    public static SimWorld Create(StoreRun run, StoreShape shape, Random random)
+    public static SimWorld Create(StoreRun run, StoreShape shape, SimTime time, Random random)
     {
-        var world = new SimWorld(run, shape, run.Loop.Time, random);
+        var world = new SimWorld(run, shape, time, random);
         for (int number = 1; number <= shape.Hosts; number++)
         {
-            var host = new SimHost(world, $"host{number}", TimeSpan.FromMilliseconds(random.Next(10)));
+            var host = new SimHost(world, $"host{number}", TimeSpan.FromMilliseconds(random.Next(SkewMax.Milliseconds)));
             host.Drives.AddRange(Enumerable.Range(1, shape.Disks).Select(i => new SimDrive($"/data{i}", false)));
             host.Drives.AddRange(Enumerable.Range(1, shape.FastDisks).Select(i => new SimDrive($"/ssd{i}", true)));
             world.Hosts.Add(host);
@@ -55,6 +66,25 @@ internal sealed class SimWorld
     public Task WaitAsync(double leastSeconds, double mostSeconds) =>
         WaitAsync(leastSeconds + (Random.NextDouble() * (mostSeconds - leastSeconds)));
 
+    /// <inheritdoc cref="SimTime.Leap"/>
+    public void Leap(TimeSpan span)
+    {
+        _skipped += span;
+        Time.Leap(span);
+    }
+
+    /// <summary>The first start.</summary>
+    public async Task FormAsync()
+    {
+        if (Shape.IsCluster)
+        {
+            var seed = SimHost.Form(this);
+            await Task.WhenAll(Hosts.Select(host => host.JoinAsync(seed)));
+        }
+
+        await StartAsync();
+    }
+
     /// <summary>Starts the hosts that are off.</summary>
     public Task StartAsync() => Task.WhenAll(Hosts.Where(host => host.Process is null).Select(h => h.StartAsync()));
 
@@ -67,7 +97,7 @@ internal sealed class SimWorld
     }
 
     /// <summary>Runs a check on what a power cut would leave now. This world stands still meanwhile.</summary>
-    public async Task InForkAsync(Func<SimWorld, Task> check)
+    public Task InForkAsync(Func<SimWorld, Task> check)
     {
         var fork = new SimWorld(Run, Shape, new SimTime(Time.GetUtcNow()), new Random(Random.Next()));
         foreach (SimHost host in Hosts)
@@ -77,6 +107,24 @@ internal sealed class SimWorld
                 drive => new SimDrive(drive.Path, drive.IsFast) { Disk = drive.Disk.CrashedCopy(Random.Next()) }));
             fork.Hosts.Add(copy);
         }
+
+        return InAsync(fork, check);
+    }
+
+    /// <summary>Runs a check on a new store of any shape, which has only the share in common with this one.</summary>
+    public Task InNewStoreAsync(Func<SimWorld, Task> check)
+    {
+        var random = new Random(Random.Next());
+        return InAsync(Create(Run, StoreShape.Of(random), new SimTime(Time.GetUtcNow()), random), async other =>
+        {
+            await other.FormAsync();
+            await check(other);
+        });
+    }
+
+    private async Task InAsync(SimWorld fork, Func<SimWorld, Task> check)
+    {
+        fork.Share.Disk = Share.Disk.CrashedCopy(fork.Random.Next());
 
         // What is ready now still belongs to this world, and must not see the fork's time.
         Run.Loop.Time = fork.Time;

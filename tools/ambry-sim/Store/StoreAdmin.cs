@@ -16,6 +16,9 @@ internal sealed class StoreAdmin(SimWorld world)
     /// <summary>The kinds of findings that the run has caused on purpose, and that nothing mends.</summary>
     public List<string> Standing { get; } = [];
 
+    /// <summary>The kinds of findings that may come and go.</summary>
+    public List<string> Tolerated { get; } = [];
+
     public static string Describe(StatusSummary? status) => status is null
         ? "no status"
         : $"{status.Verdict}, {status.Tolerance?.Text} {status.Progress} "
@@ -74,7 +77,7 @@ internal sealed class StoreAdmin(SimWorld world)
     /// <param name="accepted">The kinds of findings that may stay.</param>
     public bool IsSettled(StatusSummary status, params string[] accepted) =>
         status is { Tolerance.InSync: true, Progress: null }
-        && !ProblemsOf(status).Except([.. Afterglow, .. Standing, .. accepted]).Any();
+        && !ProblemsOf(status).Except([.. Afterglow, .. Tolerated, .. Standing, .. accepted]).Any();
 
     /// <exception cref="SimulationFault">The status does not get there.</exception>
     public async Task<StatusSummary> UntilAsync(Func<StatusSummary, bool> holds, string goal)

@@ -21,6 +21,12 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
 
     public IEnumerable<string> Buckets => _buckets.Keys;
 
+    /// <summary>Whether they also rename. The restore of a metadata backup cannot follow that.</summary>
+    public bool MayRename { get; init; }
+
+    /// <summary>Those that were acknowledged, with the times of their request and its answer.</summary>
+    public List<(string From, string To, int Content, TimeSpan Began, TimeSpan Ended)> Renames { get; } = [];
+
     public bool IsRunning { get; private set; }
 
     public int Acknowledged { get; private set; }
@@ -119,6 +125,7 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
                 ChangeAsync(key, ChangeKind.Delete, key.With(0), () => S3.DeleteAsync(key.Path, null)),
             4 when key is { IsVersioned: true, Versions.Count: > 0 } => DeleteVersionAsync(key),
             5 => CopyAsync(key),
+            > 8 when MayRename && !key.IsVersioned => RenameAsync(key),
             6 => ChangeAsync(key, ChangeKind.Write, key.With(content), () => S3.UploadAsync(key.Path, content)),
             _ => ChangeAsync(key, ChangeKind.Write, key.With(content), () => S3.PutAsync(key.Path, content)),
         };
@@ -140,6 +147,27 @@ internal sealed class StoreClients(SimWorld world) : IDisposable
                 key, ChangeKind.Link, key.With(source.Current), () => S3.CopyAsync(source.Path, key.Path));
             source.IsBusy = false;
         }
+    }
+
+    private async Task RenameAsync(KeyModel key)
+    {
+        if (Keys.Find(other => other is { IsBusy: false, Pending: null, Current: > 0 }
+            && other.Path.Split('/')[0] == key.Path.Split('/')[0]) is not { } source)
+        {
+            return;
+        }
+
+        (source.IsBusy, int content, TimeSpan began) = (true, source.Current, world.Time.Elapsed);
+        source.Begin(began, ChangeKind.Delete, []);
+        await ChangeAsync(key, ChangeKind.Link, key.With(content), () => S3.RenameAsync(source.Path, key.Path));
+        if (key.Pending is null)
+        {
+            source.Acknowledge(world.Time.Elapsed, null);
+            Renames.Add((source.Path, key.Path, content, began, world.Time.Elapsed));
+        }
+
+        await world.WaitAsync(0.05);
+        source.IsBusy = false;
     }
 
     private async Task ReadAsync(KeyModel key)

@@ -206,6 +206,13 @@ internal sealed class StoreDisasters(
     private async Task AcceptAsync(Action<StoreContents> judge)
     {
         StatusSummary first = await admin.UntilAsync(_ => true, "answer");
+        if (first.Findings.Any(finding => finding.Kind == "acceptLoss"))
+        {
+            // Two starts in a row have had the flag, so the status advises one without it.
+            await Task.WhenAll(world.Hosts.Select(host => host.StopAsync()));
+            await world.StartAsync();
+        }
+
         StatusSummary settled = await GiveUpGapsAsync();
         StoreContents contents = await checks.ReadAsync();
         judge(contents);

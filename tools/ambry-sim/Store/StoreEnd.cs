@@ -15,15 +15,11 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
 
     private bool _hasFailedJob;
 
-    /// <summary>The time that the run has skipped.</summary>
-    public TimeSpan Skipped { get; private set; }
-
     public async Task CheckAsync()
     {
         await DeleteAllAsync();
         await world.WaitAsync(3);
-        Skipped += Night;
-        world.Time.Leap(Night);
+        world.Leap(Night);
         await world.WaitAsync(5);
         await admin.SettleAsync();
         await ExpectNoBlobsAsync();

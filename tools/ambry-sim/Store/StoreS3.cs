@@ -63,6 +63,10 @@ internal sealed class StoreS3(SimWorld world) : IDisposable
     public Task<string?> CopyAsync(string from, string path) =>
         ChangeAsync(new ClientRequest(HttpMethod.Put, path).With("x-amz-copy-source", from));
 
+    public Task<string?> RenameAsync(string from, string path) => ChangeAsync(
+        new ClientRequest(HttpMethod.Put, path) { Query = [("renameObject", "")] }
+            .With("x-amz-rename-source", from.Split('/')[1]));
+
     public Task<string?> DeleteAsync(string path, string? version) =>
         ChangeAsync(new(HttpMethod.Delete, path) { Query = [("versionId", version)] });
 

@@ -90,6 +90,7 @@ internal sealed record StoreShape(int Hosts, int Disks, int FastDisks, int? Pari
         [TierSettings.AfterKey.Variable] = FastDisks > 0 ? "20s" : null,
         ["AMBRY_DELETED_RETENTION"] = HasUndo ? "7d" : "0s",
         [MaintenanceSettings.ScanIntervalKey.Variable] = ScansByItself ? null : "0s",
+        [BackupSettings.FoldersKey.Variable] = FullBackups.Share,
         ["AMBRY_ROUTER_CODE_FROM"] = "8KiB",
     };
 }

@@ -17,21 +17,24 @@ internal sealed class StoreSimulation
     private readonly StoreClients _clients;
     private readonly HandleClient _handles;
     private readonly StoreChecks _checks;
+    private readonly bool _hasBackups;
 
-    private StoreSimulation(SimWorld world)
+    private StoreSimulation(SimWorld world, bool hasBackups)
     {
-        (_world, _admin, _clients, _handles) = (world, new(world), new(world), new(world));
+        (_world, _admin, _handles, _hasBackups) = (world, new(world), new(world), hasBackups);
+        _clients = new StoreClients(world) { MayRename = hasBackups };
         _checks = new StoreChecks(world, _clients, _handles, _admin);
     }
 
     /// <summary>Runs on a thread outside the pool, in a process whose pool has one thread.</summary>
     /// <exception cref="SimulationFault">An invariant does not hold.</exception>
     /// <inheritdoc cref="PoolLoop.Run" path="/exception"/>
-    public static StoreResult Run(int seed, Action<string>? write)
+    public static StoreResult Run(int seed, bool hasBackups, Action<string>? write)
     {
         var random = new Random(seed);
         var run = new StoreRun(new PoolLoop(new SimTime(Start)), write);
-        var simulation = new StoreSimulation(SimWorld.Create(run, StoreShape.Of(random), random));
+        var simulation = new StoreSimulation(
+            SimWorld.Create(run, StoreShape.Of(random), run.Loop.Time, random), hasBackups);
         try
         {
             run.Loop.Run(() => simulation.RunAsync(seed), Patience);
@@ -63,10 +66,37 @@ internal sealed class StoreSimulation
     {
         SeededRuntime.Reset(seed);
         _world.Run.Note($"{_world.Shape}");
-        await FormAsync();
+        await _world.FormAsync();
         await _clients.PrepareAsync();
         var steps = new StoreSteps(_world, _admin, _clients, _handles, _checks);
         var faults = new StoreFaults(_world, _admin, _checks, _handles);
+        await (_hasBackups ? RunBackupsAsync(steps, faults) : RunDisastersAsync(steps, faults));
+        _world.Run.Simulated += _world.Simulated;
+        _world.Run.Counts["acknowledged changes"] = _clients.Acknowledged;
+    }
+
+    private async Task RunBackupsAsync(StoreSteps steps, StoreFaults faults)
+    {
+        var backups = new FullBackups(_world, _admin, _clients);
+        await backups.AddAsync();
+        for (int round = _world.Random.Next(3, 8); round > 0; round--)
+        {
+            _clients.Start();
+            await _world.WaitAsync(0.5, 3);
+            await backups.BeginRunAsync();
+            await ChooseAsync([.. faults.Choices, .. steps.Choices, .. backups.Choices]);
+        }
+
+        _clients.Start();
+        await steps.MendAsync();
+        await backups.RunLastAsync();
+        await _clients.StopAsync();
+        await _checks.ExpectAllAsync();
+        await backups.CheckAsync();
+    }
+
+    private async Task RunDisastersAsync(StoreSteps steps, StoreFaults faults)
+    {
         var disasters = new StoreDisasters(_world, _admin, _clients, _handles, _checks, steps);
         for (int round = _world.Random.Next(2, 6); round > 0; round--)
         {
@@ -81,23 +111,9 @@ internal sealed class StoreSimulation
         await steps.MendAsync();
         await _admin.SettleAsync();
         await _checks.ExpectAllAsync();
-        var end = new StoreEnd(_world, _admin, _clients);
         await _checks.ExpectEqualCopiesAsync();
         await _handles.CheckAsync();
-        await end.CheckAsync();
-        _world.Run.Simulated += _world.Time.Elapsed - end.Skipped;
-        _world.Run.Counts["acknowledged changes"] = _clients.Acknowledged;
-    }
-
-    private async Task FormAsync()
-    {
-        if (_world.Shape.IsCluster)
-        {
-            var seed = SimHost.Form(_world);
-            await Task.WhenAll(_world.Hosts.Select(host => host.JoinAsync(seed)));
-        }
-
-        await _world.StartAsync();
+        await new StoreEnd(_world, _admin, _clients).CheckAsync();
     }
 
     private Task ChooseAsync((string Name, int Weight, Func<Task> RunAsync)[] choices)

@@ -11,11 +11,12 @@ internal static class StoreWorker
 {
     public const string Verb = "store-worker";
     public const string TraceFlag = "--trace";
+    public const string BackupsFlag = "--backups";
 
     /// <summary>Processes that were killed close nothing, and a part of their memory stays with the worker.</summary>
     private const long HeapBytesMax = 2L << 30;
 
-    public static int Run(bool isTraced)
+    public static int Run(bool isTraced, bool hasBackups)
     {
         SeededRuntime.Install();
         PoolLoop.LimitPool();
@@ -23,7 +24,7 @@ internal static class StoreWorker
         {
             try
             {
-                Answer(new(StoreSimulation.Run(seed, isTraced ? Console.Out.WriteLine : null), null));
+                Answer(new(StoreSimulation.Run(seed, hasBackups, isTraced ? Console.Out.WriteLine : null), null));
             }
             catch (SimulationFault fault)
             {

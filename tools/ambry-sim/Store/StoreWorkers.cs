@@ -9,7 +9,7 @@ namespace Ambry.Simulator.Store;
 /// <summary>Hands seeds to <see cref="StoreWorker"/> processes, and adds up their results. Thread safe.</summary>
 /// <param name="write">Receives the trace; null for none.</param>
 /// <param name="repeats">Whether each seed runs again in another process, and must have the same trace.</param>
-internal sealed class StoreWorkers(Action<string>? write, bool repeats) : IDisposable
+internal sealed class StoreWorkers(Action<string>? write, bool repeats, bool hasBackups) : IDisposable
 {
     private readonly ConcurrentQueue<Process> _idle = [];
     private readonly ConcurrentQueue<Process> _idleRepeaters = [];
@@ -94,6 +94,7 @@ internal sealed class StoreWorkers(Action<string>? write, bool repeats) : IDispo
             isHosted ? typeof(StoreWorker).Assembly.Location : null,
             StoreWorker.Verb,
             write is null && !repeats ? null : StoreWorker.TraceFlag,
+            hasBackups ? StoreWorker.BackupsFlag : null,
         ];
         arguments.OfType<string>().ToList().ForEach(start.ArgumentList.Add);
 
