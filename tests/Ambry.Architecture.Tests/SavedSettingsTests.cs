@@ -37,8 +37,11 @@ public sealed partial class SavedSettingsTests
             [.. Sentence().Matches(formats).Concat(inTables).Concat(inCode).Select(one => one.Groups["name"].Value)];
 
         names.Length.ShouldBeGreaterThan(100);
-        names.Where(name => SettingTable.FindOfStore(name).Use == SettingUse.Undeclared
-            && SettingTable.FindOfBucket(name) == SettingUse.Undeclared).Distinct().ShouldBeEmpty();
+
+        // Each kind of outbound secret has its own row.
+        names.Except(["outbound-secret/NAME"])
+            .Where(name => SettingTable.FindOfStore(name).Use == SettingUse.Undeclared
+                && SettingTable.FindOfBucket(name) == SettingUse.Undeclared).ShouldBeEmpty();
     }
 
     [GeneratedRegex(@"\bsettings?\s+\[?`(?<name>[a-z][^`]*)`")]
