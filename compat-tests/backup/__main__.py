@@ -104,7 +104,8 @@ expected, expected_early = contents.record(old), contents.record(old, has_rules=
 load, place = Load(old.machines[-1].s3), Place(vault, "original")
 least = step("it is backed up under load, with kills", back_up_with_kills, old, place)
 load.stop()
-step("the drill passes without a server", lambda: place.drill().exits(0))
+if not IS_SHORT:
+    step("the drill passes without a server", lambda: place.drill().exits(0))
 for number, (before, kind) in enumerate(itertools.pairwise(SHAPES)):
     if number > 0:
         place = Place(vault, f"store{number}")
