@@ -215,8 +215,7 @@ internal static class ServerSettings
             Admin = admin,
             AdminTls = adminTls,
             Console = ConsoleSettings.Read(settings),
-            // A single server generates the token that it lacks.
-            AdminTokens = ReadAdminTokens(settings, isCluster ? admin : null),
+            AdminTokens = ReadAdminTokens(settings, isCluster ? admin : null), // A single server generates its token.
             KeyRing = settings.GetPath(KeyRing),
             Encryption = EncryptionSettings.Read(settings),
             S3 = s3,

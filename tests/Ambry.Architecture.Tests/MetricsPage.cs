@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Ambry.Admin.Metrics;
 using Ambry.Admin.Undo;
+using Ambry.Backup.Runs;
 using Ambry.ClusterMap;
 using Ambry.Disks;
 using Ambry.Feed;
@@ -126,6 +127,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
             collected._meters.Create(ReadinessMetrics.MeterName),
             () => new(new() { Last = new(DateTimeOffset.UnixEpoch, 0, new(0, 0, 0)) }, []),
             TimeProvider.System);
+        FullBackupMetrics.Watch(collected._meters.Create(ReadinessMetrics.MeterName), OneBackup, TimeProvider.System);
         AuditMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName), () => new([], false), TimeProvider.System);
         var workers = new WorkerRegistry(TimeProvider.System);
@@ -421,4 +423,7 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
 
         public void Dispose() => _made.ForEach(meter => meter.Dispose());
     }
+
+    private static NamedBackup[] OneBackup() =>
+        [new("nas", new() { Definition = new(default, "nas", "", "", "", default, default, new(0, 0, 0)) })];
 }

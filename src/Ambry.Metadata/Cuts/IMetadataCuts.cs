@@ -11,6 +11,3 @@ public interface IMetadataCuts
     /// <exception cref="IOException">A shard is unavailable, or the file cannot be written.</exception>
     ValueTask<MetadataCut> CutAsync(IDisk disk, string spool, CancellationToken token);
 }
-
-/// <summary>The work needs a newer release on another node. Nothing has changed.</summary>
-public sealed class OlderReleaseException(string message) : IOException(message);

@@ -21,7 +21,7 @@ public sealed class MetadataCut
 
     public DateTimeOffset Moment { get; }
 
-    /// <summary>False if a shard changed during every attempt, so that the shards may be of different moments.</summary>
+    /// <summary>False if a shard changed during every attempt, so that the shards' moments may differ.</summary>
     public bool IsExact { get; }
 
     /// <summary>In the order of their names, each with all its settings.</summary>

@@ -82,6 +82,7 @@ internal sealed class BackedUpStore : IAsyncDisposable
                 await real.OpenTargetAsync(address, use, rate, token),
                 (method, arguments, call) => BeforeTargetAsync(method, arguments, call)),
             CheckpointPeriod = CheckpointPeriod,
+            Time = CheckpointPeriod == TimeSpan.Zero ? new HurriedTime() : real.Time,
             Tune = options => options with { PackBytes = PackBytes, PageRows = 8 },
         });
         (LeaseOutcome outcome, RunReport? report) = await runner.RunAsync(new("nas") { Compacts = compacts }, default);
@@ -163,6 +164,14 @@ internal sealed class BackedUpStore : IAsyncDisposable
             await BeforeTarget(method.Name, (string)arguments[0]!);
             return await (Task<T>)call()!;
         }
+    }
+
+    /// <summary>Each look takes so long that a run asks after every row whether a partial manifest is due.</summary>
+    private sealed class HurriedTime : TimeProvider
+    {
+        private long _looks;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _looks) * TimestampFrequency / 400;
     }
 
     /// <summary>Decorates an interface with many members, of which a test needs a few.</summary>

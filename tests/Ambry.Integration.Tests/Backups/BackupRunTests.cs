@@ -83,17 +83,20 @@ public sealed class BackupRunTests
         store.CheckpointPeriod = TimeSpan.Zero;
         List<string> lacking = [];
         var packs = new HashSet<string>();
-        store.BeforeRead = SlowlyAsync;
+        var manifest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         store.BeforeTarget = async (method, path) =>
         {
             if (method == "WriteAsync" && path.StartsWith("packs", StringComparison.Ordinal))
             {
                 packs.Add(path);
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+
+                // The first packs give a manifest the time to overtake them.
+                await Task.WhenAny(manifest.Task.WaitAsync(TimeSpan.FromMilliseconds(500), TimeProvider.System));
             }
             else if (method == "WriteAsync")
             {
                 lacking.AddRange(packs.Where(pack => !File.Exists($"{store.Folder}/{pack}")));
+                manifest.TrySetResult();
             }
         };
 
@@ -124,7 +127,7 @@ public sealed class BackupRunTests
     {
         await using BackedUpStore store = await StartAsync();
         await store.PutAsync(Keys);
-        (store.CheckpointPeriod, store.BeforeRead) = (TimeSpan.Zero, SlowlyAsync);
+        store.CheckpointPeriod = TimeSpan.Zero;
         int manifests = 0;
         store.BeforeTarget = (method, path) => method == "WriteAsync" && path[0] == 'm' && ++manifests == 2
             ? throw Full
@@ -198,15 +201,10 @@ public sealed class BackupRunTests
     {
         await using BackedUpStore store = await StartAsync();
         await store.PutAsync("deleted", "replaced");
-        var change = new Lazy<Task>(async () =>
-        {
-            await store.S3.DeleteObjectAsync(Bucket, "deleted");
-            await store.S3.PutObjectAsync(new() { BucketName = Bucket, Key = "replaced", ContentBody = "later" });
-            await (erases ? store.ControlAsync($"undo erase {Bucket} --overwrite --yes", 1) : Task.CompletedTask);
-        });
+        Task? change = null;
         store.BeforeRead = async _ =>
         {
-            await change.Value;
+            await (change ??= ChangeAsync());
             return RouterError.None;
         };
 
@@ -216,6 +214,13 @@ public sealed class BackupRunTests
         runs.Select(run => run.Result).ShouldBe(erases ? [RunResult.Inexact, RunResult.Good] : [RunResult.Good]);
         (await store.ReadAsync(runs[0].Id)).Select(one => one.Text)
             .ShouldBe(erases ? ["later"] : [TextOf("deleted"), TextOf("replaced")]);
+
+        async Task ChangeAsync()
+        {
+            await store.S3.DeleteObjectAsync(Bucket, "deleted");
+            await store.S3.PutObjectAsync(new() { BucketName = Bucket, Key = "replaced", ContentBody = "later" });
+            await (erases ? store.ControlAsync($"undo erase {Bucket} --overwrite --yes", 1) : Task.CompletedTask);
+        }
     }
 
     [Theory]
@@ -360,13 +365,6 @@ public sealed class BackupRunTests
             return Task.FromResult(RouterError.None);
         };
         return read;
-    }
-
-    /// <summary>Lets so much time pass that the run looks whether a partial manifest is due.</summary>
-    private static async Task<RouterError> SlowlyAsync(BlobId blob)
-    {
-        await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
-        return RouterError.None;
     }
 
     private static void Damage(string file)

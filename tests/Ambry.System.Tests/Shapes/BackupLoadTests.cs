@@ -145,8 +145,9 @@ public sealed class BackupLoadTests(ITestOutputHelper output) : IDisposable
         var clock = Stopwatch.StartNew();
         long peak = 0;
         Task<JobReport> run = RunAsync(store, "vault");
-        while (await Task.WhenAny(run, Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System)) != run)
+        while (!run.IsCompleted)
         {
+            await Task.WhenAny(run.WaitAsync(TimeSpan.FromMilliseconds(50), TimeProvider.System));
             process.Refresh();
             peak = Math.Max(peak, process.WorkingSet64);
         }

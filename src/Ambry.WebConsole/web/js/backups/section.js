@@ -68,7 +68,9 @@ function page({ path, signal }) {
     }
 
     return [
-        heading("Backups", { about: "Encrypted copies of the whole store. Keep each backup's key on another machine." }),
+        heading("Backups", {
+            about: "Encrypted copies of the whole store. Keep each backup's key on another machine.",
+        }),
         region(load, { every: REFRESH, signal }),
     ];
 }
