@@ -24,6 +24,7 @@ def a_prefix_and_then_a_lost_store_are_restored():
         assert get("photos/2027/a") == b"content"
         run("--to photos-then", "only the root", {"2027-01-31": "2999-01-31"})
         assert keys("photos-then") == ["2027/a"]
+        run("--compact", swap=NAME, page="undo")
         run("verify NAME", swap=NAME)
         newest = re.findall(r"^ *(\d+) .* good", sh("ambryctl backup list"), re.M)[0]
         run("forget NAME", "newest", NAME | {"RUN": newest}, exits=1)
