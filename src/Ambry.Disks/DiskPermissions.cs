@@ -44,12 +44,25 @@ internal sealed class DiskPermissions
             return;
         }
 
+        string? existing = Path.GetDirectoryName(root);
+        while (existing is not null && !Directory.Exists(existing))
+        {
+            existing = Path.GetDirectoryName(existing);
+        }
+
         if (Path.GetDirectoryName(root) is { } parent)
         {
             Directory.CreateDirectory(parent);
         }
 
         Secret.MakeFolder(root);
+
+        // Later syncs stay below the root. A parent that this user cannot open was not created here.
+        string? above = Path.GetDirectoryName(root);
+        while (above is not null && OperatingSystem.IsLinux() && LibC.SyncDirectory(above) == 0 && above != existing)
+        {
+            above = Path.GetDirectoryName(above);
+        }
     }
 
     /// <summary>Creates a folder and any missing parents.</summary>

@@ -23,6 +23,13 @@ internal sealed class SimFiles(IReadOnlyList<SimDrive> drives, ProcessClock cloc
         if (!IsFolder(folder))
         {
             DiskOf(drive).CreateDirectory(below);
+
+            // As a real disk does with its root. The simulated one completes at once.
+            for (string path = below; path != "";)
+            {
+                path = path[..Math.Max(0, path.LastIndexOf('/'))];
+                _ = drive.Disk.SyncDirectoryAsync(path, CancellationToken.None).AsTask();
+            }
         }
 
         return new SimFolder(this, drive, below, options);
