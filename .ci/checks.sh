@@ -7,7 +7,7 @@ NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
-whole_store 1.2   80    alone   the start, the status, moves, restores, undo, the metadata store
+whole_store 1.2   140   alone   the start, the status, moves, restores, backups, undo, the metadata store
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
@@ -280,11 +280,13 @@ run_seeds() {
 # The short form repeats its seeds, so that a change is judged by the same ones each time.
 run_whole_store() {
   if ! is_long; then
-    check "the whole store" tool ambry-sim --scenario store --seeds 1-100 --seconds 60
+    check "the whole store" tool ambry-sim --scenario store --seeds 1-100 --seconds 45
+    check "the whole store's backups" tool ambry-sim --scenario backups --seeds 1-100 --seconds 15
     return
   fi
   check "the whole store repeats its traces" tool ambry-sim --scenario store --seeds 1-100 --repeat
   check "the whole store" tool ambry-sim --scenario store --seeds 101-2000 --keep-going
+  check "the whole store's backups" tool ambry-sim --scenario backups --seeds 1-2000 --keep-going
   check "the whole store without its cures" tools/ambry-sim/cures
 }
 

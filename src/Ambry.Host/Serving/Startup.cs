@@ -2,7 +2,6 @@ using Ambry.Access.Policies;
 using Ambry.Configuration;
 using Ambry.Host.Dev;
 using Ambry.Node;
-using Ambry.Node.DiskSets;
 using Ambry.Node.Fences;
 using Ambry.Node.Local;
 using Ambry.Node.Workers;

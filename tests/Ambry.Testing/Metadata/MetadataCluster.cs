@@ -11,7 +11,6 @@ using Ambry.Metadata.Storage;
 using Ambry.Metadata.Storage.Engine;
 using Ambry.Metadata.Storage.Snapshots;
 using Ambry.Protocol;
-using Ambry.Testing.Metadata.Consensus;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Ambry.Testing.Metadata;
@@ -55,12 +54,7 @@ internal sealed class MetadataCluster(Action<string> print, int shards = 1) : IA
 
     public RaftTiming Timing { get; init; } = Patient;
 
-    /// <summary>With AMBRY_CONSENSUS=stand-in, every test of replicated metadata runs on the stand-in.</summary>
-    public ConsensusFactory Consensus { get; init; } = Environment.GetEnvironmentVariable("AMBRY_CONSENSUS") switch
-    {
-        "stand-in" => StandInConsensus.Factory(new RandomIdSource()),
-        _ => DotNextConsensus.Create,
-    };
+    public ConsensusFactory Consensus { get; init; } = DotNextConsensus.Create;
 
     public RaftLogOptions LogOptions { get; init; } = new();
 

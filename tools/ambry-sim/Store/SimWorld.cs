@@ -46,7 +46,8 @@ internal sealed class SimWorld
         var world = new SimWorld(run, shape, time, random);
         for (int number = 1; number <= shape.Hosts; number++)
         {
-            var host = new SimHost(world, $"host{number}", TimeSpan.FromMilliseconds(random.Next(SkewMax.Milliseconds)));
+            var skew = TimeSpan.FromMilliseconds(random.Next(SkewMax.Milliseconds));
+            var host = new SimHost(world, $"host{number}", skew);
             host.Drives.AddRange(Enumerable.Range(1, shape.Disks).Select(i => new SimDrive($"/data{i}", false)));
             host.Drives.AddRange(Enumerable.Range(1, shape.FastDisks).Select(i => new SimDrive($"/ssd{i}", true)));
             world.Hosts.Add(host);

@@ -53,9 +53,9 @@ internal sealed class StoreAdmin(SimWorld world)
     }
 
     /// <summary>Asks for the status, and checks that it hides no standing problem.</summary>
-    public async Task<StatusSummary?> AskAsync()
+    public async Task<StatusSummary?> AskAsync(SimProcess? process = null)
     {
-        SimProcess? process = PickRunning();
+        process ??= PickRunning();
         bool isOpen = process?.Node?.S3 is not null;
         StatusSummary? status = await TryCallAsync(StatusApi.Get, new NoRequest(), process);
         string[] kinds = [.. status?.Findings.Select(finding => finding.Kind) ?? []];

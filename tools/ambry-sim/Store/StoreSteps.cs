@@ -23,7 +23,7 @@ internal sealed class StoreSteps(
         ("retirement", world.Drives.Count > 3 && !_hasRetired ? 1 : 0, RetireAsync),
         ("tier flush", world.Shape.FastDisks > 0 ? 3 : 0, () => admin.TryCallAsync(TierApi.Flush, new NoRequest())),
         ("placement", world.Drives.Count > 3 ? 1 : 0, () => admin.TryCallAsync(MetadataApi.Place, new PlaceRequest())),
-        ("missing scanner", admin.Standing is [] ? 1 : 0, NameMissingScannerAsync),
+        ("missing scanner", admin.Standing is [] ? 2 : 0, NameMissingScannerAsync),
     ];
 
     /// <summary>Removes the standing problem, if there is one.</summary>
@@ -100,6 +100,15 @@ internal sealed class StoreSteps(
         await world.WaitAsync(2);
         await admin.SettleAsync("scannerMissing");
         admin.Standing.Add("scannerMissing");
+        if (world.Shape.IsCluster)
+        {
+            // A gateway may then hear of a leader that it cannot ask.
+            (string first, string last) = (world.Hosts[world.Random.Next(2)].Name, world.Hosts[^1].Name);
+            world.Net.Cut(first, last);
+            world.Net.Cut(last, first);
+            await Task.WhenAll(world.Serving.ToList().Select(admin.AskAsync));
+            world.Net.Heal();
+        }
     }
 
     /// <summary>It stands for a gateway that has the scanner.</summary>
