@@ -119,17 +119,14 @@ internal sealed class MeasuredInstruments : IAsyncDisposable
         TierMetrics.Watch(
             collected._meters.Create(ReadinessMetrics.MeterName),
             () => new(new([], 0, 0, 0), new([], 0, 0, 0), 3, 3, 5, 3, true, true, false, 0, 0, 0, 0));
-        SpaceReports.Watch(
-            collected._meters.Create(ReadinessMetrics.MeterName),
-            () => new("on", 0, 0, 0, 0, 0, null, null),
-            TimeProvider.System);
+        Meter process = collected._meters.Create(ReadinessMetrics.MeterName);
+        SpaceReports.Watch(process, () => new("on", 0, 0, 0, 0, 0, null, null), TimeProvider.System);
         LossMetrics.Watch(
-            collected._meters.Create(ReadinessMetrics.MeterName),
+            process,
             () => new(new() { Last = new(DateTimeOffset.UnixEpoch, 0, new(0, 0, 0)) }, []),
             TimeProvider.System);
-        FullBackupMetrics.Watch(collected._meters.Create(ReadinessMetrics.MeterName), OneBackup, TimeProvider.System);
-        AuditMetrics.Watch(
-            collected._meters.Create(ReadinessMetrics.MeterName), () => new([], false), TimeProvider.System);
+        FullBackupMetrics.Watch(process, OneBackup, TimeProvider.System);
+        AuditMetrics.Watch(process, () => new([], false), TimeProvider.System);
         var workers = new WorkerRegistry(TimeProvider.System);
         workers.Add("reclaim", () => 0).BeginRun().Dispose();
         WorkerMetrics.Watch(collected._meters, workers, TimeProvider.System);
