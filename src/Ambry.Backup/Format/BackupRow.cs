@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Ambry.Metadata;
 using Ambry.Metadata.Feed;
 using Ambry.Objects;
@@ -30,7 +31,17 @@ public sealed record StoredContent(string? Sha256, IReadOnlyList<PackExtent> Ext
     /// <summary>Of a delete marker or an empty object.</summary>
     public static StoredContent None { get; } = new(null, []);
 
+    /// <summary>Tells the blob that was read from others. A repair changes nothing else of a version.</summary>
+    public ulong Source { get; init; }
+
     public long SizeBytes => Extents.Sum(extent => (long)extent.Length);
+
+    internal static ulong SourceOf(ObjectVersion version)
+    {
+        Span<byte> id = stackalloc byte[16];
+        _ = version.Blob.Id.Uuid.TryWriteBytes(id, bigEndian: true, out _);
+        return BinaryPrimitives.ReadUInt64BigEndian(id) ^ BinaryPrimitives.ReadUInt64BigEndian(id[8..]);
+    }
 }
 
 /// <summary>A range of a pack's plaintext.</summary>

@@ -65,7 +65,7 @@ public sealed class BackupWriter : IAsyncDisposable
         return new BackupWriter(repository, options, new BaseCatalog(repository, options, listed), locked);
     }
 
-    /// <summary>Looks a version up in the base, by its key and reference id. Also takes delete markers.</summary>
+    /// <summary>Looks a version up in the base, by its key, reference id and blob. Also takes delete markers.</summary>
     /// <param name="version">With its parts and tags, which listings omit.</param>
     public async ValueTask<ContentPlan> PlanAsync(
         string bucket, ObjectKey key, ObjectVersion version, CancellationToken token)
@@ -89,7 +89,10 @@ public sealed class BackupWriter : IAsyncDisposable
         {
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             await CopyAsync(await open(0, plan.ReadBytes, token), plan.ReadBytes, extents, hash, token);
-            content = new StoredContent(Convert.ToHexStringLower(hash.GetHashAndReset()), extents);
+            content = new StoredContent(Convert.ToHexStringLower(hash.GetHashAndReset()), extents)
+            {
+                Source = StoredContent.SourceOf(plan.Version),
+            };
         }
         else if (plan.ReadBytes > 0)
         {

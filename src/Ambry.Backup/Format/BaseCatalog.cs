@@ -52,6 +52,7 @@ internal sealed class BaseCatalog : IAsyncDisposable
 
         return order >= 0 && _versions.TryGetValue(version.ReferenceId, out BackupRow? row)
             && row.Version.ETag == version.ETag && row.Content.SizeBytes == RowCodec.StoredBytesOf(version)
+            && row.Content.Source == StoredContent.SourceOf(version)
                 ? row.Content
                 : null;
     }

@@ -52,6 +52,7 @@ internal static class RowCodec
         if (row.Content.Sha256 is { } hash)
         {
             json.WriteString("sha256"u8, hash);
+            json.WriteNumber("source"u8, row.Content.Source);
         }
 
         WriteList(json, "extents"u8, row.Content.Extents, WriteExtent);
@@ -67,7 +68,10 @@ internal static class RowCodec
             JsonElement json = document.RootElement;
             var content = new StoredContent(
                 json.TryGetProperty("sha256"u8, out JsonElement hash) ? Text(hash) : null,
-                ReadList(json, "extents"u8, ReadExtent));
+                ReadList(json, "extents"u8, ReadExtent))
+            {
+                Source = json.TryGetProperty("source"u8, out JsonElement source) ? source.GetUInt64() : 0,
+            };
             var row = new BackupRow(bucket, ReadKey(json.GetProperty("key"u8)), ReadVersion(json), content);
             return IsConsistent(row) ? row : null;
         }
