@@ -66,6 +66,11 @@ internal sealed class BackupExport(BackupReader reader, IDisk disk, Func<string,
             await WriteBucketAsync(bucket, prefix, token);
         }
 
+        if (reader.Manifest.Backup.Marks.IsIncomplete)
+        {
+            await FailAsync("The backup is incomplete: its run could not save everything.");
+        }
+
         if (scope != "" && (buckets is [] || (!prefix.Span.IsEmpty && Objects + Failures == 0)))
         {
             await FailAsync($"The backup has no current object in {scope}.");

@@ -58,6 +58,7 @@ public sealed class Verification
             }
         }
 
+        await check.CheckLaterAsync(listed, token);
         return await check.ConcludeAsync(ids.Length, token);
     }
 
@@ -109,6 +110,22 @@ public sealed class Verification
         if (damaged.Length > 0)
         {
             _findings.Add((manifest.Backup.Id, damaged, [.. damaged.Select(name => _checked[name]!.Message)]));
+        }
+    }
+
+    /// <summary>A run that ended during the check may have taken up a pack that has proved damaged.</summary>
+    private async Task CheckLaterAsync(IReadOnlyList<ListedBackup> earlier, CancellationToken token)
+    {
+        IEnumerable<string> later = _findings.Count == 0 ? [] : await _repository.ListIdsAsync(token);
+        foreach (string id in later.Except(earlier.Select(one => one.Id)))
+        {
+            Task<BackupManifest> reading = _repository.ReadManifestAsync(id, token);
+            if (await reading.CatchAsync() is not BackupException { IsLoss: true }
+                && await reading is { Backup.IsPartial: false } manifest)
+            {
+                PackEntry[] known = [.. manifest.Packs.Where(pack => _checked.ContainsKey(pack.Name))];
+                await CheckPacksAsync(manifest, known, _ => { }, token);
+            }
         }
     }
 
