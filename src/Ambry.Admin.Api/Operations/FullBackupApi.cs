@@ -85,7 +85,7 @@ public sealed record AddBackupRequest(string Name, string Target, string Key)
     /// <summary>How many days, weeks and months keep a run, such as 7d,4w,12m.</summary>
     public string? Keep { get; init; }
 
-    /// <summary>How long the target's object lock protects each run, such as 30d.</summary>
+    /// <summary>How long the target's object lock protects each run, such as 30d; 0s for no lock.</summary>
     public string? Lock { get; init; }
 
     /// <summary>Bytes per second, such as 20MiB.</summary>

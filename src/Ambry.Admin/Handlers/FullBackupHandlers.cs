@@ -34,7 +34,8 @@ internal static class FullBackupHandlers
     public static readonly AdminHandler Add = AdminHandler.Of(FullBackupApi.Add, async (call, request) =>
     {
         BackupRunner runner = RunnerOf(call);
-        BackupDefinition backup = ToDefinition(request);
+        BackupDefinition backup =
+            KeepProtection(ToDefinition(request), request, await runner.Catalog.FindAsync(request.Name, call.Token));
         var secrets = new BackupSecrets(request.Key, request.AccessKey, request.SecretKey);
         try
         {
@@ -43,7 +44,8 @@ internal static class FullBackupHandlers
             call.Note = $"to {request.Target}{(request.TakeOver ? ", taken over" : "")}";
             string start = backup.Every == TimeSpan.Zero ? $"'ambryctl backup run {backup.Name}' runs it"
                 : $"it runs every {Quantity.Format(backup.Every)}; see 'ambryctl backup list'";
-            return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}");
+            string kept = request.TakeOver ? ". The last run that it takes over stays until you forget it" : "";
+            return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}{kept}");
         }
         catch (BackupException fault)
         {
@@ -90,6 +92,18 @@ internal static class FullBackupHandlers
             ? throw new AdminException(Unknown(name))
             : new FullBackupJobs(RunnerOf(call), name);
 
+    /// <summary>An option that was left out must not expire or unlock runs.</summary>
+    private static BackupDefinition KeepProtection(
+        BackupDefinition backup, AddBackupRequest request, BackupState? before) => before?.Definition is { } former
+        ? backup with
+        {
+            Keep = request.Keep is null ? former.Keep : backup.Keep,
+            Lock = request.Lock is null ? former.Lock : backup.Lock,
+        }
+        : request is { TakeOver: true, Keep: null }
+            ? throw Invalid($"say which of the runs that you take over stay, such as --keep {backup.Keep}")
+            : backup;
+
     private static BackupDefinition ToDefinition(AddBackupRequest request)
     {
         (TimeSpan span, long rate) = (default, 0);
@@ -97,8 +111,8 @@ internal static class FullBackupHandlers
             : (request.AccessKey is null) != (request.SecretKey is null) ? "give both the access and the secret key"
             : request.Waive?.Any(kind => kind != "handles") == true ? "only 'handles' can be waived"
             : request.Lock is { } locked
-                && !(Quantity.TryParseDuration(locked, out span) && span > TimeSpan.Zero && span <= LockMax)
-                ? "the lock has to be a duration such as 30d, of at most ten years"
+                && !(Quantity.TryParseDuration(locked, out span) && span >= TimeSpan.Zero && span <= LockMax)
+                ? "the lock has to be a duration such as 30d, of at most ten years; or 0s for none"
             : request.Bandwidth is { } limit && !(Quantity.TryParseBytes(limit, out rate) && rate >= 64 << 10)
                 ? "the bandwidth has to be a size such as 20MiB, of at least 64KiB"
             : null;
@@ -116,7 +130,7 @@ internal static class FullBackupHandlers
         return new BackupDefinition(default, request.Name, request.Target, "", "", default, every, keep)
         {
             Authority = request.Authority,
-            Lock = request.Lock is null ? null : span,
+            Lock = span == TimeSpan.Zero ? null : span,
             BytesPerSecond = rate,
             WaivesHandles = request.Waive is [_, ..],
         };

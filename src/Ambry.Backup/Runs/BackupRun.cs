@@ -54,6 +54,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         {
             Lock = Definition.Lock,
             Compacts = Compacts,
+            LastKept = pass.State.Kept is [.., var newest] ? newest.Run : 0,
             DamagedPacks = pass.State.DamagedPacks,
             AnnounceAsync = id => pass.SaveAsync(state => state with { Announced = [.. state.Announced, id] }),
         };
@@ -61,8 +62,10 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
             await BackupWriter.BeginAsync(repository, services.Tune(options), token);
         try
         {
+            // Before the cut, which lacks a repair that ends later.
+            string? doubt = await services.FindDoubtAsync(token);
             _cut = await spools.CutAsync(Definition.Name, token);
-            return await CommitAsync(await WriteAsync(token), token);
+            return await CommitAsync(await WriteAsync(doubt, token), token);
         }
         finally
         {
@@ -91,7 +94,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         return null;
     }
 
-    private async Task<BackupManifest> WriteAsync(CancellationToken token)
+    private async Task<BackupManifest> WriteAsync(string? doubt, CancellationToken token)
     {
         UsageReport? quotas = await services.Metadata.Quotas.ReadAsync(token);
         var saved = SavedState.Collect(_cut.Buckets, _cut.Settings, quotas, services.Seal, services.Root());
@@ -104,6 +107,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         string?[] gaps =
         [
             lacksHandles ? "the blobs of the handle API are not saved; accept that with --waive handles" : null,
+            doubt,
             .. saved.Gaps,
         ];
         string? inexact = _cut.IsExact ? null : "the shards could not be paused together, so their moments differ";
@@ -118,11 +122,12 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
     private async Task<BackupManifest> CommitAsync(BackupManifest manifest, CancellationToken token)
     {
         // Of two copies of a store that run side by side, at least one sees the other's manifest here.
-        RequireOwn(pass.State, await repository.ListIdsAsync(token), repository.Target.Name);
+        IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
+        RequireOwn(pass.State, listed, repository.Target.Name);
         string id = manifest.Backup.Id;
         await pass.SaveAsync(state => state.Base == id ? state : Advance(state, id) with
         {
-            Kept = [.. state.Kept, KeptRun.Of(manifest.Backup)],
+            Kept = [.. state.WithListing(listed).Kept, KeptRun.Of(manifest.Backup)],
             Announced = [.. state.Announced.Except([id])],
             IsPruning = true,
             Running = null,

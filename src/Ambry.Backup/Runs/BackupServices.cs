@@ -34,6 +34,9 @@ internal sealed record BackupServices(
 
     public Func<RootKeys?> Root { get; init; } = () => null;
 
+    /// <summary>Returns a line if the store may hold content that it knows to be wrong; else null.</summary>
+    public Func<CancellationToken, Task<string?>> FindDoubtAsync { get; init; } = _ => Task.FromResult<string?>(null);
+
     /// <summary>Returns a test of whether clients have kept the gateway busy since the test's last call.</summary>
     public Func<Func<bool>> WatchClients { get; init; } = () => () => false;
 

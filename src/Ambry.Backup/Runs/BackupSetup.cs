@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Ambry.Backup.Format;
 using Ambry.Backup.Targets;
@@ -38,8 +39,8 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         var repository = new BackupRepository(target, key);
         string store = (takesOver ? await FindOwnerAsync(repository, token) : before?.Definition!.Store)
             ?? await catalog.GetStoreIdAsync(token);
-        await (isUsed ? repository.RequireAsync(store, token) : repository.ClaimAsync(store, token));
-        BackupState? taken = takesOver ? await AdoptAsync(repository, token) : null;
+        await (isUsed ? repository.RequireAsync(store, token) : ClaimAsync(repository, address, store, token));
+        BackupState? taken = takesOver ? await AdoptAsync(repository, before, token) : null;
         IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
         BackupRun.RequireOwn(taken ?? await catalog.FindAsync(wanted.Name, token) ?? new(), listed, target.Name);
 
@@ -52,6 +53,12 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             AddedAt = before?.Definition!.AddedAt ?? services.Time.GetUtcNow(),
         };
         await StoreAsync(backup, secrets with { Key = key.Identity }, before?.Definition, taken, token);
+        if (isUsed && before!.Definition!.Target != backup.Target)
+        {
+            // The runs at the former address must not vouch for this one.
+            await catalog.SettingOf(backup.Name).ChangeAsync(state => state.WithListing(listed), token);
+        }
+
         return before is null;
     }
 
@@ -64,7 +71,8 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             : null);
 
     /// <summary>An unreadable manifest is kept as a damaged run, which only the operator deletes.</summary>
-    private static async Task<BackupState> AdoptAsync(BackupRepository repository, CancellationToken token)
+    private static async Task<BackupState> AdoptAsync(
+        BackupRepository repository, BackupState? before, CancellationToken token)
     {
         IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
         ListedBackup[] partial = [.. listed.Where(one => one.Summary is { IsPartial: true })];
@@ -74,14 +82,39 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
                 ? KeptRun.Of(summary)
                 : new KeptRun(one.Id, DateTimeOffset.UnixEpoch, 0, 0) { IsDamaged = true }),
         ];
+        KeptRun?[] inherited =
+        [
+            kept.LastOrDefault(),
+            kept.LastOrDefault(run => run.Result == RunResult.Good),
+            .. before?.Kept.Where(run => run.IsInherited) ?? [],
+        ];
         return new BackupState
         {
             // The former owner may have begun the next run.
             LastRun = listed is [.., var last] ? last.Run + 1 : 0,
             Base = kept.LastOrDefault()?.Id,
-            Kept = kept,
+            Kept = [.. kept.Select(run => run with { IsInherited = inherited.Any(one => one?.Id == run.Id) })],
             Announced = [.. partial.Select(one => one.Id)],
         };
+    }
+
+    /// <summary>A store has many addresses, so only the arrival of the marker shows that a bucket is its own.</summary>
+    private async Task ClaimAsync(
+        BackupRepository repository, TargetAddress address, string store, CancellationToken token)
+    {
+        string[] names = $"{repository.Target.Name}/{BackupNames.Marker}".Split('/', 5);
+        bool wasHere = await IsHereAsync();
+        await repository.ClaimAsync(store, token);
+        if (!wasHere && await IsHereAsync())
+        {
+            await repository.Target.DeleteAsync(BackupNames.Marker, token);
+            throw Refused($"{repository.Target.Name} is a bucket of this store itself. Back up to another store.");
+        }
+
+        async Task<bool> IsHereAsync() =>
+            !address.IsFolder && await services.Metadata.FindBucketAsync(names[3], token) is { } bucket
+            && (await services.Metadata.FindObjectAsync(bucket, new(Encoding.UTF8.GetBytes(names[4])), token)).Version
+                is { IsDeleteMarker: false };
     }
 
     private async Task RequireFreeAsync(BackupDefinition wanted, string target, CancellationToken token)

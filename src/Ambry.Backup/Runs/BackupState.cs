@@ -122,6 +122,9 @@ internal sealed record KeptRun(string Id, DateTimeOffset Moment, long Versions, 
 
     public bool IsMissing { get; init; }
 
+    /// <summary>Among the last before a take-over. It may have what this store lacks, so it never expires.</summary>
+    public bool IsInherited { get; init; }
+
     [JsonIgnore]
     public long Run => BackupNames.RunOf(Id);
 

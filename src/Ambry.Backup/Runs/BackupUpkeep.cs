@@ -37,7 +37,12 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
             await repository.Target.DeleteAsync(BackupNames.OfManifest(id), token);
         }
 
-        var options = new PruneOptions(committed, keep) { Pinned = pinned, DamagedPacks = before.DamagedPacks };
+        var options = new PruneOptions(committed, keep)
+        {
+            Pinned = [.. pinned, .. before.Kept.Where(run => run.IsInherited).Select(run => run.Id)],
+            Expected = [.. before.Kept.Select(run => run.Id)],
+            DamagedPacks = before.DamagedPacks,
+        };
         PruneResult result = await repository.PruneAsync(options, token);
         HashSet<string> listed = [.. await repository.ListIdsAsync(token)];
         IReadOnlyList<string> mended = result.Broken is [] ? before.DamagedPacks : [];

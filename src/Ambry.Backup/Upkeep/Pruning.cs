@@ -13,6 +13,9 @@ public sealed record PruneOptions(BackupSummary Committed, Retention? Keep)
     /// <summary>The ids of backups that must stay: the run's base, and those that are being restored.</summary>
     public IReadOnlyCollection<string> Pinned { get; init; } = [];
 
+    /// <summary>The ids of the kept backups. While one is not listed, all packs up to its run stay.</summary>
+    public IReadOnlyCollection<string> Expected { get; init; } = [];
+
     /// <summary>A backup that needs one of these packs, or a missing one, does not count as good.</summary>
     public IReadOnlyCollection<string> DamagedPacks { get; init; } = [];
 }
@@ -65,7 +68,10 @@ public static class Pruning
             kept.AddRange(backup.IsPartial ? [] : [backup]);
         }
 
-        long freed = await SweepAsync(target, packs.Where((_, at) => !needed[at]), own.Run, token);
+        long unknown = options.Expected.Except(found.Select(one => one.Summary.Id)).Select(BackupNames.RunOf)
+            .DefaultIfEmpty().Max();
+        var unused = packs.Where((file, at) => !needed[at] && RunOf(file) > unknown);
+        long freed = await SweepAsync(target, unused, own.Run, token);
         await SweepAsync(target, manifests.Where(file => IsTemporary(file.Path)), own.Run, token);
         return new PruneResult(kept, forgotten, freed, packs.Sum(file => file.SizeBytes) - freed)
         {
@@ -95,7 +101,7 @@ public static class Pruning
         BackupRepository repository, IReadOnlyList<TargetFile> packs, RunOptions run, CancellationToken token)
     {
         long last = (await repository.ListIdsAsync(token)).Select(BackupNames.RunOf)
-            .Append(run.Base?.Backup.Run ?? 0).Max();
+            .Append(run.Base?.Backup.Run ?? 0).Append(run.LastKept).Max();
         Task sweep = SweepAsync(repository.Target, packs.Where(file => RunOf(file) > last), run.Run, token);
 
         // Keys that may not delete can still back up. The pruning after the run reports them.

@@ -15,7 +15,11 @@ internal static class BackupComponent
     private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(2)).OrUntilWork();
 
     public static TargetOpener OpenerOf(NodeContext node) =>
-        new(node.Options.Backup.Folders, node.Machine.Files, node.Options.Outbound, node.Time);
+        new(node.Options.Backup.Folders, node.Machine.Files, node.Options.Outbound, node.Time)
+        {
+            DataFolders = node.Options.Folders,
+            Refusal = node.Options.Fork is null ? null : Configuration.StoreFork.Refusal,
+        };
 
     /// <param name="imports">With its gateway.</param>
     public static FullBackupWorker Open(
@@ -40,6 +44,10 @@ internal static class BackupComponent
             ServesHandles = node.Options.Handle is not null,
             Root = () => setup.Root?.Invoke() is { } root ? new RootKeys(root.AccessKey, root.SecretKey) : null,
             ListRestoredAsync = restores.ListPinnedAsync,
+            FindDoubtAsync = async token =>
+                await imports.Misreads.RefreshAsync(token) is (_, { HasEnded: false } or { Wrong: > 0 })
+                    ? "objects that release 0.4.0 may have misread are not repaired yet; see 'ambryctl status'"
+                    : null,
             WatchClients = imports.Gateway.Load.Watch,
         };
         FullBackupWorker worker = parts.Own(new FullBackupWorker(new BackupRunner(services)));

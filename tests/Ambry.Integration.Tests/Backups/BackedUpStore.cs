@@ -72,10 +72,10 @@ internal sealed class BackedUpStore : IAsyncDisposable
 
     public async Task<BackupState> StateAsync() => (await Runner.Catalog.FindAsync("nas", default))!;
 
-    public async Task<RunReport> RunAsync(bool compacts = false)
+    public BackupRunner CreateHookedRunner()
     {
         BackupServices real = Runner.Services;
-        var runner = new BackupRunner(real with
+        return new BackupRunner(real with
         {
             Router = Hook.Around(real.Router, BeforeRouterAsync),
             OpenTargetAsync = async (address, use, rate, token) => Hook.Around(
@@ -85,6 +85,11 @@ internal sealed class BackedUpStore : IAsyncDisposable
             Time = CheckpointPeriod == TimeSpan.Zero ? new HurriedTime() : real.Time,
             Tune = options => options with { PackBytes = PackBytes, PageRows = 8 },
         });
+    }
+
+    public async Task<RunReport> RunAsync(bool compacts = false)
+    {
+        BackupRunner runner = CreateHookedRunner();
         (LeaseOutcome outcome, RunReport? report) = await runner.RunAsync(new("nas") { Compacts = compacts }, default);
         outcome.ShouldBe(LeaseOutcome.Done);
         return report!;

@@ -26,7 +26,7 @@ internal static class AddBackupCommand
         "--keep", "LIST", $"The days, weeks and months that keep a run; {FullBackupApi.KeepDefault} by default.");
 
     private static readonly Option<string> Lock =
-        Text("--lock", "DURATION", "Protect each run with the target's object lock, in compliance mode.");
+        Text("--lock", "DURATION", "Protect each run with the target's object lock, in compliance mode; 0s for none.");
 
     private static readonly Option<string> Bandwidth =
         Text("--bandwidth", "SIZE", "Copy at most this much each second, such as 20MiB.");
@@ -44,7 +44,7 @@ internal static class AddBackupCommand
 
     public static Command Create(ControlStreams io)
     {
-        var command = new Command("add", "Add a backup, or replace all its options. It can read everything.")
+        var command = new Command("add", "Add a backup, or change its options. It can read everything.")
         {
             Name, Target, Key, NewKey, AccessKey, SecretKey, TargetCa, Every, Keep, Lock, Bandwidth, Waive, TakeOver,
             AdminTarget.Admin, ClusterOptions.Token,
