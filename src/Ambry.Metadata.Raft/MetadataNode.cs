@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Ambry.Log;
 using Ambry.Metadata.Placement;
 using Ambry.Metadata.Raft.Groups;
@@ -35,9 +34,6 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     private readonly ShardRepair _repair;
     private readonly List<IDisposable> _gauges = [];
     private readonly BalanceTiming _balancing = new();
-
-    /// <summary>The shards whose start has failed, such as by a passing disk fault. Each round tries again.</summary>
-    private readonly ConcurrentDictionary<RaftShard, bool> _unstarted = new();
     private IMetadataCalls? _calls;
     private Task _loop = Task.CompletedTask;
     private volatile bool _isStarted;
@@ -206,7 +202,7 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
     {
         _parts.Logs.RetainFor(_parts.States.Sum(state => state?.StoredBytes ?? 0));
         await Task.WhenAll(_shards
-            .Where(shard => !_isDraining && _unstarted.ContainsKey(shard) && !shard.Group.HasFailed)
+            .Where(shard => !_isDraining && shard.HasFailedStart && !shard.Group.HasFailed)
             .Select(StartAsync)).ConfigureAwait(false);
         foreach (var shard in _shards.Where(shard => shard.IsOpen || (_isStarted && shard.State.HasFailed)))
         {
@@ -341,14 +337,14 @@ public sealed class MetadataNode : IMetadataService, IAsyncDisposable
 
     private async Task StartAsync(RaftShard shard)
     {
+        bool isFirst = !shard.HasFailedStart;
         try
         {
             await shard.StartAsync(_stop.Token).ConfigureAwait(false);
-            _unstarted.TryRemove(shard, out _);
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
-            if (_unstarted.TryAdd(shard, true))
+            if (isFirst)
             {
                 Log.RaftStartFailed(_logger, failure, shard.Number);
             }

@@ -49,6 +49,7 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     private volatile Exception? _failure;
     private bool _isDraining;
     private bool _isDisposed;
+    private bool _hasBegun;
 
     public RaftGroup(RaftGroupSetup setup)
     {
@@ -104,21 +105,18 @@ internal sealed partial class RaftGroup : IAsyncDisposable
     /// <summary>Starts the apply loop and joins the group. After an exception it may be called again.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
-        if (!LacksState)
+        if (!LacksState && !_hasBegun)
         {
             Applier.Start();
         }
 
+        _hasBegun = true;
         await _life.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            await StartClusterAsync(token).ConfigureAwait(false);
-        }
-        catch
-        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             await StopClusterAsync().ConfigureAwait(false);
-            await Applier.StopAsync().ConfigureAwait(false);
-            throw;
+            await StartClusterAsync(token).ConfigureAwait(false);
         }
         finally
         {

@@ -55,6 +55,9 @@ internal sealed class RaftShard : IShard
     /// <summary>Always the same object; installing a snapshot swaps its content.</summary>
     public IShardState State => _setup.State;
 
+    /// <summary>Whether its last start has failed, such as by a passing disk fault. It may be repeated.</summary>
+    public bool HasFailedStart { get; private set; }
+
     public RaftGroup Group => _group;
 
     public CommandLoop Loop => _commands;
@@ -75,7 +78,17 @@ internal sealed class RaftShard : IShard
     /// <summary>Joins the group.</summary>
     public async ValueTask StartAsync(CancellationToken token)
     {
-        await _group.StartAsync(token).ConfigureAwait(false);
+        HasFailedStart = false;
+        try
+        {
+            await _group.StartAsync(token).ConfigureAwait(false);
+        }
+        catch
+        {
+            HasFailedStart = true;
+            throw;
+        }
+
         _isOpen = true;
         _loop = Task.Run(_commands.RunAsync, CancellationToken.None);
     }

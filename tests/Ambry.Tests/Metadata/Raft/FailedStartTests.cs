@@ -28,5 +28,11 @@ public sealed class FailedStartTests(ITestOutputHelper output)
         var late = cluster.Nodes[MetadataCluster.Name(3)];
         await cluster.UntilAsync(() => late.BucketCache.Find("kept") is not null, "the late member to apply");
         failures.ShouldBeLessThan(0);
+
+        // A leader's reads wait for this signal.
+        var state = late.Shards[0].Group.State;
+        ValueTask applying = state.Applied.WaitAsync(state.LastEntryIndex + 1, CancellationToken.None);
+        (await cluster.SubmitAsync(0, MetadataLoad.Create("next"))).Error.ShouldBe(MetadataError.None);
+        await applying.AsTask().WaitAsync(MetadataCluster.Patience, TimeProvider.System);
     }
 }
