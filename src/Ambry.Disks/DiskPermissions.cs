@@ -57,11 +57,15 @@ internal sealed class DiskPermissions
 
         Secret.MakeFolder(root);
 
-        // Later syncs stay below the root. A parent that this user cannot open was not created here.
-        string? above = Path.GetDirectoryName(root);
-        while (above is not null && OperatingSystem.IsLinux() && LibC.SyncDirectory(above) == 0 && above != existing)
+        // Later syncs stay below the root.
+        for (string? folder = root; folder != existing && OperatingSystem.IsLinux();)
         {
-            above = Path.GetDirectoryName(above);
+            folder = Path.GetDirectoryName(folder)!;
+            if (LibC.SyncDirectory(folder) is var error
+                and not (ErrorNumbers.AccessDenied or LibC.InvalidArgument or LibC.NotSupported))
+            {
+                DiskErrors.ThrowIf(error, "sync the folder", folder);
+            }
         }
     }
 

@@ -8,10 +8,11 @@ namespace Ambry.Disks;
 internal sealed record ErrorNumbers(int[] Full, int[] ReadOnly, int[] Device, int[] Held)
 {
     // These are the same on every Unix.
+    public const int AccessDenied = 13;
+
     private const int NoPermission = 1;
     private const int IoError = 5;
     private const int NoSuchDeviceAddress = 6;
-    private const int AccessDenied = 13;
     private const int NoSuchDevice = 19;
     private const int ReadOnlyFileSystem = 30;
 
