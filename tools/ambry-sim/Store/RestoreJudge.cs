@@ -44,6 +44,13 @@ internal sealed class RestoreJudge(List<KeyModel> keys, List<string> report, Tim
                 : "it was only written to since the backup.";
         }
 
+        // No later change excuses the loss of a version that the backup has, and that all changes have kept.
+        var states = key.Possible.Concat(later.Select(change => change.Before));
+        if (key.IsVersioned && later[0].Before.Except(found).Any(version => states.All(one => one.Contains(version))))
+        {
+            return "a version of the backup is missing.";
+        }
+
         if (key.Pending is not null || IsDoubted(key) || later.Exists(change => change.Kind == ChangeKind.Link))
         {
             return null;

@@ -1,6 +1,5 @@
 using Ambry.Configuration;
 using Ambry.Disks;
-using Ambry.Protocol;
 using Ambry.Router;
 
 namespace Ambry.Simulator.Store;
@@ -50,9 +49,10 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
                 .Select(host => host.StartAsync()));
             await fork.WaitAsync(5);
             var reader = new HandleClient(fork);
-            for (int tries = 0; await reader.FindAsync(id) == RouterError.None; tries++)
+            for (int tries = 0; await reader.FindAsync(id) is var found and not RouterError.NotFound; tries++)
             {
-                StoreRun.Demand(tries < 10, $"The blob {id} was deleted, and is back after the loss of one disk.");
+                StoreRun.Demand(
+                    tries < 15, $"The blob {id} was deleted, and its read ends with {found} after the loss of a disk.");
                 await fork.WaitAsync(4);
             }
         });

@@ -98,9 +98,13 @@ internal sealed class StoreEnd(SimWorld world, StoreAdmin admin, StoreClients cl
             await world.WaitAsync(1);
         }
 
-        int writes = CountWrites();
-        await world.WaitAsync(12);
-        StoreRun.Demand(CountWrites() == writes || !IsIdle(), "The store calls itself idle, and writes to its disks.");
+        // Work that was due may still wake it, but not again and again.
+        for (int tries = 0, writes = -1; writes != CountWrites() || !IsIdle(); tries++)
+        {
+            StoreRun.Demand(tries < 30, "The store does not stay idle, or writes to its disks.");
+            writes = CountWrites();
+            await world.WaitAsync(12);
+        }
 
         int CountWrites() => world.Drives.Sum(one => one.Drive.Disk.Writes);
 

@@ -38,7 +38,7 @@ internal sealed class StoreFaults(SimWorld world, StoreAdmin admin, StoreChecks 
 
     private async Task KillAsync(List<SimHost> hosts)
     {
-        hosts.ForEach(host => host.Kill(isPowerCut: hosts.Count == world.Hosts.Count && world.Random.Next(4) > 0));
+        hosts.ForEach(host => host.Kill(isPowerCut: world.Random.Next(hosts.Count == world.Hosts.Count ? 4 : 2) > 0));
         await (world.Serving.Any() ? ObserveAsync() : world.WaitAsync(0, 3));
         await world.StartAsync();
     }

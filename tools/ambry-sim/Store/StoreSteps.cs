@@ -106,6 +106,7 @@ internal sealed class StoreSteps(
             (string first, string last) = (world.Hosts[world.Random.Next(2)].Name, world.Hosts[^1].Name);
             world.Net.Cut(first, last);
             world.Net.Cut(last, first);
+            await world.WaitAsync(2, 9);
             await Task.WhenAll(world.Serving.ToList().Select(admin.AskAsync));
             world.Net.Heal();
         }
