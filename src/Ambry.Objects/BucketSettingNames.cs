@@ -80,6 +80,9 @@ public static class BucketSettingNames
     /// <summary>The text minio or other; see <see cref="BucketSource"/>.</summary>
     public const string ImportSource = "import-source";
 
+    /// <summary>Present once a backup was restored into it, so an imported version may be a client's.</summary>
+    public const string Restored = "restored";
+
     /// <summary>Present if requests for "/a" mean the key "a", as at MinIO.</summary>
     public const string DropSlashes = "drop-slashes";
 

@@ -39,16 +39,18 @@ internal sealed class Destinations(ImportServices services, SavedState saved)
     private const string Advice = "restore into a new bucket with --to, and copy the objects from there";
 
     private static readonly ReadOnlyMemory<byte> Begun = new byte[] { 0 };
+    private static readonly ReadOnlyMemory<byte> Yes = "1"u8.ToArray();
 
     private ShardedMetadataStore Store => services.Metadata;
 
-    /// <summary>The settings that let a bucket find restored versions by their ids.</summary>
+    /// <summary>The settings by which a bucket finds restored versions, and imports leave them alone.</summary>
     public static ImmutableSortedDictionary<string, ReadOnlyMemory<byte>> WithMarks(
         ImmutableSortedDictionary<string, ReadOnlyMemory<byte>> settings) =>
-        settings.ContainsKey(BucketSettingNames.Imported)
+        (settings.ContainsKey(BucketSettingNames.Imported)
             ? settings
             : settings.SetItem(BucketSettingNames.Imported, Begun)
-                .SetItem(BucketSettingNames.ImportSource, BucketSource.Other);
+                .SetItem(BucketSettingNames.ImportSource, BucketSource.Other))
+        .SetItem(BucketSettingNames.Restored, Yes);
 
     public async Task<DestinationKind> JudgeAsync(SavedBucket source, string name, CancellationToken token)
     {
@@ -124,7 +126,7 @@ internal sealed class Destinations(ImportServices services, SavedState saved)
     private static IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> ListMissing(
         BucketRecord source, BucketRecord here, DestinationKind kind)
     {
-        List<KeyValuePair<string, ReadOnlyMemory<byte>>> wanted = [];
+        List<KeyValuePair<string, ReadOnlyMemory<byte>>> wanted = [new(BucketSettingNames.Restored, Yes)];
         if (kind == DestinationKind.Closed && source.HasSetting(BucketSettings.ObjectLock))
         {
             wanted.AddRange(BucketLock.InitialSettings().OrderBy(one => one.Key != BucketSettings.Versioning));

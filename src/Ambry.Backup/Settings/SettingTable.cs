@@ -67,7 +67,7 @@ internal static class SettingTable
             BucketSettingNames.Logging, BucketSettingNames.Website, BucketSettingNames.CacheDefaults,
             BucketSettingNames.Tier, BucketSettingNames.Scan, BucketSettingNames.InventoryPrefix,
             BucketSettingNames.Imported, BucketSettingNames.ImportSource, BucketSettingNames.DropSlashes,
-            BucketSettingNames.Misread, UndoPolicy.BucketSetting,
+            BucketSettingNames.Misread, BucketSettingNames.Restored, UndoPolicy.BucketSetting,
         ]),
         (SettingUse.Deferred,
             [BucketSettings.Notification, BucketSettingNames.Replication, BucketSettingNames.ReplicaWriters]),

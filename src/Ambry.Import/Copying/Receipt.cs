@@ -33,7 +33,7 @@ internal sealed record Receipt(long Origin, long Version, long Tags, long Retent
     public static long OfOrigin(string origin) => Fingerprint(origin, 3);
 
     public static long OfVersion(SourceVersion version) =>
-        Fingerprint($"{version.LastModified.ToUnixTimeMilliseconds()} {version.SizeBytes} {version.ETag}", 4);
+        OfVersion(version.LastModified, version.SizeBytes, version.ETag);
 
     public static long OfTags(IEnumerable<KeyValuePair<string, string>> tags) =>
         Fingerprint(string.Concat(tags.Select(tag => $"{tag.Key}\0{tag.Value}\0").Order(StringComparer.Ordinal)), 4);
@@ -64,6 +64,14 @@ internal sealed record Receipt(long Origin, long Version, long Tags, long Retent
         return new Guid(bytes, bigEndian: true);
     }
 
+    /// <summary>False for a restored version in the place of the imported one. A file has no ETag.</summary>
+    public bool Describes(ObjectVersion local) =>
+        Version == OfVersion(local.LastModified, local.SizeBytes, local.ETag)
+        || Version == OfVersion(local.LastModified, local.SizeBytes, "");
+
+    private static long OfVersion(DateTimeOffset time, long sizeBytes, string etag) =>
+        Fingerprint($"{time.ToUnixTimeMilliseconds()} {sizeBytes} {etag}", 4);
+
     private static long Fingerprint(string text, int length) =>
         ToNumber(SHA256.HashData(Encoding.UTF8.GetBytes(text))[..length]);
 
@@ -84,7 +92,11 @@ internal sealed class BucketReceipts(ImportReceipts store, BucketPair pair)
     public async Task<bool> HadArrivedAsync(SourceVersion version, CancellationToken token) =>
         (await FindAsync(version.Key, version.Id, token))?.Version == Receipt.OfVersion(version);
 
-    /// <summary>Whether another source has supplied an imported version.</summary>
-    public async Task<bool> IsForeignAsync(ObjectKey key, ObjectVersion version, CancellationToken token) =>
-        await FindAsync(key, version.SourceId, token) is { } receipt && receipt.Origin != Receipt.OfOrigin(pair.Origin);
+    /// <summary>Whether another source or a backup has supplied an imported version.</summary>
+    public async Task<bool> IsForeignAsync(ObjectKey key, ObjectVersion version, CancellationToken token)
+    {
+        Receipt? receipt = await FindAsync(key, version.SourceId, token);
+        return (receipt is not null && receipt.Origin != Receipt.OfOrigin(pair.Origin))
+            || (pair.FollowsRestore && receipt?.Describes(version) != true);
+    }
 }

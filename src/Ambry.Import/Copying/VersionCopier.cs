@@ -27,6 +27,9 @@ internal sealed record BucketPair(ImportDefinition Import, IImportSource Source,
     public CopyPurpose Purpose { get; init; }
 
     public bool CanLock => BucketLock.Of(Here) is not null;
+
+    /// <summary>Whether this import may meet a backup's versions, which look imported and have no receipts.</summary>
+    public bool FollowsRestore => Import.Restore is null && Here.HasSetting(BucketSettingNames.Restored);
 }
 
 /// <summary>

@@ -118,7 +118,7 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
         }
 
         ObjectVersion? current = await copier.FindCurrentAsync(key, token);
-        if (current?.IsWrittenHere() != true)
+        if (current?.IsWrittenHere() != true && !await IsKeptAsync(version, current))
         {
             current = await copier.FindMarkAsync(key, token) == KeyMark.None
                 && (current?.IsExpiryOfImported() == true || !await copier.Receipts.HadArrivedAsync(version, token))
@@ -144,6 +144,11 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
             : [];
     }
 
+    /// <summary>Whether a restored version has the place of the source's null version.</summary>
+    private async ValueTask<bool> IsKeptAsync(SourceVersion version, ObjectVersion? local) =>
+        Pair.FollowsRestore && version.Id is null && local is { IsImported: true, IsNull: true }
+        && await copier.Receipts.IsForeignAsync(version.Key, local, token);
+
     /// <summary>Whether any key of the source is left under a common prefix that only the source lists.</summary>
     private Task<bool> HasAnyAsync<T>(
         SourceQuery inside, Func<KeyGroup<SourceVersion>?, KeyGroup<ObjectVersion>?, Task<List<T>>> resolve) =>
@@ -154,7 +159,17 @@ internal sealed class FallbackListing(IObjectStore store, KeyCopier copier, Canc
         ObjectKey key, IReadOnlyList<SourceVersion> there, IReadOnlyList<ObjectVersion> here)
     {
         var state = new KeyState(there, here);
-        if (!state.Source.All(state.HasArrived) && await copier.FindMarkAsync(key, token) != KeyMark.None)
+        if (there.FirstOrDefault(one => one.Id is null) is { } plain && await IsKeptAsync(plain, state.Find(plain)))
+        {
+            state = new KeyState([.. there.Where(one => one.Id is not null)], here);
+        }
+
+        if (Pair.FollowsRestore && state.Source.All(state.HasArrived))
+        {
+            // A restored version may be newer than all of the source's.
+            state = new KeyState([], here);
+        }
+        else if (!state.Source.All(state.HasArrived) && await copier.FindMarkAsync(key, token) != KeyMark.None)
         {
             state = new KeyState([], await copier.ListHereAsync(key, token));
         }

@@ -217,7 +217,8 @@ internal sealed class SettingPlan(
 
     private async Task<bool> HasOtherObjectsAsync(CancellationToken token)
     {
-        bool isShared = _ledger.IsShared(origin);
+        bool isRestored = here?.HasSetting(BucketSettingNames.Restored) == true;
+        bool isShared = isRestored || _ledger.IsShared(origin);
         return here is not null && await services.Metadata.WalkVersionsAsync(here, VersionWalk.All, token)
             .Where(item => item.Version is { IsDeleteMarker: false }).AnyAsync(IsOtherAsync, token);
 
@@ -230,7 +231,8 @@ internal sealed class SettingPlan(
 
             Guid stored = await services.Metadata.Imports.Receipts.FindAsync(
                 here, new ObjectKey(item.Key), item.Version.SourceId, stop);
-            return Receipt.Decode(stored)?.Origin != Receipt.OfOrigin(origin);
+            return Receipt.Decode(stored) is not { } receipt || receipt.Origin != Receipt.OfOrigin(origin)
+                || (isRestored && !receipt.Describes(item.Version));
         }
     }
 

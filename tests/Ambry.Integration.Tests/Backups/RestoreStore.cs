@@ -23,6 +23,11 @@ public sealed record RestoreStore(TestServer Server, AmazonS3Client S3)
         }
     }
 
+    public Task PublishAsync(string bucket) => S3.PutBucketPolicyAsync(bucket, $$"""
+        {"Version":"2012-10-17","Statement":[
+        {"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{bucket}}/*"}]}
+        """);
+
     /// <summary>Returns the version's id.</summary>
     public async Task<string> PutAsync(string bucket, string key, string text, Action<PutObjectRequest>? change = null)
     {

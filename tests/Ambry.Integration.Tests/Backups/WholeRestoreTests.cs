@@ -93,6 +93,46 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         await store.RunAsync(0, "backup", "run", "new");
     }
 
+    [Fact]
+    public async Task A_later_import_neither_replaces_nor_removes_nor_publishes_what_clients_had_written()
+    {
+        RestoreStore source = await _kit.StartAsync();
+        await source.CreateAsync("moved");
+        await source.PutAsync("moved", "changed", "outdated");
+        await source.PutAsync("moved", "same", "same");
+        string[] import =
+        [
+            "import", "start", "--from", source.Server.Endpoint, "--name", "old", "--wait",
+            "--access-key", TestServer.AccessKey, "--secret-key", TestServer.SecretKey,
+        ];
+        await _kit.Old.RunAsync(0, import);
+        await _kit.Old.PutAsync("moved", "changed", "newer");
+        await _kit.Old.PutAsync("moved", "own", "own");
+        await _kit.BackUpAsync();
+        RestoreStore store = await _kit.StartAsync();
+        await store.RestoreAsync(0, [.. _kit.From, "--all"]);
+        await store.RunAsync(0, "import", "finish", "restore");
+        await source.PutAsync("moved", "late", "late");
+        await source.PublishAsync("moved");
+
+        string report = await store.RunAsync(1, [.. import, "--remove", "--restore", "--fallback"]);
+
+        report.ShouldContain("an object of another source has this key here, and stays");
+        (await store.ReadAsync("moved", "changed")).ShouldBe("newer");
+        (await store.ReadAsStrangerAsync("moved", "own")).ShouldBe("AccessDenied");
+        (await store.S3.ListObjectsV2Async(new() { BucketName = "moved" })).S3Objects
+            .Select(one => $"{one.Key} {one.Size}").ShouldBe(["changed 5", "late 4", "own 3", "same 4"]);
+        (await store.S3.ListVersionsAsync("moved", "changed")).Versions.Single().Size.ShouldBe(5);
+
+        // The former store still has the receipt of the version that its client replaced.
+        await _kit.Old.S3.DeleteObjectAsync("moved", "changed");
+        await _kit.Old.RestoreAsync(0, "nas", "moved");
+        await source.PutAsync("moved", "same", "followed");
+        await _kit.Old.RunAsync(1, import);
+        (await _kit.Old.ReadAsync("moved", "changed")).ShouldBe("newer");
+        (await _kit.Old.ReadAsync("moved", "same")).ShouldBe("followed");
+    }
+
     private Task<string> DrillAsync(int exit) =>
         Programs.AmbryAsync(["backup", "drill", .. _kit.From]).ShouldExitAsync(exit);
 }
