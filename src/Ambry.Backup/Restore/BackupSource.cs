@@ -97,7 +97,7 @@ internal sealed class BackupSource(IBackupTarget target, BackupReader reader, Sa
             string id = version.Id ?? VersionIds.Null;
             BackupRow row = await reader.FindAsync(bucket.Name, version.Key, token)
                 .FirstOrDefaultAsync(one => one.VersionId == id, token) ?? throw SourceException.Changed();
-            return new Content(reader.Open(row, offset, length));
+            return Open(row, offset, length);
         }
         catch (BackupException fault)
         {
@@ -107,6 +107,8 @@ internal sealed class BackupSource(IBackupTarget target, BackupReader reader, Sa
 
     /// <summary>The last read fails unless all bytes match the row's hash.</summary>
     public Stream Open(BackupRow row) => new Content(reader.Open(row));
+
+    public Stream Open(BackupRow row, long offset, long length) => new Content(reader.Open(row, offset, length));
 
     public Task<IReadOnlyDictionary<string, DateTimeOffset?>> ListBucketsAsync(CancellationToken token) =>
         throw NoImport();

@@ -20,8 +20,10 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
 {
     private const int SampleVersions = 1000;
 
-    /// <summary>The temporary store keeps a copy of what it reads.</summary>
-    private const long SampleBytesMax = 1L << 30;
+    /// <summary>Of the sampled versions that do not fit, so many are read at their ends.</summary>
+    private const int ProbesMax = 100;
+
+    private const int ProbeBytes = 64 << 10;
 
     private readonly ImportServices _services = restores.Services;
     private readonly Dictionary<string, long> _counters = [];
@@ -29,6 +31,9 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
 
     // The smallest version under each version of a master key.
     private readonly SortedDictionary<string, BackupRow> _byKey = new(StringComparer.Ordinal);
+
+    /// <summary>The temporary store keeps a copy of what it reads.</summary>
+    public long SampleBytesMax { get; init; } = 1L << 30;
 
     public long Problems => CountOf(ImportCounters.Problems);
 
@@ -61,7 +66,8 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
         await EnableKeysAsync(token);
         await ChooseAsync(source.Reader, token);
         (long read, long sealedOnly, long bytes) = (0, 0, 0);
-        foreach (BackupRow row in _byKey.Values.Union(_sample.Where(one => FitsBudget(one.Version.SizeBytes))))
+        BackupRow[] whole = [.. _byKey.Values.Union(_sample.Where(one => FitsBudget(one.Version.SizeBytes)))];
+        foreach (BackupRow row in whole)
         {
             bool isForeign = Envelope.Of(row.Version.Fields) is { } envelope
                 && (envelope.Kind == EncryptionKind.Customer
@@ -73,9 +79,33 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
             }
         }
 
+        await ProbeAsync(source, [.. _sample.Except(whole).Take(ProbesMax)], token);
         return $"Read {read:N0} of {source.Manifest.Backup.Versions:N0} versions with {bytes:N0} bytes, "
             + $"from {source.State.Buckets.Count:N0} buckets"
             + (sealedOnly > 0 ? $"; {sealedOnly:N0} only as ciphertext, as a client or Vault has their keys." : ".");
+    }
+
+    /// <summary>Otherwise a backup of large objects would pass without a byte of them being read.</summary>
+    private async Task ProbeAsync(BackupSource source, BackupRow[] rows, CancellationToken token)
+    {
+        foreach (BackupRow row in rows)
+        {
+            try
+            {
+                long length = Math.Min(row.Content.SizeBytes, ProbeBytes);
+                await using Stream end = source.Open(row, row.Content.SizeBytes - length, length);
+                await end.CopyToAsync(Stream.Null, token);
+            }
+            catch (SourceException fault) when (fault.Fault != SourceFault.Unavailable)
+            {
+                Fail($"{row.Bucket}/{row.Key} (version {row.VersionId}): {fault.Message}");
+            }
+        }
+
+        if (rows.Length > 0)
+        {
+            Note($"{rows.Length} larger versions were read only at their ends; 'ambryctl backup verify' reads all");
+        }
     }
 
     private bool FitsBudget(long sizeBytes)

@@ -1,4 +1,5 @@
 using Ambry.Backup.Format;
+using Ambry.Backup.Restore;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Backups;
@@ -131,6 +132,25 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         await _kit.Old.RunAsync(1, import);
         (await _kit.Old.ReadAsync("moved", "changed")).ShouldBe("newer");
         (await _kit.Old.ReadAsync("moved", "same")).ShouldBe("followed");
+    }
+
+    [Fact]
+    public async Task A_drill_notices_damage_in_a_version_that_is_too_large_for_its_store()
+    {
+        await _kit.Old.CreateAsync("dumps");
+        await _kit.Old.PutAsync("dumps", "a", new string('d', 20_000));
+        await _kit.BackUpAsync();
+        await _kit.DamageAsync("dumps", "a");
+        var scratch = (InProcessServer)(await _kit.StartAsync()).Server;
+        List<string> lines = [];
+        var drill = new Drill((BackupRestores)scratch.Node.Imports!.Restores, line => lines.Add($"{line}"))
+        {
+            SampleBytesMax = 1000,
+        };
+
+        await drill.RunAsync(new BackupAccess(new(_kit.Folder), _kit.Key.Identity), at: null, default);
+
+        lines.ShouldContain(line => line.StartsWith("problem: dumps/a (version", StringComparison.Ordinal));
     }
 
     private Task<string> DrillAsync(int exit) =>
