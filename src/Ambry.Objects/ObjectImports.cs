@@ -1,6 +1,7 @@
 using System.Text;
 using Ambry.Metadata;
 using Ambry.Metadata.Importing;
+using Ambry.Objects.Consistency;
 using Ambry.Objects.Encryption;
 using Ambry.Protocol;
 using Ambry.Router;
@@ -145,6 +146,12 @@ public sealed class ObjectImports
     /// <summary>Lets an import read a version. Like its writes, that needs no grant.</summary>
     public StoredObject ToStored(BucketRecord bucket, ObjectKey key, ObjectVersion version) =>
         StoredObject.Of(new ObjectPath(bucket.Ref, key.Bytes), bucket, version);
+
+    /// <summary>Asks for each blob of a version, without reading its bytes. Returns null if all are there.</summary>
+    public async ValueTask<MetadataFaultKind?> CheckContentAsync(ObjectVersion version, CancellationToken token) =>
+        version.IsDeleteMarker
+            ? null
+            : (await BlobCheck.Unpaced(_router).CheckAsync(version.Blob.Id, sizeBytes: null, token)).Fault;
 
     /// <summary>Whether an import wrote a blob, and the id of that version at its source.</summary>
     /// <exception cref="IOException">The blob is unavailable.</exception>

@@ -63,6 +63,8 @@ internal static class BackupRestoreHandlers
         { All: true, Path: not null } or { All: false, Path: null } => "give either BUCKET[/PREFIX] or --all",
         { Path: "" or ['/', ..] } => "the path begins with a bucket, as in photos/2027/",
         { All: true, To: not null } => "--to takes one bucket or prefix, not --all",
+        { To: { } to } when to == ScopeOf(request).Bucket =>
+            "--to takes another name; without it, the bucket keeps or regains its policy",
         { All: false, Fallback: true } => "--fallback needs --all",
         { AccessKey: null, SecretKey: not null } or { AccessKey: not null, SecretKey: null } =>
             "give both the access and the secret key",

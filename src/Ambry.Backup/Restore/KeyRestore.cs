@@ -249,6 +249,12 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
         if (version.Matches(local))
         {
+            if (!bucket.IsNew && await _services.Objects.CheckContentAsync(local, token) is { } fault)
+            {
+                throw SourceException.Refused(
+                    $"its content cannot be read here ({fault}); run 'ambryctl mapping lost drop', or {Elsewhere}");
+            }
+
             Interlocked.Increment(ref _present);
         }
         else if (bucket.IsNew && !local.IsImported)

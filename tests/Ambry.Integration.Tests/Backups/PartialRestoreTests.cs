@@ -1,6 +1,7 @@
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Backups;
 
@@ -65,8 +66,8 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
         await Store.CreateAsync("opened-too");
         await kit.BackUpAsync();
         await Store.S3.DeleteObjectAsync("opened", "secret");
-        await PublishAsync("opened");
-        await PublishAsync("opened-too");
+        await Store.PublishAsync("opened");
+        await Store.PublishAsync("opened-too");
 
         (await Store.RestoreAsync(1, "nas", "opened")).ShouldContain("had another policy at the backup");
         (await Store.RestoreAsync(1, "nas", "opened", "--to", "opened-too")).ShouldContain("others may read it");
@@ -133,13 +134,14 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
     {
         await Store.CreateAsync("site");
         await Store.PutAsync("site", "a", "page");
-        await PublishAsync("site");
+        await Store.PublishAsync("site");
         LifecycleRule rule = new() { Id = "old", Status = "Enabled", Filter = new(), Expiration = new() { Days = 1 } };
         await Store.S3.PutLifecycleConfigurationAsync("site", new() { Rules = [rule] });
         await kit.BackUpAsync();
         await Store.S3.DeleteObjectAsync("site", "a");
         await Store.S3.DeleteBucketAsync("site");
 
+        (await Store.RestoreAsync(1, "nas", "site", "--to", "site")).ShouldContain("--to takes another name");
         (await Store.RestoreAsync(0, "nas", "site")).ShouldContain("left lifecycle rule 'old'");
 
         (await Store.ReadAsStrangerAsync("site", "a")).ShouldBe("page");
@@ -153,7 +155,7 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
         await Store.RunAsync(0, "user", "add", "--id", "ann", "--name", "ann");
         await Store.CreateAsync("sealed");
         await Store.PutAsync("sealed", "a", "secret", put => put.ServerSideEncryptionMethod = "AES256");
-        await PublishAsync("sealed");
+        await Store.PublishAsync("sealed");
         await kit.BackUpAsync();
         RestoreStore other = await kit.StartAsync();
         await other.RunAsync(0, "user", "add", "--id", "ann", "--name", "ann");
@@ -167,8 +169,23 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
         (await other.RestoreAsync(1, [.. kit.From, "--all"])).ShouldContain("--all needs a new store");
     }
 
-    private Task<PutBucketPolicyResponse> PublishAsync(string bucket) => Store.S3.PutBucketPolicyAsync(bucket, $$"""
-        {"Version":"2012-10-17","Statement":[
-        {"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{bucket}}/*"}]}
-        """);
+    [Fact]
+    public async Task A_version_whose_content_is_lost_here_does_not_count_as_present()
+    {
+        await Store.CreateAsync("hollow");
+        await Store.PutAsync("hollow", "a", "content", put => put.ServerSideEncryptionMethod = "AES256");
+        await Store.PutAsync("hollow", "empty", "");
+        await kit.BackUpAsync();
+        var node = ((InProcessServer)Store.Server).Node.FullBackups!.Runner.Services;
+        var bucket = await node.Metadata.FindBucketAsync("hollow", default);
+        var lost = (await node.Metadata.FindObjectAsync(bucket!, new("a"u8.ToArray()), default)).Version!;
+        await node.Router.DeleteAsync(lost.Blob.Id, Router.DeleteScope.Unused, default);
+
+        string report = await Store.RestoreAsync(1, "nas", "hollow");
+
+        report.ShouldContain("hollow/a: its content cannot be read here");
+        report.ShouldContain("versions not restored 1, versions present 1");
+        await Store.RestoreAsync(0, "nas", "hollow", "--to", "hollow-then");
+        (await Store.ReadAsync("hollow-then", "a")).ShouldBe("content");
+    }
 }
