@@ -44,7 +44,8 @@ def damaged(name):
 def the_check_the_dry_run_and_the_run_name_the_same_problems_which_hold_only_their_bucket():
     ambry = Successor("on-same", damaged("same"))
     plan = ambry.prints(0, "--check")
-    assert plan.splitlines()[-1] == "  problems: 3" and not ambry.folder.exists(), plan[-2000:]
+    assert plan.splitlines()[-1].startswith("The check found 3 problems on MinIO's drives"), plan[-2000:]
+    assert plan.splitlines()[-2] == "  problems: 3" and not ambry.folder.exists(), plan[-2000:]
     with ambry:
         assert sorted(problems := ambry.settle()) == problems_in(plan), (problems, problems_in(plan))
         assert sorted(ambry.ctl("import", "start", "--from", "drives", "--dry-run", "--json").exits(1).problems()) == problems_in(plan)

@@ -14,8 +14,8 @@ internal sealed record DiskSetOptions(IReadOnlyList<string> Folders, int? Parity
         null,
         1,
         4,
-        "Parity fragments of each coded blob, for a server with several folders. The default is 1 for three disks and "
-        + "2 for more. A change applies to new data.");
+        "With several disks, how many may be lost without losing objects. It is the number of parity fragments of "
+        + "each coded blob. The default is 1 for three disks and 2 for more. A change applies to new data.");
 
     public static readonly SettingsKey<IReadOnlyList<IPNetwork>> JoinFromKey = SettingsKeys.Networks(
         "joinFrom",

@@ -8,7 +8,8 @@ internal static class MinioFlags
 {
     public static readonly Argument<string[]> Folders = new("DIR")
     {
-        Description = "Folder that holds everything; made when missing. docs/minio.md lists the MINIO_ variables.",
+        Description = "One folder, a folder on each of three or more disks, or the URLs of the folders of all "
+            + "machines. {1...4} is a range. docs/minio.md lists the MINIO_ variables.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
@@ -20,7 +21,7 @@ internal static class MinioFlags
 
     public static readonly Option<string?> ConsoleAddress = new("--console-address")
     {
-        Description = "Where operators connect with the admin token; by default the next port, on the loopback.",
+        Description = "Where the console and ambryctl connect; by default the next port, on the loopback.",
         HelpName = "[HOST]:PORT",
     };
 

@@ -39,8 +39,8 @@ internal static class ServerSettings
         "dataDir",
         null,
         "a folder; made when missing",
-        "The folder for the stored cluster map, the metadata store, and disks whose mount path is relative. A cluster "
-        + "requires it.") with
+        "The folder that holds the store. A cluster with its own map requires it, for the stored map, the metadata "
+        + "store, and disks whose mount path is relative.") with
     {
         Flag = "--data",
     };

@@ -17,7 +17,7 @@ internal static class SettingsFlags
 
     public static readonly Option<bool> Check = new("--check")
     {
-        Description = "Print the effective configuration, without its secrets, and start nothing.",
+        Description = "Print the settings, without secrets, and whether they are valid. Start nothing.",
     };
 
     private static readonly Option<bool> Verbose = new("--verbose", "-v") { Description = "Log every request." };

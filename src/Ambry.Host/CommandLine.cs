@@ -22,6 +22,7 @@ internal static class CommandLine
             DevCommand.Create(), ServerCommand.Create(), RestoreCommand.Create(), SalvageCommand.Create(),
             ForkCommand.Create(), BackupCommand.Create(),
         };
+        ShortHelp.Install(root, ServerHelp.Render);
         args = MinioFlags.Normalize(args, "server");
         bool implied = args.Length == 0 || (args[0].StartsWith('-') && !RootArguments.Contains(args[0]));
 
@@ -35,7 +36,8 @@ internal static class CommandLine
     {
         if (error is not null)
         {
-            await ProcessLife.PrintErrorAsync($"{error} Try 'ambry --help'.");
+            string verb = parsed.CommandResult.Command.Name is "server" ? " server" : "";
+            await ProcessLife.PrintErrorAsync($"{error} Try 'ambry{verb} --help'.");
             return UsageError;
         }
 

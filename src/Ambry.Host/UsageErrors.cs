@@ -7,6 +7,9 @@ namespace Ambry.Host;
 /// <summary>Explains a wrong command line. `ambryctl` compiles this file too. Pure.</summary>
 internal static class UsageErrors
 {
+    /// <summary>A longer list of names would bury the error.</summary>
+    private const int NamedMax = 24;
+
     /// <summary>The first error, with the nearest valid verb or option; null when the command may run.</summary>
     public static string? Find(ParseResult parsed)
     {
@@ -50,6 +53,7 @@ internal static class UsageErrors
     private static string Unknown(string kind, string given, string[] known) =>
         Spelling.FindNearest(given, known) switch
         {
+            null when known.Length > NamedMax => $"Unknown {kind} '{given}'.",
             null => $"Unknown {kind} '{given}'. The {kind}s are {string.Join(", ", known)}.",
             var same when same == given => $"'{given}' is in the wrong place; options follow the command.",
             var nearest => $"Unknown {kind} '{given}'. Did you mean '{nearest}'?",

@@ -13,7 +13,7 @@ internal sealed class AdminTarget : IDisposable
 
     public static readonly Option<string> Admin = new("--admin")
     {
-        Description = "The admin listener of any process that has, or asks, the metadata store.",
+        Description = "The server's admin listener; in a cluster, that of any machine.",
         HelpName = "HOST:PORT",
         DefaultValueFactory = _ => DefaultAddress,
     };

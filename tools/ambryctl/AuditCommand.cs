@@ -27,7 +27,7 @@ internal static class AuditCommand
     [TopLevelVerb("audit")]
     public static Command Create(ControlStreams io)
     {
-        var command = new Command("audit", "List the blobs that a replica lacks. Exit 0 when all copies exist.")
+        var command = new Command("audit", "Find the copies that a disk lacks. Exit 0 when all copies exist.")
         {
             AdminTarget.Admin, ClusterOptions.Token, OlderThan, Bucket, Key, Version, Blob, Max, Json,
         };

@@ -25,7 +25,7 @@ internal static class CompactCommand
     public static Command Create(ControlStreams io)
     {
         var command = new Command(
-            "compact", "Give back the space of deleted objects now; prints what that did, as JSON.")
+            "compact", "Give back the space of deleted objects now. Prints the result as JSON.")
         {
             AdminUrl.Admin, ClusterOptions.Token, Json,
         };

@@ -31,7 +31,7 @@ internal static class ControlLine
     /// </summary>
     public static RootCommand CreateRoot(ControlStreams io, string firstWord = "")
     {
-        var root = new RootCommand("Operates Ambry.S3: a node through its admin listener, files where they lie.")
+        var root = new RootCommand("Operate an Ambry.S3 store. If something is wrong, run 'ambryctl status'.")
         {
             AdminLink.Ca,
         };
@@ -42,6 +42,7 @@ internal static class ControlLine
         }
 
         io.Result.AddOptionTo(root);
+        ShortHelp.Install(root, VerbGroups.Render);
         return root;
     }
 

@@ -27,6 +27,6 @@ internal static class DiskCommand
             io.Result.Set("path", path);
             return 0;
         });
-        return new Command("disk", "The disks of a data node.") { replace };
+        return new Command("disk", "Replace a disk of a cluster with its own map.") { replace };
     }
 }

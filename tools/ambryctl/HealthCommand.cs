@@ -34,7 +34,7 @@ internal static class HealthCommand
     [TopLevelVerb("health")]
     public static Command Create(ControlStreams io)
     {
-        var command = new Command("health", "Check whether a node is ready; exit 0 when it is, 1 when not.")
+        var command = new Command("health", "Check whether a server is ready. Exit 0 when it is, 1 when not.")
         {
             AdminUrl.Admin, ClusterOptions.Token, Wait, Survives,
         };

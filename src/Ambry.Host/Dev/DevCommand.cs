@@ -9,8 +9,9 @@ internal static class DevCommand
 {
     public static Command Create()
     {
-        var command = new Command("dev", "Run everything in one process on one disk (the default verb).");
+        var command = new Command("dev", "Run a store on one disk for this machine alone (the default verb).");
         SettingsFlags.AddTo(command, ServerMode.Dev);
+        command.Add(ServerHelp.CreateHelpAll());
         command.SetAction((parsed, token) => ServerStart.RunAsync(ServerMode.Dev, parsed, CreateProcess, token));
         return command;
     }

@@ -48,7 +48,8 @@ internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextW
         return ValueTask.CompletedTask;
     }
 
-    public async Task WriteAsync(CancellationToken token)
+    /// <summary>Returns the number of problems.</summary>
+    public async Task<long> WriteAsync(CancellationToken token)
     {
         string[] buckets = [.. (await source.ListBucketsAsync(token)).Keys.Order(StringComparer.Ordinal)];
         await output.WriteLineAsync("\nThe start imports MinIO's drives, and leaves their files as they are:");
@@ -69,6 +70,7 @@ internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextW
 
         Note("backups: a copy of the running store by tar or rsync needs 'ambry salvage'; copy a snapshot instead");
         Note($"problems: {CountOf(ImportCounters.Problems)}");
+        return CountOf(ImportCounters.Problems);
     }
 
     private async Task RunDryAsync(string[] buckets, CancellationToken token)

@@ -16,15 +16,15 @@ internal static class DriveStart
 {
     private static readonly LoopInterval Interval = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(1)).OrUntilWork();
 
-    /// <summary>Returns why a first start must not create its store; null if it may.</summary>
+    /// <summary>Returns why a first start must not create its store, or null, and the plan's problems.</summary>
     /// <param name="plan">Receives the plan of the import; null for none.</param>
-    public static async Task<StartupException?> CheckAsync(
+    public static async Task<(StartupException? Refusal, long Problems)> CheckAsync(
         ServerOptions options, TextWriter? plan, CancellationToken token)
     {
         if (options.MinioDrives is [] || options.Folders.Any(DevFolder.HoldsStore)
             || !options.MinioDrives.Any(drive => Path.Exists(Path.Join(drive, Drive.System))))
         {
-            return null;
+            return (null, 0);
         }
 
         SourceOpener opener = ImportComponent.OpenerOf(options, TimeProvider.System);
@@ -34,23 +34,25 @@ internal static class DriveStart
             using DriveSource source = plan is null
                 ? opener.OpenOwn()
                 : new DriveSource(opener.Own!.Paths, watch: null) { Own = opener.Own, Root = opener.Root };
-            if (plan is not null)
+            if (plan is null)
             {
-                await RuleImport.WritePlanAsync(options, source, plan, token);
-                await new DrivePlan(options, source, plan).WriteAsync(token);
+                return (null, 0);
             }
 
-            return plan is not null && ContainerStart.FindUnwritable(options) is { } folder
-                ? new StartupException(
-                    $"the start would fail: this user cannot write to {folder}. Run it as the owner of MinIO's files.")
+            await RuleImport.WritePlanAsync(options, source, plan, token);
+            long problems = await new DrivePlan(options, source, plan).WriteAsync(token);
+            StartupException? refusal = ContainerStart.FindUnwritable(options) is { } folder
+                ? new($"the start would fail: this user cannot write to {folder}. "
+                    + "Run it as the owner of MinIO's files.")
                 : null;
+            return (refusal, problems);
         }
         catch (SourceException fault)
         {
             string refusal = $"cannot start on MinIO's data: {fault.Message}; nothing was changed.";
             return fault.Fault == SourceFault.Unavailable
-                ? new StartupException($"{refusal} Stop it first.")
-                : new StartupException(refusal) { RefusedDrives = options.MinioDrives };
+                ? (new StartupException($"{refusal} Stop it first."), 0)
+                : (new StartupException(refusal) { RefusedDrives = options.MinioDrives }, 0);
         }
     }
 

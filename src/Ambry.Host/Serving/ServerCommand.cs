@@ -13,10 +13,10 @@ internal static class ServerCommand
     public static Command Create(Func<IFolderDisk, IDisk>? layer = null)
     {
         layer ??= disk => disk;
-        var command = new Command(
-            "server", "With DIR, run everything in MinIO's place. With --config alone, run one process of a cluster.");
+        var command = new Command("server", "Run a store on one disk, on several disks or on several machines.");
         MinioFlags.AddTo(command);
         SettingsFlags.AddTo(command, ServerMode.Cluster, ServerMode.Minio);
+        command.Add(ServerHelp.CreateHelpAll());
         command.Validators.Add(RequireOneForm);
         command.SetAction((parsed, token) => IsCluster(parsed.CommandResult)
             ? ServerStart.RunAsync(

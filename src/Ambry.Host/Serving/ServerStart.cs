@@ -17,57 +17,13 @@ internal static class ServerStart
     public static async Task<int> RunAsync(
         ServerMode mode, ParseResult parsed, Func<ServerOptions, ServerProcess> create, CancellationToken token)
     {
-        Dictionary<string, string> environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-            .ToDictionary(entry => (string)entry.Key, entry => (string?)entry.Value ?? "");
-        SettingsReader settings;
-        try
+        int exitCode = await CheckOrServeAsync(mode, parsed, create, token);
+        if (exitCode != 0 && parsed.GetValue(SettingsFlags.Check))
         {
-            settings = await ReadAsync(mode, parsed, environment, token);
-        }
-        catch (StartupException fault)
-        {
-            return await RefuseAsync(fault);
+            await ProcessLife.PrintErrorAsync(CheckVerdict.Refused);
         }
 
-        if (ServerOptionsReader.Read(settings).Options is not { } options)
-        {
-            string hint = settings is { IsUsageError: true, Faults: [[.., '.']] } ? " Try 'ambry --help'." : "";
-            await PrintAsync(settings.Faults.Select(fault => fault + hint));
-            return settings.IsUsageError ? CommandLine.UsageError : Failed;
-        }
-
-        options.Minio?.Stored?.Judge(settings.Warnings);
-        await PrintAsync(settings.Warnings.Select(warning => $"warning: {warning}"));
-        bool isCheck = parsed.GetValue(SettingsFlags.Check);
-        if (isCheck)
-        {
-            // The plan comes last, where it stays on the screen.
-            await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
-            await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
-        }
-
-        if (await DriveStart.CheckAsync(options, isCheck ? Console.Out : null, token) is { } refusal)
-        {
-            return await RefuseAsync(refusal);
-        }
-
-        if (!isCheck)
-        {
-            if (mode == ServerMode.Minio && !settings.IsGiven(ServerSettings.Admin.Name))
-            {
-                options = options with { Admin = await AvoidTakenPortAsync(options.Admin) };
-            }
-
-            string?[] warnings = [ContainerStart.LeaveRoot(options), ContainerStart.WriteAddress(options)];
-            await PrintAsync(warnings.OfType<string>().Select(warning => $"warning: {warning}"));
-            ServerProcess process = create(options);
-            process.RestartCheck = mode == ServerMode.Minio
-                ? new(options, settings.Warnings, () => ReadAsync(mode, parsed, environment, token))
-                : null;
-            return await process.RunAsync(token);
-        }
-
-        return 0;
+        return exitCode;
     }
 
     /// <param name="environment">All variables of the process.</param>
@@ -89,6 +45,70 @@ internal static class ServerStart
         }
 
         return settings;
+    }
+
+    private static async Task<int> CheckOrServeAsync(
+        ServerMode mode, ParseResult parsed, Func<ServerOptions, ServerProcess> create, CancellationToken token)
+    {
+        Dictionary<string, string> environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(entry => (string)entry.Key, entry => (string?)entry.Value ?? "");
+        SettingsReader settings;
+        try
+        {
+            settings = await ReadAsync(mode, parsed, environment, token);
+        }
+        catch (StartupException fault)
+        {
+            return await RefuseAsync(fault);
+        }
+
+        if (ServerOptionsReader.Read(settings).Options is not { } options)
+        {
+            string hint = settings is { IsUsageError: true, Faults: [[.., '.']] } ? " Try 'ambry --help'." : "";
+            await PrintAsync(settings.Faults.Select(fault => fault + hint));
+            return settings.IsUsageError ? CommandLine.UsageError : Failed;
+        }
+
+        options.Minio?.Stored?.Judge(settings.Warnings);
+        if (parsed.GetValue(SettingsFlags.Check))
+        {
+            return await CheckAsync(mode, options, settings, token);
+        }
+
+        await WarnAsync(settings.Warnings);
+        if (await DriveStart.CheckAsync(options, plan: null, token) is ({ } refusal, _))
+        {
+            return await RefuseAsync(refusal);
+        }
+
+        if (mode == ServerMode.Minio && !settings.IsGiven(ServerSettings.Admin.Name))
+        {
+            options = options with { Admin = await AvoidTakenPortAsync(options.Admin) };
+        }
+
+        await WarnAsync([ContainerStart.LeaveRoot(options), ContainerStart.WriteAddress(options)]);
+        ServerProcess process = create(options);
+        process.RestartCheck = mode == ServerMode.Minio
+            ? new(options, settings.Warnings, () => ReadAsync(mode, parsed, environment, token))
+            : null;
+        return await process.RunAsync(token);
+    }
+
+    /// <summary>The plan, the warnings and the verdict come last, where they stay on the screen.</summary>
+    private static async Task<int> CheckAsync(
+        ServerMode mode, ServerOptions options, SettingsReader settings, CancellationToken token)
+    {
+        await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
+        await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
+        (StartupException? refusal, long problems) = await DriveStart.CheckAsync(options, Console.Out, token);
+        await WarnAsync(settings.Warnings);
+        if (refusal is not null)
+        {
+            return await RefuseAsync(refusal);
+        }
+
+        await Console.Out.WriteLineAsync(CheckVerdict.Of(options, settings.Warnings.Count, problems));
+        return 0;
     }
 
     /// <summary>MinIO's console takes any free port, so a set-up does not keep the one after S3's free.</summary>
@@ -115,6 +135,9 @@ internal static class ServerStart
         await Console.Error.WriteAsync(fault.RefusedDrives is { } drives ? MoveCommands.For(drives) : "");
         return Failed;
     }
+
+    private static Task WarnAsync(IEnumerable<string?> warnings) =>
+        PrintAsync(warnings.OfType<string>().Select(warning => $"warning: {warning}"));
 
     private static async Task PrintAsync(IEnumerable<string> lines)
     {

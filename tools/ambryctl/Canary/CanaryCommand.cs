@@ -53,8 +53,8 @@ internal static class CanaryCommand
     {
         var command = new Command(
             Name,
-            "Check a gateway's S3 answers against a model, with the keys of the AWS variables; "
-            + "exit 0 on a pass, 1 on a wrong answer, 3 if the check cannot run.")
+            "Test a store's S3 answers, with the keys of the AWS variables. "
+            + "Exit 0 on a pass, 1 on a wrong answer, 3 if the check cannot run.")
         {
             Endpoint, Seed, Continuous, Duration, Rate, Leftovers, OlderThan, Insecure,
         };

@@ -10,8 +10,9 @@ internal static class ClusterCommand
     {
         var command = new Command(
             "cluster",
-            "Make, show and change the cluster map: a file (--map), or that of a running cluster (--admin, any "
-            + "node of it).")
+            "Add, replace and retire disks and machines. A disk set and a cluster from URLs need only add, replace, "
+            + "decommission and maintenance. The other commands make, show and change the cluster map: a file "
+            + "(--map), or that of a running cluster (--admin, any node of it).")
         {
             InitCommand.Create(io), SecretCommand.Create(io), ShowCommand.Create(io), PushCommand.Create(io),
             DecommissionCommand.Create(io), RebalanceCommand.Create(io), GiveUpCommand.Create(io),

@@ -24,7 +24,7 @@ internal static class ClusterOptions
     public static readonly Option<string> Token = GivenSecret.CreateOption(
         "--token",
         "TOKEN",
-        $"The token of the admin listeners: {GivenSecret.Forms}; or in {TokenVariable}.",
+        $"The admin token; {GivenSecret.Forms}. By default {TokenVariable}.",
         isToken: true);
 
     public static readonly Option<bool> DryRun = new("--dry-run")

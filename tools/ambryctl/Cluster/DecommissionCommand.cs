@@ -36,11 +36,10 @@ internal static class DecommissionCommand
     {
         var command = new Command(
             "decommission",
-            "Move every replica of a node to others and take it out of the map. In stages: new replicas are added and "
-            + "catch up, the old ones stop taking writes, are drained, and go. It waits for each, shows the progress, "
-            + "and may be interrupted and run again. A node that is a member of the metadata store is refused until "
-            + "another has taken its place there. In a disk set the servers do all that, and a node that does not "
-            + "answer counts as lost.")
+            "Retire a disk, a machine or a node: move all its data to the others, and take it out of the map. The "
+            + "command shows the progress, and may be interrupted and run again. In a disk set and a cluster from "
+            + "URLs, a disk that does not answer counts as lost. In a cluster with its own map, a node with a metadata "
+            + "replica is refused until another has taken its place there.")
         {
             Name, ClusterOptions.Map, ClusterOptions.Admin, ClusterOptions.Token, Plan, Gone, Keep,
         };

@@ -61,7 +61,7 @@ internal static class LayoutVerbs
             io,
             ConvertAsync),
         Create(
-            new Command("replace", "Move the replicas and the metadata replica of a disk or machine to another.")
+            new Command("replace", "Move all data of a disk or machine to another, and retire the old one.")
             {
                 Old, New,
             },

@@ -50,7 +50,7 @@ internal static class UserCommand
     {
         var command = new Command(
             "user",
-            "Owners of buckets beside the root owner; each reaches only its own.");
+            "Add accounts, list people, and lock them out. An account reaches only its own buckets.");
         command.Subcommands.Add(Add(io));
         command.Subcommands.Add(List(io));
         command.Subcommands.Add(ListPeople(io));

@@ -87,7 +87,7 @@ internal static class JobVerbs
         yield return Verb(
             io,
             "verify",
-            "Look up the blobs of every key in the data nodes. Exit 1 when a key has none.",
+            "Check that the disks have the content of every object. Exit 1 when an object has none.",
             MetadataApi.Verify,
             (_, _) => new VerifyKeysRequest());
         yield return Verb(

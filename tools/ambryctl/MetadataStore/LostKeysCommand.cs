@@ -27,7 +27,7 @@ internal static class LostKeysCommand
     public static Command Create(ControlStreams io)
     {
         var command = new Command(
-            "lost", "List the keys whose content is lost. Exit 1 when there are some, or when that is not known yet.")
+            "lost", "List the objects whose content is lost. Exit 1 when there are some, or that is not known yet.")
         {
             AdminTarget.Admin,
             ClusterOptions.Token,

@@ -10,9 +10,8 @@ internal static class MetadataCommand
     {
         var command = new Command(
             "mapping",
-            "The metadata store from keys to blobs: how its members are, who they are, its backups, and whether it "
-            + "fits what the data nodes hold. Long ones run in the process that is asked and are looked at from here; "
-            + "Ctrl-C leaves them running.")
+            "Find lost objects, and back up or repair the metadata. The metadata store has the buckets, the names of "
+            + "the objects, the users and the settings. Long commands run in the server; Ctrl-C leaves them running.")
         {
             StatusCommand.Create(io), BackupCommand.Create(io), StoredBackupsCommand.Create(io), JobCommand.Create(io),
             JobVerbs.CreatePlace(io), LostKeysCommand.Create(io),
