@@ -9,8 +9,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 
 # Every other page is a task page, also a new one.
-REFERENCES = """README admin-api architecture configuration console-development formats glossary limits metrics minio-extensions
-    performance proof s3-compatibility testing""".split()
+REFERENCES = """README admin-api alerts architecture commands configuration console-development findings formats glossary limits
+    metrics minio-extensions performance proof s3-compatibility testing""".split()
 PAGES = {path.stem: path for folder in ("docs", "docs/operations") for path in sorted((ROOT / folder).glob("*.md"))
          if path.stem not in REFERENCES}
 

@@ -24,7 +24,7 @@ internal static class FullBackupRules
         string name = named.Name;
         if (named.State is not { Definition: { } backup } state)
         {
-            yield return Attention(
+            yield return ToFinding(
                 $"The state of the backup {name} is unreadable",
                 "Run `ambryctl backup remove`, and add it again with `--take-over`.");
             yield break;
@@ -32,21 +32,21 @@ internal static class FullBackupRules
 
         if (backup.Every > TimeSpan.Zero && AgeOf(state, now) > 2 * backup.Every)
         {
-            yield return Attention(
+            yield return ToFinding(
                 $"{DescribeAge(named, now)}, and has missed two intervals",
                 $"`ambryctl backup run {name}` names what keeps a run from being good.");
         }
 
         if (state.Failure is { NeedsOperator: true } failure)
         {
-            yield return Attention(
+            yield return ToFinding(
                 $"The backup {name} has failed: {failure.Message}",
                 $"Remove the cause, and run `ambryctl backup run {name}`.");
         }
 
         if (state.Kept.Where(run => run.IsDamaged || run.IsMissing).Select(run => run.Run).ToList() is [_, ..] runs)
         {
-            yield return Attention(
+            yield return ToFinding(
                 $"The target of the backup {name} has lost or damaged files of the {Findings.Name("run", runs)}",
                 $"Check the target. Run `ambryctl backup verify {name}` and `run`, and `forget` the damaged runs.");
         }
@@ -74,6 +74,6 @@ internal static class FullBackupRules
         return $"The backup {backup.Name} has the store as it was {ago} ago, at {good.Moment:u}";
     }
 
-    private static StatusFinding Attention(string problem, string remedy) =>
+    private static StatusFinding ToFinding(string problem, string remedy) =>
         Findings.Attention("fullBackup", problem, remedy, "backup.md");
 }

@@ -19,12 +19,11 @@ internal static class SiteRules
     {
         if (report.IsRemoved)
         {
-            yield return Attention(
+            yield return Failing(
                 "siteRemoved",
                 "This site was removed from its group. It refuses writes, and its data is no longer updated",
                 "Send its clients to another site. Copy the changes at risk there, and then stop this one.",
-                "a-removed-site") with
-            { Severity = StatusSummary.Failing };
+                "a-removed-site");
             yield break;
         }
 
@@ -39,12 +38,11 @@ internal static class SiteRules
 
         if (report.RestoredFrom is { } backup)
         {
-            yield return Attention(
+            yield return Failing(
                 "siteRestoring",
                 $"This site was restored or rolled back to its state of {backup:u}, and refuses writes",
                 "It accepts writes once it has compared itself with every peer. Remove a peer that is lost.",
-                "a-restored-site") with
-            { Severity = StatusSummary.Failing };
+                "a-restored-site");
         }
 
         if (report.NeedsPromotion)
@@ -185,4 +183,7 @@ internal static class SiteRules
 
     private static StatusFinding Attention(string kind, string problem, string remedy, string anchor) =>
         Findings.Attention(kind, problem, remedy, "site-recovery.md#" + anchor);
+
+    private static StatusFinding Failing(string kind, string problem, string remedy, string anchor) =>
+        Findings.Failing(kind, problem, remedy, "site-recovery.md#" + anchor);
 }
