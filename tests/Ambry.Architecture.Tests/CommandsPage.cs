@@ -137,7 +137,9 @@ internal static class CommandsPage
     private static object? DefaultOf(Argument argument) => argument.HasDefaultValue ? argument.GetDefaultValue() : null;
 
     private static string Describe(Symbol symbol, object? usual) => Escape(symbol.Description)
-        + (usual is null or false or Array or long.MaxValue or ulong.MaxValue ? "" : FormattableString.Invariant($" The default is `{usual}`."));
+        + (usual is null or false or Array or long.MaxValue or ulong.MaxValue
+            ? ""
+            : FormattableString.Invariant($" The default is `{usual}`."));
 
     private static string LabelOf(Option option)
     {
