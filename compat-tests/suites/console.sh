@@ -18,7 +18,7 @@ else
   export CONSOLE_ISSUER=http://localhost:$COMPAT_PORT
   server_pick_ports
   flags=(--oidc-private-origin "$CONSOLE_ISSUER" --console-oidc-issuer "$CONSOLE_ISSUER" --console-oidc-client-id console
-    --console-oidc-roles "sso-admins,sso-staff")
+    --console-oidc-roles "sso-admins,sso-staff" --backup-folder "$COMPAT_SCRATCH/nas")
   if [ -n "${COMPAT_TLS:-}" ]; then
     export AWS_ENDPOINT_URL=https://127.0.0.1:$COMPAT_PORT COMPAT_ADMIN_SCHEME=https AMBRY_CONSOLE_OIDC_CLIENT_SECRET='a secret:+/'
     flags+=(--admin-tls-certificate "$COMPAT_TLS.crt" --admin-tls-key "$COMPAT_TLS.key")

@@ -29,19 +29,20 @@ BOSS = ("boss", "the-password-of-the-administrator")
 # Fields that name a person nowhere. Any other field needs a row in the table, or its operation a place below.
 OTHER_FIELDS = """
     If-Match acceptTooLarge acceptUnavailable accessKey accountId acls action add address addressing after all applySettings at
-    authority bandwidth blob bucket buckets bucketsTo bytes cacheControl coding content context cursor days dc delete deleteNewer
-    disabled download dryRun email errors fallback follow force from giveUp into invitation key last limit marker max maxSize metadata
-    millisecondsMin minAge minSize new node note objects old olderThan operation origins overwrite ownName parallel partition
-    partitions path peer peerReads policy prefix remove replicas requestId requests resource restore retention scanner scope
-    secretKey secrets sessionToken settings shallow since slashes sort status tag text tier to type uncover until upload vaultKey
-    verifyContent versionId wait waive writingSite""".split()
+    authority bandwidth blob bucket buckets bucketsTo bytes cacheControl coding compact content context cursor days dc delete
+    deleteNewer disabled download dryRun email errors every fallback follow force from giveUp into invitation keep key last limit
+    lock marker max maxSize metadata millisecondsMin minAge minSize new node note objects old olderThan operation origins overwrite
+    ownName parallel partition partitions path peer peerReads policy prefix remove replicas requestId requests resource restore
+    retention runs scanner scope secretKey secrets sessionToken settings shallow since slashes sort status tag takeOver target text
+    tier to type uncover until upload vaultKey verifyContent versionId wait waive withKeys writingSite""".split()
 
-# These name accounts, buckets, jobs, keys, machines, sites or targets.
+# These name accounts, backups, buckets, jobs, keys, machines, sites or targets.
 OTHER_OPERATIONS = re.compile(r"""
     POST\ /users | DELETE\ /users/\{id\} | \w+\ /(users|buckets)/\{name\}/quota | GET\ /buckets | GET\ /audit/blob | GET\ /status/node
     | DELETE\ /mapping/backups/\{id\} | \w+\ /jobs(/\{id\})? | POST\ /imports(/\{name\}/finish)? | POST\ /kms/keys/.*
     | GET\ /buckets/\{bucket\}/find | POST\ /buckets/\{bucket\}/inventory/run | POST\ /cluster/(decommission|add)
     | \w+\ /sites/(peers|invitations|buckets)/.* | \w+\ /targets/.* | \w+\ /buckets/\{name\}/replication(/confirm)? | POST\ /undo/erase
+    | \w+\ /backups/.*
     """, re.VERBOSE)
 
 # `add-user` takes the name of a new key, and `list-users` lists only those who have such a key.

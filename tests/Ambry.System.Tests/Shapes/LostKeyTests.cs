@@ -85,9 +85,22 @@ public sealed class LostKeyTests
         using AmazonS3Client s3 = ShapedStore.Connect(store.Machines[0]);
         const string Text = "The disk flips a bit of this sentence.";
         await s3.PutObjectAsync(new() { BucketName = ShapedStore.Bucket, Key = "rotten", ContentBody = Text });
-        await store.PutAsync("later");
+        (string segment, int at) = Find(store, Text);
+
+        // A log whose last record is damaged looks like an incomplete copy, and stops the start.
+        int later = 0;
+        do
+        {
+            await s3.PutObjectAsync(
+                new() { BucketName = ShapedStore.Bucket, Key = "later", ContentBody = $"Record {++later} follows." });
+        }
+        while (Find(store, $"Record {later} follows.").Path != segment);
+
         await store.StatusAsync();
-        FlipBit($"{store.Folders[0]}/disk0", Encoding.UTF8.GetBytes(Text));
+        using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
+            RandomAccess.Write(file, [(byte)(Text[0] ^ 1)], at);
+        }
 
         (await store.FindUnreadableAsync()).ShouldBe(["rotten"]);
 
@@ -103,18 +116,10 @@ public sealed class LostKeyTests
         await store.UntilStatusAsync(now => now.Findings.Any(one => one.Kind == "keysLost"), "undo hides the loss");
     }
 
-    private static void FlipBit(string folder, byte[] pattern)
-    {
-        foreach (string path in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
-        {
-            if (!path.EndsWith(".lock", StringComparison.Ordinal)
-                && File.ReadAllBytes(path).AsSpan().IndexOf(pattern) is >= 0 and var at)
-            {
-                using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-                RandomAccess.Write(file, [(byte)(pattern[0] ^ 1)], at);
-            }
-        }
-    }
+    private static (string Path, int At) Find(ShapedStore store, string text) =>
+        Directory.GetFiles($"{store.Folders[0]}/disk0", "*.log", SearchOption.AllDirectories)
+            .Select(path => (path, At: File.ReadAllBytes(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text))))
+            .Single(found => found.At >= 0);
 
     private static async Task CopyAsync(string from, string to) =>
         (await ChildProcess.RunAsync(new ProcessStartInfo("cp", ["-a", "--sparse=always", from, to]))).Exit.ShouldBe(0);

@@ -42,7 +42,8 @@ public sealed class GivenSecretTests : IDisposable
             .Where(option => option.Description?.Contains("@FILE", StringComparison.Ordinal) == true)
             .Select(option => (string[])[.. verb.Words, option.Name, $"@{_file}.typo"])).ToArray();
 
-        uses.Select(words => words[^2]).Distinct().Order().ShouldBe(["--secret-key", "--session-token", "--token"]);
+        uses.Select(words => words[^2]).Distinct().Order()
+            .ShouldBe(["--key", "--secret-key", "--session-token", "--token"]);
         foreach (string[] words in uses)
         {
             // The parser stops at the error of a verb's own validator, which misses other arguments here.
