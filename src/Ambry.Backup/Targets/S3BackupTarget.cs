@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
 using Ambry.Objects.Consistency;
@@ -22,6 +21,7 @@ public sealed class S3BackupTarget : IBackupTarget
     private readonly S3Calls _calls;
     private readonly S3Versions _versions;
     private readonly RateLimit _bandwidth;
+    private readonly UploadChecksums _checksums = new();
     private readonly string _bucket;
     private readonly string _root;
 
@@ -56,15 +56,16 @@ public sealed class S3BackupTarget : IBackupTarget
     public async Task WriteAsync(
         string path, ReadOnlyMemory<byte> bytes, DateTimeOffset? lockedUntil, CancellationToken token)
     {
-        // Lets the caller fill its next pack during the MD5.
+        // Lets the caller fill its next pack during the checksum.
         await Task.Yield();
-        ClientRequest put = WithMd5(new ClientRequest(HttpMethod.Put, $"{_root}/{path}"), bytes);
+        var put = new ClientRequest(HttpMethod.Put, $"{_root}/{path}");
         if (lockedUntil is { } until)
         {
             put = put.With("x-amz-object-lock-mode", LockMode).With("x-amz-object-lock-retain-until-date", Text(until));
         }
 
-        if (await _calls.RunAsync(path, (stall, limit) => TryPutAsync(put, bytes, stall, limit), token))
+        bool isLocked = lockedUntil is not null;
+        if (await _calls.RunAsync(path, (stall, limit) => TryPutAsync(put, bytes, isLocked, stall, limit), token))
         {
             return;
         }
@@ -120,7 +121,7 @@ public sealed class S3BackupTarget : IBackupTarget
             "<Retention xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">"
             + $"<Mode>{LockMode}</Mode><RetainUntilDate>{Text(until)}</RetainUntilDate></Retention>");
         ClientRequest request = Address(HttpMethod.Put, version, "retention") with { Body = body };
-        Task put = SendAsync(path, WithMd5(request, body), token);
+        Task put = SendAsync(path, UploadChecksums.WithMd5(request, body), token);
 
         // A server refuses to shorten a lock.
         if (await put.CatchAsync() is not BackupException { Fault: BackupFault.Refused }
@@ -131,9 +132,6 @@ public sealed class S3BackupTarget : IBackupTarget
     }
 
     public void Dispose() => _http.Dispose();
-
-    private static ClientRequest WithMd5(ClientRequest request, ReadOnlyMemory<byte> body) =>
-        request.With("content-md5", Convert.ToBase64String(MD5.HashData(body.Span)));
 
     /// <summary>Rounds up to the second.</summary>
     private static string Text(DateTimeOffset time) => time.AddTicks(TimeSpan.TicksPerSecond - 1).UtcDateTime
@@ -150,13 +148,18 @@ public sealed class S3BackupTarget : IBackupTarget
 
     /// <summary>Returns false if the name exists.</summary>
     private async Task<bool> TryPutAsync(
-        ClientRequest put, ReadOnlyMemory<byte> bytes, CancellationTokenSource stall, CancellationToken token)
+        ClientRequest put,
+        ReadOnlyMemory<byte> bytes,
+        bool isLocked,
+        CancellationTokenSource stall,
+        CancellationToken token)
     {
         bool isConditional = !_lacksConditions;
         try
         {
             ClientRequest request = isConditional ? put.With("if-none-match", "*") : put;
-            await _s3.SendAsync(request with { Content = () => new PacedContent(bytes, _bandwidth, stall) }, token);
+            request = request with { Content = () => new PacedContent(bytes, _bandwidth, stall) };
+            await _checksums.PutAsync(_s3, request, bytes, needsMd5: isLocked, token);
             return true;
         }
         catch (S3ClientException refusal) when (refusal.Status == HttpStatusCode.PreconditionFailed)
@@ -166,7 +169,7 @@ public sealed class S3BackupTarget : IBackupTarget
         catch (S3ClientException refusal) when (isConditional && refusal.Status == HttpStatusCode.NotImplemented)
         {
             _lacksConditions = true;
-            return await TryPutAsync(put, bytes, stall, token);
+            return await TryPutAsync(put, bytes, isLocked, stall, token);
         }
     }
 

@@ -35,6 +35,40 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
         _requests.ShouldBe(requests);
     }
 
+    [Theory]
+    [InlineData("confirms", false, "both crc")]
+    [InlineData("confirms", true, "md5 md5")]
+    [InlineData("ignores", false, "both md5")]
+    [InlineData("refuses", false, "both md5 md5")]
+    [InlineData("hangs up", false, "both md5 md5")]
+    public async Task A_pack_lacks_its_md5_only_after_the_target_has_confirmed_a_crc(
+        string server, bool isLocked, string expected)
+    {
+        const string Crc = "x-amz-checksum-crc32c";
+        List<string> sent = [];
+        Serve(request =>
+        {
+            bool hasMd5 = request.Content!.Headers.ContentMD5 is not null;
+            bool hasCrc = request.Headers.TryGetValues(Crc, out var sums);
+            sent.Add(hasMd5 ? (hasCrc ? "both" : "md5") : (hasCrc ? "crc" : "none"));
+            HttpResponseMessage answer = (hasCrc ? server : "") switch
+            {
+                "refuses" => Error(400, "InvalidArgument"),
+                "hangs up" => throw new HttpRequestException("The connection was reset."),
+                _ => Answer(200, ""),
+            };
+            answer.Headers.Add(Crc, hasCrc && server == "confirms" ? sums! : []);
+            return answer;
+        });
+        S3BackupTarget target = Open();
+        DateTimeOffset? until = isLocked ? _time.GetUtcNow() : null;
+
+        await target.WriteAsync("packs/a", new byte[1 << 20], until, default);
+        await target.WriteAsync("packs/b", new byte[1 << 20], until, default);
+
+        string.Join(' ', sent).ShouldBe(expected);
+    }
+
     [Fact]
     public async Task A_target_that_hangs_is_given_up()
     {
