@@ -121,9 +121,10 @@ def three_readers_see_a_change():
 def objects_are_encrypted_and_keys_are_managed():
     write("file", "content")
     run("aws s3 cp")
-    assert s3.head_object(**place("first/file"))["ServerSideEncryption"] == "AES256"
+    run("head-object", '^"AES256"')
     run("put-bucket-encryption")
     assert put("first/other")["ServerSideEncryption"] == "AES256"
+    run("create finance", "finance created")
     name = {"NAME": "mine"}
     run("kms create NAME", swap=name | {"[--vault-key K]": ""})
     run("kms schedule-deletion NAME", swap=name | {"[--days N]": "--days 7"})
@@ -133,7 +134,7 @@ def objects_are_encrypted_and_keys_are_managed():
     run("kms rotate NAME", swap=name)
     run("kms export", add="> exported")
     run("kms import FILE", swap={"FILE": "exported"})
-    run("kms list", "mine")
+    run("kms list", "finance +enabled.*mine")
     assert get("first/named") == b"content"
     run("kms disable NAME", swap=name)
     refused("KMS.DisabledException", get, path="first/named")
@@ -156,10 +157,10 @@ def reports_are_written():
 def a_rule_is_tried():
     put("logs/app/old")
     run("put-bucket-lifecycle-configuration")
-    run("--disabled", "old-logs")
-    run("--disabled", "app/old", add="--days 32")
+    run("--disabled$", "'old-logs': nothing")
+    run("--days 40", "objects: 1, .*app/old")
     run("put-bucket-lifecycle-configuration", swap={"Disabled": "Enabled", "30": "3"})
-    run("--days 7", "app/old")
+    sh("ambryctl lifecycle dry-run --bucket logs --days 7", "app/old")
     run("lifecycle report", "has read 1 ", wait=True)
 
 
@@ -168,7 +169,8 @@ def a_version_is_locked():
     run("create-bucket")
     run("put-object-lock-configuration")
     version = put("backups/db/older")["VersionId"]
-    refused("AccessDenied", s3.delete_object, **place("backups/db/older"), VersionId=version)
+    run("get-object-retention", "COMPLIANCE", {"db.dump": "db/older"})
+    run("delete-object", "AccessDenied.*object lock", {"db.dump": "db/older", "ID": version}, exits=None)
     sh("aws s3api list-object-versions --bucket backups", re.escape(version))
 
 

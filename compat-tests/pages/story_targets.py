@@ -101,6 +101,7 @@ def a_bucket_is_copied():
     buckets("photos-copy", versioned=True, at=far)
     write("secret-file", SECRET)
     run("target add", swap={"https://s3.example.com": FAR, "KEY": KEY})
+    run("target test", "returned a test object from photos-copy")
     run("put-bucket-replication")
     until(lambda: keys("photos-copy", far) == keys("photos"), "the objects arrive")
     run("replication status", r"[1-9]\d* completed, 0 pending", wait=True)
