@@ -193,7 +193,7 @@ def a_sound_store_is_inspected():
     folder = {"DIR": "ambry-data"}
     run("ambryctl audit$", "on all its replicas")
     run("audit --bucket", "disk0")
-    run("verify DIR", "partitions/0: right", folder)
+    run("verify /data", "partitions/0: right", {"/data": "ambry-data"})
     run("dump log", "log of disk0", folder)
     records = sh("ambryctl dump log ambry-data/disk0/partitions/0 --json")
     blob = re.search(r'"blob":"([^"]+)"', records)[1]
@@ -206,16 +206,19 @@ def deletions_and_overwrites_are_undone():
     put("photos/2027/a")
     put("photos/a.jpg", "first")
     run("s3 rm --recursive", "delete:")
-    run("2027/ --since")
+    run("list photos/2027/", "deleted +root .*2027/a")
+    run("1h --dry-run", "would be restored: 2027/a")
+    assert "2027/a" not in keys("photos")
+    run("--since 1h$", "restored 1")
     assert get("photos/2027/a") == b"content"
     moment = datetime.now(UTC).strftime("%FT%T.%fZ")
     until(lambda: time.strftime("%FT%T", time.gmtime()) > moment, "the moment is past")
     put("photos/a.jpg", "second")
     run("restore photos --at", swap={"2027-01-31T12:00:00Z": moment})
     assert get("photos/a.jpg") == b"first"
-    run("undo list photos", "a.jpg")
-    newest = re.search(r'"id": ?"([^"]+)"', run("undo list photos", add="--json"))[1]
-    run("a.jpg --id", swap={"ID": newest})
+    run("list photos/cat.jpg", "overwritten .*a.jpg", {"cat.jpg": "a.jpg"})
+    newest = re.search(r'"id": ?"([^"]+)"', sh("ambryctl undo list photos/a.jpg --json"))[1]
+    run("cat.jpg --id", "restored 1", {"cat.jpg": "a.jpg", "280000": newest})
     assert get("photos/a.jpg") == b"second"
     run("s3 rb", "remove_bucket")
     deleted = re.search(r"photos@\S+", run("undo buckets"))[0]
@@ -227,6 +230,7 @@ def deletions_and_overwrites_are_undone():
 @reads("undo")
 def kept_objects_are_erased():
     sh("ambryctl undo enable")
+    run("undo status", "kept for undo.*Undo reaches back to")
     run("undo retain", "scratch.*1h")
     put("photos/private/a", "a confidential text")
     for path in ("photos/private/a", "scratch/a.jpg"):
