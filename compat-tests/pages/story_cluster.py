@@ -23,6 +23,7 @@ def three_machines_form_a_cluster():
     machines(text("node{1...3}"), 1, 2, 3)
     buckets("media")
     put("media/large", LARGE)
+    run("--survives", "Protected: 2 disks or 1 machine")
     run("--survives", page="status")
     assert get("media/large", connect("http://127.0.0.3:9000")) == LARGE
 
@@ -49,10 +50,12 @@ def one_machine_grows_into_a_cluster():
 
 @reads("resize")
 def a_disk_is_retired_and_its_machine_replaced():
-    run("cluster decommission")
+    run("--plan", "the change is possible")
+    run("19001 --admin")
     assert "127.0.0.2:19001" not in sh(SHOW, "127.0.0.2:19000")
     machines("ambry server http://node{1,3,4}$PWD/root/disk{1...3}", 4)
-    run("cluster replace", wait=True)
+    assert text("cluster replace") == text("cluster replace", page="cluster")
+    run("cluster replace", "Done. Protected", wait=True)
     assert "127.0.0.2" not in sh(SHOW)
     assert get("media/small") == b"content"
 

@@ -53,7 +53,7 @@ def three_nodes_and_a_gateway_start():
     for number in range(4):
         put(f"media/{number}", LARGE)
     run("cluster show", "127.0.0.3:6001")
-    run("mapping status", "well.*well.*well", page="metadata", wait=True)
+    run("mapping status", "well.*well.*well", {"node1:9001": "node1:6101"}, page="metadata", wait=True)
     run(":6101$", page="verify", wait=True)
     run("--content", page="verify")
     until(lambda: b"S3.PutObject" in b"".join(exported), "a span arrives")

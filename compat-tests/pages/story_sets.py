@@ -28,15 +28,25 @@ def one_disk_grows_to_four():
 
 
 @reads("disk-sets")
-def a_set_is_restored_after_the_loss_of_two_disks():
+def a_dead_disk_is_replaced():
     disks("/data{1..4}")
     with start("server /data{1...4}"):
         fill()
-        sh("ambryctl health --survives disk --wait 120")
+        run("ambryctl status", "All is well.*Protected: 1 disk, but no machine", wait=True)
+        sh("umount --lazy /data2")
+        run("ambryctl status", r"Degraded: no disk may fail.*localhost:6668 +unreachable[^\n]*/data2", exits=1, wait=True)
+        assert get("archive/large") == LARGE
+        disks("/data2")
+        run("--survives disk", "Protected: 1 disk")
+
+
+@reads("disk-sets")
+def a_set_is_restored_after_the_loss_of_two_disks():
     sh("for folder in $(ls -d /data?/mapping | head -n 2); do find ${folder%/*} -mindepth 1 -delete; done")
-    run("ambry restore --data")
+    run("server /data{1...4}", "2 of the 3 disks with the metadata store are lost", exits=1)
+    run("ambry restore --data", "Let no clients in.*may be missing")
     with start("server /data{1...4}"):
-        sh("ambryctl mapping verify", wait=True)
+        run("mapping verify", "every key has its blob", wait=True)
         assert get("archive/large") == LARGE
 
 
@@ -52,10 +62,12 @@ def a_sync_refills_the_keys_that_a_slow_copy_has_lost():
     with start("server /data{1...4}", {"/data{1...4}": "/data"}, page="disk-sets"):
         sh("ambryctl status", "content of 2 keys is lost", exits=1, wait=True)
         run("mapping lost$", r"archive +a .*archive +b .*lost keys: 2", exits=1)
+        run("mapping verify", "archive/a: BlobMissing", exits=1)
         assert not sh(sync)
         run("lost drop", "dropped 2")
         sh(sync, "upload")
         assert (get("archive/a"), get("archive/large")) == (b"one\n", LARGE)
+        run("mapping verify", "every key has its blob")
         sh("ambryctl status", wait=True)
 
 

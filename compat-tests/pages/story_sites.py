@@ -78,8 +78,9 @@ def both_sites_move_and_a_failed_version_is_given_up():
 @reads("site-recovery")
 def a_lost_primary_is_replaced():
     servers["east"].stop()
-    run("promote --yes", add=AT_WEST)
-    run("remove LOST", swap={"LOST": "east"}, add=AT_WEST)
+    run("site status", "east cannot be followed", add=AT_WEST, exits=1, wait=True)
+    run("promote --yes", "this site is the primary", add=AT_WEST)
+    run("remove east", "the site east is removed", add=AT_WEST)
     run("site add NAME", swap={"NAME": "north"}, add=AT_WEST)
     serve("ambry server north --site-listen 127.0.0.3:9100")
     run("site join")
