@@ -52,6 +52,11 @@ internal sealed class Destinations(ImportServices services, SavedState saved)
                 .SetItem(BucketSettingNames.ImportSource, BucketSource.Other))
         .SetItem(BucketSettingNames.Restored, Yes);
 
+    public static PublicAccessBlock BlockOf(ReadOnlyMemory<byte>? stored) =>
+        stored is not { } value ? PublicAccessBlock.None
+        : value.Span is [var flags] ? (PublicAccessBlock)flags & PublicAccessBlock.All
+        : PublicAccessBlock.All;
+
     public async Task<DestinationKind> JudgeAsync(SavedBucket source, string name, CancellationToken token)
     {
         if (await Store.Control.ReadBucketAsync(name, token) is not { } here)
@@ -160,11 +165,6 @@ internal sealed class Destinations(ImportServices services, SavedState saved)
     private static bool HasAcls(BucketRecord bucket) =>
         bucket.Settings.TryGetValue(BucketSettingNames.Ownership, out var stored)
         && (stored.IsEmpty || OwnershipControls.Parse(stored) != OwnershipControls.Default);
-
-    private static PublicAccessBlock BlockOf(ReadOnlyMemory<byte>? stored) =>
-        stored is not { } value ? PublicAccessBlock.None
-        : value.Span is [var flags] ? (PublicAccessBlock)flags & PublicAccessBlock.All
-        : PublicAccessBlock.All;
 
     private static ReadOnlyMemory<byte>? Find(BucketRecord bucket, string name) =>
         bucket.Settings.TryGetValue(name, out var value) ? value : default(ReadOnlyMemory<byte>?);

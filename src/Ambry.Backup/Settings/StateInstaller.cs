@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Ambry.Backup.Restore;
 using Ambry.Gateway.Events;
 using Ambry.Gateway.Replication;
 using Ambry.Identity.Kms;
@@ -12,8 +13,8 @@ using Ambry.Objects;
 namespace Ambry.Backup.Settings;
 
 /// <summary>
-/// Writes a saved state into a new store, with the secrets sealed by that store's key ring. It replaces no setting, so
-/// every step may be repeated, and a change by an operator stays. A fault is an IOException. One caller at a time.
+/// Writes a saved state into a new store, with the secrets sealed by that store's key ring. It changes an existing
+/// setting only to refuse more, so every step may be repeated. A fault is an IOException. One caller at a time.
 /// </summary>
 internal sealed class StateInstaller(ShardedMetadataStore store, SecretSeal seal, TimeProvider time, SavedState saved)
 {
@@ -31,9 +32,7 @@ internal sealed class StateInstaller(ShardedMetadataStore store, SecretSeal seal
         {
             foreach (var some in step.Chunk(WritesInFlight))
             {
-                await Task.WhenAll(some.Select(one => one.Key.StartsWith(KmsKey.Prefix, StringComparison.Ordinal)
-                    ? AddKeyAsync(one.Key[KmsKey.Prefix.Length..], token)
-                    : AddAsync(one.Key, one.Value, token)));
+                await Task.WhenAll(some.Select(one => InstallAsync(one.Key, one.Value, token)));
             }
         }
     }
@@ -109,6 +108,31 @@ internal sealed class StateInstaller(ShardedMetadataStore store, SecretSeal seal
         group setting by row.Rank into step
         orderby step.Key
         select step;
+
+    /// <summary>A new store may have a key or a block already, which must not lift a refusal of the backup.</summary>
+    private async Task InstallAsync(string name, byte[] portable, CancellationToken token)
+    {
+        if (name.StartsWith(KmsKey.Prefix, StringComparison.Ordinal))
+        {
+            string key = name[KmsKey.Prefix.Length..];
+            await AddKeyAsync(key, token);
+            if (saved.FindMasterKey(key) is { IsEnabled: false } or { DeleteAt: not null })
+            {
+                await new KmsKeyStore(store.Settings, seal, time).ChangeAsync(
+                    key, here => here is { IsEnabled: true } ? here with { IsEnabled = false } : here, token);
+            }
+        }
+        else if (name.StartsWith($"{BucketSettingNames.PublicAccessBlock}/", StringComparison.Ordinal))
+        {
+            (await store.Settings.UpdateAsync(name, Join, token)).Require();
+        }
+        else
+        {
+            await AddAsync(name, portable, token);
+        }
+
+        byte[] Join(Setting? here) => [(byte)(Destinations.BlockOf(portable) | Destinations.BlockOf(here?.Value))];
+    }
 
     /// <summary>A secret that was not open at the backup is among its gaps, and would stop the next start.</summary>
     private async Task AddAsync(string name, byte[] portable, CancellationToken token)

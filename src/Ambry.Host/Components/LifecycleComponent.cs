@@ -2,6 +2,7 @@ using Ambry.Feed;
 using Ambry.Feed.Replication;
 using Ambry.Gateway.Lifecycle;
 using Ambry.Metadata;
+using Ambry.Metadata.Feed;
 using Ambry.Node;
 using Ambry.Node.Workers;
 using Ambry.Objects;
@@ -24,7 +25,8 @@ internal static class LifecycleComponent
         ObjectsMetrics? metrics,
         Action<BucketRecord, DueItem> onRemoved,
         SiteNode sites,
-        TargetHost targets)
+        TargetHost targets,
+        IReplicationHolds restores)
     {
         NodeContext node = setup.Node;
         var logger = node.Logs.CreateLogger<LifecycleWorker>();
@@ -36,7 +38,7 @@ internal static class LifecycleComponent
             Metrics = metrics,
             OnRemoved = onRemoved,
             MayExpireAsync = sites.MayExpireAsync,
-            Holds = [sites.Holds.Local, sites.Holds],
+            Holds = [sites.Holds.Local, sites.Holds, restores],
             MayAbortAsync = sites.MayAbortAsync,
         };
         if (services.Day.TotalDays < 1)

@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Backup.Restore;
 using Ambry.Backup.Runs;
 using Ambry.Configuration;
 using Ambry.Feed;
@@ -103,8 +104,8 @@ internal static class S3Component
 
         var usage = new UsageWorker(metadataStore.Quotas, node.Meters);
         parts.Drive("usage", usage.RunOnceAsync, UsageWorker.Interval, time, logs.CreateLogger("Ambry.Host.Workers"));
-        var lifecycle =
-            LifecycleComponent.Open(parts, setup, metadataStore, metrics, gateway.NoteExpired, sites, targets);
+        var lifecycle = LifecycleComponent.Open(
+            parts, setup, metadataStore, metrics, gateway.NoteExpired, sites, targets, new RestoreHolds(imports));
         var inventories = InventoryComponent.Open(parts, node, lifecycle, gateway);
         var consistency = new ConsistencyJobs(metadataStore, setup.Router, setup.Listing, metrics, time, logs)
         {

@@ -1,6 +1,6 @@
 namespace Ambry.Metadata.Feed;
 
-/// <summary>Finds the versions that bucket replication still has to send. Thread safe.</summary>
+/// <summary>Finds the versions that replication still has to send, or a restore needs. Thread safe.</summary>
 public interface IReplicationHolds
 {
     /// <summary>Returns the indexes of the versions that must not expire.</summary>

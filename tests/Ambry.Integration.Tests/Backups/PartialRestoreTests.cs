@@ -1,6 +1,8 @@
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Ambry.Backup.Restore;
+using Ambry.Backup.Targets;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Backups;
@@ -56,6 +58,49 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
         (await Store.ReadAsync("history", "a", first)).ShouldBe("first");
         await Store.S3.DeleteObjectAsync("history", "a", marker);
         (await Store.ReadAsync("history", "a")).ShouldBe("first");
+    }
+
+    [Fact]
+    public async Task A_lifecycle_rule_leaves_a_restored_marker_whose_older_versions_are_still_to_come()
+    {
+        await Store.CreateAsync("swept", isVersioned: true);
+        string hidden = await Store.PutAsync("swept", "a", "withdrawn");
+        string marker = (await Store.S3.DeleteObjectAsync("swept", "a")).VersionId;
+        await kit.BackUpAsync();
+        await Store.S3.DeleteObjectAsync("swept", "a", hidden);
+        await Store.S3.DeleteObjectAsync("swept", "a", marker);
+        await Store.S3.DeleteObjectAsync("swept", "lone");
+        string pack = await kit.FindPackAsync("swept", "a");
+        var node = ((InProcessServer)Store.Server).Node;
+        Task? sweep = null;
+        var restores = new BackupRestores(node.Imports!, node.Targets!, node.Seal, async (_, _) =>
+            BackedUpStore.Hook.Around(await kit.OpenAsync(), (method, given, call) =>
+                method.Name == nameof(IBackupTarget.ReadAsync) && pack.Equals(given[0]) ? DelayAsync(call) : call()));
+        var order = new RestoreOrder(new(new(kit.Folder), kit.Key.Identity), new("", "swept"), At: null);
+
+        var import = await new RestoreStart(restores).BeginAsync(order, default);
+        await restores.RunAsync(import, new Drill(restores, _ => { }), RestoreStart.FirstPosition(false), default);
+
+        (await Store.ReadAsync("swept", "a")).ShouldBe("NoSuchKey");
+        (await Store.ReadAsync("swept", "a", hidden)).ShouldBe("withdrawn");
+
+        async Task<int> DelayAsync(Func<object?> read)
+        {
+            await (sweep ??= SweepAsync());
+            return await (Task<int>)read()!;
+        }
+
+        async Task SweepAsync()
+        {
+            await Poll.UntilAsync(() => HasVersionAsync("a"), Poll.Limit, "the marker is restored");
+            LifecycleRule rule = new() { Status = "Enabled", Filter = new() };
+            rule.Expiration = new() { ExpiredObjectDeleteMarker = true };
+            await Store.S3.PutLifecycleConfigurationAsync("swept", new() { Rules = [rule] });
+            await Poll.UntilAsync(async () => !await HasVersionAsync("lone"), Poll.Limit, "the rule has run");
+        }
+
+        async Task<bool> HasVersionAsync(string key) =>
+            (await Store.S3.ListVersionsAsync("swept", key)).Versions is [_, ..];
     }
 
     [Fact]

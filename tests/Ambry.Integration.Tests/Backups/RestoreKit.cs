@@ -63,13 +63,20 @@ public sealed class RestoreKit : IAsyncLifetime
             default);
     }
 
+    /// <summary>Returns the path in the target of the first pack with content of a key.</summary>
+    public async Task<string> FindPackAsync(string bucket, string key)
+    {
+        using IBackupTarget target = await OpenAsync();
+        await using BackupReader reader = await OpenNewestAsync(target);
+        var rows = await reader.FindAsync(bucket, new(TestContent.Text(key)), default).ToListAsync();
+        return BackupNames.OfPack(rows.SelectMany(row => row.Content.Extents).First().Pack);
+    }
+
     /// <summary>Flips a bit in the pack that has a key's newest content, or else in the key's page.</summary>
     public async Task DamageAsync(string bucket, string key, bool inPage = false)
     {
         using IBackupTarget target = await OpenAsync();
-        var repository = new BackupRepository(target, Key);
-        await using BackupReader reader = repository.OpenReader(
-            await repository.ReadManifestAsync((await repository.ListIdsAsync(default))[^1], default));
+        await using BackupReader reader = await OpenNewestAsync(target);
         var name = new Metadata.ObjectKey(TestContent.Text(key));
         PackExtent extent = inPage
             ? reader.PagesOf(bucket, name).First().Extents[0]
@@ -82,4 +89,11 @@ public sealed class RestoreKit : IAsyncLifetime
 
     public async Task<IBackupTarget> OpenAsync() =>
         await FolderTarget.OpenAsync(SystemFiles.Instance, Folder, TargetUse.Write, 0, TimeProvider.System, default);
+
+    private async Task<BackupReader> OpenNewestAsync(IBackupTarget target)
+    {
+        var repository = new BackupRepository(target, Key);
+        return repository.OpenReader(
+            await repository.ReadManifestAsync((await repository.ListIdsAsync(default))[^1], default));
+    }
 }

@@ -1,3 +1,4 @@
+using Ambry.Access;
 using Ambry.Backup.Format;
 using Ambry.Backup.Restore;
 using Ambry.Integration.Tests.Support;
@@ -76,6 +77,49 @@ public sealed class WholeRestoreTests : IAsyncLifetime
 
         (await store.RunAsync(0, "credential", "list")).ShouldNotContain("ann-key");
         await store.RunAsync(0, "import", "finish", "restore");
+    }
+
+    [Fact]
+    public async Task A_weaker_block_of_the_new_store_publishes_nothing_that_the_former_block_had_hidden()
+    {
+        await _kit.Old.S3.PutBucketAsync(
+            new Amazon.S3.Model.PutBucketRequest { BucketName = "acls", ObjectOwnership = "ObjectWriter" });
+        await _kit.Old.PutAsync("acls", "a", "secret", put => put.CannedACL = Amazon.S3.S3CannedACL.PublicRead);
+        await BlockAsync(_kit.Old, PublicAccessBlock.IgnorePublicAcls);
+        await _kit.BackUpAsync();
+        RestoreStore store = await _kit.StartAsync();
+        await BlockAsync(store, PublicAccessBlock.BlockPublicPolicy);
+
+        await store.RestoreAsync(0, [.. _kit.From, "--all"]);
+
+        (await store.ReadAsStrangerAsync("acls", "a")).ShouldBe("AccessDenied");
+        await Should.ThrowAsync<Amazon.S3.AmazonS3Exception>(() => store.PublishAsync("acls"));
+
+        static async Task BlockAsync(RestoreStore at, PublicAccessBlock block)
+        {
+            var imports = ((InProcessServer)at.Server).Node.Imports!;
+            await imports.Store.SetAccountSettingAsync(
+                imports.Options.OwnerId, Objects.BucketSettingNames.PublicAccessBlock, (byte[])[(byte)block], default);
+        }
+    }
+
+    [Fact]
+    public async Task A_disabled_master_key_stays_disabled_although_the_new_store_has_one_of_its_name()
+    {
+        await _kit.Old.RunAsync(0, "kms", "create", "wages");
+        await _kit.Old.CreateAsync("sealed");
+        await _kit.Old.PutAsync("sealed", "a", "secret", put =>
+            (put.ServerSideEncryptionMethod, put.ServerSideEncryptionKeyManagementServiceKeyId) = ("aws:kms", "wages"));
+        await _kit.Old.RunAsync(0, "kms", "disable", "wages");
+        await _kit.BackUpAsync();
+        RestoreStore store = await _kit.StartAsync();
+        await store.RunAsync(0, "kms", "create", "wages");
+
+        await store.RestoreAsync(0, [.. _kit.From, "--all"]);
+
+        (await store.ReadAsync("sealed", "a")).ShouldContain("Disabled");
+        await store.RunAsync(0, "kms", "enable", "wages");
+        (await store.ReadAsync("sealed", "a")).ShouldBe("secret");
     }
 
     [Fact]
