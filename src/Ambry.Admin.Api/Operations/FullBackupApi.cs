@@ -131,7 +131,11 @@ public sealed record FullBackupLine(
 
 /// <param name="Result">good, inexact, incomplete or damaged.</param>
 /// <param name="Bytes">The stored size of its versions.</param>
-public sealed record KeptRunLine(long Run, DateTimeOffset Moment, string Result, long Versions, long Bytes);
+public sealed record KeptRunLine(long Run, DateTimeOffset Moment, string Result, long Versions, long Bytes)
+{
+    /// <summary>True for a run that a take-over exempts from the retention; otherwise null.</summary>
+    public bool? IsInherited { get; init; }
+}
 
 /// <param name="Versions">Those that the run has passed, of <paramref name="TotalVersions"/>.</param>
 public sealed record RunProgressLine(

@@ -34,8 +34,9 @@ internal static class FullBackupHandlers
     public static readonly AdminHandler Add = AdminHandler.Of(FullBackupApi.Add, async (call, request) =>
     {
         BackupRunner runner = RunnerOf(call);
-        BackupDefinition backup =
-            KeepProtection(ToDefinition(request), request, await runner.Catalog.FindAsync(request.Name, call.Token));
+        BackupDefinition asked = ToDefinition(request);
+        BackupState? before = await runner.Catalog.FindAsync(request.Name, call.Token);
+        BackupDefinition backup = KeepProtection(asked, request, before);
         var secrets = new BackupSecrets(request.Key, request.AccessKey, request.SecretKey);
         try
         {
@@ -44,14 +45,20 @@ internal static class FullBackupHandlers
             call.Note = $"to {request.Target}{(request.TakeOver ? ", taken over" : "")}";
             string start = backup.Every == TimeSpan.Zero ? $"'ambryctl backup run {backup.Name}' runs it"
                 : $"it runs every {Quantity.Format(backup.Every)}; see 'ambryctl backup list'";
-            string kept = request.TakeOver ? ". The last run that it takes over stays until you forget it" : "";
+            string kept = !request.TakeOver ? ""
+                : await runner.Catalog.FindAsync(backup.Name, call.Token) is { Kept: [] }
+                    ? ". The target has no run to take over; check its address if you expect one"
+                : ". The last run that it takes over stays until you forget it";
             return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}{kept}");
         }
         catch (BackupException fault)
         {
+            string anew = fault.Fault == BackupFault.NotFound && before is { Kept.Count: > 0 }
+                ? $" To begin anew with an empty target, first run 'ambryctl backup remove {backup.Name}'."
+                : "";
             return fault.Fault == BackupFault.OtherStore
                 ? AdminError.Conflict(fault.Message)
-                : AdminError.Invalid(fault.Message);
+                : AdminError.Invalid(fault.Message + anew);
         }
     });
 
@@ -113,6 +120,8 @@ internal static class FullBackupHandlers
             : request.Lock is { } locked
                 && !(Quantity.TryParseDuration(locked, out span) && span >= TimeSpan.Zero && span <= LockMax)
                 ? "the lock has to be a duration such as 30d, of at most ten years; or 0s for none"
+            : request.Lock?.EndsWith('m') == true && span > TimeSpan.Zero
+                ? "a lock's m would mean minutes, not months as in --keep; write days or hours, such as 365d"
             : request.Bandwidth is { } limit && !(Quantity.TryParseBytes(limit, out rate) && rate >= 64 << 10)
                 ? "the bandwidth has to be a size such as 20MiB, of at least 64KiB"
             : null;
@@ -145,7 +154,10 @@ internal static class FullBackupHandlers
         }
 
         var runs = state.Kept.Reverse()
-            .Select(run => new KeptRunLine(run.Run, run.Moment, run.ResultName, run.Versions, run.Bytes));
+            .Select(run => new KeptRunLine(run.Run, run.Moment, run.ResultName, run.Versions, run.Bytes)
+            {
+                IsInherited = run.IsInherited ? true : null,
+            });
         return new(backup.Name, backup.Target, (long)backup.Every.TotalSeconds, $"{backup.Keep}", [.. runs], problems)
         {
             LockSeconds = (long?)backup.Lock?.TotalSeconds,

@@ -158,7 +158,7 @@ public sealed class BackupRepository(IBackupTarget target, BackupKey key)
         int? format = ManifestCodec.TryParse(text, FormatJson.Default.FormatNumber)?.Format;
         ManifestCodec.RequireKnownFormat(format, BackupNames.Marker);
         return ManifestCodec.TryParse(text, FormatJson.Default.TargetMarker)
-            ?? throw BackupException.Damaged(BackupNames.Marker, "delete it, and add the backup again");
+            ?? throw BackupException.Damaged(BackupNames.Marker, "delete it, and repeat 'add' with --take-over");
     }
 
     private bool Fits(TargetMarker marker) => marker.KeyCheck == key.CheckFor(marker.Store);

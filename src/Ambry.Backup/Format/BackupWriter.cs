@@ -220,16 +220,32 @@ public sealed class BackupWriter : IAsyncDisposable
             .Where(pack => pack.LiveBytes > 0)];
     }
 
+    /// <summary>
+    /// A copy of the target has the manifests' dates, but not the locks. So one pack of each date must confirm it. That
+    /// pack is extended last, so that it never vouches for others after an interruption.
+    /// </summary>
     private async Task<PackEntry[]> ExtendAsync(PackEntry[] packs, DateTimeOffset until, CancellationToken token)
     {
         await Target.ExtendLockAsync(BackupNames.Marker, until, token);
-        foreach (PackEntry[] some in packs.Where(pack => !(pack.LockedUntil >= until)).Chunk(ExtensionsAtOnce))
+        List<PackEntry> locked = [];
+        foreach (var same in packs.OrderBy(one => one.Name, StringComparer.Ordinal).GroupBy(one => one.LockedUntil))
         {
-            await Task.WhenAll(
-                some.Select(pack => Target.ExtendLockAsync(BackupNames.OfPack(pack.Name), until + SpareLock, token)));
+            string[] paths = [.. same.Select(pack => BackupNames.OfPack(pack.Name))];
+            if (same.Key is { } end && end >= until && await Target.IsLockedAsync(paths[0], end, token))
+            {
+                locked.AddRange(same);
+                continue;
+            }
+
+            foreach (string[] some in paths[1..].Chunk(ExtensionsAtOnce).Append([paths[0]]))
+            {
+                await Task.WhenAll(some.Select(path => Target.ExtendLockAsync(path, until + SpareLock, token)));
+            }
+
+            locked.AddRange(same.Select(pack => pack with { LockedUntil = until + SpareLock }));
         }
 
-        return [.. packs.Select(one => one.LockedUntil >= until ? one : one with { LockedUntil = until + SpareLock })];
+        return [.. locked];
     }
 
     private BackupSummary Summarize(DateTimeOffset moment, BackupMarks marks, DateTimeOffset? lockedUntil) => new(

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Ambry.Backup.Format;
 using Ambry.Backup.Targets;
+using Ambry.Backup.Upkeep;
 
 namespace Ambry.Backup.Runs;
 
@@ -27,9 +28,9 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         BackupState? before = await catalog.FindAsync(wanted.Name, token);
 
         // The empty mount point of a backup that has runs must not become its target.
-        bool isUsed = before is { Kept.Count: > 0 } && !takesOver;
+        bool hasRuns = before is { Kept.Count: > 0 };
         using IBackupTarget target =
-            await services.OpenTargetAsync(address, isUsed ? TargetUse.Write : TargetUse.Create, 0, token);
+            await services.OpenTargetAsync(address, hasRuns ? TargetUse.Write : TargetUse.Create, 0, token);
         await RequireFreeAsync(wanted, target.Name, token);
         if (wanted.Lock is not null)
         {
@@ -38,7 +39,8 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
 
         var repository = new BackupRepository(target, key);
         string store = (takesOver ? await FindOwnerAsync(repository, token) : before?.Definition!.Store)
-            ?? await catalog.GetStoreIdAsync(token);
+            ?? (hasRuns ? throw BackupNames.NoMarker(target.Name) : await catalog.GetStoreIdAsync(token));
+        bool isUsed = hasRuns && !takesOver;
         await (isUsed ? repository.RequireAsync(store, token) : ClaimAsync(repository, address, store, token));
         BackupState? taken = takesOver ? await AdoptAsync(repository, before, token) : null;
         IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
@@ -52,17 +54,30 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             Secret = $"backup/{wanted.Name}/{services.Ids.NextId():N}",
             AddedAt = before?.Definition!.AddedAt ?? services.Time.GetUtcNow(),
         };
-        await StoreAsync(backup, secrets with { Key = key.Identity }, before?.Definition, taken, token);
-        if (isUsed && before!.Definition!.Target != backup.Target)
-        {
-            // The runs at the former address must not vouch for this one.
-            await catalog.SettingOf(backup.Name).ChangeAsync(state => state.WithListing(listed), token);
-        }
 
+        // Neither the runs at the former address nor a manifest without its packs may vouch for this target.
+        bool isOther = takesOver || (isUsed && before!.Definition!.Target != backup.Target);
+        List<string> broken =
+            isOther ? await Verification.FindBrokenAsync(repository, before?.DamagedPacks ?? [], token) : [];
+        await StoreAsync(
+            backup,
+            secrets with { Key = key.Identity },
+            before?.Definition,
+            state => isOther ? Succeed(state, taken).WithListing(listed).WithDamage(broken) : state,
+            token);
         return before is null;
     }
 
     private static BackupException Refused(string message) => new(BackupFault.Refused, message);
+
+    /// <summary>The damage that a check has found outlasts a take-over, as no listing shows it.</summary>
+    private static BackupState Succeed(BackupState state, BackupState? taken) => taken is null
+        ? state
+        : taken.WithDamage([.. state.Kept.Where(run => run.IsDamaged).Select(run => run.Id)]) with
+        {
+            LastRun = Math.Max(taken.LastRun, state.LastRun),
+            DamagedPacks = state.DamagedPacks,
+        };
 
     private static async Task<string?> FindOwnerAsync(BackupRepository repository, CancellationToken token) =>
         await repository.FindOwnerAsync(token)
@@ -140,7 +155,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         BackupDefinition backup,
         BackupSecrets secrets,
         BackupDefinition? former,
-        BackupState? taken,
+        Func<BackupState, BackupState> change,
         CancellationToken token)
     {
         string json = JsonSerializer.Serialize(secrets, RunJson.Default.BackupSecrets);
@@ -164,8 +179,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
                 throw Refused($"Another command has changed the backup {backup.Name} meanwhile. Repeat this one.");
             }
 
-            BackupState next = taken is null ? state : taken with { LastRun = Math.Max(taken.LastRun, state.LastRun) };
-            return next with { Definition = backup, Attempts = 0, Failure = null, HasHandles = false };
+            return change(state) with { Definition = backup, Attempts = 0, Failure = null, HasHandles = false };
         }
     }
 }

@@ -96,6 +96,9 @@ internal sealed record BackupState
     };
 
     public BackupState WithRuns(Func<KeptRun, KeptRun> change) => this with { Kept = [.. Kept.Select(change)] };
+
+    public BackupState WithDamage(IReadOnlyList<string> ids) =>
+        WithRuns(run => ids.Contains(run.Id) ? run with { IsDamaged = true } : run);
 }
 
 internal enum RunResult

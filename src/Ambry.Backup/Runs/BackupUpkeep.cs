@@ -14,7 +14,7 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
     {
         long turn = pass.State.Turn;
         VerifyResult found = await Verification.CheckSomeAsync(repository, manifest, turn, token);
-        await pass.SaveAsync(state => Mark(state, found.DamagedBackups) with
+        await pass.SaveAsync(state => state.WithDamage(found.DamagedBackups) with
         {
             Turn = turn + 1,
             DamagedPacks = [.. state.DamagedPacks.Union(found.DamagedPacks)],
@@ -48,7 +48,8 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         IReadOnlyList<string> mended = result.Broken is [] ? before.DamagedPacks : [];
         await pass.SaveAsync(state => state with
         {
-            Kept = [.. Mark(state, result.Broken).WithListing(listed).Kept.ExceptBy(result.Forgotten, run => run.Id)],
+            Kept =
+                [.. state.WithDamage(result.Broken).WithListing(listed).Kept.ExceptBy(result.Forgotten, run => run.Id)],
             IsPruning = false,
             Announced = [.. state.Announced.Where(listed.Contains).Union(state.Announced.TakeLast(UnwrittenMax))],
             DamagedPacks = [.. state.DamagedPacks.Except(mended)],
@@ -80,7 +81,4 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         await pass.SaveAsync(next => next with { Kept = [.. next.Kept.Where(one => one.Id != run.Id)] });
         return null;
     }
-
-    private static BackupState Mark(BackupState state, IReadOnlyList<string> damaged) =>
-        state.WithRuns(run => damaged.Contains(run.Id) ? run with { IsDamaged = true } : run);
 }

@@ -160,6 +160,9 @@ public sealed class FolderTarget : IBackupTarget
     public Task<DateTimeOffset> ReadLockClockAsync(CancellationToken token) =>
         Task.FromException<DateTimeOffset>(NoLocks());
 
+    public Task<bool> IsLockedAsync(string path, DateTimeOffset until, CancellationToken token) =>
+        Task.FromResult(false);
+
     public Task ExtendLockAsync(string path, DateTimeOffset until, CancellationToken token) =>
         Task.FromException(NoLocks());
 

@@ -25,6 +25,9 @@ public interface IBackupTarget : IDisposable
     /// <summary>Returns the time by which the target ends its locks. A target without locks refuses.</summary>
     Task<DateTimeOffset> ReadLockClockAsync(CancellationToken token);
 
+    /// <summary>Returns true only if the target confirms a lock that lasts at least until a time.</summary>
+    Task<bool> IsLockedAsync(string path, DateTimeOffset until, CancellationToken token);
+
     /// <summary>Makes a file's lock last at least until a time.</summary>
     Task ExtendLockAsync(string path, DateTimeOffset until, CancellationToken token);
 }

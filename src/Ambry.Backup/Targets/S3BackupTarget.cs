@@ -114,6 +114,9 @@ public sealed class S3BackupTarget : IBackupTarget
     public Task<DateTimeOffset> ReadLockClockAsync(CancellationToken token) =>
         _calls.RunAsync("its object lock", (_, limit) => AskLockClockAsync(limit), token);
 
+    public async Task<bool> IsLockedAsync(string path, DateTimeOffset until, CancellationToken token) =>
+        await IsLockedAsync(await FindFirstAsync(path, token), until, token);
+
     public async Task ExtendLockAsync(string path, DateTimeOffset until, CancellationToken token)
     {
         S3Version version = await FindFirstAsync(path, token);

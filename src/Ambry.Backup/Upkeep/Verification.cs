@@ -1,5 +1,6 @@
 using System.Globalization;
 using Ambry.Backup.Format;
+using Ambry.Backup.Targets;
 
 namespace Ambry.Backup.Upkeep;
 
@@ -72,6 +73,37 @@ public sealed class Verification
         due = due is [] && manifest.Packs.Count > 0 ? [manifest.Packs[(int)(turn % manifest.Packs.Count)]] : due;
         await check.CheckPacksAsync(manifest, due, _ => { }, token);
         return await check.ConcludeAsync(1, token);
+    }
+
+    /// <summary>Returns the ids of the backups that are unreadable, or lack a pack. It reads no pack.</summary>
+    /// <param name="damaged">The packs that count as missing.</param>
+    internal static async Task<List<string>> FindBrokenAsync(
+        BackupRepository repository, IReadOnlyList<string> damaged, CancellationToken token)
+    {
+        // The packs of a listed manifest were written before it.
+        IReadOnlyList<string> ids = await repository.ListIdsAsync(token);
+        HashSet<TargetFile> present =
+        [
+            .. (await repository.Target.ListAsync(BackupNames.Packs, token))
+                .ExceptBy(damaged.Select(BackupNames.OfPack), file => file.Path),
+        ];
+        List<string> broken = [];
+        foreach (string id in ids)
+        {
+            try
+            {
+                IReadOnlyList<PackEntry> packs = (await repository.ReadManifestAsync(id, token)).Packs;
+                bool isWhole = packs.All(one => present.Contains(new(BackupNames.OfPack(one.Name), one.SizeBytes)));
+                broken.AddRange(isWhole ? [] : [id]);
+            }
+            catch (BackupException fault) when (
+                fault.IsLoss || fault.Fault is BackupFault.WrongKey or BackupFault.NewerFormat)
+            {
+                broken.Add(id);
+            }
+        }
+
+        return broken;
     }
 
     /// <summary>By the random part of its name, so that other packs' coming and going does not move its turn.</summary>

@@ -75,6 +75,7 @@ public sealed class BackupVerbTests
             ($"nas {store.Folder} {key} --keep 7", 1, "7d,4w,12m"),
             ($"nas {store.Folder} {key} --lock 30d", 1, "cannot lock"),
             ($"nas {store.Folder} {key} --bandwidth 1", 1, "64KiB"),
+            ($"nas {store.Folder} {key} --lock 12m", 1, "not months"),
             ($"nas {store.Folder} {key} --waive all", 1, "handles"),
         })
         {

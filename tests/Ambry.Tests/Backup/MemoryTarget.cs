@@ -66,6 +66,9 @@ internal sealed class MemoryTarget : IBackupTarget
 
     public Task<DateTimeOffset> ReadLockClockAsync(CancellationToken token) => Task.FromResult(Now);
 
+    public Task<bool> IsLockedAsync(string path, DateTimeOffset until, CancellationToken token) =>
+        Task.FromResult(Locks.GetValueOrDefault(path) >= until);
+
     public Task ExtendLockAsync(string path, DateTimeOffset until, CancellationToken token)
     {
         Extensions++;

@@ -145,6 +145,11 @@ internal static class FullBackupCommand
                 + $"versions, {Formats.Bytes(run.CopiedBytes)} copied";
         }
 
+        foreach (KeptRunLine kept in backup.Runs.Where(one => one.IsInherited == true))
+        {
+            yield return $"  run {kept.Run} was taken over, and stays until you forget it";
+        }
+
         if (backup.Failure is not null)
         {
             yield return $"  failed at {Formats.Time(backup.FailedAt)}: {backup.Failure}";
