@@ -39,7 +39,7 @@ internal sealed class OtherCopies(ProcessView view)
         where backup.State is not { LastRun: 0 }
         select new OtherCopy(
             $"the backup {backup.Name} may hold the content; run 'ambryctl backup run {backup.Name} --compact', "
-            + "and then forget all its earlier runs");
+            + "and then forget all its earlier runs. This job reads no backup, so it names this one also afterwards");
 
     /// <summary>The replicas and the sources of imports.</summary>
     /// <param name="wasSent">Whether an erased version has a record of a replica.</param>

@@ -35,7 +35,8 @@ public sealed class BackupVerbTests
         using var http = new HttpClient();
         (await http.GetStringAsync(new Uri($"{store.Server.AdminEndpoint}/metrics")))
             .ShouldContain("ambry_full_backup_age_seconds{backup=\"nas\"}");
-        (await store.ControlAsync($"undo erase {Bucket} --overwrite --yes", 1)).ShouldContain("the backup nas");
+        (await store.ControlAsync($"undo erase {Bucket} --overwrite --yes", 1))
+            .ShouldMatch("the backup nas .* also afterwards");
         await store.ControlAsync("kms create unused", 0);
         (await store.ControlAsync("kms schedule-deletion unused", 0)).ShouldContain("the backup nas");
         Directory.GetFiles($"{store.Server.DataFolder}/admin_jobs/cuts").ShouldBeEmpty();
@@ -74,8 +75,8 @@ public sealed class BackupVerbTests
             ($"nas {store.Folder} {key} --every 5s", 1, "at least 1m"),
             ($"nas {store.Folder} {key} --keep 7", 1, "7d,4w,12m"),
             ($"nas {store.Folder} {key} --lock 30d", 1, "cannot lock"),
-            ($"nas {store.Folder} {key} --bandwidth 1", 1, "64KiB"),
             ($"nas {store.Folder} {key} --lock 12m", 1, "not months"),
+            ($"nas {store.Folder} {key} --bandwidth 1", 1, "64KiB"),
             ($"nas {store.Folder} {key} --waive all", 1, "handles"),
         })
         {
