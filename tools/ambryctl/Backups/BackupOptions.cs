@@ -23,11 +23,27 @@ internal static class BackupOptions
     public static Option<string> Text(string name, string helpName, string description) =>
         new(name) { Description = description, HelpName = helpName };
 
-    /// <summary>Reads a whole file, because age-keygen writes comments before the key.</summary>
-    public static string? ReadKey(ParseResult parsed) => parsed.GetValue(Key) is ['@', .. var path]
-        ? File.ReadAllText(path)
-        : GivenSecret.Read(parsed.GetValue(Key), Console.In);
+    /// <summary>Reads beyond the first line, because age-keygen writes comments before the key.</summary>
+    public static string? ReadKey(ParseResult parsed) => parsed.GetValue(Key) switch
+    {
+        ['@', .. var path] => File.ReadAllText(path),
+        "-" => ReadAfterComments(Console.In),
+        var given => given,
+    };
 
     public static string? ReadAuthority(ParseResult parsed) =>
         parsed.GetValue(TargetCa) is { } file ? File.ReadAllText(file.FullName) : null;
+
+    private static string ReadAfterComments(TextReader input)
+    {
+        while (input.ReadLine()?.TrimStart('\uFEFF').Trim() is { } line)
+        {
+            if (line is not ("" or ['#', ..]))
+            {
+                return line;
+            }
+        }
+
+        throw new UsageException("standard input has no line with the key.");
+    }
 }
