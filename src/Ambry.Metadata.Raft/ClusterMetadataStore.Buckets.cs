@@ -64,7 +64,7 @@ public sealed partial class ClusterMetadataStore
         var error = await _parts.View.CatchUpAsync(token).ConfigureAwait(false);
         if (error != MetadataError.None)
         {
-            throw new IOException($"The system shard of the metadata store cannot answer: {error}.");
+            throw new IOException($"The metadata store cannot answer: {error}.");
         }
     }
 

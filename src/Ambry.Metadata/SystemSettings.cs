@@ -166,7 +166,7 @@ internal sealed class SystemSettings(
 
     private static ShardPage Require(ShardPage page) => page.Error == MetadataError.None
         ? page
-        : throw new IOException($"The system shard of the metadata store cannot answer: {page.Error}.");
+        : throw new IOException($"The metadata store cannot answer: {page.Error}.");
 
     private async ValueTask<SettingResult> SubmitAsync(Command command, CancellationToken token)
     {

@@ -102,7 +102,9 @@ internal static class FindingRows
             "Check both disks and the network between them. `ambryctl cluster show` has the lag."),
         new("corruption",
             "Stored data has failed its checksum in the last day, since the process started.",
-            "The log names the disk. Check the device, and then run `ambryctl mapping verify --content`."),
+            "The log names the disk; check that device. Then read all content with "
+            + "[`ambryctl verify cluster --content`](verify.md#compare-replicas), or on a single disk with "
+            + "`ambryctl verify FOLDER`."),
         new("formerWrites",
             "Disks that returned after a recovery had taken writes of their own meanwhile.",
             "[Repeat the changes that did not return](copies.md#a-former-majority), and delete the named file."),

@@ -90,7 +90,8 @@ internal static class HealthCommand
 
         string work = status.Progress is { } progress ? $" In progress: {ProgressWatch.Describe(progress)}." : "";
         string cause = status.Findings is [var first, ..]
-            ? $" {first.Node ?? "store"}: {first.Problem} `ambryctl status` has all findings, and their remedies."
+            ? $" {FindingText.SubjectOf(first, status)}: {first.Problem} "
+                + "`ambryctl status` has all findings, and their remedies."
             : "";
         return (false, tolerance.Text + work + cause);
     }

@@ -98,10 +98,9 @@ internal static class StoreStatusCommand
             await output.WriteLineAsync($"In progress: {ProgressWatch.Describe(progress)}{step}.\n");
         }
 
-        foreach (StatusFinding finding in summary.Findings)
+        foreach (string paragraph in FindingText.Describe(summary))
         {
-            await output.WriteLineAsync($"{finding.Severity}: {SubjectOf(finding, summary)}: {finding.Problem}");
-            await output.WriteLineAsync($"  {finding.Remedy}\n  See docs/{finding.Page}\n");
+            await output.WriteLineAsync(paragraph);
         }
 
         var table = new TextTable("NODE", "STATE", "ROLES", "VERSION", "REPLICAS", "STORED", "FREE", "FOLDER");
@@ -128,13 +127,6 @@ internal static class StoreStatusCommand
             await output.WriteLineAsync(note);
         }
     }
-
-    /// <summary>A process reports on all its folders under the name of its first disk, which may be healthy.</summary>
-    private static string SubjectOf(StatusFinding finding, StatusSummary summary) =>
-        summary.Nodes.FirstOrDefault(node => node.Name == finding.Node) is { Machine: { } machine }
-        && finding.Kind is "diskSet" or "sharedDevice"
-            ? machine
-            : finding.Node ?? "store";
 
     private static async Task PrintNodeAsync(ProcessReport report, TextWriter output)
     {

@@ -87,5 +87,5 @@ internal sealed class CheckRunner(TimeProvider time) : IDisposable
         "notChecked",
         $"The check of {string.Join(", ", subjects.Order(StringComparer.Ordinal))} {cause}",
         "Its problems do not show here. Ask again; if this lasts, look for a slow disk and read the log.",
-        "status.md#the-verdict");
+        "status.md#limits");
 }

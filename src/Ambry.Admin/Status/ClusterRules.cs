@@ -30,7 +30,7 @@ internal static class ClusterRules
         StatusFinding[] all =
         [
             .. nodes.SelectMany((node, index) => (node.Report?.Findings ?? [])
-                .Prepend(CheckNode(node, isSelf: index == 0, isDiskSet: layout?.HardwareLayout.DiskSet is not null))
+                .Prepend(CheckNode(node, isSelf: index == 0))
                 .OfType<StatusFinding>()
                 .Where(finding => !missing.Contains(finding.Peer))
                 .Select(finding => finding with { Node = node.Name })),
@@ -40,7 +40,10 @@ internal static class ClusterRules
             .. CheckMemberCount(metadata, layout),
             .. CheckTotals([.. nodes.Select(node => node.Report).OfType<ProcessReport>()], layout),
         ];
-        return [.. all.OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(CountMax)];
+        IEnumerable<StatusFinding> worded = layout?.HardwareLayout.DiskSet is null
+            ? all
+            : all.Select(finding => SetWording.Of(finding, nodes, metadata)).Distinct();
+        return [.. worded.OrderBy(finding => finding.Severity != StatusSummary.Failing).Take(CountMax)];
     }
 
     /// <summary>A single store and a cluster that an operator plans may have one copy on purpose.</summary>
@@ -51,7 +54,7 @@ internal static class ClusterRules
         {
             yield return Attention(
                 "unprotected",
-                $"The loss of one disk would lose {tolerance.Limit}",
+                $"The loss of one disk would lose {tolerance.DescribeLimit()}",
                 "Bring back missing disks, and give each folder its own. A grown store protects its data by itself.",
                 "status.md#fault-tolerance");
         }
@@ -77,18 +80,12 @@ internal static class ClusterRules
         }
     }
 
-    private static StatusFinding? CheckNode(NodeSummary node, bool isSelf, bool isDiskSet)
+    private static StatusFinding? CheckNode(NodeSummary node, bool isSelf)
     {
         const string Remedy = "Remove the cause, and check with `ambryctl health`. The log has the details.";
         const string Page = "troubleshooting.md#the-server-is-not-ready";
         return node switch
         {
-            { State: NodeSummary.Unreachable } when isDiskSet => Attention(
-                "nodeUnreachable",
-                "The disk or its machine does not answer",
-                "Start the machine, or mount the disk or an empty one in its place. For a machine with another name, "
-                    + "run `ambryctl cluster replace OLD NEW`.",
-                "resize.md#replace-a-node-or-machine"),
             { State: NodeSummary.Unreachable } => Attention(
                 "nodeUnreachable",
                 "The node does not answer",

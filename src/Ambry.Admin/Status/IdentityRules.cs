@@ -20,7 +20,7 @@ internal static class IdentityRules
             "rolePolicy",
             $"The OIDC client {provider.ClientId} admits nobody, because its role policy {name} does not exist",
             "Create the policy, or correct the provider's settings.",
-            "status.md#the-verdict");
+            "findings.md#keys-and-access");
 
     /// <summary>IAM refuses such a role, but an earlier release or the access file may have stored one.</summary>
     private static IEnumerable<StatusFinding> FindOpenRoles(IamDirectory? directory) =>
@@ -33,7 +33,7 @@ internal static class IdentityRules
             "openRole",
             $"Every customer of {roles.Key} can assume the {Findings.Name("role", roles)}",
             $"Add a condition on {roles.Key}:sub to the trust policy.",
-            "status.md#the-verdict");
+            "findings.md#keys-and-access");
 
     /// <summary>Returns a note if secrets are stored in plain text, and otherwise none.</summary>
     public static async ValueTask<string[]> FindPlainSecretsAsync(ProcessView view, CancellationToken token) =>

@@ -26,7 +26,7 @@ internal static class InventoryRules
                     "inventory",
                     $"The inventory {one.Inventory.Id} of {bucket.Name} has failed: {one.State.Failure!.Message}",
                     "Remove the cause, and run `ambryctl inventory run`. It also tries again within an hour.",
-                    "status.md#the-verdict"));
+                    "findings.md#requests-and-background-work"));
         }
 
         return [.. findings.Take(FindingsMax)];

@@ -18,6 +18,9 @@ internal sealed record ProcessFacts(DateTimeOffset Now, NodeStatus Status)
 
     public IReadOnlyList<string> SharedDevices { get; init; } = [];
 
+    /// <summary>Whether the node is one disk of a set or of a cluster from URLs.</summary>
+    public bool IsInSet { get; init; }
+
     public bool KeepsAcceptingLosses { get; init; }
 
     public long UnreadableSecrets { get; init; }

@@ -65,7 +65,8 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
             .OrderBy(replica => replica is { State: ProcessRules.Serving, Gaps: 0 })
             .Take(ReplicasMax);
         IEnumerable<StatusFinding> findings = nodes.Where(_ => hasSeveral).SelectMany(
-            node => ProcessRules.CheckNode(node.Status), (node, finding) => finding with { Node = node.Status.Node });
+            node => ProcessRules.CheckNode(node.Status, facts.IsInSet),
+            (node, finding) => finding with { Node = node.Status.Node });
         findings = findings.Concat(ScannerRules.FindBroken(view.Node.Scanners));
         findings = findings.Concat(CopyRules.Check(view.Node.Local));
         findings = findings.Concat(VolumeRules.Check(ReadMirrors()));
@@ -204,6 +205,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
 
         return new ProcessFacts(now, status with { Fault = node.Fault, Warnings = node.Warnings })
         {
+            IsInSet = options.Plan.HasSet,
             DiskSetWarnings = node.DiskSetWarnings,
             KeepsAcceptingLosses = node.Local.KeepsAcceptingLosses,
             SharedDevices = [.. SharedDevices.Describe(node.Local.All)],

@@ -40,7 +40,7 @@ internal static class ProcessRules
         .. CheckCounters(facts),
         .. CheckFlags(facts),
         .. CheckCertificates(facts),
-        .. CheckNode(facts.Status),
+        .. CheckNode(facts.Status, facts.IsInSet),
         .. CheckJobs(facts),
         .. facts.Workers.Where(worker => worker.IsFailing).Select(worker => Attention(
             "worker",
@@ -65,11 +65,12 @@ internal static class ProcessRules
     ];
 
     /// <summary>The findings about one data node's disks and replicas.</summary>
-    public static IEnumerable<StatusFinding> CheckNode(NodeStatus status) =>
+    /// <param name="isInSet">The operator of a set has made no partitions, so its findings name the disk.</param>
+    public static IEnumerable<StatusFinding> CheckNode(NodeStatus status, bool isInSet) =>
     [
         .. status.Disks.Select(CheckDisk).OfType<StatusFinding>(),
-        .. CheckReplicas(status.Replicas, [.. status.Disks.Where(disk => disk.State == "full")]),
-        .. CheckPeers(status.Replicas),
+        .. CheckReplicas(status.Replicas, [.. status.Disks.Where(disk => disk.State == "full")], isInSet),
+        .. CheckPeers(status.Replicas, isInSet),
     ];
 
     private static StatusFinding? CheckDisk(DiskStatus disk) => disk.State switch
@@ -89,14 +90,17 @@ internal static class ProcessRules
         _ => null,
     };
 
-    private static IEnumerable<StatusFinding> CheckReplicas(IReadOnlyList<ReplicaStatus> replicas, DiskStatus[] full)
+    private static IEnumerable<StatusFinding> CheckReplicas(
+        IReadOnlyList<ReplicaStatus> replicas, DiskStatus[] full, bool isInSet)
     {
         ILookup<string, ReplicaStatus> byState = replicas.ToLookup(StateOf);
         if (byState[Down].FirstOrDefault() is { } down)
         {
             yield return Attention(
                 "replicaDown",
-                $"The node does not serve {PartitionsOf(byState[Down])}: {down.Fault ?? "out of service"}",
+                (isInSet
+                    ? $"The disk {down.MountPath} does not serve some of its data"
+                    : $"The node does not serve {PartitionsOf(byState[Down])}") + $": {down.Fault ?? "out of service"}",
                 "Check the disk and the node's log. `ambryctl cluster enable` starts a replica that was disabled.",
                 "troubleshooting.md#the-server-is-not-ready");
         }
@@ -105,8 +109,17 @@ internal static class ProcessRules
         {
             yield return Attention(
                 "replicaCatchingUp",
-                $"The disk {small.MountPath} is too small to finish copying {PartitionsOf(byState[CatchingUp])}",
+                $"The disk {small.MountPath} is too small to finish copying "
+                    + (isInSet ? "its data" : PartitionsOf(byState[CatchingUp])),
                 "Waiting does not help. Replace it with a larger one, add disks, or delete objects.",
+                "disk-sets.md#replace-a-disk");
+        }
+        else if (isInSet && byState[CatchingUp].FirstOrDefault() is { } filling)
+        {
+            yield return Attention(
+                "replicaCatchingUp",
+                $"The disk {filling.MountPath} is still copying its data from the other disks",
+                "Keep all disks and machines running until it has finished. The status shows how much is left.",
                 "disk-sets.md#replace-a-disk");
         }
         else if (byState.Contains(CatchingUp))
@@ -122,22 +135,29 @@ internal static class ProcessRules
         {
             yield return Failing(
                 "gaps",
-                $"The node lacks blobs of {PartitionsOf(incomplete)} that no peer has supplied",
+                isInSet
+                    ? $"The disk {incomplete[0].MountPath} lacks content of objects that no other disk has supplied"
+                    : $"The node lacks blobs of {PartitionsOf(incomplete)} that no peer has supplied",
                 "`ambryctl cluster show` lists them. Bring back a disk that has them. If none is left, run `ambryctl "
                     + "cluster give-up BLOB` for each.",
                 "troubleshooting.md#a-cluster-change-is-stuck");
         }
     }
 
-    private static IEnumerable<StatusFinding> CheckPeers(IReadOnlyList<ReplicaStatus> replicas) => replicas
+    private static IEnumerable<StatusFinding> CheckPeers(
+        IReadOnlyList<ReplicaStatus> replicas, bool isInSet) => replicas
         .SelectMany(replica => replica.Peers, (replica, lag) => (Replica: replica, Lag: lag))
         .Where(pair => pair.Lag.Problem is not null || pair.Lag.LagSeconds > LagSecondsMax)
         .GroupBy(pair => pair.Lag.Peer)
-        .Select(peer => BehindPeer(peer.First().Lag, peer.Select(pair => pair.Replica)) with { Peer = peer.Key });
+        .Select(peer => BehindPeer(peer.First().Lag, [.. peer.Select(pair => pair.Replica)], isInSet) with
+        {
+            Peer = peer.Key,
+        });
 
-    private static StatusFinding BehindPeer(PeerLagStatus lag, IEnumerable<ReplicaStatus> replicas) => Attention(
+    private static StatusFinding BehindPeer(PeerLagStatus lag, ReplicaStatus[] replicas, bool isInSet) => Attention(
         "replication",
-        $"Replication of {PartitionsOf(replicas)} from {lag.Peer} "
+        (isInSet ? $"The copying to the disk {replicas[0].MountPath}" : $"Replication of {PartitionsOf(replicas)}")
+            + $" from {lag.Peer} "
             + (lag.Problem is null ? "has been behind for more than 15 minutes" : $"is blocked: {lag.Problem}"),
         "Check the disks of both nodes and the network between them. `ambryctl cluster show` has the lag.",
         "troubleshooting.md#a-cluster-change-is-stuck");
@@ -216,7 +236,8 @@ internal static class ProcessRules
             yield return Attention(
                 "corruption",
                 $"Stored data failed its checksum at {facts.CorruptionAt:u}",
-                "The log names the disk. Check the device, then run `ambryctl mapping verify --content`.",
+                "The log names the disk; check that device. `ambryctl verify cluster --content --admin HOST:PORT` "
+                    + "reads all content of several disks, and `ambryctl verify FOLDER` that of a single one.",
                 "troubleshooting.md#disk-space-and-damage");
         }
 

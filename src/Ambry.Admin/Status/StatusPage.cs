@@ -69,7 +69,7 @@ internal sealed class StatusPage(ProcessView view, ClusterObserver observer, Pro
 
     private string?[] NotesOn(StoreSnapshot snapshot) =>
     [
-        snapshot.Here.HasPeers
+        snapshot.Here is { HasPeers: true, Set: null }
             ? "Gateways without disks or metadata are checked only when you ask them directly."
             : null,
         view.Node.ServesS3 ? null : "Sites, targets, imports and inventories are checked only when you ask a gateway.",

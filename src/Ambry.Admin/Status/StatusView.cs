@@ -49,7 +49,7 @@ internal static class StatusView
         {
             findings.Add(Findings.Attention(
                 "degraded",
-                $"Replicas of {status.Tolerance.Limit} are missing, or lack recent writes",
+                $"Replicas of {status.Tolerance.DescribeLimit()} are missing, or lack recent writes",
                 "Wait before you stop a machine. If this lasts, look for a slow or full disk.",
                 "status.md#fault-tolerance"));
         }

@@ -30,9 +30,9 @@ public sealed record FaultTolerance(
     /// <summary>The answer as one or two sentences.</summary>
     public string Text => State switch
     {
-        Unavailable => $"Unavailable: too few replicas of {Limit} are known to be in sync.",
-        Unprotected => $"Unprotected: {Limit} depends on a single disk, so no disk may fail.",
-        Degraded => $"Degraded: {Phrase(Disks, Machines)} may fail, limited by {Limit}. "
+        Unavailable => $"Unavailable: too few replicas of {DescribeLimit()} are known to be in sync.",
+        Unprotected => $"Unprotected: {DescribeLimit()} depends on a single disk, so no disk may fail.",
+        Degraded => $"Degraded: {Phrase(Disks, Machines)} may fail, limited by {DescribeLimit()}. "
             + $"With all replicas in sync, {Phrase(PlannedDisks, PlannedMachines)} may.",
         Unknown => "Unknown: the system does not show which disks hold the folders. If each has its own, "
             + $"{Phrase(Disks, Machines)} may fail.",
@@ -50,6 +50,9 @@ public sealed record FaultTolerance(
                 ? found with { State = Unknown }
                 : found;
     }
+
+    /// <summary>The limit for a sentence. Most operators have never made a partition.</summary>
+    public string DescribeLimit() => Limit == MetadataPart ? Limit : "object data";
 
     /// <summary>The same plan while the metadata store is unavailable.</summary>
     public FaultTolerance WithoutMetadata() => new(Unavailable, -1, -1, PlannedDisks, PlannedMachines, MetadataPart);

@@ -66,7 +66,8 @@ internal sealed class SetContentCheck(IReadOnlyCollection<DataNodeId> local, IRe
         {
             own.AcceptOrThrow(
                 $"{Path.Combine(options.DataFolder, folder)} is missing, incomplete or an older copy, and the other "
-                + $"disks cannot rebuild partition {first}{(more.Length > 0 ? $", like {more.Length} more" : "")}",
+                + "disks cannot rebuild its objects"
+                + (more.Length > 0 ? $", nor those of {more.Length} more of this disk's folders" : ""),
                 "Put the newest files back on all disks.");
         }
         catch (StartupException refusal)

@@ -121,17 +121,17 @@ internal static class SetRules
         (from members in (roster.Groups ?? []).Prepend(roster.Members)
          let count = members.Count(lost.Contains)
          where 2 * count >= members.Count && count > 0
-         let part = roster.Groups is null ? "" : "a shard of "
+         let part = roster.Groups is null ? "" : "a part of "
          select $"{count} of the {members.Count} disks with {part}the metadata store are lost").FirstOrDefault();
 
     /// <summary>Why the other nodes cannot refill the replaced ones; null when they can.</summary>
     /// <param name="lost">All nodes without their data, the replaced ones too.</param>
     public static string? FindContentLoss(
         ClusterLayout layout, IReadOnlyCollection<DataNodeId> replaced, IReadOnlyCollection<DataNodeId> lost) =>
-        layout.PartitionLayout.Partitions.FirstOrDefault(partition =>
+        layout.PartitionLayout.Partitions.Any(partition =>
             partition.Replicas.Any(replica => replaced.Contains(NodeOf(replica)))
-            && !CanRebuild(partition, node => !lost.Contains(node))) is { } first
-            ? $"the remaining disks cannot rebuild partition {first.Id}"
+            && !CanRebuild(partition, node => !lost.Contains(node)))
+            ? "the remaining disks cannot rebuild all objects"
             : null;
 
     /// <summary>Whether the complete replicas hold all data of the partition.</summary>

@@ -25,8 +25,7 @@ internal static class BackupText
 
         if (found.PartlyListed.Count > 0)
         {
-            yield return $"some replicas did not answer for {found.PartlyListed.Count} partitions, such as "
-                + $"{found.PartlyListed[0]}";
+            yield return "some disks did not answer the search for backups";
         }
     }
 }

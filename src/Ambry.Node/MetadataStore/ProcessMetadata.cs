@@ -170,7 +170,7 @@ internal sealed class ProcessMetadata
     {
         null => _setup.Local?.MemberFault ?? "the metadata store has not answered yet",
         { LeaderlessShards: [0, ..] } =>
-            "the metadata store does not answer: shards have no leader, or no member can be reached",
+            "the metadata store does not answer: most of its disks or machines are away, or are still starting",
         _ => null,
     };
 

@@ -36,7 +36,8 @@ public sealed class StatusRulesTests
     [Fact]
     public void A_refill_that_has_filled_its_disk_is_not_worth_waiting_for() =>
         ProcessRules.CheckNode(
-                new("n:1", 1, [Disk with { State = "full" }], [Replica with { State = ReplicaState.Bootstrap }]))
+                new("n:1", 1, [Disk with { State = "full" }], [Replica with { State = ReplicaState.Bootstrap }]),
+                isInSet: true)
             .Single(finding => finding.Kind == "replicaCatchingUp").Problem.ShouldContain("/d is too small");
 
     [Fact]
@@ -47,8 +48,8 @@ public sealed class StatusRulesTests
         Check(Disk with { HasOnlyReserve = true }, Replica).ShouldBe("attention diskSpace");
         Check(held, Replica).ShouldBe("");
         VolumeRules.Advise([held], []).ShouldHaveSingleItem().ShouldContain("snapshots");
-        ProcessRules.CheckNode(new("n:1", 1, [held with { State = "full" }], [])).ShouldHaveSingleItem()
-            .Remedy.ShouldBe(VolumeRules.SnapshotRemedy);
+        ProcessRules.CheckNode(new("n:1", 1, [held with { State = "full" }], []), isInSet: false)
+            .ShouldHaveSingleItem().Remedy.ShouldBe(VolumeRules.SnapshotRemedy);
     }
 
     [Fact]

@@ -137,7 +137,7 @@ public sealed class SetFolderTests : IDisposable
         PartitionEntry coded = layout.PartitionLayout.Partitions.First(partition => partition.Coding is not null);
         DataNodeId[] lost = [new(coded.Replicas[0].Hostname, coded.Replicas[0].Port)];
 
-        LossWith(ReplicaState.Standby).ShouldBe($"the remaining disks cannot rebuild partition {coded.Id}");
+        LossWith(ReplicaState.Standby).ShouldBe("the remaining disks cannot rebuild all objects");
         LossWith(ReplicaState.Inactive).ShouldBeNull();
 
         string? LossWith(ReplicaState state)

@@ -38,7 +38,7 @@ public sealed class PlacementTests
         Directory.Move(holders[0], $"{holders[0]}-away");
         ShapedStore.Empty(holders[1]);
 
-        (await Should.ThrowAsync<StartupException>(() => store.StartAsync())).Message.ShouldContain("a shard of");
+        (await Should.ThrowAsync<StartupException>(() => store.StartAsync())).Message.ShouldContain("a part of");
 
         await store.StopAsync();
         Directory.Move($"{holders[0]}-away", holders[0]);

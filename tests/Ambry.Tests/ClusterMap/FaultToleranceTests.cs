@@ -82,8 +82,10 @@ public sealed class FaultToleranceTests
             ? node with { Replicas = [node.Replicas[0], node.Replicas[1] with { InSync = false }] }
             : node));
 
-        FaultTolerance.Of(layout, condition, []).Text
-            .ShouldBe("Unprotected: partition 1 depends on a single disk, so no disk may fail.");
+        FaultTolerance found = FaultTolerance.Of(layout, condition, []);
+
+        found.Limit.ShouldBe("partition 1");
+        found.Text.ShouldBe("Unprotected: object data depends on a single disk, so no disk may fail.");
     }
 
     [Theory]

@@ -10,8 +10,8 @@ internal static class ClusterCommand
     {
         var command = new Command(
             "cluster",
-            "Add, replace and retire disks and machines. A disk set and a cluster from URLs need only add, replace, "
-            + "decommission and maintenance. The other commands make, show and change the cluster map: a file "
+            "Add, replace and retire disks and machines. A disk set and a cluster from URLs mostly need add, replace "
+            + "and decommission. The other commands make, show and change the cluster map: a file "
             + "(--map), or that of a running cluster (--admin, any node of it).")
         {
             InitCommand.Create(io), SecretCommand.Create(io), ShowCommand.Create(io), PushCommand.Create(io),
