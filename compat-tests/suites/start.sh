@@ -21,6 +21,14 @@ help_everywhere() {
   for option in --data --listen --admin --domain --region --durability; do "$ambry" dev --help | contains -- $option; done
 }
 
+check_ends_with_its_verdict() {
+  local status=0
+  "$ambry" server "$dir/set{1...4}" --check 2>&1 | tail -n 1 | contains 'The check passed: .* a set of 4 disks'
+  "$ambry" server "$dir/set{1...2}" --check >"$dir/out" 2>&1 || status=$?
+  same "$status" 1
+  tail -n 1 "$dir/out" | contains 'the check failed'
+}
+
 health() {
   same "$(curl -s -o /dev/null -w '%{http_code}' "http://127.0.0.1:$COMPAT_ADMIN_PORT/health/live")" 200
   same "$(curl -s -o /dev/null -w '%{http_code}' "http://127.0.0.1:$COMPAT_ADMIN_PORT/health/ready")" 200
@@ -60,6 +68,7 @@ term_drains() {
 }
 
 check "every verb has --help" help_everywhere
+check "--check ends with its verdict" check_ends_with_its_verdict
 check "health is 200 when ready" health
 check "an unknown option is one line and exit 2" fails_with 2 --no-such "$ambry" dev --no-such
 check "a bad address is one line and exit 2" fails_with 2 --listen "$ambry" dev --listen nowhere
