@@ -22,8 +22,14 @@ def one_disk_grows_to_four():
         sh("ss -ltnp", "ambry")
     with start("/disk{2...4}"):
         run("ambryctl status$", "Protected: 1 disk", page="status", wait=True)
-        run("--node", "replication", {"HOST:PORT": "localhost:6668"}, page="status")
+        run("--node", "replication", page="status")
         run("--history", "(?i)requests", page="status")
+        run("health$", "ready", page="ambryctl")
+        run("health --json", '"ok":true', page="ambryctl")
+        run("bucket list", "archive", {"node1": "127.0.0.1", "admin-token": "$(echo /data/admin-token)"}, page="ambryctl")
+        run("mapping verify$", "faults 0", page="ambryctl")
+        sh("ambryctl undo status --json", '"space"')
+        run("/metrics", 'domain="disk"} 1', {"$TOKEN": "$(cat /data/admin-token)"}, page="monitoring", wait=True)
         assert get("archive/large") == LARGE
 
 

@@ -6,7 +6,7 @@ from reader import HERE, Process, reads, run, sh, text, write
 
 @reads("ambryctl")
 def both_programs_describe_themselves():
-    run("--help", "audit")
+    run("--help", "Back up and recover:.*audit")
     run("dotnet ambry.dll", "restore", {"ambry.dll": "$(command -v ambry).dll"}, "--help", page="memory")
 
 
