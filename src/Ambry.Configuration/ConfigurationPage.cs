@@ -18,10 +18,16 @@ internal static class ConfigurationPage
         | `ambry server DIR…` or `URL…` | a disk set, or a machine of a cluster | the same |
         | `ambry server --config FILE` | a process of a cluster | `roles`, `dataCenter`, `dataDir`, `admin` required |
 
-        With `--check` each prints the effective values and their origin, without secrets, and ends. Otherwise it lists
-        all errors at once, each with its line, variable or flag, and opens nothing. The exit code is then 2 for a wrong
-        flag or a wrong variable of `ambry dev`, and otherwise 1. A process of a cluster needs no file if a variable or
-        a flag sets `roles`.
+        `--help` shows the common flags, and `--help-all` all of them. With `--check`, each command prints the effective
+        values and their origin, without secrets, and starts nothing. Its last line is the verdict:
+
+        ```text
+        The check passed: the settings are valid for a set of 4 disks. It did not open the store or its ports.
+        ```
+
+        With or without `--check`, a wrong configuration lists all its errors at once, each with its line, variable or
+        flag, and opens nothing. The exit code is then 2 for a wrong flag or a wrong variable of `ambry dev`, and
+        otherwise 1. A process of a cluster needs no file if a variable or a flag sets `roles`.
         [Install](operations/install.md) shows where the Debian service, the image and the chart take their keys.
 
         A single server has all roles, 4 metadata shards, 256 MiB of `router.memory` and the `logLevel` `warning`. The
