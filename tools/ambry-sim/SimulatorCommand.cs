@@ -60,11 +60,16 @@ internal static class SimulatorCommand
         Description = "Runs each seed of the whole store again in another process, and compares the traces.",
     };
 
+    private static readonly Option<string> Shape = new("--shape")
+    {
+        Description = "Runs only the seeds of the whole store whose shape has this text, such as 3x2 or fast.",
+    };
+
     public static RootCommand Create()
     {
         var root = new RootCommand("Runs the simulations of the tests, as many seeds as you like.")
         {
-            Seeds, Name, Jobs, Plant, Trace, Seconds, KeepGoing, Repeat,
+            Seeds, Name, Jobs, Plant, Trace, Seconds, KeepGoing, Repeat, Shape,
         };
         root.SetAction(Run);
         return root;
@@ -89,6 +94,8 @@ internal static class SimulatorCommand
         {
             Limit = line.GetValue(Seconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             KeepsGoing = line.GetValue(KeepGoing),
+            Includes = seed => workers is null
+                || $"{StoreShape.Of(new Random(seed))}".Contains(line.GetValue(Shape) ?? "", StringComparison.Ordinal),
         }.Run();
     }
 }

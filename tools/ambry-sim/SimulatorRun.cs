@@ -20,6 +20,9 @@ internal sealed class SimulatorRun(
     /// <inheritdoc cref="SeedRun{T}.KeepsGoing"/>
     public bool KeepsGoing { get; init; }
 
+    /// <inheritdoc cref="SeedRun{T}.Includes"/>
+    public Func<int, bool> Includes { get; init; } = _ => true;
+
     /// <summary>Returns 0 when every seed passed, else 1.</summary>
     public int Run()
     {
@@ -28,6 +31,7 @@ internal sealed class SimulatorRun(
             Ended = OnEnded,
             Failed = OnFailed,
             KeepsGoing = KeepsGoing,
+            Includes = Includes,
             IsOver = () => time.GetElapsedTime(_began) >= Limit,
         };
         run.Run(range.From, range.To, jobs);

@@ -42,6 +42,9 @@ public sealed class SeedRun<T>(Func<int, T> run)
     /// <summary>Whether further seeds begin after a fault.</summary>
     public bool KeepsGoing { get; init; }
 
+    /// <summary>Whether a seed of the range is run.</summary>
+    public Func<int, bool> Includes { get; init; } = _ => true;
+
     /// <summary>Asked before each seed.</summary>
     public Func<bool> IsOver { get; init; } = () => false;
 
@@ -98,6 +101,11 @@ public sealed class SeedRun<T>(Func<int, T> run)
     {
         lock (_gate)
         {
+            while (_next <= _last && !Includes(_next))
+            {
+                _next++;
+            }
+
             seed = _next;
             return (KeepsGoing || _faults.Count == 0) && !IsOver() && _next++ <= _last;
         }

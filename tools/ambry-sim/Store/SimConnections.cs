@@ -1,3 +1,4 @@
+using Ambry.Metadata.Raft.Remote;
 using Ambry.Network;
 using Ambry.Node.Peers;
 using Ambry.Protocol;
@@ -95,7 +96,7 @@ internal sealed class SimConnections(SimProcess from, TcpPeerClientOptions optio
             ? new MetadataAnswer(PeerError.Unreachable, default, WasSent: false)
             : await CallAsync(
                 node,
-                Traffic.Control,
+                MetadataRequestCodec.TryDecode(copy) is ReadRequest ? Traffic.Reads : Traffic.Control,
                 to => to.Metadata?.CallMetadataAsync(copy, to.Closing),
                 e => new(e, default),
                 token);
@@ -158,7 +159,8 @@ internal sealed class SimConnections(SimProcess from, TcpPeerClientOptions optio
 
         var answer = new TaskCompletionSource<T>();
         _ = CarryAsync(to, traffic, serve, fail, answer);
-        TimeSpan limit = traffic == Traffic.Control ? options.MetadataTimeout : options.RequestTimeout;
+        TimeSpan limit =
+            traffic is Traffic.Control or Traffic.Reads ? options.MetadataTimeout : options.RequestTimeout;
         using (from.Clock.CreateTimer(
             _ => answer.TrySetResult(fail(PeerError.Unreachable)), null, limit, Timeout.InfiniteTimeSpan))
         await using (token.Register(() => answer.TrySetCanceled(token)))

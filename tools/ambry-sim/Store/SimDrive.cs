@@ -14,6 +14,9 @@ internal sealed class SimDrive(string path, bool isFast)
 
     public bool IsFast => isFast;
 
+    /// <summary>What other programs' files take.</summary>
+    public long ForeignBytes { get; init; }
+
     public SimDisk Disk { get; set; } = new();
 
     /// <summary>On top of what each call takes that reaches the device.</summary>

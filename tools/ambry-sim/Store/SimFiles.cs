@@ -54,7 +54,7 @@ internal sealed class SimFiles(IReadOnlyList<SimDrive> drives, ProcessClock cloc
 
     public VolumeSpace Measure(string folder)
     {
-        long used = Find(folder) is var (drive, _) ? DiskOf(drive).UsedBytes : 0;
+        long used = Find(folder) is var (drive, _) ? DiskOf(drive).UsedBytes + drive.ForeignBytes : 0;
         return new(SimDrive.CapacityBytes, SimDrive.CapacityBytes - used, used);
     }
 

@@ -24,7 +24,7 @@ internal sealed class SimFolder(SimFiles files, SimDrive drive, string root, Fil
             if (_used.At < 0 || Clock.GetElapsedTime(_used.At) > TimeSpan.FromSeconds(1) || Disk.Broken is not null)
             {
                 _ = Disk.FreeBytes;
-                _used = (Clock.GetTimestamp(), Disk.UsedBytes);
+                _used = (Clock.GetTimestamp(), Disk.UsedBytes + drive.ForeignBytes);
             }
 
             return TotalBytes - _used.Bytes;

@@ -17,6 +17,9 @@ internal sealed class SimNet(SimTime time, Random random)
     /// <summary>Whether no request of replication arrives, as on links that a backlog has filled.</summary>
     public bool StarvesReplication { get; set; }
 
+    /// <summary>Whether no read of metadata arrives from another host, while the replicas still report.</summary>
+    public bool StarvesReads { get; set; }
+
     public void Cut(string from, string to) => _cut.Add((from, to));
 
     public bool IsCut(string from, string to) => _cut.Contains((from, to));
@@ -24,7 +27,7 @@ internal sealed class SimNet(SimTime time, Random random)
     public void Heal()
     {
         _cut.Clear();
-        (Sheltered, StarvesReplication) = (null, false);
+        (Sheltered, StarvesReplication, StarvesReads) = (null, false, false);
     }
 
     public SimListener? Find(DataNodeId node) =>
@@ -43,7 +46,7 @@ internal sealed class SimNet(SimTime time, Random random)
     public async Task<bool> TryCarryAsync(string from, string to, Traffic traffic)
     {
         bool isLost = IsCut(from, to) || (traffic == Traffic.Replication && StarvesReplication)
-            || (IsStormy(to, traffic) && random.Next(50) == 0);
+            || (traffic == Traffic.Reads && StarvesReads && from != to) || (IsStormy(to, traffic) && random.Next(50) == 0);
         await time.WaitAsync(TimeSpan.FromMicroseconds(100 + random.Next(random.Next(20) == 0 ? 10_000 : 300)));
         return !isLost;
     }
@@ -60,6 +63,7 @@ internal enum Traffic
     Blobs,
     Replication,
     Control,
+    Reads,
 }
 
 /// <summary>The port of one node.</summary>

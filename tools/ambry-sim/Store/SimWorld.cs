@@ -49,7 +49,10 @@ internal sealed class SimWorld
             var skew = TimeSpan.FromMilliseconds(random.Next(SkewMax.Milliseconds));
             var host = new SimHost(world, $"host{number}", skew);
             host.Drives.AddRange(Enumerable.Range(1, shape.Disks).Select(i => new SimDrive($"/data{i}", false)));
-            host.Drives.AddRange(Enumerable.Range(1, shape.FastDisks).Select(i => new SimDrive($"/ssd{i}", true)));
+            host.Drives.AddRange(Enumerable.Range(1, shape.FastDisks).Select(i => new SimDrive($"/ssd{i}", true)
+            {
+                ForeignBytes = shape.IsCrowded ? SimDrive.CapacityBytes * 2 / 3 : 0,
+            }));
             world.Hosts.Add(host);
         }
 
@@ -104,19 +107,27 @@ internal sealed class SimWorld
         foreach (SimHost host in Hosts)
         {
             var copy = new SimHost(fork, host.Name, host.Skew);
-            copy.Drives.AddRange(host.Drives.Select(
-                drive => new SimDrive(drive.Path, drive.IsFast) { Disk = drive.Disk.CrashedCopy(Random.Next()) }));
+            copy.Drives.AddRange(host.Drives.Select(drive => new SimDrive(drive.Path, drive.IsFast)
+            {
+                Disk = drive.Disk.CrashedCopy(Random.Next()),
+                ForeignBytes = drive.ForeignBytes,
+            }));
             fork.Hosts.Add(copy);
         }
 
         return InAsync(fork, check);
     }
 
-    /// <summary>Runs a check on a new store of any shape, which has only the share in common with this one.</summary>
+    /// <summary>Runs a check on a new store, which has only the share in common with this one.</summary>
     public Task InNewStoreAsync(Func<SimWorld, Task> check)
     {
         var random = new Random(Random.Next());
-        return InAsync(Create(Run, StoreShape.Of(random), new SimTime(Time.GetUtcNow()), random), async other =>
+
+        // The other shapes take up to ten times as long.
+        StoreShape shape = random.Next(10) == 0
+            ? StoreShape.Of(random)
+            : new(Hosts: 1, Disks: 1, FastDisks: 0, Parity: null, random.Next(1, 3), HasUndo: true);
+        return InAsync(Create(Run, shape, new SimTime(Time.GetUtcNow()), random), async other =>
         {
             await other.FormAsync();
             await check(other);

@@ -51,6 +51,13 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
             var reader = new HandleClient(fork);
             for (int tries = 0; await reader.FindAsync(id) is var found and not RouterError.NotFound; tries++)
             {
+                // During a conversion the fragments may supply a blob, but never decide an error.
+                if (found == RouterError.Unavailable && tries > 1 && fork.Serving.First().Node!.Maps.Live.Current
+                    .FindPartition(id.Partition) is { IsConverting: true, ServesFragments: false })
+                {
+                    return;
+                }
+
                 StoreRun.Demand(
                     tries < 15, $"The blob {id} was deleted, and its read ends with {found} after the loss of a disk.");
                 await fork.WaitAsync(4);

@@ -19,6 +19,9 @@ internal sealed record StoreShape(int Hosts, int Disks, int FastDisks, int? Pari
     /// <summary>Whether the automatic garbage scan is on. It makes a run much longer.</summary>
     public bool ScansByItself { get; init; }
 
+    /// <summary>Whether other files fill the fast disks so far that only small blobs go there. Nothing cools.</summary>
+    public bool IsCrowded { get; init; }
+
     public bool IsCluster => Hosts > 1;
 
     public static StoreShape Of(Random random)
@@ -36,6 +39,7 @@ internal sealed record StoreShape(int Hosts, int Disks, int FastDisks, int? Pari
         return new(hosts, disks, fast, parity, random.Next(1, hosts > 3 ? 5 : 3), HasUndo: random.Next(3) > 0)
         {
             ScansByItself = random.Next(10) == 0,
+            IsCrowded = fast > 0 && random.Next(2) == 0,
         };
     }
 
@@ -75,8 +79,8 @@ internal sealed record StoreShape(int Hosts, int Disks, int FastDisks, int? Pari
     }
 
     public override string ToString() =>
-        $"{Hosts}x{Disks}{(FastDisks > 0 ? $"+{FastDisks} fast" : "")}, parity {Parity?.ToString() ?? "default"}, "
-        + $"{Shards} shard(s), undo {(HasUndo ? "on" : "off")}";
+        $"{Hosts}x{Disks}{(FastDisks > 0 ? $"+{FastDisks} fast" : "")}{(IsCrowded ? ", crowded" : "")}, "
+        + $"parity {Parity?.ToString() ?? "default"}, {Shards} shard(s), undo {(HasUndo ? "on" : "off")}";
 
     private static ClusterLine LineOf(SimWorld world) => ClusterLine.Parse(
         [.. world.Hosts.SelectMany(host => host.Drives, (host, drive) => $"http://{host.Name}{drive.Path}")], S3Port);
@@ -87,7 +91,7 @@ internal sealed record StoreShape(int Hosts, int Disks, int FastDisks, int? Pari
         [RootCredentials.SecretKeyVariable] = SecretKey,
         [MetadataSettings.ShardsKey.Variable] = $"{Shards}",
         [DiskSetOptions.ParityKey.Variable] = IsCluster || host.Drives.Count > 1 ? Parity?.ToString() : null,
-        [TierSettings.AfterKey.Variable] = FastDisks > 0 ? "20s" : null,
+        [TierSettings.AfterKey.Variable] = FastDisks > 0 && !IsCrowded ? "20s" : null,
         ["AMBRY_DELETED_RETENTION"] = HasUndo ? "7d" : "0s",
         [MaintenanceSettings.ScanIntervalKey.Variable] = ScansByItself ? null : "0s",
         [BackupSettings.FoldersKey.Variable] = FullBackups.Share,

@@ -84,7 +84,10 @@ internal sealed class StoreSimulation
             _clients.Start();
             await _world.WaitAsync(0.5, 3);
             await backups.BeginRunAsync();
-            await ChooseAsync([.. faults.Choices, .. steps.Choices, .. backups.Choices]);
+
+            // A single disk stays one, so that its seeds stay short. Sets grow.
+            var chosen = steps.Choices.Where(step => step.Name != "growth" || _world.Drives.Count > 1);
+            await ChooseAsync([.. faults.Choices, .. chosen, .. backups.Choices]);
         }
 
         _clients.Start();

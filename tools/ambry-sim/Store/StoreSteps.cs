@@ -1,7 +1,6 @@
 using Ambry.Admin.Api;
-using Ambry.Gateway.Scanning;
-using Ambry.Metadata;
-using Ambry.Objects;
+using Ambry.Backup.Format;
+using Ambry.Disks;
 
 namespace Ambry.Simulator.Store;
 
@@ -10,6 +9,7 @@ internal sealed class StoreSteps(
     SimWorld world, StoreAdmin admin, StoreClients clients, HandleClient handles, StoreChecks checks)
 {
     private const int DisksMax = 7;
+    private const string Backup = "lost";
 
     private bool _hasRetired;
 
@@ -23,7 +23,7 @@ internal sealed class StoreSteps(
         ("retirement", world.Drives.Count > 3 && !_hasRetired ? 1 : 0, RetireAsync),
         ("tier flush", world.Shape.FastDisks > 0 ? 3 : 0, () => admin.TryCallAsync(TierApi.Flush, new NoRequest())),
         ("placement", world.Drives.Count > 3 ? 1 : 0, () => admin.TryCallAsync(MetadataApi.Place, new PlaceRequest())),
-        ("missing scanner", admin.Standing is [] ? 2 : 0, NameMissingScannerAsync),
+        ("failed backup", admin is { Standing: [], Tolerated: [] } ? 2 : 0, FailBackupAsync),
     ];
 
     /// <summary>Removes the standing problem, if there is one.</summary>
@@ -32,7 +32,8 @@ internal sealed class StoreSteps(
         if (admin.Standing is [_, ..])
         {
             admin.Standing.Clear();
-            await clients.S3.RepeatAsync(() => SetScannerAsync(null), "removing the scanner");
+            await admin.SettleAsync("fullBackup");
+            await admin.TryCallAsync(FullBackupApi.Remove, new FullBackupRequest(Backup));
         }
     }
 
@@ -61,24 +62,48 @@ internal sealed class StoreSteps(
     private async Task GrowAsync()
     {
         SimHost host = world.Hosts[0];
-        bool converts = host.Drives.Count == 1;
+        bool wasSingle = host.Drives.Count == 1;
         await handles.StopAsync();
         await handles.FillAsync();
         await admin.SettleAsync();
         await host.StopAsync();
-        for (int added = converts ? 2 : world.Random.Next(1, 3); added > 0; added--)
+        for (int added = wasSingle ? world.Random.Next(2, 6) : world.Random.Next(1, 3); added > 0; added--)
         {
             host.Drives.Add(new SimDrive($"/data{host.Drives.Count + 1}", isFast: false));
         }
 
         await host.StartAsync();
 
-        // Late in a conversion, the first disk has the last full replica.
-        for (int deletes = converts ? world.Random.Next(8) : 0; deletes > 0; deletes--)
+        // Three disks get copies, and more get fragments.
+        if (wasSingle && host.Drives.Count > 3)
+        {
+            await DeleteDuringConversionAsync(host);
+        }
+    }
+
+    /// <summary>A failing disk holds the conversions up, so the first disk keeps the only full replicas.</summary>
+    private async Task DeleteDuringConversionAsync(SimHost host)
+    {
+        for (int tries = 0; tries < 1000 && HasSingleCopies(); tries++)
+        {
+            await world.WaitAsync(0.02);
+        }
+
+        host.Drives[^1].Disk.Broken = world.Random.Next(4) > 0 ? DiskFault.Device : null;
+        for (int tries = 0; tries < 20 && (await admin.AskAsync())?.Tolerance is not { Disks: > 0 }; tries++)
+        {
+            await world.WaitAsync(1);
+        }
+
+        for (int deletes = world.Random.Next(1, 4); deletes > 0; deletes--)
         {
             await checks.CheckDeleteAsync(host.Drives[0]);
-            await world.WaitAsync(0.2, 2);
         }
+
+        world.Heal();
+
+        bool HasSingleCopies() => host.Process!.Node!.Maps.Live.Current.Layout.PartitionLayout.Partitions
+            .Any(partition => partition.Replicas.Count == 1);
     }
 
     private async Task RetireAsync()
@@ -93,33 +118,19 @@ internal sealed class StoreSteps(
     }
 
     /// <summary>A problem that only a check finds which reads the metadata store.</summary>
-    private async Task NameMissingScannerAsync()
+    private async Task FailBackupAsync()
     {
-        await clients.S3.CreateBucketAsync("scanned", isVersioned: false);
-        await clients.S3.RepeatAsync(() => SetScannerAsync(new ScanRule("absent")), "naming a scanner");
-        await world.WaitAsync(2);
-        await admin.SettleAsync("scannerMissing");
-        admin.Standing.Add("scannerMissing");
+        await admin.SettleAsync();
+        var request = new AddBackupRequest(Backup, $"{FullBackups.Share}/{Backup}", BackupKey.Generate().Identity);
+        await admin.TryCallAsync(FullBackupApi.Add, request with { Every = "0s" });
+        world.Share.Replace();
+        await admin.TryRunAsync(FullBackupApi.Run, new RunBackupRequest(Backup));
+        admin.Standing.Add("fullBackup");
         if (world.Shape.IsCluster)
         {
-            // A gateway may then hear of a leader that it cannot ask.
-            (string first, string last) = (world.Hosts[world.Random.Next(2)].Name, world.Hosts[^1].Name);
-            world.Net.Cut(first, last);
-            world.Net.Cut(last, first);
-            await world.WaitAsync(2, 9);
+            world.Net.StarvesReads = true;
             await Task.WhenAll(world.Serving.ToList().Select(admin.AskAsync));
             world.Net.Heal();
         }
-    }
-
-    /// <summary>It stands for a gateway that has the scanner.</summary>
-    private async Task<bool> SetScannerAsync(ScanRule? rule)
-    {
-        SimProcess process = world.Serving.First();
-        bool isSet = await process.RunAsync(async () => process.Node!.MetadataStore.Store is { } store
-            && await store.FindBucketAsync("scanned", default) is { } bucket
-            && (await store.SetBucketSettingAsync(bucket, BucketSettingNames.Scan, rule?.Encode(), default)).Error
-                == MetadataError.None);
-        return isSet ? true : throw new HttpRequestException("The scanner is not set.");
     }
 }

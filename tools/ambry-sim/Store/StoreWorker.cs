@@ -42,7 +42,8 @@ internal static class StoreWorker
 
     private static void Answer(WorkerAnswer answer)
     {
-        bool isFull = GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax;
+        bool isFull = GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax
+            && GC.GetTotalMemory(forceFullCollection: true) > HeapBytesMax * 3 / 4;
         Console.Out.WriteLine(JsonSerializer.Serialize(answer with { IsLast = answer.IsLast || isFull }));
     }
 }
