@@ -25,10 +25,12 @@ def a_prefix_and_then_a_lost_store_are_restored():
         run("--to photos-then", "only the root", {"2027-01-31": "2999-01-31"})
         assert keys("photos-then") == ["2027/a"]
         run("--compact", swap=NAME, page="undo")
-        run("verify NAME", swap=NAME)
+        run("verify offsite", "is intact")
         newest = re.findall(r"^ *(\d+) .* good", sh("ambryctl backup list"), re.M)[0]
         run("forget NAME", "newest", NAME | {"RUN": newest}, exits=1)
         run("remove NAME", swap=NAME)
+        run("backup add nas", "is added", {"/mnt/nas/ambry": "/mnt/nas/second"}, page="backup-targets")
+        sh("(printf '# created: today\\n\\n'; cat backup.key) | ambryctl backup add nas /mnt/nas/second --key -", "is changed")
     with serve("ambry server /disk1 --backup-folder /mnt/nas"):
         run("--key @backup.key --all", "everything is restored", FOLDER)
         run("finish restore$")
