@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from checks import MIB, content
-from reader import HERE, buckets, disks, get, keys, put, reads, run, serve, sh, start
+from reader import HERE, buckets, disks, get, keys, put, reads, run, serve, sh, start, text
 
 SERVER = "ambry server /data"
 
@@ -69,9 +69,12 @@ def a_full_disk_takes_uploads_again():
     with serve("ambry server /disk1"):
         buckets("photos")
         sh("for i in $(seq 50); do ln -f large file$i; done")
-        sh("AWS_MAX_ATTEMPTS=1 aws s3 cp . s3://photos --recursive --exclude '*' --include 'file*'", "The store is full", exits=1)
-        run("ambryctl status", "is full.*are kept for undo", exits=1, wait=True)
-        run("ambryctl status", "is full.*space.md#the-disk-is-full", page="troubleshooting", exits=1)
+        fill = "AWS_MAX_ATTEMPTS=1 aws s3 cp . s3://photos/$RANDOM --recursive --exclude '*' --include 'file*'"
+        sh(fill, "The store is full", exits=1)
+        status = text("ambryctl status")
+        assert status == text("ambryctl status", page="troubleshooting")
+        # Compaction frees the remains of refused uploads, so the disk may have room again.
+        sh(f"{fill} || {status}", "attention: [^\n]* is full.*space.md#the-disk-is-full.*are kept for undo", exits=1, wait=True)
         assert get(f"photos/{keys('photos')[0]}") == large
         sh("aws s3 rm --recursive s3://photos")
         run("erase --all --yes", "bytes freed [1-9]")
