@@ -186,6 +186,12 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
             throw SourceException.Refused("only the backup has its master key; add --with-keys");
         }
 
+        if (row.Keys == KeyAccess.Disabled)
+        {
+            throw SourceException.Refused(
+                "its master key was disabled at the backup; first disable this store's key of that name");
+        }
+
         if (_mode == Mode.Present)
         {
             Interlocked.Increment(ref _present);

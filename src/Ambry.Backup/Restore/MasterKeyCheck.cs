@@ -14,6 +14,9 @@ internal enum KeyAccess
     /// <summary>Only the backup has the master key.</summary>
     InBackup,
 
+    /// <summary>The master key was disabled at the backup, and would join an enabled key of its name.</summary>
+    Disabled,
+
     Lost,
 }
 
@@ -39,6 +42,12 @@ internal sealed class MasterKeyCheck(KmsKeyStore store, SavedState saved, StateI
             key = await ReadAsync(envelope.KeyName, id, token);
             if (key is (false, null) && adds is not null)
             {
+                if (saved.FindMasterKey(envelope.KeyName) is { IsEnabled: false } or { DeleteAt: not null }
+                    && await store.FindAsync(envelope.KeyName, token) is { IsEnabled: true })
+                {
+                    return KeyAccess.Disabled;
+                }
+
                 await adds.AddKeyAsync(envelope.KeyName, token);
                 key = await ReadAsync(envelope.KeyName, id, token);
             }

@@ -215,6 +215,26 @@ public sealed class PartialRestoreTests(RestoreKit kit) : IClassFixture<RestoreK
     }
 
     [Fact]
+    public async Task A_disabled_master_key_joins_no_enabled_key_of_its_name()
+    {
+        await Store.RunAsync(0, "kms", "create", "wages");
+        await Store.CreateAsync("wages");
+        await Store.PutAsync("wages", "a", "secret", put =>
+            (put.ServerSideEncryptionMethod, put.ServerSideEncryptionKeyManagementServiceKeyId) = ("aws:kms", "wages"));
+        await Store.RunAsync(0, "kms", "disable", "wages");
+        await kit.BackUpAsync();
+        RestoreStore other = await kit.StartAsync();
+        await other.RunAsync(0, "kms", "create", "wages");
+
+        (await other.RestoreAsync(1, [.. kit.From, "wages", "--with-keys"])).ShouldContain("disabled at the backup");
+
+        (await other.ReadAsync("wages", "a")).ShouldBe("NoSuchKey");
+        await other.RunAsync(0, "kms", "disable", "wages");
+        await other.RestoreAsync(0, [.. kit.From, "wages", "--with-keys"]);
+        (await other.ReadAsync("wages", "a")).ShouldContain("Disabled");
+    }
+
+    [Fact]
     public async Task A_version_whose_content_is_lost_here_does_not_count_as_present()
     {
         await Store.CreateAsync("hollow");
