@@ -3,8 +3,8 @@ using Ambry.Objects.Passes;
 namespace Ambry.Backup.Runs;
 
 /// <summary>
-/// The <see cref="Pass{T}"/> of one backup. It stores nothing once the backup was removed or taken over, and lets the
-/// run yield to clients. One caller at a time.
+/// The <see cref="Pass{T}"/> of one backup. It stores nothing once the backup was removed, moved or taken over, and
+/// lets the run yield to clients. One caller at a time.
 /// </summary>
 internal sealed class BackupPass
 {
@@ -56,9 +56,7 @@ internal sealed class BackupPass
 
     private Func<BackupState, BackupState> Guard(Func<BackupState, BackupState> change)
     {
-        Guid id = Definition.Id;
-        return state => state.Definition?.Id == id
-            ? change(state)
-            : throw new IOException("The backup was removed or taken over meanwhile.");
+        BackupDefinition begun = Definition;
+        return state => change(state.Require(begun));
     }
 }

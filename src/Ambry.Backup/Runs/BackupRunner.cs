@@ -68,6 +68,7 @@ internal sealed class BackupRunner(BackupServices services)
             await repository.RequireAsync(pass.Definition.Store, leased);
             BackupRun.RequireOwn(pass.State, await repository.ListIdsAsync(leased), target.Name);
             var upkeep = new BackupUpkeep(services, pass, repository);
+            await upkeep.JudgeAsync(leased);
             foreach (long run in runs)
             {
                 if (await upkeep.TryForgetAsync(run, leased) is { } reason)
@@ -107,12 +108,10 @@ internal sealed class BackupRunner(BackupServices services)
         found = found with { Notes = [.. found.Notes, .. notes] };
         return found with { DamagedBackups = [.. found.DamagedBackups.Union(missing)] };
 
-        BackupState Record(BackupState state) => state.Definition?.Id != before.Definition.Id
-            ? throw new IOException("The backup was removed or taken over meanwhile.")
-            : state.WithRuns(Judge) with
-            {
-                DamagedPacks = [.. state.DamagedPacks.Except(before.DamagedPacks).Union(found.DamagedPacks)],
-            };
+        BackupState Record(BackupState state) => state.Require(before.Definition).WithRuns(Judge).WithHeirs() with
+        {
+            DamagedPacks = [.. state.DamagedPacks.Except(before.DamagedPacks).Union(found.DamagedPacks)],
+        };
 
         // A run that has changed since the start has newer findings than this check.
         KeptRun Judge(KeptRun run) => found.DamagedBackups.Contains(run.Id) ? run with { IsDamaged = true }
@@ -170,7 +169,10 @@ internal sealed class BackupRunner(BackupServices services)
         try
         {
             notes.AddRange(await upkeep.ReadBackAsync(manifest, token));
-            await upkeep.PruneAsync(manifest.Backup, pass.Definition.Keep, token);
+            await (pass.State.Kept.Any(one => one.IsInherited) ? upkeep.JudgeAsync(token) : Task.CompletedTask);
+
+            // The operator may have raised the retention during the run.
+            await upkeep.PruneAsync(manifest.Backup, pass.State.Definition!.Keep, token);
         }
         catch (BackupException fault)
         {

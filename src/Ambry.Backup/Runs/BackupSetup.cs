@@ -59,11 +59,17 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         bool isOther = takesOver || (isUsed && before!.Definition!.Target != backup.Target);
         List<string> broken =
             isOther ? await Verification.FindBrokenAsync(repository, before?.DamagedPacks ?? [], token) : [];
+
+        // A run in progress at the former address ends at its next save.
+        bool isMoved = before?.Definition!.Target != backup.Target;
         await StoreAsync(
             backup,
             secrets with { Key = key.Identity },
             before?.Definition,
-            state => isOther ? Succeed(state, taken).WithListing(listed).WithDamage(broken) : state,
+            state => (isOther ? Succeed(state, taken).WithListing(listed).WithDamage(broken) : state) with
+            {
+                Running = isMoved || takesOver ? null : state.Running,
+            },
             token);
         return before is null;
     }

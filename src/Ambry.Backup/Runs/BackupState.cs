@@ -35,7 +35,7 @@ internal sealed record BackupState
     /// <summary>This store's other manifests: partial ones, and those that a run was about to write.</summary>
     public IReadOnlyList<string> Announced { get; init; } = [];
 
-    /// <summary>From a commit to the end of its pruning. A manifest that goes meanwhile is no loss.</summary>
+    /// <summary>From a commit to the end of its pruning. An expired manifest that goes meanwhile is no loss.</summary>
     public bool IsPruning { get; init; }
 
     public IReadOnlyList<string> DamagedPacks { get; init; } = [];
@@ -61,6 +61,12 @@ internal sealed record BackupState
 
     public RunProgress? RunningAt(DateTimeOffset now) => now - Running?.At < SilenceMax ? Running : null;
 
+    /// <summary>Work that began with a definition has learnt nothing about another backup or address.</summary>
+    public BackupState Require(BackupDefinition begun) =>
+        Definition?.Id == begun.Id && Definition.Target == begun.Target
+            ? this
+            : throw new IOException("The backup was removed, moved or taken over meanwhile.");
+
     /// <summary>A manifest that this store never began to write shows a clone or a rollback.</summary>
     public string? FindForeign(IEnumerable<string> listed) =>
         listed.Except(Announced.Concat(Kept.Select(run => run.Id))).FirstOrDefault();
@@ -84,21 +90,41 @@ internal sealed record BackupState
     }
 
     /// <summary>Marks the runs whose manifests are gone, and drops those that a pruning may have deleted.</summary>
-    public BackupState WithListing(IReadOnlyCollection<string> listed) => this with
+    public BackupState WithListing(IReadOnlyCollection<string> listed)
     {
-        Kept =
-        [
-            .. from run in Kept
-               let isListed = listed.Contains(run.Id)
-               where isListed || run.IsMissing || !IsPruning || run.Id == Base || run.Id == Fallback
-               select run with { IsMissing = !isListed },
-        ],
-    };
+        HashSet<string> expired = FindExpired();
+        var runs = from run in Kept
+                   let isListed = listed.Contains(run.Id)
+                   where isListed || run.IsMissing || !expired.Contains(run.Id)
+                   select run with { IsMissing = !isListed };
+        return this with { Kept = [.. runs] };
+    }
 
     public BackupState WithRuns(Func<KeptRun, KeptRun> change) => this with { Kept = [.. Kept.Select(change)] };
 
     public BackupState WithDamage(IReadOnlyList<string> ids) =>
-        WithRuns(run => ids.Contains(run.Id) ? run with { IsDamaged = true } : run);
+        WithRuns(run => ids.Contains(run.Id) ? run with { IsDamaged = true } : run).WithHeirs();
+
+    /// <summary>The last good run before an inherited one that is damaged or missing becomes inherited too.</summary>
+    public BackupState WithHeirs()
+    {
+        var heirs = Kept.Where(lost => lost is { IsInherited: true, Result: RunResult.Damaged or RunResult.Missing })
+            .Select(lost => Kept.LastOrDefault(run => run.Run < lost.Run && run.Result == RunResult.Good)).ToList();
+        return WithRuns(run => heirs.Contains(run) ? run with { IsInherited = true } : run);
+    }
+
+    /// <summary>The runs that an unfinished pruning may have deleted. A pruning that fails stays unfinished.</summary>
+    private HashSet<string> FindExpired()
+    {
+        if (!IsPruning || Definition is null)
+        {
+            return [];
+        }
+
+        HashSet<string> chosen = Definition.Keep.Choose(Kept.Select(run => run.ToSummary()));
+        return [.. Kept.Where(run => !run.IsInherited && run.Id != Base && run.Id != Fallback)
+            .Select(run => run.Id).Except(chosen)];
+    }
 }
 
 internal enum RunResult
@@ -146,6 +172,10 @@ internal sealed record KeptRun(string Id, DateTimeOffset Moment, long Versions, 
         IsInexact = backup.Marks.IsInexact,
         IsIncomplete = backup.Marks.IsIncomplete,
     };
+
+    /// <summary>As much as retention needs.</summary>
+    public BackupSummary ToSummary() => new(
+        Id, "", Moment, Moment, IsPartial: false, new(false, Result != RunResult.Good, []), Versions, Bytes, 0);
 }
 
 /// <param name="At">When the run had come so far.</param>

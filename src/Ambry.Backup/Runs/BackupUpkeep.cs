@@ -22,6 +22,14 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         return found.Notes;
     }
 
+    /// <summary>Records which runs the target has lost, so that no deletion relies on one of them.</summary>
+    public async Task JudgeAsync(CancellationToken token)
+    {
+        List<string> broken = await Verification.FindBrokenAsync(repository, pass.State.DamagedPacks, token);
+        IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
+        await pass.SaveAsync(state => state.WithListing(listed).WithDamage(broken));
+    }
+
     /// <param name="committed">The newest committed run.</param>
     /// <param name="keep">Null expires no run.</param>
     public async Task<PruneResult> PruneAsync(BackupSummary committed, Retention? keep, CancellationToken token)

@@ -1,5 +1,9 @@
 using System.Text;
+using Ambry.Backup;
+using Ambry.Backup.Format;
 using Ambry.Backup.Runs;
+using Ambry.Backup.Targets;
+using Ambry.Backup.Upkeep;
 using Ambry.Import.Repair;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
@@ -107,6 +111,58 @@ public sealed class BackupGuardTests
     }
 
     [Fact]
+    public async Task A_retention_that_is_raised_during_a_run_applies_to_its_pruning()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.AddAgainAsync("--every 0s --keep 1d", 0);
+        KeptRun old = await RunDaysAgoAsync(store);
+        await store.RunAsync();
+        store.BeforeTarget = (method, path) => method == "WriteAsync" && path[0] == 'm'
+            ? store.AddAgainAsync("--every 0s --keep 30d", 0)
+            : Task.CompletedTask;
+
+        await store.RunAsync();
+
+        File.Exists($"{store.Folder}/manifests/{old.Id}").ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData("manifests")]
+    [InlineData("packs")]
+    public async Task Forget_keeps_the_last_run_that_the_target_has_whole(string folder)
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.PutAsync("first");
+        KeptRun first = (await store.RunAsync()).Run;
+        await store.PutAsync("second");
+        await store.RunAsync();
+        Directory.GetFiles($"{store.Folder}/{folder}", "*", SearchOption.AllDirectories)
+            .Where(path => path.Contains($"{folder}/0000000002", StringComparison.Ordinal)).ToList()
+            .ForEach(File.Delete);
+
+        await store.ControlAsync("backup forget nas 1 --yes", 1);
+
+        await store.ShouldHoldAsync(first, "first");
+    }
+
+    [Fact]
+    public async Task Verify_misses_a_kept_run_although_the_last_pruning_has_failed()
+    {
+        await using BackedUpStore store = await StartAsync();
+        KeptRun old = await RunDaysAgoAsync(store);
+        await store.RunAsync();
+        await store.RunAsync();
+        store.BeforeTarget = (method, _) => method == "DeleteAsync"
+            ? throw new BackupException(BackupFault.Unavailable, "The target did not answer in time.")
+            : Task.CompletedTask;
+        (await store.RunAsync()).UpkeepFault.ShouldNotBeNull();
+
+        File.Delete($"{store.Folder}/manifests/{old.Id}");
+
+        (await store.ControlAsync("backup verify nas", 1)).ShouldContain($"{old.Id} is missing");
+    }
+
+    [Fact]
     public async Task A_repeated_add_keeps_the_lock_until_it_is_ended()
     {
         await using BackedUpStore store = await StartAsync();
@@ -206,6 +262,23 @@ public sealed class BackupGuardTests
         await Programs
             .AmbryAsync("backup", "export", store.Folder, "--key", $"@{store.KeyFile}", "--to", $"{store.Folder}-out")
             .ShouldExitAsync(1);
+    }
+
+    /// <summary>Makes the first run, and dates it back.</summary>
+    private static async Task<KeptRun> RunDaysAgoAsync(BackedUpStore store)
+    {
+        KeptRun run = (await store.RunAsync()).Run;
+        BackupCatalog catalog = store.Runner.Catalog;
+        BackupRepository repository =
+            await catalog.OpenAsync((await store.StateAsync()).Definition!, TargetUse.Write, default);
+        using IBackupTarget target = repository.Target;
+        BackupManifest manifest = await repository.ReadManifestAsync(run.Id, default);
+        run = run with { Moment = run.Moment.AddDays(-2) };
+        await repository.ForgetAsync(run.Id, default);
+        await repository
+            .WriteManifestAsync(manifest with { Backup = manifest.Backup with { Moment = run.Moment } }, default);
+        await catalog.SettingOf("nas").ChangeAsync(state => state with { Kept = [run] }, default);
+        return run;
     }
 
     private static string AddOf(BackedUpStore target, BackedUpStore store) =>

@@ -79,6 +79,52 @@ public sealed class MovedBackupTests
         await store.ShouldHoldAsync((await store.RunAsync()).Run, keys);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_take_over_keeps_the_last_good_run_if_the_last_one_lacks_a_pack(bool isLostBefore)
+    {
+        await using BackedUpStore lost = await StartAsync();
+        await lost.PutAsync("only copy");
+        KeptRun good = (await lost.RunAsync()).Run;
+        await lost.PutAsync("later");
+        await lost.RunAsync();
+        await using BackedUpStore empty = await StartAsync(words: ["--backup-folder", lost.Folder]);
+
+        LosePacks(isLostBefore);
+        await empty.ControlAsync(
+            $"backup add old {lost.Folder} --key @{lost.KeyFile} --every 0s --take-over --keep 7d", 0);
+        LosePacks(!isLostBefore);
+        await empty.ControlAsync("backup run old", 0);
+        await empty.ControlAsync("backup forget old 2 --yes", 0);
+        await empty.ControlAsync("backup run old", 0);
+
+        await lost.ShouldHoldAsync(good, "only copy");
+
+        void LosePacks(bool isDue) =>
+            Array.ForEach(isDue ? Directory.GetFiles($"{lost.Folder}/packs/0000000002") : [], File.Delete);
+    }
+
+    [Fact]
+    public async Task A_run_that_writes_to_the_former_address_does_not_count_for_the_new_one()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.RunAsync();
+        await store.PutAsync("key");
+        Directory.CreateDirectory($"{store.Folder}/new");
+        File.Copy($"{store.Folder}/ambry-backup", $"{store.Folder}/new/ambry-backup");
+        store.BeforeTarget = (method, path) => method == "WriteAsync" && path[0] == 'm'
+            ? store.ControlAsync($"backup add nas {store.Folder}/new --key @{store.KeyFile} --every 0s", 0)
+            : Task.CompletedTask;
+
+        Exception? fault = await Record.ExceptionAsync(() => store.RunAsync());
+
+        BackupState state = await store.StateAsync();
+        (state.NewestGood, state.Running).ShouldBe((null, null));
+        fault.ShouldBeOfType<IOException>().Message.ShouldContain("moved");
+        await store.ControlAsync("backup run nas", 0);
+    }
+
     [Fact]
     public async Task A_take_over_writes_into_no_empty_mount_point_and_says_what_it_has_found()
     {
