@@ -46,7 +46,11 @@ public sealed record RestoreSummary(
     long Items,
     long NewestIndex,
     long DeletionsDropped,
-    long ReferencesAdded);
+    long ReferencesAdded)
+{
+    /// <summary>Every shard has its changes up to this time. Replicas may end at different times.</summary>
+    public DateTimeOffset CompleteUntil { get; init; } = CreatedAt;
+}
 
 /// <summary>
 /// Restores a backup into a metadata folder, offline. One replica starts from the folder, alone or as the first of

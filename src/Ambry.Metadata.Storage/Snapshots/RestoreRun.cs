@@ -115,7 +115,10 @@ internal sealed class RestoreRun(
             _items,
             shards.ReferenceIds.Index,
             _deletionsDropped,
-            shards.ReferenceIds.Added);
+            shards.ReferenceIds.Added)
+        {
+            CompleteUntil = times.Min(),
+        };
     }
 
     private async ValueTask CloseAsync()

@@ -27,8 +27,9 @@ internal sealed class RestoredAccess
         }
     }
 
-    public string WarningFor(DateTimeOffset backedUpAt, bool isCertain = true) =>
-        FormattableString.Invariant($"warning: every revocation since {backedUpAt:u} ")
+    public string WarningFor(DateTimeOffset since, bool isCertain = true) =>
+        "warning: every revocation "
+        + (since > DateTimeOffset.UnixEpoch ? FormattableString.Invariant($"since {since:u} ") : "")
         + $"{(isCertain ? "is" : "may be")} undone: of access keys, "
         + $"accounts, sessions, policies, ACLs and KMS keys. {_accessKeys} access key(s) and {_masterKeys} named KMS "
         + "key(s) are enabled. Review 'ambryctl credential list' and 'ambryctl kms list' before clients connect."

@@ -88,7 +88,7 @@ internal sealed class StoreRestore(
                 : await stored.RunAsync(sources.Backup, FromBackupAsync, token);
         }
 
-        await print(_access.WarningFor(done.CreatedAt, isCertain: !usesReplicas));
+        await print(_access.WarningFor(done.CompleteUntil, isCertain: !usesReplicas));
         if (OmitsObjects && !IsEmpty)
         {
             await print("warning: these folders are not new. Any objects on their disks get no keys. To keep them, "
@@ -101,7 +101,7 @@ internal sealed class StoreRestore(
         }
 
         IDisk home = blobs.Local.OpenHome();
-        foreach (string line in await UndoneChanges.DescribeAsync(home, done.CreatedAt, Process.Time, token))
+        foreach (string line in await UndoneChanges.DescribeAsync(home, done.CompleteUntil, Process.Time, token))
         {
             await print(line);
         }

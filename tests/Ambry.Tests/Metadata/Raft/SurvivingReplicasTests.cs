@@ -68,6 +68,23 @@ public sealed class SurvivingReplicasTests(ITestOutputHelper output) : IAsyncLif
     }
 
     [Fact]
+    public async Task A_restore_is_complete_only_as_far_as_its_oldest_shard()
+    {
+        DateTimeOffset later = MetadataSamples.Time.AddMinutes(1);
+        ObjectVersion version = new MetadataSamples(seed: 1).Version();
+        await AppendAsync(0, shard: 0, term: 1, [Commit(version)]);
+        await AppendAsync(0, shard: 1, term: 1, [Commit(version with { LastModified = later })]);
+        await using var replicas = await OpenAsync(0);
+
+        RestoreSummary done = await replicas.RestoreAsync(
+            new SimDisk(), BackupTesting.Folder, null, new() { LogSegmentBytes = 1 << 20 }, default);
+
+        (done.CompleteUntil, done.CreatedAt).ShouldBe((MetadataSamples.Time, later));
+
+        static CommitObjectCommand Commit(ObjectVersion one) => new(new BucketId(1), Key, one, default);
+    }
+
+    [Fact]
     public async Task A_copy_with_a_damaged_entry_is_passed_over()
     {
         await FillAsync(0, "intact");
