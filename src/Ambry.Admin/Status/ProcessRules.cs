@@ -139,7 +139,7 @@ internal static class ProcessRules
                     ? $"The disk {incomplete[0].MountPath} lacks content of objects that no other disk has supplied"
                     : $"The node lacks blobs of {PartitionsOf(incomplete)} that no peer has supplied",
                 "`ambryctl cluster show` lists them. Bring back a disk that has them. If none is left, run `ambryctl "
-                    + "cluster give-up BLOB` for each.",
+                    + "cluster give-up BLOB` for each, or `ambryctl undo erase` if you have dropped their keys.",
                 "troubleshooting.md#a-cluster-change-is-stuck");
         }
     }
