@@ -52,7 +52,8 @@ internal sealed class S3Calls(string target, TimeProvider time)
         { Status: HttpStatusCode.NotImplemented } => BackupFault.Refused,
         { Status: >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests }
             or { Status: HttpStatusCode.RequestTimeout or HttpStatusCode.Conflict }
-            or { Code: "RequestTimeout" or "BadDigest" or "IncompleteBody" } => BackupFault.Unavailable,
+            or { Code: "RequestTimeout" or "BadDigest" or "XAmzContentChecksumMismatch" or "IncompleteBody" } =>
+                BackupFault.Unavailable,
         _ => BackupFault.Refused,
     };
 

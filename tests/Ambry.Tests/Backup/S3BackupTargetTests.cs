@@ -25,6 +25,7 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
     [InlineData(404, "NoSuchBucket", BackupFault.NotFound, 1)]
     [InlineData(503, "SlowDown", BackupFault.Unavailable, 5)]
     [InlineData(400, "BadDigest", BackupFault.Unavailable, 5)]
+    [InlineData(400, "XAmzContentChecksumMismatch", BackupFault.Unavailable, 5)]
     public async Task A_refusal_has_a_type_and_only_a_passing_one_is_repeated(
         int status, string code, BackupFault fault, int requests)
     {
