@@ -10,15 +10,16 @@ namespace Ambry.Backup.Format;
 /// </summary>
 internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackEntry> packs) : IAsyncDisposable
 {
-    private const int WindowChunksMax = 64;
-
-    /// <summary>64 MiB: room for several runs' packs, whose rows alternate.</summary>
-    private const int CachedChunksMax = 1024;
-
     private const int WindowsMax = 128;
 
     /// <summary>Many readers keep the target busy by themselves, and would evict each other's windows unread.</summary>
     private const int AheadMax = 4;
+
+    /// <summary>A twelfth of the heap, up to 64 MiB: room for several runs' packs, whose rows alternate.</summary>
+    private static readonly int CachedChunksMax =
+        (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 12 / AgeFile.ChunkBytes, 256, 1024);
+
+    private static readonly int WindowChunksMax = CachedChunksMax / 16;
 
     private readonly Dictionary<string, PackEntry> _packs = packs.ToDictionary(pack => pack.Name);
     private readonly CancellationTokenSource _closing = new();

@@ -3,14 +3,12 @@ using Ambry.Backup.Format.Age;
 namespace Ambry.Backup.Format;
 
 /// <summary>
-/// The packs of one run. Content and pages each fill a pack of their own, while up to two full ones are uploaded, so a
-/// run holds at most four buffers. After a fault, every later flush fails too. One caller at a time.
+/// The packs of one run. Content and pages each fill a pack of their own, while some full ones are uploaded, and each
+/// has a buffer. After a fault, every later flush fails too. One caller at a time.
 /// </summary>
 internal sealed class PackUploads(BackupRepository repository, RunOptions options, DateTimeOffset? lockedUntil)
     : IAsyncDisposable
 {
-    private const int UploadsMax = 2;
-
     private readonly Queue<(Task Upload, byte[] Buffer)> _running = new();
     private readonly Stack<byte[]> _free = new();
     private readonly List<PackEntry> _sealed = [];
@@ -78,7 +76,7 @@ internal sealed class PackUploads(BackupRepository repository, RunOptions option
             return;
         }
 
-        await DrainAsync(UploadsMax - 1, token);
+        await DrainAsync(options.UploadsMax - 1, token);
         string mac = AgeFile.Seal(repository.Key, pack.Buffer, pack.Length);
         int size = AgeFile.SizeOf(pack.Length);
         _open[kind] = null;

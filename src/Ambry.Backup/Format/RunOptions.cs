@@ -25,9 +25,21 @@ public sealed record RunOptions(string Store, long Run, BackupManifest? Base, Ti
     /// <summary>Receives a manifest's id before it is written. An exception passes through, and ends the run.</summary>
     public Func<string, Task> AnnounceAsync { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>The plaintext of a full pack. Tests and simulations lower it.</summary>
+    /// <summary>The plaintext of a full pack.</summary>
     public int PackBytes { get; init; } = ManifestCodec.PackBytesMax;
+
+    /// <summary>The packs on their way. A run holds two buffers more.</summary>
+    public int UploadsMax { get; init; } = 2;
 
     /// <summary>The usual number of rows in a page. Tests and simulations lower it.</summary>
     public int PageRows { get; init; } = 1024;
+
+    /// <summary>
+    /// Keeps the buffers within a sixth of the heap. Four uploads keep a target busy while it syncs some of them.
+    /// </summary>
+    public RunOptions Within(long heapBytes) => this with
+    {
+        PackBytes = (int)Math.Clamp((heapBytes / 24) >> 20 << 20, 8 << 20, ManifestCodec.PackBytesMax),
+        UploadsMax = heapBytes >= 2L << 30 ? 4 : 2,
+    };
 }

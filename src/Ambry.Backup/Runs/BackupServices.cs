@@ -47,6 +47,6 @@ internal sealed record BackupServices(
     /// <summary>The work that an interrupted run loses at most, apart from the version that it was copying.</summary>
     public TimeSpan CheckpointPeriod { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Lets tests and simulations choose small packs and pages.</summary>
+    /// <summary>Chooses the sizes of packs and pages.</summary>
     public Func<RunOptions, RunOptions> Tune { get; init; } = options => options;
 }

@@ -2,6 +2,7 @@ using Ambry.Backup.Restore;
 using Ambry.Backup.Runs;
 using Ambry.Backup.Settings;
 using Ambry.Backup.Targets;
+using Ambry.Configuration;
 using Ambry.Gateway.Events;
 using Ambry.Import;
 using Ambry.Node;
@@ -43,6 +44,7 @@ internal static class BackupComponent
             IsShared = node.Options.SharesMetadata,
             ServesHandles = node.Options.Handle is not null,
             Root = () => setup.Root?.Invoke() is { } root ? new RootKeys(root.AccessKey, root.SecretKey) : null,
+            Tune = options => options.Within(MemoryBudget.OfProcess.HeapBytes),
             ListRestoredAsync = restores.ListPinnedAsync,
             FindDoubtAsync = async token =>
                 await imports.Misreads.RefreshAsync(token) is (_, { HasEnded: false } or { Wrong: > 0 })
