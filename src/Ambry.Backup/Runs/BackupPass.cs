@@ -8,8 +8,8 @@ namespace Ambry.Backup.Runs;
 /// </summary>
 internal sealed class BackupPass
 {
-    /// <summary>While clients are busy, a run works for a fifth of the time.</summary>
-    private const int BusyPauseFactor = 4;
+    /// <summary>While clients are busy, a run works for a seventh of the time.</summary>
+    private const int BusyPauseFactor = 6;
 
     /// <summary>Cached content needs no wait, and a process may have only one thread for each core.</summary>
     private static readonly TimeSpan YieldPeriod = TimeSpan.FromMilliseconds(2);
