@@ -48,7 +48,8 @@ internal static class FullBackupHandlers
             string kept = !request.TakeOver ? ""
                 : await runner.Catalog.FindAsync(backup.Name, call.Token) is { Kept: [] }
                     ? ". The target has no run to take over; check its address if you expect one"
-                : ". The last run that it takes over stays until you forget it";
+                : ". The last run that it takes over stays until you forget it. "
+                    + $"Check the runs' content with 'ambryctl backup verify {backup.Name}'";
             return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}{kept}");
         }
         catch (BackupException fault)

@@ -84,7 +84,16 @@ internal sealed class BackupCatalog(BackupServices services)
         }
 
         BackupState? state = TryParse(stored);
-        Require((await Settings.DeleteAsync(StatePrefix + name, expectedVersion: null, token)).Error);
+        if (state is { DamagedPacks.Count: > 0 })
+        {
+            // A later take-over must neither praise nor reuse these packs.
+            await SettingOf(name).ChangeAsync(last => new() { DamagedPacks = last.DamagedPacks }, token);
+        }
+        else
+        {
+            Require((await Settings.DeleteAsync(StatePrefix + name, expectedVersion: null, token)).Error);
+        }
+
         await (state?.Definition is { } backup ? Secrets.DeleteAsync(backup.Secret, token) : Task.CompletedTask);
         Require((await Settings.DeleteAsync(LeaseOf(name), expectedVersion: null, token)).Error);
         return state is not { Definition: null };

@@ -42,7 +42,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             ?? (hasRuns ? throw BackupNames.NoMarker(target.Name) : await catalog.GetStoreIdAsync(token));
         bool isUsed = hasRuns && !takesOver;
         await (isUsed ? repository.RequireAsync(store, token) : ClaimAsync(repository, address, store, token));
-        BackupState? taken = takesOver ? await AdoptAsync(repository, before, token) : null;
+        BackupState? taken = takesOver ? await AdoptAsync(repository, token) : null;
         IReadOnlyList<string> listed = await repository.ListIdsAsync(token);
         BackupRun.RequireOwn(taken ?? await catalog.FindAsync(wanted.Name, token) ?? new(), listed, target.Name);
 
@@ -57,8 +57,8 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
 
         // Neither the runs at the former address nor a manifest without its packs may vouch for this target.
         bool isOther = takesOver || (isUsed && before!.Definition!.Target != backup.Target);
-        List<string> broken =
-            isOther ? await Verification.FindBrokenAsync(repository, before?.DamagedPacks ?? [], token) : [];
+        IReadOnlyList<string> damaged = (await catalog.SettingOf(wanted.Name).ReadAsync(token)).DamagedPacks;
+        List<string> broken = isOther ? await Verification.FindBrokenAsync(repository, damaged, token) : [];
 
         // A run in progress at the former address ends at its next save.
         bool isMoved = before?.Definition!.Target != backup.Target;
@@ -66,7 +66,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             backup,
             secrets with { Key = key.Identity },
             before?.Definition,
-            state => (isOther ? Succeed(state, taken).WithListing(listed).WithDamage(broken) : state) with
+            state => (isOther ? Succeed(state, taken, backup).WithListing(listed).WithDamage(broken) : state) with
             {
                 Running = isMoved || takesOver ? null : state.Running,
             },
@@ -76,14 +76,40 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
 
     private static BackupException Refused(string message) => new(BackupFault.Refused, message);
 
-    /// <summary>The damage that a check has found outlasts a take-over, as no listing shows it.</summary>
-    private static BackupState Succeed(BackupState state, BackupState? taken) => taken is null
-        ? state
-        : taken.WithDamage([.. state.Kept.Where(run => run.IsDamaged).Select(run => run.Id)]) with
+    /// <summary>What no listing shows outlasts a take-over: damage, and the runs that have yet to arrive.</summary>
+    private static BackupState Succeed(BackupState state, BackupState? taken, BackupDefinition backup)
+    {
+        if (taken is null)
         {
+            return state;
+        }
+
+        var awaited = FindAwaited(state, taken, backup).ExceptBy(taken.Kept.Select(run => run.Run), run => run.Run);
+        KeptRun[] kept = [.. taken.Kept.Concat(awaited).OrderBy(run => run.Run)];
+        KeptRun?[] inherited =
+        [
+            kept.LastOrDefault(),
+            kept.LastOrDefault(run => run.Result == RunResult.Good),
+            .. state.Kept.Where(run => run.IsInherited),
+        ];
+        BackupState next = taken with
+        {
+            Kept = [.. kept.Select(run => run with { IsInherited = inherited.Any(one => one?.Id == run.Id) })],
             LastRun = Math.Max(taken.LastRun, state.LastRun),
             DamagedPacks = state.DamagedPacks,
         };
+        return next.WithDamage([.. state.Kept.Where(run => run.IsDamaged).Select(run => run.Id)]);
+    }
+
+    /// <summary>The backup's runs that the target lacks, unless another writer may have pruned them there.</summary>
+    private static IEnumerable<KeptRun> FindAwaited(BackupState state, BackupState taken, BackupDefinition backup)
+    {
+        string[] listed = [.. taken.Kept.Select(run => run.Id)];
+        bool mayBePruned = state.Definition?.Target == backup.Target && state.FindForeign(listed) is not null;
+        return state.Definition?.Store != backup.Store
+            ? []
+            : (mayBePruned ? state : state.WithListing(listed)).Kept.Where(run => run.IsMissing);
+    }
 
     private static async Task<string?> FindOwnerAsync(BackupRepository repository, CancellationToken token) =>
         await repository.FindOwnerAsync(token)
@@ -92,8 +118,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             : null);
 
     /// <summary>An unreadable manifest is kept as a damaged run, which only the operator deletes.</summary>
-    private static async Task<BackupState> AdoptAsync(
-        BackupRepository repository, BackupState? before, CancellationToken token)
+    private static async Task<BackupState> AdoptAsync(BackupRepository repository, CancellationToken token)
     {
         IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
         ListedBackup[] partial = [.. listed.Where(one => one.Summary is { IsPartial: true })];
@@ -103,18 +128,12 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
                 ? KeptRun.Of(summary)
                 : new KeptRun(one.Id, DateTimeOffset.UnixEpoch, 0, 0) { IsDamaged = true }),
         ];
-        KeptRun?[] inherited =
-        [
-            kept.LastOrDefault(),
-            kept.LastOrDefault(run => run.Result == RunResult.Good),
-            .. before?.Kept.Where(run => run.IsInherited) ?? [],
-        ];
         return new BackupState
         {
             // The former owner may have begun the next run.
             LastRun = listed is [.., var last] ? last.Run + 1 : 0,
             Base = kept.LastOrDefault()?.Id,
-            Kept = [.. kept.Select(run => run with { IsInherited = inherited.Any(one => one?.Id == run.Id) })],
+            Kept = kept,
             Announced = [.. partial.Select(one => one.Id)],
         };
     }

@@ -61,7 +61,50 @@ public sealed class MovedBackupTests
     }
 
     [Fact]
-    public async Task A_take_over_remembers_the_damage_that_a_check_has_found()
+    public async Task A_take_over_of_an_unfinished_copy_keeps_the_packs_of_the_runs_that_have_not_arrived()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.RunAsync();
+        await store.PutAsync("only copy");
+        KeptRun late = (await store.RunAsync()).Run;
+        await store.S3.DeleteObjectAsync(Bucket, "only copy");
+        Directory.Move(store.Folder, $"{store.Folder}-moving");
+        Directory.CreateDirectory(store.Folder);
+        Directory.Move($"{store.Folder}-moving", $"{store.Folder}/new");
+        File.Move($"{store.Folder}/new/manifests/{late.Id}", $"{store.Folder}/late");
+        string add = $"backup add nas {store.Folder}/new --key @{store.KeyFile} --every 0s --take-over";
+
+        await store.ControlAsync(add, 0);
+        await store.ControlAsync(add, 0);
+        await store.ControlAsync("backup run nas", 0);
+
+        Directory.GetFiles($"{store.Folder}/new/packs/0000000002").ShouldNotBeEmpty();
+        File.Move($"{store.Folder}/late", $"{store.Folder}/new/manifests/{late.Id}");
+        await store.ControlAsync("backup run nas", 0);
+        await store.ControlAsync("backup verify nas", 0);
+        (await store.StateAsync()).Kept.ShouldContain(late with { IsInherited = true });
+    }
+
+    [Fact]
+    public async Task A_take_over_after_a_rollback_does_not_miss_the_runs_that_have_expired()
+    {
+        await using BackedUpStore store = await StartAsync();
+        KeptRun expired = (await store.RunAsync()).Run;
+        BackupState earlier = await store.StateAsync();
+        await store.RunAsync();
+        await store.RunAsync();
+        File.Exists($"{store.Folder}/manifests/{expired.Id}").ShouldBeFalse();
+        await store.Runner.Catalog.SettingOf("nas").ChangeAsync(_ => earlier, default);
+
+        await store.AddAgainAsync("--every 0s --take-over", 0);
+
+        (await store.StateAsync()).Kept.ShouldAllBe(run => run.Result == RunResult.Good);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_take_over_remembers_the_damage_that_a_check_has_found(bool isRemoved)
     {
         await using BackedUpStore store = await StartAsync();
         string[] keys = [.. Enumerable.Range(10, 40).Select(number => $"k{number}")];
@@ -72,10 +115,12 @@ public sealed class MovedBackupTests
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync($"{store.Folder}/packs/{pack}", bytes);
         await store.ControlAsync("backup verify nas", 1);
+        await (isRemoved ? store.ControlAsync("backup remove nas", 0) : Task.CompletedTask);
 
-        await store.AddAgainAsync("--every 0s --take-over", 0);
+        string answer = await store.AddAgainAsync("--every 0s --take-over --keep 7d", 0);
 
         (await store.StateAsync()).NewestGood.ShouldBeNull();
+        answer.ShouldContain("backup verify nas");
         await store.ShouldHoldAsync((await store.RunAsync()).Run, keys);
     }
 
