@@ -50,7 +50,10 @@ internal static class FullBackupHandlers
                     ? ". The target has no run to take over; check its address if you expect one"
                 : ". The last run that it takes over stays until you forget it. "
                     + $"Check the runs' content with 'ambryctl backup verify {backup.Name}'";
-            return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}{kept}");
+            string locks = !isNew && backup.Lock > (before?.Definition!.Lock ?? TimeSpan.Zero)
+                ? ". This lock begins with the next run; earlier runs do not get it"
+                : "";
+            return new TextLine($"the backup {backup.Name} is {(isNew ? "added" : "changed")}: {start}{kept}{locks}");
         }
         catch (BackupException fault)
         {

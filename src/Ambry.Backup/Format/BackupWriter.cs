@@ -221,14 +221,18 @@ public sealed class BackupWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// A copy of the target has the manifests' dates, but not the locks. So one pack of each date must confirm it. That
-    /// pack is extended last, so that it never vouches for others after an interruption.
+    /// A copy of the target has the manifests' dates, but not the locks. So the base's dates count only if its manifest
+    /// is locked here: a run locks it after all its packs, and no later run extends it. A bucket's default retention
+    /// locks a copied manifest too, so one pack of each date must also confirm that date, and is extended last.
     /// </summary>
     private async Task<PackEntry[]> ExtendAsync(PackEntry[] packs, DateTimeOffset until, CancellationToken token)
     {
         await Target.ExtendLockAsync(BackupNames.Marker, until, token);
+        bool trustsBase = _options.Base?.Backup is { LockedUntil: { } stated } earlier
+            && await Target.IsLockedAsync(BackupNames.OfManifest(earlier.Id), stated, token);
         List<PackEntry> locked = [];
-        foreach (var same in packs.OrderBy(one => one.Name, StringComparer.Ordinal).GroupBy(one => one.LockedUntil))
+        foreach (var same in packs.OrderBy(one => one.Name, StringComparer.Ordinal)
+            .GroupBy(one => trustsBase || BackupNames.RunOf(one.Name) == _options.Run ? one.LockedUntil : null))
         {
             string[] paths = [.. same.Select(pack => BackupNames.OfPack(pack.Name))];
             if (same.Key is { } end && end >= until && await Target.IsLockedAsync(paths[0], end, token))

@@ -22,6 +22,9 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
     /// <inheritdoc cref="RunOptions.Compacts"/>
     public bool Compacts { get; init; }
 
+    /// <inheritdoc cref="RunOptions.Lock"/>
+    public TimeSpan? Lock { get; init; }
+
     private BackupDefinition Definition => pass.Definition;
 
     private TimeProvider Time => services.Time;
@@ -52,7 +55,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
         });
         var options = new RunOptions(Definition.Store, _progress.Run, await ReadBaseAsync(token), Time, services.Ids)
         {
-            Lock = Definition.Lock,
+            Lock = Lock,
             Compacts = Compacts,
             LastKept = pass.State.Kept is [.., var newest] ? newest.Run : 0,
             DamagedPacks = pass.State.DamagedPacks,

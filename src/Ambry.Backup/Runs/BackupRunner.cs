@@ -161,8 +161,12 @@ internal sealed class BackupRunner(BackupServices services)
     private async Task<RunReport> RunOnceAsync(
         BackupPass pass, BackupRepository repository, bool compacts, CancellationToken token)
     {
-        BackupManifest manifest =
-            await new BackupRun(services, pass, repository, Spools) { Compacts = compacts }.RunAsync(token);
+        TimeSpan? span = pass.State.Definition!.Lock;
+        BackupManifest manifest = await new BackupRun(services, pass, repository, Spools)
+        {
+            Compacts = compacts,
+            Lock = span,
+        }.RunAsync(token);
         var upkeep = new BackupUpkeep(services, pass, repository);
         List<string> notes = [.. manifest.Backup.Marks.Notes];
         string? upkeepFault = null;
@@ -183,7 +187,11 @@ internal sealed class BackupRunner(BackupServices services)
         KeptRun run = pass.State.Kept.FirstOrDefault(one => one.Id == manifest.Backup.Id)
             ?? KeptRun.Of(manifest.Backup) with { IsMissing = true };
         RunLog.Committed(services.Logger, pass.Definition.Name, run.Run, run.Result, manifest.Backup.WrittenBytes);
-        return new RunReport(run, manifest.Backup.WrittenBytes, notes, upkeepFault);
+
+        // A lock that was added or raised during the run must not wait for the schedule.
+        return pass.State.Definition!.Lock > (span ?? TimeSpan.Zero)
+            ? await RunOnceAsync(pass, repository, compacts: false, token)
+            : new RunReport(run, manifest.Backup.WrittenBytes, notes, upkeepFault);
     }
 
     private async Task RecordAsync(BackupPass pass, Exception fault)

@@ -16,6 +16,9 @@ public sealed class S3BackupTarget : IBackupTarget
 {
     private const string LockMode = "COMPLIANCE";
 
+    private const string GovernanceAdvice = " The file has a retention in governance mode, which a lock cannot "
+        + "replace. Use a bucket without a default retention, or repeat 'ambryctl backup add' with --lock 0s.";
+
     private readonly HttpClient _http;
     private readonly S3Client _s3;
     private readonly S3Calls _calls;
@@ -127,10 +130,14 @@ public sealed class S3BackupTarget : IBackupTarget
         Task put = SendAsync(path, UploadChecksums.WithMd5(request, body), token);
 
         // A server refuses to shorten a lock.
-        if (await put.CatchAsync() is not BackupException { Fault: BackupFault.Refused }
-            || !await IsLockedAsync(version, until, token))
+        if (await put.CatchAsync() is not BackupException { Fault: BackupFault.Refused } refusal)
         {
             await put;
+        }
+        else if (!await IsLockedAsync(version, until, token))
+        {
+            bool isGoverned = (await TryReadAsync(version, "retention", token))?.Text("Mode") == "GOVERNANCE";
+            throw new BackupException(BackupFault.Refused, refusal.Message + (isGoverned ? GovernanceAdvice : ""));
         }
     }
 
