@@ -25,6 +25,10 @@ public sealed class SmallHeapTests(RestoreKit kit) : IClassFixture<RestoreKit>
         await fresh.RestoreAsync(0, [.. target, "--all"]);
 
         (await fresh.ReadAsync("large", "9") == text).ShouldBeTrue();
+
+        // Larger packs fit only while no client needs memory.
+        new DirectoryInfo($"{target[0]}/packs").GetFiles("*", SearchOption.AllDirectories)
+            .Max(pack => pack.Length).ShouldBeLessThan(9 << 20);
     }
 
     private Task<RestoreStore> StartAsync() =>
