@@ -7,7 +7,7 @@ NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     9     alone   the router, replication between nodes, Raft, coding
-whole_store 1.2   140   alone   the start, the status, moves, restores, backups, undo, the metadata store
+whole_store 1.2   180   alone   the start, the status, moves, restores, backups, undo, the metadata store
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
