@@ -58,6 +58,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
             Lock = Lock,
             Compacts = Compacts,
             LastKept = pass.State.Kept is [.., var newest] ? newest.Run : 0,
+            Spared = pass.State.SparedAt(now),
             DamagedPacks = pass.State.DamagedPacks,
             AnnounceAsync = id => pass.SaveAsync(state => state with { Announced = [.. state.Announced, id] }),
         };

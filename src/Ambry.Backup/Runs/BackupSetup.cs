@@ -12,6 +12,9 @@ namespace Ambry.Backup.Runs;
 /// </summary>
 internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog)
 {
+    /// <summary>How long a copy of a target may take to bring the manifests of its packs.</summary>
+    private static readonly TimeSpan SparedTime = TimeSpan.FromDays(7);
+
     /// <summary>Each has a lease, a spool and about 200 MiB of buffers while it runs.</summary>
     public const int BackupsMax = 16;
 
@@ -118,7 +121,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             : null);
 
     /// <summary>An unreadable manifest is kept as a damaged run, which only the operator deletes.</summary>
-    private static async Task<BackupState> AdoptAsync(BackupRepository repository, CancellationToken token)
+    private async Task<BackupState> AdoptAsync(BackupRepository repository, CancellationToken token)
     {
         IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
         ListedBackup[] partial = [.. listed.Where(one => one.Summary is { IsPartial: true })];
@@ -135,6 +138,9 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             Base = kept.LastOrDefault()?.Id,
             Kept = kept,
             Announced = [.. partial.Select(one => one.Id)],
+            Spared = await repository.FindUnlistedRunsAsync(
+                listed.Where(one => one.Summary is not null).Select(one => one.Id), token),
+            SparedUntil = services.Time.GetUtcNow() + SparedTime,
         };
     }
 

@@ -40,6 +40,11 @@ internal sealed record BackupState
 
     public IReadOnlyList<string> DamagedPacks { get; init; } = [];
 
+    /// <summary>The runs of the packs that no manifest listed at the take-over. A copy may still be arriving.</summary>
+    public IReadOnlyList<long> Spared { get; init; } = [];
+
+    public DateTimeOffset SparedUntil { get; init; }
+
     /// <summary>The packs' turn to be read back.</summary>
     public long Turn { get; init; }
 
@@ -58,6 +63,8 @@ internal sealed record BackupState
 
     [JsonIgnore]
     public KeptRun? NewestGood => Kept.LastOrDefault(run => run.Result == RunResult.Good);
+
+    public IReadOnlyList<long> SparedAt(DateTimeOffset now) => now < SparedUntil ? Spared : [];
 
     public RunProgress? RunningAt(DateTimeOffset now) => now - Running?.At < SilenceMax ? Running : null;
 

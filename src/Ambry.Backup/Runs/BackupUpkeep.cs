@@ -49,6 +49,7 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         {
             Pinned = [.. pinned, .. before.Kept.Where(run => run.IsInherited).Select(run => run.Id)],
             Expected = [.. before.Kept.Select(run => run.Id)],
+            Spared = before.SparedAt(services.Time.GetUtcNow()),
             DamagedPacks = before.DamagedPacks,
         };
         PruneResult result = await repository.PruneAsync(options, token);

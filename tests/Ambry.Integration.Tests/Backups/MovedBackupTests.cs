@@ -61,6 +61,28 @@ public sealed class MovedBackupTests
     }
 
     [Fact]
+    public async Task A_new_backup_keeps_the_packs_of_a_run_that_arrives_after_the_take_over()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await store.RunAsync();
+        await store.PutAsync("only copy");
+        KeptRun late = (await store.RunAsync()).Run;
+        await store.S3.DeleteObjectAsync(Bucket, "only copy");
+        await store.ControlAsync("backup remove nas", 0);
+        File.Move($"{store.Folder}/manifests/{late.Id}", $"{store.Folder}/late");
+        string add = $"backup add nas {store.Folder} --key @{store.KeyFile} --every 0s --keep 7d --take-over";
+
+        await store.ControlAsync(add, 0);
+        await store.ControlAsync("backup run nas", 0);
+
+        Directory.GetFiles($"{store.Folder}/packs/0000000002").ShouldNotBeEmpty();
+        File.Move($"{store.Folder}/late", $"{store.Folder}/manifests/{late.Id}");
+        await store.ControlAsync(add, 0);
+        await store.ControlAsync("backup verify nas", 0);
+        (await store.StateAsync()).Kept.Single(run => run.Id == late.Id).Result.ShouldBe(RunResult.Good);
+    }
+
+    [Fact]
     public async Task A_take_over_of_an_unfinished_copy_keeps_the_packs_of_the_runs_that_have_not_arrived()
     {
         await using BackedUpStore store = await StartAsync();
