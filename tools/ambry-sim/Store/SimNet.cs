@@ -46,7 +46,8 @@ internal sealed class SimNet(SimTime time, Random random)
     public async Task<bool> TryCarryAsync(string from, string to, Traffic traffic)
     {
         bool isLost = IsCut(from, to) || (traffic == Traffic.Replication && StarvesReplication)
-            || (traffic == Traffic.Reads && StarvesReads && from != to) || (IsStormy(to, traffic) && random.Next(50) == 0);
+            || (traffic == Traffic.Reads && StarvesReads && from != to)
+            || (IsStormy(to, traffic) && random.Next(50) == 0);
         await time.WaitAsync(TimeSpan.FromMicroseconds(100 + random.Next(random.Next(20) == 0 ? 10_000 : 300)));
         return !isLost;
     }
