@@ -31,6 +31,10 @@ class Story:
         self._world.archive.rejects = self._world.webhook.rejects = False
         for target in ("archive", "hook"):
             self._world.east.ctl("target", "retry", target).exits(0)
+
+        # A version that was being rejected during the retry is set aside after it, and waits for another one.
+        until(self._is_archive_idle, "no version is pending", pause=0.5)
+        self._world.east.ctl("target", "retry", "archive").exits(0)
         self._wait_for_targets(lambda _: False)
         self._check()
         assert self._clients.counts["expired"], "no rule has run"
@@ -132,6 +136,9 @@ class Story:
             kept = sum(not entry.is_marker for bucket in self._buckets for entry in self._world.east.s3.listing(bucket.name))
             written = sum(bool(one.body) and not one.is_removed for bucket in self._buckets for one in bucket.versions())
             self._clients.counts["expired"] = written - kept
+
+    def _is_archive_idle(self):
+        return not any(self._world.east.report(f"/buckets/{one.name}/replication")["pending"] for one in self._with("replicated"))
 
     def _wait_for_targets(self, may_wait):
         def missing():
