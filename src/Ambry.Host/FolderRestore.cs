@@ -101,7 +101,7 @@ internal sealed class FolderRestore(
     }
 
     private string Describe(RestoreSummary done) => OmitsObjects
-        ? FormattableString.Invariant($"the users, buckets and settings as of {done.CreatedAt:u}, and no objects. ")
+        ? FormattableString.Invariant($"the users, buckets and settings as of {done.CompleteUntil:u}, and no objects. ")
             + "Start the server with all its folders, and upload the objects again."
         : FormattableString.Invariant($"{done.Items} items in {done.Shards} shards, as of {done.CreatedAt:u}. ")
             + (_isEmpty ? "The folder has no content, so no restored object can be read yet. " : "")
