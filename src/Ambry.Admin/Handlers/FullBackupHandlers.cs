@@ -50,6 +50,8 @@ internal static class FullBackupHandlers
                     ? ". The target has no run to take over; check its address if you expect one"
                 : ". The last run that it takes over stays until you forget it. "
                     + $"Check the runs' content with 'ambryctl backup verify {backup.Name}'";
+            kept += !request.TakeOver ? ""
+                : ". If a copy of the target is still arriving, forget no run, and repeat this command within a week";
             string locks = !isNew && backup.Lock > (before?.Definition!.Lock ?? TimeSpan.Zero)
                 ? ". This lock begins with the next run; earlier runs do not get it"
                 : "";

@@ -48,7 +48,10 @@ internal static class FullBackupRules
         {
             yield return ToFinding(
                 $"The target of the backup {name} has lost or damaged files of the {Findings.Name("run", runs)}",
-                $"Check the target. Run `ambryctl backup verify {name}` and `run`, and `forget` the damaged runs.");
+                (now < state.SparedUntil
+                    ? "If a copy of the target is arriving, wait, then repeat `add --take-over` and `verify`. Else: "
+                    : "")
+                + $"Check the target. Run `ambryctl backup verify {name}` and `run`, and `forget` the damaged runs.");
         }
     }
 

@@ -19,8 +19,8 @@ public sealed record RunOptions(string Store, long Run, BackupManifest? Base, Ti
     /// <summary>The newest run that the store keeps. Its packs stay, even if no listing shows its manifest.</summary>
     public long LastKept { get; init; }
 
-    /// <inheritdoc cref="Upkeep.PruneOptions.Spared"/>
-    public IReadOnlyCollection<long> Spared { get; init; } = [];
+    /// <inheritdoc cref="Upkeep.PruneOptions.SparesPacks"/>
+    public bool SparesPacks { get; init; }
 
     /// <summary>The packs that a check has found damaged. Their content is read from the store again.</summary>
     public IReadOnlyCollection<string> DamagedPacks { get; init; } = [];

@@ -58,7 +58,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
             Lock = Lock,
             Compacts = Compacts,
             LastKept = pass.State.Kept is [.., var newest] ? newest.Run : 0,
-            Spared = pass.State.SparedAt(now),
+            SparesPacks = now < pass.State.SparedUntil,
             DamagedPacks = pass.State.DamagedPacks,
             AnnounceAsync = id => pass.SaveAsync(state => state with { Announced = [.. state.Announced, id] }),
         };
@@ -134,6 +134,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
             Kept = [.. state.WithListing(listed).Kept, KeptRun.Of(manifest.Backup)],
             Announced = [.. state.Announced.Except([id])],
             IsPruning = true,
+            LacksLock = state.Definition!.Lock > (Lock ?? TimeSpan.Zero),
             Running = null,
             Attempts = 0,
             AttemptedAt = Time.GetUtcNow(),

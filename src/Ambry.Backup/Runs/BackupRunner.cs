@@ -189,9 +189,13 @@ internal sealed class BackupRunner(BackupServices services)
         RunLog.Committed(services.Logger, pass.Definition.Name, run.Run, run.Result, manifest.Backup.WrittenBytes);
 
         // A lock that was added or raised during the run must not wait for the schedule.
-        return pass.State.Definition!.Lock > (span ?? TimeSpan.Zero)
-            ? await RunOnceAsync(pass, repository, compacts: false, token)
-            : new RunReport(run, manifest.Backup.WrittenBytes, notes, upkeepFault);
+        if (pass.State.Definition!.Lock > (span ?? TimeSpan.Zero))
+        {
+            await pass.SaveAsync(state => state with { LacksLock = true });
+            return await RunOnceAsync(pass, repository, compacts: false, token);
+        }
+
+        return new RunReport(run, manifest.Backup.WrittenBytes, notes, upkeepFault);
     }
 
     private async Task RecordAsync(BackupPass pass, Exception fault)

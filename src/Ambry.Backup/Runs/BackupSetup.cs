@@ -89,8 +89,14 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
 
         var awaited = FindAwaited(state, taken, backup).ExceptBy(taken.Kept.Select(run => run.Run), run => run.Run);
         KeptRun[] kept = [.. taken.Kept.Concat(awaited).OrderBy(run => run.Run)];
+
+        // After an early take-over, no number shows which late run is the former store's last. So all of them stay.
+        var late = state.SparedUntil == default
+            ? []
+            : taken.Kept.ExceptBy(state.Kept.Select(run => run.Id).Concat(state.Announced), run => run.Id);
         KeptRun?[] inherited =
         [
+            .. late,
             kept.LastOrDefault(),
             kept.LastOrDefault(run => run.Result == RunResult.Good),
             .. state.Kept.Where(run => run.IsInherited),
@@ -100,6 +106,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             Kept = [.. kept.Select(run => run with { IsInherited = inherited.Any(one => one?.Id == run.Id) })],
             LastRun = Math.Max(taken.LastRun, state.LastRun),
             DamagedPacks = state.DamagedPacks,
+            LacksLock = state.LacksLock,
         };
         return next.WithDamage([.. state.Kept.Where(run => run.IsDamaged).Select(run => run.Id)]);
     }
@@ -134,12 +141,10 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         return new BackupState
         {
             // The former owner may have begun the next run.
-            LastRun = listed is [.., var last] ? last.Run + 1 : 0,
+            LastRun = Math.Max(listed is [.., var last] ? last.Run + 1 : 0, await repository.FindLastRunAsync(token)),
             Base = kept.LastOrDefault()?.Id,
             Kept = kept,
             Announced = [.. partial.Select(one => one.Id)],
-            Spared = await repository.FindUnlistedRunsAsync(
-                listed.Where(one => one.Summary is not null).Select(one => one.Id), token),
             SparedUntil = services.Time.GetUtcNow() + SparedTime,
         };
     }

@@ -40,10 +40,11 @@ internal sealed record BackupState
 
     public IReadOnlyList<string> DamagedPacks { get; init; } = [];
 
-    /// <summary>The runs of the packs that no manifest listed at the take-over. A copy may still be arriving.</summary>
-    public IReadOnlyList<long> Spared { get; init; } = [];
-
+    /// <summary>Until then no run expires and no pack goes: a target that was taken over may be arriving.</summary>
     public DateTimeOffset SparedUntil { get; init; }
+
+    /// <summary>Whether the lock was added or raised during the newest run, so that the next one is due.</summary>
+    public bool LacksLock { get; init; }
 
     /// <summary>The packs' turn to be read back.</summary>
     public long Turn { get; init; }
@@ -63,8 +64,6 @@ internal sealed record BackupState
 
     [JsonIgnore]
     public KeptRun? NewestGood => Kept.LastOrDefault(run => run.Result == RunResult.Good);
-
-    public IReadOnlyList<long> SparedAt(DateTimeOffset now) => now < SparedUntil ? Spared : [];
 
     public RunProgress? RunningAt(DateTimeOffset now) => now - Running?.At < SilenceMax ? Running : null;
 
@@ -92,7 +91,7 @@ internal sealed record BackupState
         // One early run follows a deficient one. A deficiency that lasts must not multiply the runs.
         bool mayMend = Kept is [.., { Result: not RunResult.Good }] and ([_] or [.., { Result: RunResult.Good }, _]);
         bool isScheduled = Kept is not [.., var newest] || (now - newest.Moment).Duration() >= every
-            || (mayMend && since >= pauseMax);
+            || (mayMend && since >= pauseMax) || LacksLock;
         return isScheduled && (Attempts == 0 || since >= Backoff.Doubled(FirstRetry, pauseMax, Attempts - 1));
     }
 

@@ -45,16 +45,17 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
             await repository.Target.DeleteAsync(BackupNames.OfManifest(id), token);
         }
 
-        var options = new PruneOptions(committed, keep)
+        bool spares = services.Time.GetUtcNow() < before.SparedUntil;
+        var options = new PruneOptions(committed, spares ? null : keep)
         {
             Pinned = [.. pinned, .. before.Kept.Where(run => run.IsInherited).Select(run => run.Id)],
             Expected = [.. before.Kept.Select(run => run.Id)],
-            Spared = before.SparedAt(services.Time.GetUtcNow()),
+            SparesPacks = spares,
             DamagedPacks = before.DamagedPacks,
         };
         PruneResult result = await repository.PruneAsync(options, token);
         HashSet<string> listed = [.. await repository.ListIdsAsync(token)];
-        IReadOnlyList<string> mended = result.Broken is [] ? before.DamagedPacks : [];
+        IReadOnlyList<string> mended = result.Broken is [] && !spares ? before.DamagedPacks : [];
         await pass.SaveAsync(state => state with
         {
             Kept =
@@ -72,6 +73,7 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
         BackupState state = pass.State;
         KeptRun? run = state.Kept.FirstOrDefault(one => one.Run == number);
         string? refusal = run is null ? "there is no such run"
+            : state.Kept.Count(one => one.Run == number) > 1 ? "two runs have this number, after an early take-over"
             : run == state.Kept[^1] ? "it is the newest, on which the next run builds"
             : run == state.NewestGood ? "it is the newest good one"
             : (await services.ListRestoredAsync(token)).Contains(run.Id) ? "it is being restored"
@@ -87,7 +89,9 @@ internal sealed class BackupUpkeep(BackupServices services, BackupPass pass, Bac
             return "it is locked";
         }
 
-        await pass.SaveAsync(next => next with { Kept = [.. next.Kept.Where(one => one.Id != run.Id)] });
+        // The operator wants the space, or the content gone.
+        await pass.SaveAsync(
+            next => next with { Kept = [.. next.Kept.Where(one => one.Id != run.Id)], SparedUntil = default });
         return null;
     }
 }

@@ -16,8 +16,8 @@ public sealed record PruneOptions(BackupSummary Committed, Retention? Keep)
     /// <summary>The ids of the kept backups. While one is not listed, all packs up to its run stay.</summary>
     public IReadOnlyCollection<string> Expected { get; init; } = [];
 
-    /// <summary>The runs whose packs stay, although no manifest lists them.</summary>
-    public IReadOnlyCollection<long> Spared { get; init; } = [];
+    /// <summary>Whether all packs stay, also those that no manifest lists.</summary>
+    public bool SparesPacks { get; init; }
 
     /// <summary>A backup that needs one of these packs, or a missing one, does not count as good.</summary>
     public IReadOnlyCollection<string> DamagedPacks { get; init; } = [];
@@ -73,7 +73,7 @@ public static class Pruning
 
         long unknown = options.Expected.Except(found.Select(one => one.Summary.Id)).Select(BackupNames.RunOf)
             .DefaultIfEmpty().Max();
-        var unused = packs.Where((file, at) => !needed[at] && RunOf(file) > unknown && !IsOf(file, options.Spared));
+        var unused = packs.Where((file, at) => !needed[at] && RunOf(file) > unknown && !options.SparesPacks);
         long freed = await SweepAsync(target, unused, own.Run, token);
         await SweepAsync(target, manifests.Where(file => IsTemporary(file.Path)), own.Run, token);
         return new PruneResult(kept, forgotten, freed, packs.Sum(file => file.SizeBytes) - freed)
@@ -105,7 +105,7 @@ public static class Pruning
     {
         long last = (await repository.ListIdsAsync(token)).Select(BackupNames.RunOf)
             .Append(run.Base?.Backup.Run ?? 0).Append(run.LastKept).Max();
-        var failed = packs.Where(file => RunOf(file) > last && !IsOf(file, run.Spared));
+        var failed = packs.Where(file => RunOf(file) > last && !run.SparesPacks);
         Task sweep = SweepAsync(repository.Target, failed, run.Run, token);
 
         // Keys that may not delete can still back up. The pruning after the run reports them.
@@ -115,24 +115,9 @@ public static class Pruning
         }
     }
 
-    /// <summary>Returns the runs that have a pack which none of these manifests lists.</summary>
-    internal static async Task<long[]> FindUnlistedRunsAsync(
-        this BackupRepository repository, IEnumerable<string> ids, CancellationToken token)
-    {
-        var packs = (await repository.Target.ListAsync(BackupNames.Packs, token)).ToDictionary(file => file.Path);
-        foreach (string id in ids)
-        {
-            foreach (PackEntry pack in (await repository.ReadManifestAsync(id, token)).Packs)
-            {
-                packs.Remove(BackupNames.OfPack(pack.Name));
-            }
-        }
-
-        return [.. packs.Values.Select(RunOf).OfType<long>().Distinct().Order()];
-    }
-
-    private static bool IsOf(TargetFile file, IReadOnlyCollection<long> runs) =>
-        RunOf(file) is { } run && runs.Contains(run);
+    /// <summary>Returns the highest run that has a pack; 0 without any.</summary>
+    internal static async Task<long> FindLastRunAsync(this BackupRepository repository, CancellationToken token) =>
+        (await repository.Target.ListAsync(BackupNames.Packs, token)).Max(RunOf) ?? 0;
 
     private static async Task<List<Found>> ReadAllAsync(
         BackupRepository repository,

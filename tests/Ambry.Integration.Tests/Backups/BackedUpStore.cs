@@ -70,6 +70,10 @@ internal sealed class BackedUpStore : IAsyncDisposable
     public Task<string> AddAgainAsync(string flags, int exit) =>
         ControlAsync($"backup add nas {Folder} --key @{KeyFile} {flags}", exit);
 
+    /// <summary>Stands for the week after a take-over.</summary>
+    public async Task EndWaitAsync(string name) =>
+        await Runner.Catalog.SettingOf(name).ChangeAsync(state => state with { SparedUntil = default }, default);
+
     public async Task<BackupState> StateAsync() => (await Runner.Catalog.FindAsync("nas", default))!;
 
     public BackupRunner CreateHookedRunner()

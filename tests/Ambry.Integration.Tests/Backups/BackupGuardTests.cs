@@ -90,6 +90,7 @@ public sealed class BackupGuardTests
         await empty.ControlAsync($"{add} --keep 7d", 0);
         await empty.ControlAsync("backup run old", 0);
         await empty.ControlAsync($"{add} --keep 7d", 0);
+        await empty.EndWaitAsync("old");
         await empty.ControlAsync("backup run old", 0);
         await empty.ControlAsync("backup run old", 0);
 

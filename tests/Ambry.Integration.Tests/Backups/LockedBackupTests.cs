@@ -54,6 +54,24 @@ public sealed class LockedBackupTests
     }
 
     [Fact]
+    public async Task A_locked_run_stays_due_after_it_has_failed()
+    {
+        await using BackedUpStore store = await StartAsync();
+        await using BackedUpStore vault = await StartAsync(locks: true);
+        await store.ControlAsync(AddLine(store, vault, "0s"), 0);
+        string? answer = null;
+        store.BeforeTarget = async (method, path) => answer = method != "WriteAsync" || path[0] != 'm' ? answer
+            : answer is null ? await store.ControlAsync(AddLine(store, vault, "1h"), 0)
+            : throw new IOException("The target is away.");
+
+        await Should.ThrowAsync<IOException>(() => store.RunAsync());
+
+        BackupState state = await store.StateAsync();
+        (state with { Definition = state.Definition! with { Every = TimeSpan.FromDays(1) } })
+            .IsDue(state.AttemptedAt.AddHours(2)).ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task A_governance_retention_that_prevents_the_lock_is_named()
     {
         await using BackedUpStore store = await StartAsync();

@@ -60,8 +60,10 @@ public sealed class MovedBackupTests
         (await store.StateAsync()).Kept.ShouldHaveSingleItem().Result.ShouldBe(RunResult.Damaged);
     }
 
-    [Fact]
-    public async Task A_new_backup_keeps_the_packs_of_a_run_that_arrives_after_the_take_over()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_backup_keeps_the_packs_of_a_run_that_arrives_after_the_take_over(bool arePacksLate)
     {
         await using BackedUpStore store = await StartAsync();
         await store.RunAsync();
@@ -71,15 +73,48 @@ public sealed class MovedBackupTests
         await store.ControlAsync("backup remove nas", 0);
         File.Move($"{store.Folder}/manifests/{late.Id}", $"{store.Folder}/late");
         string add = $"backup add nas {store.Folder} --key @{store.KeyFile} --every 0s --keep 7d --take-over";
+        string packs = $"{store.Folder}/packs/0000000002";
+        Directory.Move(packs, $"{store.Folder}/late-packs");
 
-        await store.ControlAsync(add, 0);
+        await (arePacksLate ? store.ControlAsync(add, 0) : Task.CompletedTask);
+        Directory.Move($"{store.Folder}/late-packs", packs);
+        await (arePacksLate ? Task.CompletedTask : store.ControlAsync(add, 0));
         await store.ControlAsync("backup run nas", 0);
 
-        Directory.GetFiles($"{store.Folder}/packs/0000000002").ShouldNotBeEmpty();
+        Directory.GetFiles(packs).ShouldNotBeEmpty();
         File.Move($"{store.Folder}/late", $"{store.Folder}/manifests/{late.Id}");
         await store.ControlAsync(add, 0);
+        await store.ControlAsync("backup run nas", 0);
+        await store.ControlAsync("backup run nas", 0);
+        (await store.StateAsync()).Kept.Count.ShouldBe(5);
+        await store.EndWaitAsync("nas");
+        await store.ControlAsync("backup run nas", 0);
         await store.ControlAsync("backup verify nas", 0);
         (await store.StateAsync()).Kept.Single(run => run.Id == late.Id).Result.ShouldBe(RunResult.Good);
+        await store.ControlAsync("backup forget nas 2 --yes", 0);
+        (Directory.Exists(packs) ? Directory.GetFiles(packs) : []).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_number_that_two_runs_share_is_not_forgotten()
+    {
+        await using BackedUpStore lost = await StartAsync();
+        await lost.PutAsync("only copy");
+        KeptRun late = (await lost.RunAsync()).Run;
+        await using BackedUpStore empty = await StartAsync(words: ["--backup-folder", lost.Folder]);
+        string add = $"backup add old {lost.Folder} --key @{lost.KeyFile} --every 0s --take-over --keep 7d";
+        Directory.Move($"{lost.Folder}/packs/0000000001", $"{lost.Folder}/late-packs");
+        File.Move($"{lost.Folder}/manifests/{late.Id}", $"{lost.Folder}/late");
+        await empty.ControlAsync(add, 0);
+        await empty.ControlAsync("backup run old", 0);
+        Directory.Move($"{lost.Folder}/late-packs", $"{lost.Folder}/packs/0000000001");
+        File.Move($"{lost.Folder}/late", $"{lost.Folder}/manifests/{late.Id}");
+        await empty.ControlAsync(add, 0);
+        await empty.ControlAsync("backup run old", 0);
+
+        (await empty.ControlAsync("backup forget old 1 --yes", 1)).ShouldContain("two runs have this number");
+
+        await lost.ShouldHoldAsync(late, "only copy");
     }
 
     [Fact]
@@ -162,6 +197,7 @@ public sealed class MovedBackupTests
         await empty.ControlAsync(
             $"backup add old {lost.Folder} --key @{lost.KeyFile} --every 0s --take-over --keep 7d", 0);
         LosePacks(!isLostBefore);
+        await empty.EndWaitAsync("old");
         await empty.ControlAsync("backup run old", 0);
         await empty.ControlAsync("backup forget old 2 --yes", 0);
         await empty.ControlAsync("backup run old", 0);
