@@ -97,6 +97,9 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
         KeptRun?[] inherited =
         [
             .. late,
+
+            // If one of two runs with a number expired, a forget that was meant for it would delete the other.
+            .. kept.Where(run => kept.Count(other => other.Run == run.Run) > 1),
             kept.LastOrDefault(),
             kept.LastOrDefault(run => run.Result == RunResult.Good),
             .. state.Kept.Where(run => run.IsInherited),

@@ -110,7 +110,11 @@ public sealed class MovedBackupTests
         Directory.Move($"{lost.Folder}/late-packs", $"{lost.Folder}/packs/0000000001");
         File.Move($"{lost.Folder}/late", $"{lost.Folder}/manifests/{late.Id}");
         await empty.ControlAsync(add, 0);
-        await empty.ControlAsync("backup run old", 0);
+        await empty.EndWaitAsync("old");
+        for (int runs = 0; runs < 3; runs++)
+        {
+            await empty.ControlAsync("backup run old", 0);
+        }
 
         (await empty.ControlAsync("backup forget old 1 --yes", 1)).ShouldContain("two runs have this number");
 
