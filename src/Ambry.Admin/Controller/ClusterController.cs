@@ -25,6 +25,7 @@ internal sealed class ClusterController(INodeComponents node, ClusterObserver ob
     private static readonly TimeSpan LeaderPauseMax = TimeSpan.FromMinutes(5);
 
     private readonly NodeSilences _silences = new(time);
+    private readonly SuddenFills _fills = new(time);
     private volatile StoreSnapshot? _last;
     private long _shardsCheckedAt;
     private long _leadersMovedAt;
@@ -54,6 +55,11 @@ internal sealed class ClusterController(INodeComponents node, ClusterObserver ob
             || await TryObserveAsync(duty, token) is not { } snapshot)
         {
             return 0;
+        }
+
+        if (duty == Duty.Map)
+        {
+            snapshot = snapshot with { Condition = _fills.Mark(snapshot.Layout, snapshot.Condition) };
         }
 
         var dead = duty == Duty.Members ? _silences.FindDead(snapshot.Layout, snapshot.Condition) : [];

@@ -24,7 +24,10 @@ internal static class DiskSetPlanner
             $"opened {ready.Length} partitions whose disks have room again");
     }
 
-    /// <summary>Adds partitions where room runs out, and seals those on a full disk if others stay open.</summary>
+    /// <summary>
+    /// Adds partitions where room runs out, and seals those on a full disk if others stay open. While a disk is
+    /// <see cref="NodeCondition.IsSuddenlyFull"/>, any open replicated partition is room enough.
+    /// </summary>
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {
         IReadOnlyList<PartitionEntry> all = layout.PartitionLayout.Partitions;
@@ -36,9 +39,16 @@ internal static class DiskSetPlanner
                 : p)];
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(
             layout with { PartitionLayout = layout.PartitionLayout with { Partitions = closed } }, condition).AddRoom();
+        bool waits = condition.Nodes.Any(node => node.IsSuddenlyFull);
+        if (waits)
+        {
+            added = closed.Any(p => TakesCopies(p, condition)) ? [] : [.. added.Where(p => p.Coding is null)];
+        }
+
         HashSet<bool> openKinds = [.. closed.Concat(added).Where(IsOpen).Select(p => p.Coding is null)];
+        bool sealsAll = waits && openKinds.Contains(true);
         PartitionEntry[] next =
-            [.. all.Zip(closed, (old, shut) => openKinds.Contains(old.Coding is null) ? shut : old)];
+            [.. all.Zip(closed, (old, shut) => sealsAll || openKinds.Contains(old.Coding is null) ? shut : old)];
         int sealedCount = all.Count(IsOpen) - next.Count(IsOpen);
         return added.Count + sealedCount == 0
             ? LayoutStep.None
@@ -73,6 +83,11 @@ internal static class DiskSetPlanner
 
         return LayoutStep.None;
     }
+
+    private static bool TakesCopies(PartitionEntry partition, ClusterCondition condition) =>
+        IsOpen(partition) && partition.Coding is null
+        && partition.Replicas.All(replica => condition.Find(ClusterPlanner.NodeOf(replica))?.FreeBytes is not null
+            && condition.Find(partition, replica) is not { Sealed: true });
 
     /// <summary><see cref="FastPartitions"/> opens and seals those on fast disks.</summary>
     private static bool IsOpen(PartitionEntry partition) => partition is { IsOpen: true, IsFast: false };

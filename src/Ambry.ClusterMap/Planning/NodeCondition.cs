@@ -13,6 +13,10 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     /// <summary>The free space of its disks; null if one has failed or refuses writes.</summary>
     public long? FreeBytes { get; init; }
 
+    /// <summary>Whether another program seems to have filled the disk just now. The controller adds this.</summary>
+    [JsonIgnore]
+    public bool IsSuddenlyFull { get; init; }
+
     /// <summary>1 from the release on in which copies and members follow the parity, 2 with tiers; 0 before.</summary>
     public int Release { get; init; }
 

@@ -88,7 +88,7 @@ internal sealed class RecodingSteps(
             $"the new replica on {disk.Node} is damaged",
 
         // The clients need the space more.
-        var disk when IsStalled(staged)
+        var disk when IsStalled(staged) && reported.Find(disk.Node) is not { IsSuddenlyFull: true }
             && disk.Answers && SetSpace.UsableBytes(reported.Find(disk.Node), disk.SizeBytes) <= 0 =>
             $"the disk of {disk.Node} is full",
         _ => null,

@@ -1,0 +1,112 @@
+using Ambry.ClusterMap;
+using Ambry.ClusterMap.Planning;
+using Microsoft.Extensions.Time.Testing;
+using Shouldly;
+using Xunit;
+using static Ambry.Tests.ClusterMap.Clusters;
+using static Ambry.Tests.ClusterMap.PlannedCluster;
+
+namespace Ambry.Tests.ClusterMap;
+
+public sealed class SuddenFillTests
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly SuddenFills _fills;
+
+    public SuddenFillTests() => _fills = new SuddenFills(_time);
+
+    [Fact]
+    public void Disks_that_are_full_for_a_moment_add_no_partitions_and_get_no_writes()
+    {
+        ClusterLayout layout = Settle(Set(2, 2, 2, 2));
+        int count = layout.PartitionLayout.Partitions.Count;
+        foreach (string disk in Reports(layout).Select(node => node.Node).ToArray())
+        {
+            layout = Settle(layout, disk);
+            Open(layout).ShouldNotBeEmpty();
+            Open(layout).SelectMany(p => p.Replicas).ShouldAllBe(replica => $"{NodeOf(replica)}" != disk);
+            layout = Settle(layout);
+        }
+
+        Open(layout).Length.ShouldBe(count);
+    }
+
+    [Fact]
+    public void A_disk_that_stays_full_gives_the_others_a_narrower_code()
+    {
+        ClusterLayout layout = Settle(Settle(Set(6)), "m0:1");
+        Open(layout).ShouldAllBe(p => p.Coding == null);
+
+        _time.Advance(SuddenFills.WaitMax);
+
+        Open(Settle(layout, "m0:1")).Select(p => p.Coding?.ToString()).Distinct().ShouldBe([null, "3+2"]);
+    }
+
+    [Fact]
+    public void Writes_get_a_new_partition_at_once_if_none_is_left()
+    {
+        ClusterLayout layout = Settle(Set(6));
+        string[] full = ["m0:1", "m0:3", "m0:5"];
+        Open(layout).ShouldAllBe(p => p.Replicas.Any(replica => full.Contains($"{NodeOf(replica)}")));
+
+        PartitionEntry[] open = Open(Settle(layout, full));
+
+        open.ShouldNotBeEmpty();
+        open.SelectMany(p => p.Replicas).ShouldAllBe(replica => !full.Contains($"{NodeOf(replica)}"));
+    }
+
+    [Theory]
+    [InlineData(Terabyte / 10, true)]
+    [InlineData(Terabyte / 30, false)]
+    [InlineData(null, false)]
+    public void Only_a_disk_that_was_seen_with_much_room_is_suddenly_full(long? freeBefore, bool isSudden)
+    {
+        ClusterLayout layout = Set(4);
+        _fills.Mark(layout, new(Reports(layout).Select(node => node with { FreeBytes = freeBefore })));
+
+        Poll(layout, "m0:1").Nodes.Where(node => node.IsSuddenlyFull).Select(node => node.Node)
+            .ShouldBe(isSudden ? ["m0:1"] : []);
+    }
+
+    [Fact]
+    public void A_recoding_is_abandoned_only_if_its_disk_stays_full()
+    {
+        var set = new FilledSet(Set(4));
+        set.Fill(rounds: 1);
+        set.Apply(DiskSetLayout.Admit(set.Layout, DisksOf(6)));
+        set.Apply(DiskSetLayout.Use(set.Layout, nodes: null, set.Condition));
+        while (!set.Partitions.Any(p => p.Recoding is { Phase: RecodingPhase.Copying }))
+        {
+            set.Apply(new(LayoutPlanner.Next(set.Layout, set.Condition, set.Members).Layout.ShouldNotBeNull(), []));
+        }
+
+        RecodingCondition[] parts = [.. set.Partitions.Select(p => new RecodingCondition(p.Id) { UsedBytes = 0 })];
+        var full = new ClusterCondition(set.Condition.Nodes.Select(node =>
+            node with { Recodings = parts, FreeBytes = node.Node == "m0:6" ? 0 : node.FreeBytes }));
+        _fills.Mark(set.Layout, set.Condition);
+
+        Next().ShouldNotContain("abandoned");
+        _time.Advance(SuddenFills.WaitMax);
+        Next().ShouldContain("abandoned");
+
+        string Next() => LayoutPlanner.Next(set.Layout, _fills.Mark(set.Layout, full), set.Members).Text;
+    }
+
+    private static PartitionEntry[] Open(ClusterLayout layout) =>
+        [.. layout.PartitionLayout.Partitions.Where(partition => partition.IsOpen)];
+
+    private ClusterCondition Poll(ClusterLayout layout, params string[] full) => _fills.Mark(
+        layout, new(Reports(layout).Select(node => full.Contains(node.Node) ? node with { FreeBytes = 0 } : node)));
+
+    private ClusterLayout Settle(ClusterLayout layout, params string[] full)
+    {
+        for (int steps = 0; LayoutPlanner.Next(layout, Poll(layout, full), []).Layout is { } next; steps++)
+        {
+            steps.ShouldBeLessThan(20);
+            LayoutChangeRules.Check(layout, next).ShouldBeEmpty();
+            layout = next;
+        }
+
+        return layout;
+    }
+}
