@@ -140,8 +140,9 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
                 $"{path} is missing{(isMount ? ": a disk has to be mounted there" : "")}.");
         }
 
-        IFolderDisk disk =
-            node.Machine.Files.Open(path, MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads));
+        // A set would also cache parity, which no download reads, and it reads from several disks at once anyway.
+        FileDiskOptions options = MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads);
+        IFolderDisk disk = node.Machine.Files.Open(path, options with { CachesWhileRoom = _options.DiskSet is null });
         ImmutableInterlocked.Update(ref _disks, disks => disks.Add(disk));
         return node.Machine.Layer(disk);
     }
