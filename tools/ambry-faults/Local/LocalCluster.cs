@@ -53,8 +53,10 @@ internal sealed class LocalCluster : IFaultTarget
         {
             _spare = _shape == StoreShape.Urls ? LocalMachines.CreateSpare(folder, _nodes) : null;
 
-            // The collector and the compiler's profiling as in `ambry`, whose runtime file this program lacks.
+            // The collector and the compiler as in `ambry`, whose runtime file this program lacks. Hexadecimal.
             _environment["DOTNET_GCConserveMemory"] = "7";
+            _environment["DOTNET_TC_CallCountingDelayMs"] = "A";
+            _environment["DOTNET_TC_CallCountThreshold"] = "3E8";
             _environment.Remove("DOTNET_TieredPGO");
         }
     }
