@@ -36,7 +36,10 @@ build_release() {
 }
 
 # Installing mostly waits for the network, and no single build keeps two cores busy.
+# Two runs take turns here, because they share the programs and may share the checkout.
 prepare() {
+  local turn
+  mkdir -p "$cache" && exec {turn}>"$cache/prepare.lock" && flock "$turn" || return
   {
     check "install" install_programs
     [ -z "${forms[upgrade]:-}${forms[behaviour]:-}" ] || check "build of the last release" build_release "$RELEASE_LAST"
@@ -46,5 +49,6 @@ prepare() {
   check "build with analysers" build_solution
   has_passed "build with analysers" && check "publish" publish
   wait
+  flock --unlock "$turn"
   ! has_failures
 }

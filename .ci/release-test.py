@@ -166,6 +166,14 @@ class ReleaseTests(unittest.TestCase):
             self.release(3, "check:undo +unfinished", "--list")
         self.assertEqual(self.release(3, "The next is proof", "--only", "check:*"), CHECKS[1:])
 
+    def test_checks_run_at_once_and_each_keeps_its_own_result(self):
+        meet = 'touch "$PLANTED/{}"; for _ in $(seq 600); do [ ! -f "$PLANTED/{}" ] || break; sleep 0.1; done; [ -f "$PLANTED/{}" ]'
+        self.plant("check:tests", meet.format("first", "third", "third"))
+        self.plant("check:undo", "exit 3")
+        self.plant("check:backup", meet.format("third", "first", "first"))
+        self.release(1, "Failed: check:undo\\.", "--jobs", "2", "--keep-going", "--only", "check:*")
+        self.assertEqual(self.release(3, "The next is proof", "--only", "check:*"), ["check:undo"])
+
     def test_a_mend_repeats_the_named_checks_and_the_proof_shows_each_commit(self):
         self.release(0, "is ready")
         mend = self.commit("mend", "")

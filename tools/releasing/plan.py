@@ -48,7 +48,7 @@ class Plan:
         self.steps = self._list_steps()
 
     def _list_steps(self):
-        checks = [Step(f"check:{name}", partial(self.check, name), is_measurement=True, survives_mend=not is_general)
+        checks = [Step(f"check:{name}", partial(self.check, name), is_measurement=True, survives_mend=not is_general, may_share=True)
                   for name, is_general in self.checks.items()]
         benchmarks = [Step(f"bench:{case}", partial(self.measure, case), ("programs",), is_measurement=True, survives_mend=True)
                       for case in BENCHMARKS]

@@ -3,6 +3,7 @@
 import fcntl
 import json
 import os
+import threading
 from contextlib import contextmanager
 from datetime import datetime
 
@@ -13,6 +14,7 @@ class State:
     def __init__(self, folder):
         self.folder, self._file = folder, folder / "state.json"
         self.commit, self.inputs, self.steps = None, {}, {}
+        self._changing = threading.Lock()
 
     def load(self):
         if self._file.exists():
@@ -37,10 +39,17 @@ class State:
         return self.steps.get(name, {}).get("result") == "passed"
 
     def record(self, name, result, seconds=0):
-        self.steps[name] = {"result": result, "commit": self.commit, "date": f"{datetime.now():%F %R}", "seconds": round(seconds)}
-        self.save()
+        with self._changing:
+            self.steps[name] = {"result": result, "commit": self.commit, "date": f"{datetime.now():%F %R}", "seconds": round(seconds)}
+            self._save()
 
-    def save(self):
+    def forget(self, names):
+        with self._changing:
+            for name in names:
+                self.steps.pop(name, None)
+            self._save()
+
+    def _save(self):
         new = self._file.with_suffix(".new")
         with new.open("w", encoding="utf-8") as file:
             json.dump({"commit": self.commit, "inputs": self.inputs, "steps": self.steps}, file, indent=1)
