@@ -7,7 +7,10 @@ NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
 faults      1     75    alone   the router, replication between nodes, Raft, coding, recoding, backups
-whole_store 1.2   180   alone   the start, the status, moves, restores, backups, undo, the metadata store
+whole_store 1.2   30    alone   the start, the status, moves, restores, backups, undo, the metadata store
+whole_1000  -     45    alone   the same: the seeds up to 1,000
+whole_2000  -     50    alone   the same: the seeds up to 2,000
+whole_saved -     55    alone   backups and their restores
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
@@ -298,10 +301,15 @@ run_whole_store() {
     return
   fi
   check "the whole store repeats its traces" tool ambry-sim --scenario store --seeds 1-100 --repeat
-  check "the whole store" tool ambry-sim --scenario store --seeds 101-2000 --keep-going
-  check "the whole store's backups" tool ambry-sim --scenario backups --seeds 1-2000 --keep-going
   check "the whole store without its cures" tools/ambry-sim/cures
 }
+
+# Each of these takes about an hour, and a release resumes only between checks.
+run_whole_1000() { check "the whole store, seeds 101 to 1,000" tool ambry-sim --scenario store --seeds 101-1000 --keep-going; }
+
+run_whole_2000() { check "the whole store, seeds 1,001 to 2,000" tool ambry-sim --scenario store --seeds 1001-2000 --keep-going; }
+
+run_whole_saved() { check "the whole store's backups, 2,000 seeds" tool ambry-sim --scenario backups --seeds 1-2000 --keep-going; }
 
 run_mutation() {
   AMBRY_MUTATION_SECONDS=600 check mutation dotnet test tests/Ambry.Integration.Tests -c Release --no-build --filter MutationTests
