@@ -21,6 +21,8 @@ public sealed class ClusterCondition
 
     public IEnumerable<NodeCondition> Nodes => _nodes.Values;
 
+    internal bool HasSuddenlyFullDisk => Nodes.Any(node => node.IsSuddenlyFull);
+
     /// <summary>Null if the node did not answer.</summary>
     public NodeCondition? Find(DataNodeId node) => _nodes.GetValueOrDefault(node.ToString());
 

@@ -26,7 +26,7 @@ internal static class DiskSetPlanner
 
     /// <summary>
     /// Adds partitions where room runs out, and seals those on a full disk if others stay open. While a disk is
-    /// <see cref="NodeCondition.IsSuddenlyFull"/>, any open replicated partition is room enough.
+    /// <see cref="NodeCondition.IsSuddenlyFull"/>, one sound partition of any kind is room enough.
     /// </summary>
     public static LayoutStep KeepRoom(ClusterLayout layout, ClusterCondition condition)
     {
@@ -39,14 +39,18 @@ internal static class DiskSetPlanner
                 : p)];
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(
             layout with { PartitionLayout = layout.PartitionLayout with { Partitions = closed } }, condition).AddRoom();
-        bool waits = condition.Nodes.Any(node => node.IsSuddenlyFull);
-        if (waits)
+        bool waits = condition.HasSuddenlyFullDisk;
+        if (waits && closed.Any(p => IsRoomEnough(p, layout, condition)))
         {
-            added = closed.Any(p => TakesCopies(p, condition)) ? [] : [.. added.Where(p => p.Coding is null)];
+            added = [];
+        }
+        else if (waits && added.Any(p => p.Coding is null))
+        {
+            added = [.. added.Where(p => p.Coding is null)];
         }
 
         HashSet<bool> openKinds = [.. closed.Concat(added).Where(IsOpen).Select(p => p.Coding is null)];
-        bool sealsAll = waits && openKinds.Contains(true);
+        bool sealsAll = waits && openKinds.Count > 0;
         PartitionEntry[] next =
             [.. all.Zip(closed, (old, shut) => sealsAll || openKinds.Contains(old.Coding is null) ? shut : old)];
         int sealedCount = all.Count(IsOpen) - next.Count(IsOpen);
@@ -84,10 +88,12 @@ internal static class DiskSetPlanner
         return LayoutStep.None;
     }
 
-    private static bool TakesCopies(PartitionEntry partition, ClusterCondition condition) =>
-        IsOpen(partition) && partition.Coding is null
+    private static bool IsRoomEnough(PartitionEntry partition, ClusterLayout layout, ClusterCondition condition) =>
+        IsOpen(partition)
+        && partition.Replicas.Count >= (partition.Coding?.Width ?? DiskSetPartitions.CopiesOf(layout, condition))
         && partition.Replicas.All(replica => condition.Find(ClusterPlanner.NodeOf(replica))?.FreeBytes is not null
-            && condition.Find(partition, replica) is not { Sealed: true });
+            && condition.Find(partition, replica) is { InSync: true, Sealed: false } state
+            && state.UsedBytes < partition.ReplicaCapacityInBytes / 2);
 
     /// <summary><see cref="FastPartitions"/> opens and seals those on fast disks.</summary>
     private static bool IsOpen(PartitionEntry partition) => partition is { IsOpen: true, IsFast: false };

@@ -43,14 +43,11 @@ public static class LayoutPlanner
         yield return ConversionPlanner.Next(layout, condition);
 
         // Free space does not depend on the map, so reports from before the last edit count too.
-        LayoutStep? wait = reported.Nodes.FirstOrDefault(node => node.IsSuddenlyFull) is { } full
-            ? LayoutStep.Wait($"waits to see whether the disk of {full.Node} stays full")
-            : null;
-        yield return isDiskSet ? wait ?? new SetMoves(layout, reported).Next() : LayoutStep.None;
+        yield return isDiskSet ? new SetMoves(layout, reported).Next() : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.Reopen(layout, reported) : LayoutStep.None;
         yield return isDiskSet ? DiskSetPlanner.KeepRoom(layout, reported) : LayoutStep.None;
         yield return layout.Tiers is null ? LayoutStep.None : new FastPartitions(layout, reported).Next();
         yield return layout.Tiers is null ? LayoutStep.None : new CoolingPlanner(layout, reported).Next();
-        yield return isDiskSet ? wait ?? new RecodingPlanner(layout, reported).Next() : LayoutStep.None;
+        yield return isDiskSet ? new RecodingPlanner(layout, reported).Next() : LayoutStep.None;
     }
 }

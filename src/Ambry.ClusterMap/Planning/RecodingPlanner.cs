@@ -70,7 +70,7 @@ internal sealed class RecodingPlanner
 
         // Cooling keeps the fast disks writable, which is more urgent than space on the slow ones.
         bool isCooling = _layout.Tiers is not null && SetTiers.CountCooling(_layout) > 0;
-        IEnumerable<RecodingChoice> due = isCooling ? _protecting : Due;
+        IEnumerable<RecodingChoice> due = isCooling || _condition.HasSuddenlyFullDisk ? _protecting : Due;
         return _targets.Begin(due.Select(choice => choice.Goal), BytesAtOnce) is { } step
             && step.Layout?.PartitionLayout.Partitions.Any(partition => partition.IsOpen) != false
                 ? step

@@ -127,7 +127,7 @@ internal sealed class SetMoves
     {
         bool isRecoding = !_layout.PartitionLayout.IsPaused && RecodingTargets.Running(_layout) is not [];
         foreach (DiskSpace source in _space.InUse
-            .Where(disk => disk.Answers
+            .Where(disk => disk.Answers && _condition.Find(disk.Node) is not { IsSuddenlyFull: true }
                 && disk.FreeBytes < (isRecoding ? disk.MarginBytes : disk.SizeBytes / TightDivisor))
             .OrderBy(disk => disk.FreeBytes > disk.MarginBytes)
             .ThenByDescending(disk => (double)disk.StoredBytes / disk.SizeBytes))

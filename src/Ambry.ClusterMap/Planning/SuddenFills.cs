@@ -2,7 +2,7 @@ namespace Ambry.ClusterMap.Planning;
 
 /// <summary>
 /// Finds the disks that another program has just filled, from the fall of their free space between two polls. Such a
-/// disk often has room again soon, and a partition stays for good; see ADR 0071. One caller at a time.
+/// disk often has room again soon, and a partition stays for good; see ADR 0190. One caller at a time.
 /// </summary>
 public sealed class SuddenFills(TimeProvider time)
 {

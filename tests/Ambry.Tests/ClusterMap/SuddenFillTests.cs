@@ -42,11 +42,14 @@ public sealed class SuddenFillTests
         Open(Settle(layout, "m0:1")).Select(p => p.Coding?.ToString()).Distinct().ShouldBe([null, "3+2"]);
     }
 
-    [Fact]
-    public void Writes_get_a_new_partition_at_once_if_none_is_left()
+    [Theory]
+    [InlineData("6", "m0:1", "m0:3", "m0:5")]
+    [InlineData("222", "m2:1", "m2:2")]
+    [InlineData("221", "m2:1")]
+    [InlineData("444", "m2:1", "m2:2", "m2:3", "m2:4")]
+    public void Writes_get_a_new_partition_at_once_if_none_is_left(string shape, params string[] full)
     {
-        ClusterLayout layout = Settle(Set(6));
-        string[] full = ["m0:1", "m0:3", "m0:5"];
+        ClusterLayout layout = Settle(Set(Shape(shape)));
         Open(layout).ShouldAllBe(p => p.Replicas.Any(replica => full.Contains($"{NodeOf(replica)}")));
 
         PartitionEntry[] open = Open(Settle(layout, full));
