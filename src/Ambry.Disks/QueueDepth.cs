@@ -39,7 +39,9 @@ internal sealed class QueueDepth(int least, int most, TimeProvider time)
         }
 
         double latency = (double)_ticks / _calls;
-        _leastLatency = Current == _least ? latency : _leastLatency;
+
+        // More calls at once are never much faster, unless a stall has spoilt the figure of the least depth.
+        _leastLatency = Current == _least || FlatMax * latency < _leastLatency ? latency : _leastLatency;
         if (latency > FlatMax * _leastLatency)
         {
             TimeSpan pause = 2 * _failed?.Pause ?? PauseMin;

@@ -85,6 +85,17 @@ public sealed class QueueDepthTests
     }
 
     [Fact]
+    public void A_hard_disk_that_first_spins_up_does_not_pass_for_a_deep_device()
+    {
+        var depth = new QueueDepth(8, 64, _time);
+
+        depth.OnCall(100_000_000, hasBacklog: true);
+        Serve(depth, served: 1, hasBacklog: true);
+
+        depth.Current.ShouldBeLessThanOrEqualTo(16);
+    }
+
+    [Fact]
     public async Task Threads_are_added_under_a_backlog_and_end_when_the_disk_is_idle()
     {
         TimeSpan limit = TimeSpan.FromSeconds(30);
