@@ -90,12 +90,15 @@ internal sealed record MemoryBudget(long HeapBytes, int Cores = 1)
     /// <summary>The default of `router.memory` in a cluster or disk set.</summary>
     public long RouterBytes => DefaultOf(ServerSettings.RouterMemory) * Growth;
 
-    public FileDiskOptions DiskOptions(bool writesDirectly) => new()
+    /// <param name="disks">Of the process. Their further read threads share a sixteenth of the heap.</param>
+    public FileDiskOptions DiskOptions(bool writesDirectly, int disks = 1) => new()
     {
         WritesDirectly = writesDirectly,
         CachesWhileRoom = true,
         DirectBufferBytes = Scale(new FileDiskOptions().DirectBufferBytes),
-        DeepReadThreads = Scale(DeepReadThreads) * Math.Min(Growth, 4),
+        DeepReadThreads = (int)Math.Min(
+            Scale(DeepReadThreads) * Math.Min(Growth, 4),
+            new FileDiskOptions().ReadThreads + (HeapBytes / 16 / FileDiskOptions.ReadThreadBytes / disks)),
     };
 
     /// <summary>Logs budgets that have shrunk, and warns if the memory is too small.</summary>

@@ -3,6 +3,8 @@ namespace Ambry.Disks;
 /// <summary>Threads, queue sizes and timeouts of a <see cref="FileDisk"/>.</summary>
 public sealed record FileDiskOptions
 {
+    public const int ReadThreadBytes = DiskRead.PieceBytes;
+
     /// <summary>
     /// The least number of read threads, and so the device's queue depth: enough for a hard disk to reorder seeks and
     /// for most of an SSD's speed. Each owns <see cref="DiskRead.PieceBytes"/> of memory.

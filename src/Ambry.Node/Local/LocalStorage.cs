@@ -141,7 +141,7 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
         }
 
         // A set would also cache parity, which no download reads, and it reads from several disks at once anyway.
-        FileDiskOptions options = MemoryBudget.OfProcess.DiskOptions(writesDirectly: !_options.CachesUploads);
+        FileDiskOptions options = MemoryBudget.OfProcess.DiskOptions(!_options.CachesUploads, _options.Folders.Count);
         IFolderDisk disk = node.Machine.Files.Open(path, options with { CachesWhileRoom = _options.DiskSet is null });
         ImmutableInterlocked.Update(ref _disks, disks => disks.Add(disk));
         return node.Machine.Layer(disk);
