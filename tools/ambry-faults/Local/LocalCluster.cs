@@ -57,7 +57,7 @@ internal sealed class LocalCluster : IFaultTarget
             _environment["DOTNET_GCConserveMemory"] = "7";
             _environment["DOTNET_TC_CallCountingDelayMs"] = "A";
             _environment["DOTNET_TC_CallCountThreshold"] = "3E8";
-            _environment.Remove("DOTNET_TieredPGO");
+            _environment["DOTNET_TieredPGO"] = "1";
         }
     }
 
