@@ -6,7 +6,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -142,6 +142,9 @@ def run(chosen, steps, state, keeps_going, jobs):
         pool = ThreadPoolExecutor(threads)
         try:
             for call in [pool.submit(take, step) for step in chosen if step.may_share == is_shared]:
+                # Python handles a signal only in this thread, which another thread's signal does not wake.
+                while not wait([call], timeout=0.2).done:
+                    pass
                 call.result()
         except BaseException:
             pool.shutdown(wait=False, cancel_futures=True)
