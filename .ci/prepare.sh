@@ -32,7 +32,21 @@ build_release() {
   if [ -d "$releases/$1" ] || ! has_commit "$1"; then return; fi
   mkdir -p "$work/$1" "$releases" && git archive "$1" | tar -x -C "$work/$1" &&
     publish_server "$work/$1" "$releases/$1.$$" -p:RunAnalyzers=false -p:PublishReadyToRun=true &&
-    mv -T "$releases/$1.$$" "$releases/$1"
+    { mv -T "$releases/$1.$$" "$releases/$1" || { [ -d "$releases/$1" ] && rm -r "$releases/$1.$$"; }; }
+}
+
+# The runs of one call of tools/release share the build of the first, in the folder that AMBRY_CI_BUILT names.
+build_once() {
+  local kept=${AMBRY_CI_BUILT:-}
+  if [ -d "$kept" ]; then
+    check "copy of the build" cp -r "$kept/published" "$kept/faults" "$work"
+    return
+  fi
+  check "build with analysers" build_solution
+  has_passed "build with analysers" && check "publish" publish
+  if [ -n "$kept" ] && has_passed publish; then
+    rm -rf "$kept.new" && mkdir "$kept.new" && cp -r "$published" "$work/faults" "$kept.new" && mv -T "$kept.new" "$kept"
+  fi
 }
 
 # Installing mostly waits for the network, and no single build keeps two cores busy.
@@ -46,8 +60,7 @@ prepare() {
     [ "${forms[behaviour]:-}" != long ] || check "build of release 0.3.0" build_release "$RELEASE_3"
     [ -z "${forms[drives]:-}" ] || check "build of release 0.4.0" build_release "$RELEASE_4"
   } &
-  check "build with analysers" build_solution
-  has_passed "build with analysers" && check "publish" publish
+  build_once
   wait
   flock --unlock "$turn"
   ! has_failures

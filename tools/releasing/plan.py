@@ -40,8 +40,8 @@ class Plan:
     def __init__(self, version, state, inputs):
         self.version, self.state, self.inputs = version, state, inputs
         # `changes` has the layout of the repository.
-        self.changes, self.packages, self.programs, self.results = (
-            state.folder / name for name in ("changes", "packages", "programs", "results"))
+        self.changes, self.packages, self.programs, self.results, self.built = (
+            state.folder / name for name in ("changes", "packages", "programs", "results", "built"))
         self.tools = os.environ.get("AMBRY_CI_PROGRAMS", "/var/cache/ambry-ci/programs")
         self.path = f"{self.tools}/bin:{os.environ['PATH']}"
         self.checks = read_checks()
@@ -72,7 +72,7 @@ class Plan:
         return self.steps[[step.name for step in self.steps].index("packages"):]
 
     def check(self, name, log):
-        log.run(".ci/run", "--full", "--only", name, "--results", fresh(self.results / f"{name}.tsv"))
+        log.run(".ci/run", "--full", "--only", name, "--results", fresh(self.results / f"{name}.tsv"), AMBRY_CI_BUILT=self.built)
 
     def prove(self, log):
         joined = self.state.folder / "checks.tsv"
@@ -149,7 +149,7 @@ class Plan:
 
     def try_packages(self, name, log):
         self.verify(log)
-        log.run(".ci/run", "--full", "--only", name, AMBRY_CI_PACKAGES=self.packages)
+        log.run(".ci/run", "--full", "--only", name, AMBRY_CI_PACKAGES=self.packages, AMBRY_CI_BUILT=self.built)
 
     def verify(self, _):
         signature.verify(self.packages, self.inputs.signing_key)
