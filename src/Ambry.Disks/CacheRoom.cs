@@ -1,9 +1,11 @@
+using Ambry.Disks.Processes;
+
 namespace Ambry.Disks;
 
 /// <summary>
 /// Decides whether a disk's large writes go through the page cache, which serves their first read from memory and
-/// costs the upload processor time. They do while they are few, the process leaves a core idle, and memory is free;
-/// see ADR 0187. Thread safe under <c>_gate</c>.
+/// costs the upload processor time. They do while they are few, a core is idle, and memory is free; see
+/// ADR 0187. Thread safe under <c>_gate</c>.
 /// </summary>
 /// <param name="measure">Reads the state of the process.</param>
 internal sealed class CacheRoom(TimeProvider time, Func<ProcessLoad> measure)
@@ -14,14 +16,14 @@ internal sealed class CacheRoom(TimeProvider time, Func<ProcessLoad> measure)
     /// <summary>Less than this would only hold the last few seconds of an upload.</summary>
     public const long FreeBytesMin = 1L << 30;
 
-    /// <summary>A core is idle if the process leaves this much of it. With less, caching slows the upload.</summary>
+    /// <summary>A core is idle if this much of it is unused. With less, caching slows the upload.</summary>
     public const double IdleCoresMin = 0.6;
 
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
     private long? _measuredAt;
-    private TimeSpan _used;
+    private ProcessLoad _last;
     private bool _hasRoom;
     private int _parts;
     private int _partsMost;
@@ -43,10 +45,12 @@ internal sealed class CacheRoom(TimeProvider time, Func<ProcessLoad> measure)
             if (!(elapsed < Period))
             {
                 ProcessLoad load = measure();
-                double busyCores = (load.Used - _used) / elapsed ?? 0;
+                double idleCores = Math.Min(
+                    load.Cores - ((load.Used - _last.Used) / elapsed ?? 0),
+                    (load.MachineIdle - _last.MachineIdle) / elapsed ?? load.Cores);
                 bool wasCrowded = _partsMost > PartsMax && elapsed < 2 * Period;
-                _hasRoom = !wasCrowded && load.Cores - busyCores >= IdleCoresMin && load.FreeBytes >= FreeBytesMin;
-                (_measuredAt, _used, _partsMost) = (now, load.Used, _parts);
+                _hasRoom = !wasCrowded && idleCores >= IdleCoresMin && load.FreeBytes >= FreeBytesMin;
+                (_measuredAt, _last, _partsMost) = (now, load, _parts);
             }
 
             return _hasRoom && _partsMost <= PartsMax;
@@ -66,6 +70,9 @@ internal sealed class CacheRoom(TimeProvider time, Func<ProcessLoad> measure)
 /// <param name="FreeBytes">Memory that is free or holds only the page cache.</param>
 internal readonly record struct ProcessLoad(TimeSpan Used, int Cores, long FreeBytes)
 {
+    /// <summary>The idle time of all cores, which a client on this machine takes too; null if unknown.</summary>
+    public TimeSpan? MachineIdle { get; init; }
+
     /// <summary>The runtime follows a container's limits. Its memory load is that of the last collection.</summary>
     public static ProcessLoad Measure()
     {
@@ -73,6 +80,22 @@ internal readonly record struct ProcessLoad(TimeSpan Used, int Cores, long FreeB
         return new(
             Environment.CpuUsage.TotalTime,
             Environment.ProcessorCount,
-            memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes);
+            memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes)
+        {
+            MachineIdle = TryFindMachineIdle(),
+        };
+    }
+
+    /// <summary>A process without a free descriptor must not fail a write for this.</summary>
+    private static TimeSpan? TryFindMachineIdle()
+    {
+        try
+        {
+            return LinuxProcess.FindMachineIdle();
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 }

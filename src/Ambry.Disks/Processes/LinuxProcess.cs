@@ -50,6 +50,15 @@ public sealed record LinuxProcess(int Id, int ParentId, string Name, uint User)
             ? limit
             : (long?)null);
 
+    /// <summary>How long all cores together have been idle or waited for a disk; null on another system.</summary>
+    public static TimeSpan? FindMachineIdle() =>
+        TryRead("/proc/stat")?.Split('\n', 2)[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            is ["cpu", _, _, _, var idle, var waiting, ..]
+        && long.TryParse(idle, out long idleTicks) && long.TryParse(waiting, out long waitingTicks)
+        && idleTicks > 0
+            ? TimeSpan.FromMilliseconds(10 * (idleTicks + waitingTicks))
+            : null;
+
     /// <summary>Returns the paths of its open files and the <see cref="NameOf"/> its sockets; null if denied.</summary>
     public List<string>? ListOpenFiles()
     {

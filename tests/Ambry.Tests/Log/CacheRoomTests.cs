@@ -26,6 +26,23 @@ public sealed class CacheRoomTests
     }
 
     [Fact]
+    public void A_core_that_another_program_uses_is_not_idle()
+    {
+        _load = _load with { MachineIdle = TimeSpan.FromHours(1) };
+        Write().ShouldBeTrue();
+
+        Pass(busyCores: 1, otherCores: 0.8);
+        Write().ShouldBeFalse();
+
+        Pass(busyCores: 1, otherCores: 0.2);
+        Write().ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Linux_reports_the_idle_time_of_the_machine() =>
+        (ProcessLoad.Measure().MachineIdle > TimeSpan.Zero).ShouldBe(OperatingSystem.IsLinux());
+
+    [Fact]
     public void Writes_are_not_cached_without_free_memory()
     {
         _load = _load with { FreeBytes = CacheRoom.FreeBytesMin - 1 };
@@ -55,9 +72,13 @@ public sealed class CacheRoomTests
         return isCached;
     }
 
-    private void Pass(double busyCores)
+    private void Pass(double busyCores, double otherCores = 0)
     {
         _time.Advance(CacheRoom.Period);
-        _load = _load with { Used = _load.Used + (busyCores * CacheRoom.Period) };
+        _load = _load with
+        {
+            Used = _load.Used + (busyCores * CacheRoom.Period),
+            MachineIdle = _load.MachineIdle + ((_load.Cores - busyCores - otherCores) * CacheRoom.Period),
+        };
     }
 }
