@@ -25,6 +25,9 @@ public sealed class BackupReader : IAsyncDisposable
 
     public BackupManifest Manifest { get; }
 
+    /// <inheritdoc cref="PackCache.Damaged"/>
+    internal IReadOnlyCollection<string> DamagedPacks => _packs.Damaged;
+
     /// <summary>The pages that may hold keys with the prefix, from a key on.</summary>
     public IEnumerable<PageEntry> PagesOf(string bucket, ObjectKey prefix, ObjectKey from = default)
     {

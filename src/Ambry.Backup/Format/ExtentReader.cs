@@ -51,7 +51,17 @@ internal sealed class ExtentReader(PackCache packs, IEnumerable<PackExtent> exte
             }
         }
 
-        ReadOnlyMemory<byte> block = await _window.ReadAsync(_rest, token);
+        ReadOnlyMemory<byte> block;
+        try
+        {
+            block = await _window.ReadAsync(_rest, token);
+        }
+        catch (BackupException fault) when (fault.Fault == BackupFault.Damaged)
+        {
+            packs.NoteDamage(_rest.Pack);
+            throw;
+        }
+
         _hash?.AppendData(block.Span);
         if (_hash is not null && block.Length == _rest.Length && _following.Count == 0
             && Convert.ToHexStringLower(_hash.GetHashAndReset()) != sha256)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Ambry.Backup.Format.Age;
 
 namespace Ambry.Backup.Format;
@@ -26,6 +27,12 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
 
     // The most recently used window is last.
     private readonly List<Window> _windows = [];
+    private ImmutableHashSet<string> _damaged = [];
+
+    /// <summary>The packs in which a read has met damage.</summary>
+    public IReadOnlyCollection<string> Damaged => _damaged;
+
+    public void NoteDamage(string pack) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(pack));
 
     /// <summary>Whether the manifest lists the pack, and the range lies within it.</summary>
     public bool Holds(PackExtent extent) =>

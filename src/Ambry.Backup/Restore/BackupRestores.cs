@@ -1,4 +1,5 @@
 using Ambry.Backup.Format;
+using Ambry.Backup.Runs;
 using Ambry.Backup.Settings;
 using Ambry.Backup.Targets;
 using Ambry.Gateway.Events;
@@ -35,6 +36,9 @@ internal sealed class BackupRestores(
 
     public SecretSeal Seal => seal;
 
+    /// <summary>Told of the damage that a restore has met. Null in a drill.</summary>
+    public BackupCatalog? OwnBackups { get; set; }
+
     /// <summary>The ids of the backups that are being restored here, which must not be pruned.</summary>
     public async Task<IEnumerable<string>> ListPinnedAsync(CancellationToken token) =>
         await services.Catalog.FindAsync(Name, token) is { Restore: { } scope } ? [scope.Manifest] : [];
@@ -55,7 +59,7 @@ internal sealed class BackupRestores(
             var repository = new BackupRepository(target = await openTarget(access.Address, token), key);
             BackupManifest manifest = await repository.ReadManifestAsync(await choose(repository), token);
             SavedState state = SavedState.FromJson(manifest.State);
-            var source = new BackupSource(target, repository.OpenReader(manifest), state);
+            var source = new BackupSource(repository, repository.OpenReader(manifest), state);
             target = null;
             return source;
         }
@@ -83,7 +87,14 @@ internal sealed class BackupRestores(
         await new Patience(services, job)
             .RepeatAsync(async stop => opened = await OpenSourceAsync(import, stop), token);
         await using BackupSource source = opened!;
-        return await new RestoreRun(services, seal, source, import, job).RunAsync(progress, token);
+        string report = await new RestoreRun(services, seal, source, import, job).RunAsync(progress, token);
+        if (source.Reader.DamagedPacks is { Count: > 0 } damaged && OwnBackups is { } own)
+        {
+            await new Patience(services, job).RepeatAsync(
+                stop => own.RecordDamageAsync(import.From, source.Manifest.Backup.Id, damaged, stop), token);
+        }
+
+        return report;
     }
 
     /// <summary>A dry run is not recorded, so its caller has the keys.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Ambry.Backup.Format;
 using Ambry.Backup.Settings;
-using Ambry.Backup.Targets;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 using Ambry.Objects;
@@ -15,7 +14,7 @@ namespace Ambry.Backup.Restore;
 /// One backup as the source of a restore and of its fall-back. Its versions have <see cref="SourceVersion.Saved"/>, and
 /// their content is the stored bytes. It owns the target. Every fault is a <see cref="SourceException"/>. Thread safe.
 /// </summary>
-internal sealed class BackupSource(IBackupTarget target, BackupReader reader, SavedState state)
+internal sealed class BackupSource(BackupRepository repository, BackupReader reader, SavedState state)
     : IImportSource, IAsyncDisposable
 {
     public BackupManifest Manifest => reader.Manifest;
@@ -105,6 +104,18 @@ internal sealed class BackupSource(IBackupTarget target, BackupReader reader, Sa
         }
     }
 
+    public async Task<PackSurvey> SurveyAsync(CancellationToken token)
+    {
+        try
+        {
+            return await PackSurvey.TakeAsync(repository, Manifest, token);
+        }
+        catch (BackupException fault)
+        {
+            throw Translate(fault);
+        }
+    }
+
     /// <summary>The last read fails unless all bytes match the row's hash.</summary>
     public Stream Open(BackupRow row) => new Content(reader.Open(row));
 
@@ -127,7 +138,7 @@ internal sealed class BackupSource(IBackupTarget target, BackupReader reader, Sa
     public async ValueTask DisposeAsync()
     {
         await reader.DisposeAsync();
-        target.Dispose();
+        repository.Target.Dispose();
     }
 
     /// <summary>S3's view of a version would lose its owner, its ACL and its envelope.</summary>

@@ -55,13 +55,18 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
     /// <exception cref="IOException">The target or the temporary store fails.</exception>
     public async Task<string> RunAsync(BackupAccess access, DateTimeOffset? at, CancellationToken token)
     {
-        await using BackupSource source =
-            await restores.OpenAsync(access, repository => RestoreStart.ChooseAsync(repository, at, token), token);
+        await using BackupSource source = await restores.OpenAsync(
+            access, repository => RestoreStart.ChooseAsync(repository, at, newestRun: 0, token), token);
         var (start, scope) = (new RestoreStart(restores), new RestoreScope(source.Manifest.Backup.Id, Bucket: null));
         var order = new RestoreOrder(access, scope, At: null) { HasFallback = true };
         ImportDefinition import = await start.RecordAsync(start.Define(order, scope, source.State), access, token);
         var run = new RestoreRun(_services, restores.Seal, source, import, this);
         run.Describe();
+        foreach (BackupException lost in (await run.SurveyAsync(token)).Lost.Values)
+        {
+            Fail(BackupSource.Translate(lost).Message);
+        }
+
         await run.SetUpAsync(token);
         await EnableKeysAsync(token);
         await ChooseAsync(source.Reader, token);

@@ -22,6 +22,9 @@ internal sealed record BucketRestore(
 
     public bool IsDryRun { get; init; }
 
+    /// <summary>Tells a dry run, which reads no content, what is gone.</summary>
+    public PackSurvey? Survey { get; init; }
+
     public Guid Fallback { get; } = Here is null ? default : BucketSetup.FallbackOf(Here);
 }
 
@@ -211,6 +214,12 @@ internal sealed class KeyRestore(BucketRestore bucket, ObjectKey key)
 
     private async Task InsertAsync(RestoredRow row, CancellationToken token)
     {
+        if (bucket.IsDryRun && row.Row.Content.Extents.Select(one => bucket.Survey?.Lost.GetValueOrDefault(one.Pack))
+            .FirstOrDefault(fault => fault is not null) is { } lost)
+        {
+            throw BackupSource.Translate(lost);
+        }
+
         ObjectError error = ObjectError.None;
         if (!bucket.IsDryRun)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Ambry.Backup.Format;
 using Ambry.Backup.Settings;
 using Ambry.Gateway.Undo;
 using Ambry.Identity.Kms;
@@ -31,6 +32,7 @@ internal sealed class RestoreRun(
     private readonly Patience _patience = new(services, job);
     private ImportProgress _progress = null!;
     private long _checkpointAt;
+    private PackSurvey? _survey;
 
     private bool IsWhole => _scope.Bucket is null;
 
@@ -51,6 +53,7 @@ internal sealed class RestoreRun(
         if (_progress.Stage == ImportStage.Plan)
         {
             Describe();
+            await _patience.RepeatAsync(SurveyAsync, token);
             await (IsDryRun ? Task.CompletedTask : _patience.RepeatAsync(SetUpAsync, token));
             await (IsDryRun || import.Fallback == default ? Task.CompletedTask : AnnounceFallbackAsync(token));
             await CheckpointAsync(_progress with { Stage = ImportStage.Copy }, token);
@@ -125,6 +128,18 @@ internal sealed class RestoreRun(
         {
             job.Note($"the backup says: {note}");
         }
+    }
+
+    /// <summary>Lists the target's files, and warns of a later run without a manifest.</summary>
+    public async Task<PackSurvey> SurveyAsync(CancellationToken token)
+    {
+        _survey = await source.SurveyAsync(token);
+        if (_survey.Warning is { } warning)
+        {
+            job.Note(warning);
+        }
+
+        return _survey;
     }
 
     private async Task AnnounceFallbackAsync(CancellationToken token)
@@ -207,6 +222,7 @@ internal sealed class RestoreRun(
             IsNew = IsWhole,
             IsClosed = isClosed,
             IsDryRun = IsDryRun,
+            Survey = _survey,
         };
         bool addsKeys = IsWhole || _scope.WithKeys;
         var keys = new MasterKeyCheck(

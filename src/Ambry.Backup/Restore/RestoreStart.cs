@@ -17,6 +17,9 @@ internal sealed record RestoreOrder(BackupAccess Access, RestoreScope Scope, Dat
     public bool HasFallback { get; init; }
 
     public bool IsDryRun { get; init; }
+
+    /// <summary>The newest run that this store knows to be in the target; 0 for another store's backup.</summary>
+    public long NewestRun { get; init; }
 }
 
 /// <summary>Checks and records a run of a restore. A refusal is a <see cref="SourceException"/>. Thread safe.</summary>
@@ -31,16 +34,19 @@ internal sealed class RestoreStart(BackupRestores restores)
     public static ImportProgress FirstPosition(bool isDryRun) =>
         new(Name, new ImportOptions([], Users: false, isDryRun, false, false, BytesPerSecond: 0, Parallel: 0));
 
-    /// <summary>An older backup takes the place of an unreadable one only if the operator names a time.</summary>
+    /// <summary>An older backup takes the place of a lost one only if the operator names a time.</summary>
     public static async Task<string> ChooseAsync(
-        BackupRepository repository, DateTimeOffset? at, CancellationToken token)
+        BackupRepository repository, DateTimeOffset? at, long newestRun, CancellationToken token)
     {
         BackupChoice choice = await BackupChoice.FindAsync(repository, at, token);
         var (chosen, passedOver) = choice;
-        if (at is null && passedOver is [.., var lost])
+        string? loss = passedOver is [.., var lost] ? BackupSource.Translate(lost).Message
+            : (chosen?.Run ?? 0) < newestRun ? $"{repository.Target.Name} has lost the newest run, {newestRun}"
+            : null;
+        if (at is null && loss is not null)
         {
-            throw SourceException.Refused(BackupSource.Translate(lost).Message
-                + (chosen is null ? "" : $"; --at {chosen.Moment.UtcDateTime:s}Z takes the backup before it"));
+            throw SourceException.Refused(
+                loss + (chosen is null ? "" : $"; --at {chosen.Moment.UtcDateTime:s}Z takes the backup before it"));
         }
 
         if (choice.Doubt is { } doubt)
@@ -59,7 +65,9 @@ internal sealed class RestoreStart(BackupRestores restores)
         ImportDefinition? open = RequireFree(await _services.Catalog.FindAsync(Name, token), isWhole);
         string? begun = order.At is null && open?.Restore is { Bucket: null } whole ? whole.Manifest : null;
         await using BackupSource source = await restores.OpenAsync(
-            order.Access, async repository => begun ?? await ChooseAsync(repository, order.At, token), token);
+            order.Access,
+            async repository => begun ?? await ChooseAsync(repository, order.At, order.NewestRun, token),
+            token);
         RestoreScope scope = order.Scope with { Manifest = source.Manifest.Backup.Id };
         if (!isWhole)
         {

@@ -67,6 +67,22 @@ internal sealed class BackupCatalog(BackupServices services)
         return new BackupRepository(await services.OpenTargetAsync(address, use, backup.BytesPerSecond, token), key);
     }
 
+    /// <summary>If a backup of this store has that run there, its next run replaces the packs.</summary>
+    public async Task RecordDamageAsync(
+        string target, string run, IReadOnlyCollection<string> packs, CancellationToken token)
+    {
+        foreach (NamedBackup backup in (await ListAsync(token)).Where(one => HasRun(one.State)))
+        {
+            await SettingOf(backup.Name).ChangeAsync(
+                state => HasRun(state)
+                    ? state.WithDamage([run]) with { DamagedPacks = [.. state.DamagedPacks.Union(packs)] }
+                    : state,
+                token);
+        }
+
+        bool HasRun(BackupState? state) => state?.Definition?.Target == target && state.Kept.Any(one => one.Id == run);
+    }
+
     /// <summary>Returns the id with which this store marks its targets.</summary>
     public async Task<string> GetStoreIdAsync(CancellationToken token)
     {

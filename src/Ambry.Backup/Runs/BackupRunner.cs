@@ -93,6 +93,25 @@ internal sealed class BackupRunner(BackupServices services)
     public async Task<VerifyResult> VerifyAsync(string name, Action<long, long> progress, CancellationToken token)
     {
         BackupState before = await Catalog.FindAsync(name, token) ?? throw new IOException("The backup was removed.");
+        try
+        {
+            return await VerifyAsync(name, before, progress, token);
+        }
+        catch (BackupException fault) when (fault.Fault != BackupFault.Unavailable)
+        {
+            var failure = new RunFailure(Now, fault.Message, NeedsOperator: true) { IsOfCheck = true };
+            await Catalog.SettingOf(name).ChangeAsync(
+                state => state.Require(before.Definition!).Failure is { NeedsOperator: true, IsOfCheck: false }
+                    ? state
+                    : state with { Failure = failure },
+                token);
+            throw;
+        }
+    }
+
+    private async Task<VerifyResult> VerifyAsync(
+        string name, BackupState before, Action<long, long> progress, CancellationToken token)
+    {
         BackupRepository repository = await Catalog.OpenAsync(before.Definition!, TargetUse.Read, token);
         using IBackupTarget target = repository.Target;
         await repository.RequireAsync(before.Definition!.Store, token);
@@ -111,6 +130,7 @@ internal sealed class BackupRunner(BackupServices services)
         BackupState Record(BackupState state) => state.Require(before.Definition).WithRuns(Judge).WithHeirs() with
         {
             DamagedPacks = [.. state.DamagedPacks.Except(before.DamagedPacks).Union(found.DamagedPacks)],
+            Failure = state.Failure is { IsOfCheck: true } && state.Failure == before.Failure ? null : state.Failure,
         };
 
         // A run that has changed since the start has newer findings than this check.

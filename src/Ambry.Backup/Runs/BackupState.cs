@@ -189,7 +189,11 @@ internal sealed record RunProgress(
     long Run, DateTimeOffset StartedAt, DateTimeOffset At, long Versions, long TotalVersions, long CopiedBytes);
 
 /// <param name="NeedsOperator">Whether no further attempt will mend it.</param>
-internal sealed record RunFailure(DateTimeOffset At, string Message, bool NeedsOperator);
+internal sealed record RunFailure(DateTimeOffset At, string Message, bool NeedsOperator)
+{
+    /// <summary>Whether a check of the whole target has failed, so that a later one can take it back.</summary>
+    public bool IsOfCheck { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

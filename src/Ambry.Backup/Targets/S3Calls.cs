@@ -49,6 +49,10 @@ internal sealed class S3Calls(string target, TimeProvider time)
         { Status: HttpStatusCode.NotFound } => BackupFault.NotFound,
         { Status: HttpStatusCode.InsufficientStorage }
             or { Code: "QuotaExceeded" or "XMinioAdminBucketQuotaExceeded" or "XMinioStorageFull" } => BackupFault.Full,
+
+        // MinIO's answer when its disk fills during a PUT.
+        { Code: "InternalError" } when refusal.Message.Contains("no space left on device", StringComparison.Ordinal) =>
+            BackupFault.Full,
         { Status: HttpStatusCode.NotImplemented } => BackupFault.Refused,
         { Status: >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests }
             or { Status: HttpStatusCode.RequestTimeout or HttpStatusCode.Conflict }

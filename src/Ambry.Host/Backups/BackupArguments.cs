@@ -115,7 +115,13 @@ internal static class BackupArguments
             await Console.Out.WriteLineAsync($"  {note}");
         }
 
-        return await repository.ReadManifestAsync(chosen.Id, token);
+        BackupManifest manifest = await repository.ReadManifestAsync(chosen.Id, token);
+        if ((await PackSurvey.TakeAsync(repository, manifest, token)).Warning is { } warning)
+        {
+            await ProcessLife.PrintErrorAsync(warning);
+        }
+
+        return manifest;
     }
 
     private static string Show(DateTimeOffset time) => $"{time.UtcDateTime:s}Z";

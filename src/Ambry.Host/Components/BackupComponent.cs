@@ -53,6 +53,7 @@ internal static class BackupComponent
             WatchClients = imports.Gateway.Load.Watch,
         };
         FullBackupWorker worker = parts.Own(new FullBackupWorker(new BackupRunner(services)));
+        restores.OwnBackups = worker.Runner.Catalog;
         parts.Drive("full backups", worker.RunOnceAsync, Interval, node.Time, node.WorkerLog);
         return worker;
     }

@@ -1,0 +1,89 @@
+using Ambry.Integration.Tests.Support;
+
+namespace Ambry.Integration.Tests.Backups;
+
+/// <summary>No command reports a success for a backup whose target has lost files.</summary>
+public sealed class LostFileTests : IAsyncLifetime
+{
+    private readonly RestoreKit _kit = new();
+
+    private RestoreStore Store => _kit.Old;
+
+    public async Task InitializeAsync()
+    {
+        await _kit.InitializeAsync();
+        await Store.CreateAsync("docs");
+        await Store.PutAsync("docs", "a", "old");
+        await _kit.BackUpAsync();
+    }
+
+    public Task DisposeAsync() => _kit.DisposeAsync();
+
+    [Fact]
+    public async Task An_older_run_does_not_silently_take_the_place_of_one_that_has_lost_its_manifest()
+    {
+        await Store.PutAsync("docs", "a", "new");
+        await _kit.BackUpAsync();
+        File.Delete(Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!);
+        await Store.S3.DeleteObjectAsync("docs", "a");
+
+        (await Store.RestoreAsync(1, "nas", "docs")).ShouldContain("has lost the newest run, 2; --at ");
+        (await Store.ReadAsync("docs", "a")).ShouldBe("NoSuchKey");
+
+        const string Warning = "files of the later run 2, but no manifest";
+        (await DrillAsync(0)).ShouldContain(Warning);
+        (await Store.RestoreAsync(0, [.. _kit.From, "docs", "--dry-run"])).ShouldContain(Warning);
+        await Store.RestoreAsync(0, "nas", "docs", "--at", "2999-01-01");
+        (await Store.ReadAsync("docs", "a")).ShouldBe("old");
+    }
+
+    [Fact]
+    public async Task A_drill_and_a_dry_run_find_a_missing_pack_without_reading_it()
+    {
+        await Store.PutAsync("docs", "b", "later");
+        await _kit.BackUpAsync();
+        string pack = await _kit.FindPackAsync("docs", "a");
+        File.Delete(Path.Join(_kit.Folder, pack));
+
+        (await DrillAsync(1)).ShouldContain($"problem: the backup's file {pack} is missing");
+        string plan = await Store.RestoreAsync(1, "nas", "docs", "--to", "then", "--dry-run");
+
+        plan.ShouldContain("problem: then/a");
+        plan.ShouldContain("1 versions with 5 bytes would be restored");
+    }
+
+    [Fact]
+    public async Task The_next_run_replaces_a_pack_that_a_restore_has_found_damaged()
+    {
+        await Store.PutAsync("docs", "b", new string('b', 300_000));
+        await _kit.BackUpAsync();
+        await _kit.DamageAsync("docs", "b");
+
+        await Store.RestoreAsync(1, "nas", "docs/b", "--to", "first");
+
+        (await ListAsync()).ShouldContain("has lost or damaged files of the run 2");
+        await _kit.BackUpAsync();
+        await Store.RestoreAsync(0, "nas", "docs/b", "--to", "second");
+    }
+
+    [Fact]
+    public async Task A_check_that_finds_the_target_empty_leaves_a_problem_until_one_succeeds()
+    {
+        string away = _kit.Folder + "-away";
+        Directory.Move(_kit.Folder, away);
+        Directory.CreateDirectory(_kit.Folder);
+
+        await Store.RunAsync(1, "backup", "verify", "nas");
+        (await ListAsync()).ShouldContain("The backup nas has failed");
+
+        Directory.Delete(_kit.Folder);
+        Directory.Move(away, _kit.Folder);
+        await Store.RunAsync(0, "backup", "verify", "nas");
+        (await ListAsync()).ShouldNotContain("has failed");
+    }
+
+    private Task<string> ListAsync() => Store.RunAsync(0, "backup", "list");
+
+    private Task<string> DrillAsync(int exit) =>
+        Programs.AmbryAsync(["backup", "drill", .. _kit.From]).ShouldExitAsync(exit);
+}
