@@ -10,14 +10,19 @@ internal static class DiskSetPlanner
         layout.HardwareLayout.Datacenters[0].DataNodes
             .All(node => condition.Find(ClusterPlanner.IdOf(node)) is not { Release: < 1 });
 
-    /// <summary>Opens partitions whose disks have room again. Otherwise each filling would add more of them.</summary>
+    /// <summary>
+    /// Opens partitions whose disks have room again. Otherwise each filling would add more of them. Any room will do
+    /// while no partition of the kind is open.
+    /// </summary>
     public static LayoutStep Reopen(ClusterLayout layout, ClusterCondition condition)
     {
         var space = new SetSpace(layout, condition);
-        HashSet<DiskSpace> roomy = [.. space.InUse.Where(disk => disk.Answers && disk.FreeBytes > disk.MarginBytes)];
+        HashSet<DiskSpace> answering = [.. space.InUse.Where(disk => disk.Answers)];
+        HashSet<bool> openKinds = [.. layout.PartitionLayout.Partitions.Where(IsOpen).Select(p => p.Coding is null)];
         PartitionId[] ready = [.. layout.PartitionLayout.Partitions
             .Where(p => p is { PartitionClass: PartitionEntry.AwaitsRoom, Conversion: null, Recoding: null }
-                && p.Replicas.All(replica => roomy.Contains(space.DiskOf(replica))))
+                && p.Replicas.Select(space.DiskOf).All(disk => answering.Contains(disk)
+                    && disk.FreeBytes > (openKinds.Contains(p.Coding is null) ? disk.MarginBytes : 0)))
             .Select(p => new PartitionId(p.Id))];
         return ready.Length == 0 ? LayoutStep.None : LayoutStep.Of(
             ClusterPlanner.WithPartitions(layout, ready, p => p.WithState(PartitionState.ReadWrite)),
@@ -39,18 +44,17 @@ internal static class DiskSetPlanner
                 : p)];
         IReadOnlyList<PartitionEntry> added = new DiskSetPartitions(
             layout with { PartitionLayout = layout.PartitionLayout with { Partitions = closed } }, condition).AddRoom();
-        bool waits = condition.HasSuddenlyFullDisk;
-        if (waits && closed.Any(p => IsRoomEnough(p, layout, condition)))
+        bool sealsAll = false;
+        if (condition.HasSuddenlyFullDisk)
         {
-            added = [];
-        }
-        else if (waits && added.Any(p => p.Coding is null))
-        {
-            added = [.. added.Where(p => p.Coding is null)];
+            PartitionEntry[] usable = [.. closed.Where(p => IsUsable(p, layout, condition))];
+            added = usable.Any(p => IsHalfEmpty(p, condition)) ? []
+                : usable.Concat(added).Any(p => p.Coding is null) ? [.. added.Where(p => p.Coding is null)]
+                : added;
+            sealsAll = usable.Length + added.Count > 0;
         }
 
         HashSet<bool> openKinds = [.. closed.Concat(added).Where(IsOpen).Select(p => p.Coding is null)];
-        bool sealsAll = waits && openKinds.Count > 0;
         PartitionEntry[] next =
             [.. all.Zip(closed, (old, shut) => sealsAll || openKinds.Contains(old.Coding is null) ? shut : old)];
         int sealedCount = all.Count(IsOpen) - next.Count(IsOpen);
@@ -88,12 +92,16 @@ internal static class DiskSetPlanner
         return LayoutStep.None;
     }
 
-    private static bool IsRoomEnough(PartitionEntry partition, ClusterLayout layout, ClusterCondition condition) =>
+    /// <summary>A partition that was just added counts, although its replicas have yet to report.</summary>
+    private static bool IsUsable(PartitionEntry partition, ClusterLayout layout, ClusterCondition condition) =>
         IsOpen(partition)
         && partition.Replicas.Count >= (partition.Coding?.Width ?? DiskSetPartitions.CopiesOf(layout, condition))
         && partition.Replicas.All(replica => condition.Find(ClusterPlanner.NodeOf(replica))?.FreeBytes is not null
-            && condition.Find(partition, replica) is { InSync: true, Sealed: false } state
-            && state.UsedBytes < partition.ReplicaCapacityInBytes / 2);
+            && condition.Find(partition, replica) is null
+                or { Sealed: false, Problem: null } and ({ InSync: true } or { CatchingUp: true }));
+
+    private static bool IsHalfEmpty(PartitionEntry partition, ClusterCondition condition) => partition.Replicas.All(
+        replica => (condition.Find(partition, replica)?.UsedBytes ?? 0) < partition.ReplicaCapacityInBytes / 2);
 
     /// <summary><see cref="FastPartitions"/> opens and seals those on fast disks.</summary>
     private static bool IsOpen(PartitionEntry partition) => partition is { IsOpen: true, IsFast: false };

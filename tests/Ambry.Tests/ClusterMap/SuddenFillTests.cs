@@ -58,6 +58,31 @@ public sealed class SuddenFillTests
         open.SelectMany(p => p.Replicas).ShouldAllBe(replica => !full.Contains($"{NodeOf(replica)}"));
     }
 
+    [Fact]
+    public void No_code_is_added_while_the_new_replicated_partitions_start()
+    {
+        ClusterLayout before = Settle(Set(7));
+        string[] full = ["m0:1", "m0:2", "m0:3"];
+        before = Good(ClusterPlanner.WithPartitions(before, [.. before.PartitionLayout.Partitions.Where(
+            p => p.Replicas.Any(replica => full.Contains($"{NodeOf(replica)}")))]));
+        ClusterCondition reports = Poll(before, full);
+
+        ClusterLayout added = LayoutPlanner.Next(before, reports, []).Layout.ShouldNotBeNull();
+
+        Open(added).ShouldAllBe(p => p.Coding == null);
+        DiskSetPlanner.KeepRoom(added, reports).ShouldBe(LayoutStep.None);
+    }
+
+    [Fact]
+    public void The_last_coded_partitions_open_again_with_little_room()
+    {
+        ClusterLayout layout = Settle(Settle(Set(4)), "m0:1");
+        Open(layout).ShouldAllBe(p => p.Coding == null);
+        var tight = new ClusterCondition(Reports(layout).Select(node => node with { FreeBytes = Terabyte / 25 }));
+
+        Open(DiskSetPlanner.Reopen(layout, tight).Layout.ShouldNotBeNull()).ShouldContain(p => p.Coding != null);
+    }
+
     [Theory]
     [InlineData(Terabyte / 10, true)]
     [InlineData(Terabyte / 30, false)]
