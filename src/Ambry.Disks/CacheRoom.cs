@@ -16,10 +16,11 @@ internal sealed class CacheRoom(TimeProvider time, Func<ProcessLoad> measure)
     /// <summary>Less than this would only hold the last few seconds of an upload.</summary>
     public const long FreeBytesMin = 1L << 30;
 
-    /// <summary>A core is idle if this much of it is unused. With less, caching slows the upload.</summary>
-    public const double IdleCoresMin = 0.6;
+    /// <summary>With less, caching slows the upload.</summary>
+    public const double IdleCoresMin = 1;
 
-    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+    /// <summary>An upload after a pause is cached for this long, whatever it takes.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private long? _measuredAt;

@@ -18,10 +18,10 @@ public sealed class CacheRoomTests
     {
         Write().ShouldBeTrue();
 
-        Pass(busyCores: 1.5);
+        Pass(busyCores: 1.1);
         Write().ShouldBeFalse();
 
-        Pass(busyCores: 1.3);
+        Pass(busyCores: 0.9);
         Write().ShouldBeTrue();
     }
 
@@ -31,10 +31,10 @@ public sealed class CacheRoomTests
         _load = _load with { MachineIdle = TimeSpan.FromHours(1) };
         Write().ShouldBeTrue();
 
-        Pass(busyCores: 1, otherCores: 0.8);
+        Pass(busyCores: 0.5, otherCores: 0.8);
         Write().ShouldBeFalse();
 
-        Pass(busyCores: 1, otherCores: 0.2);
+        Pass(busyCores: 0.5, otherCores: 0.2);
         Write().ShouldBeTrue();
     }
 
