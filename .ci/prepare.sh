@@ -44,7 +44,7 @@ build_once() {
   fi
   check "build with analysers" build_solution
   has_passed "build with analysers" && check "publish" publish
-  if [ -n "$kept" ] && has_passed publish; then
+  if [ -n "$kept" ] && has_passed publish && [ -z "$(git status --porcelain)" ]; then
     rm -rf "$kept.new" && mkdir "$kept.new" && cp -r "$published" "$work/faults" "$kept.new" && mv -T "$kept.new" "$kept"
   fi
 }
