@@ -33,12 +33,12 @@ internal static class BackupRestoreHandlers
             return AdminError.Conflict($"not now: a restore runs; see GET /jobs?id={running.Id}");
         }
 
-        (BackupAccess access, long newestRun) = await FindAccessAsync(runner, request, call.Token);
+        var (access, known) = await FindAccessAsync(runner, request, call.Token);
         var order = new RestoreOrder(access, ScopeOf(request), AtOf(request))
         {
             HasFallback = request.Fallback,
             IsDryRun = request.DryRun,
-            NewestRun = newestRun,
+            Known = known,
         };
         try
         {
@@ -90,18 +90,18 @@ internal static class BackupRestoreHandlers
         };
     }
 
-    private static async Task<(BackupAccess Access, long NewestRun)> FindAccessAsync(
+    private static async Task<(BackupAccess Access, IReadOnlyList<KeptRun> Known)> FindAccessAsync(
         BackupRunner runner, RestoreBackupRequest request, CancellationToken token)
     {
         if (IsTarget(request.From))
         {
             var secrets = new BackupSecrets(request.Key!, request.AccessKey, request.SecretKey);
-            return (new(BackupCatalog.AddressOf(request.From, request.Authority, secrets), secrets.Key), 0);
+            return (new(BackupCatalog.AddressOf(request.From, request.Authority, secrets), secrets.Key), []);
         }
 
         BackupState state = await runner.Catalog.FindAsync(request.From, token) ?? throw new AdminException(
             AdminError.NotFound("this store has no backup of that name; give its URL or absolute path, and --key"));
         (TargetAddress address, BackupKey key) = await runner.Catalog.FindAccessAsync(state.Definition!, token);
-        return (new(address, key.Identity), state.Kept is [.., var newest] ? newest.Run : 0);
+        return (new(address, key.Identity), state.Kept);
     }
 }

@@ -56,7 +56,7 @@ internal sealed class ExtentReader(PackCache packs, IEnumerable<PackExtent> exte
         {
             block = await _window.ReadAsync(_rest, token);
         }
-        catch (BackupException fault) when (fault.Fault == BackupFault.Damaged)
+        catch (BackupException fault) when (fault.IsLoss)
         {
             packs.NoteDamage(_rest.Pack);
             throw;

@@ -29,7 +29,7 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
     private readonly List<Window> _windows = [];
     private ImmutableHashSet<string> _damaged = [];
 
-    /// <summary>The packs in which a read has met damage.</summary>
+    /// <summary>The packs that a read has found damaged or missing.</summary>
     public IReadOnlyCollection<string> Damaged => _damaged;
 
     public void NoteDamage(string pack) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(pack));

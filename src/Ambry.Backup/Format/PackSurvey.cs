@@ -4,11 +4,36 @@ namespace Ambry.Backup.Format;
 
 /// <summary>What the names and sizes of a target's files say about one backup. It reads no pack. Immutable.</summary>
 /// <param name="Lost">The backup's packs that are gone or have another size, with the fault of each.</param>
-/// <param name="Warning">Not null if the target has packs of a later run than any manifest.</param>
+/// <param name="Warning">Names a later run with packs but no manifest, or why nothing is known.</param>
 internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> Lost, string? Warning)
 {
-    /// <exception cref="BackupException">The target cannot be listed.</exception>
+    /// <summary>For a restore or an export, which only warns and must not wait for a large target.</summary>
+    public static readonly TimeSpan QuickLimit = TimeSpan.FromSeconds(10);
+
+    public bool HasFailed { get; private init; }
+
+    /// <summary>Throws no <see cref="BackupException"/>: a file of another run must not stop a restore.</summary>
     public static async Task<PackSurvey> TakeAsync(
+        BackupRepository repository, BackupManifest backup, TimeSpan limit, TimeProvider time, CancellationToken token)
+    {
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
+        try
+        {
+            return await TakeAsync(repository, backup, either.Token);
+        }
+        catch (Exception fault) when (
+            fault is BackupException || (fault is OperationCanceledException && !token.IsCancellationRequested))
+        {
+            string cause = fault is BackupException ? fault.Message : "Their listing takes too long.";
+            return new(new Dictionary<string, BackupException>(), $"the target's files were not checked. {cause}")
+            {
+                HasFailed = true,
+            };
+        }
+    }
+
+    private static async Task<PackSurvey> TakeAsync(
         BackupRepository repository, BackupManifest manifest, CancellationToken token)
     {
         Dictionary<string, long> sizes = [];

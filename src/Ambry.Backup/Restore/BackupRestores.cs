@@ -87,14 +87,8 @@ internal sealed class BackupRestores(
         await new Patience(services, job)
             .RepeatAsync(async stop => opened = await OpenSourceAsync(import, stop), token);
         await using BackupSource source = opened!;
-        string report = await new RestoreRun(services, seal, source, import, job).RunAsync(progress, token);
-        if (source.Reader.DamagedPacks is { Count: > 0 } damaged && OwnBackups is { } own)
-        {
-            await new Patience(services, job).RepeatAsync(
-                stop => own.RecordDamageAsync(import.From, source.Manifest.Backup.Id, damaged, stop), token);
-        }
-
-        return report;
+        return await new RestoreRun(services, seal, source, import, job) { OwnBackups = OwnBackups }
+            .RunAsync(progress, token);
     }
 
     /// <summary>A dry run is not recorded, so its caller has the keys.</summary>

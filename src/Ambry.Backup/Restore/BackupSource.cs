@@ -104,17 +104,8 @@ internal sealed class BackupSource(BackupRepository repository, BackupReader rea
         }
     }
 
-    public async Task<PackSurvey> SurveyAsync(CancellationToken token)
-    {
-        try
-        {
-            return await PackSurvey.TakeAsync(repository, Manifest, token);
-        }
-        catch (BackupException fault)
-        {
-            throw Translate(fault);
-        }
-    }
+    public Task<PackSurvey> SurveyAsync(TimeSpan limit, TimeProvider time, CancellationToken token) =>
+        PackSurvey.TakeAsync(repository, Manifest, limit, time, token);
 
     /// <summary>The last read fails unless all bytes match the row's hash.</summary>
     public Stream Open(BackupRow row) => new Content(reader.Open(row));

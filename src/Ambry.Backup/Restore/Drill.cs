@@ -56,13 +56,13 @@ internal sealed class Drill(BackupRestores restores, Action<PlainText> print) : 
     public async Task<string> RunAsync(BackupAccess access, DateTimeOffset? at, CancellationToken token)
     {
         await using BackupSource source = await restores.OpenAsync(
-            access, repository => RestoreStart.ChooseAsync(repository, at, newestRun: 0, token), token);
+            access, repository => RestoreStart.ChooseAsync(repository, at, known: [], token), token);
         var (start, scope) = (new RestoreStart(restores), new RestoreScope(source.Manifest.Backup.Id, Bucket: null));
         var order = new RestoreOrder(access, scope, At: null) { HasFallback = true };
         ImportDefinition import = await start.RecordAsync(start.Define(order, scope, source.State), access, token);
         var run = new RestoreRun(_services, restores.Seal, source, import, this);
         run.Describe();
-        foreach (BackupException lost in (await run.SurveyAsync(token)).Lost.Values)
+        foreach (BackupException lost in (await run.SurveyAsync(isProof: true, token)).Lost.Values)
         {
             Fail(BackupSource.Translate(lost).Message);
         }

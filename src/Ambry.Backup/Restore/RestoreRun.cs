@@ -1,5 +1,6 @@
 using System.Text;
 using Ambry.Backup.Format;
+using Ambry.Backup.Runs;
 using Ambry.Backup.Settings;
 using Ambry.Gateway.Undo;
 using Ambry.Identity.Kms;
@@ -33,6 +34,10 @@ internal sealed class RestoreRun(
     private ImportProgress _progress = null!;
     private long _checkpointAt;
     private PackSurvey? _survey;
+    private int _recordedPacks;
+
+    /// <summary>Told of the damage that the run meets; null if nobody is.</summary>
+    public BackupCatalog? OwnBackups { get; init; }
 
     private bool IsWhole => _scope.Bucket is null;
 
@@ -53,9 +58,9 @@ internal sealed class RestoreRun(
         if (_progress.Stage == ImportStage.Plan)
         {
             Describe();
-            await _patience.RepeatAsync(SurveyAsync, token);
             await (IsDryRun ? Task.CompletedTask : _patience.RepeatAsync(SetUpAsync, token));
             await (IsDryRun || import.Fallback == default ? Task.CompletedTask : AnnounceFallbackAsync(token));
+            await SurveyAsync(isProof: IsDryRun, token);
             await CheckpointAsync(_progress with { Stage = ImportStage.Copy }, token);
         }
 
@@ -131,10 +136,16 @@ internal sealed class RestoreRun(
     }
 
     /// <summary>Lists the target's files, and warns of a later run without a manifest.</summary>
-    public async Task<PackSurvey> SurveyAsync(CancellationToken token)
+    /// <param name="isProof">Whether the result rests on the listing, as no content or only some is read.</param>
+    public async Task<PackSurvey> SurveyAsync(bool isProof, CancellationToken token)
     {
-        _survey = await source.SurveyAsync(token);
-        if (_survey.Warning is { } warning)
+        TimeSpan limit = isProof ? Timeout.InfiniteTimeSpan : PackSurvey.QuickLimit;
+        _survey = await source.SurveyAsync(limit, services.Time, token);
+        if (isProof && _survey.HasFailed)
+        {
+            job.Fail(_survey.Warning!);
+        }
+        else if (_survey.Warning is { } warning)
         {
             job.Note(warning);
         }
@@ -285,6 +296,14 @@ internal sealed class RestoreRun(
         (_progress, _checkpointAt) = (progress, services.Time.GetTimestamp());
         if (!IsDryRun)
         {
+            // A resumed run does not meet these packs again.
+            if (source.Reader.DamagedPacks is var packs && packs.Count > _recordedPacks && OwnBackups is { } own)
+            {
+                await _patience.RepeatAsync(
+                    stop => own.RecordDamageAsync(import.From, _scope.Manifest, packs, stop), token);
+                _recordedPacks = packs.Count;
+            }
+
             await job.CheckpointAsync(progress);
             await _patience.RepeatAsync(
                 async stop => RequireOwn(await services.Catalog.FindAsync(import.Name, stop)), token);

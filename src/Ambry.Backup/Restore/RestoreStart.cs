@@ -1,4 +1,5 @@
 using Ambry.Backup.Format;
+using Ambry.Backup.Runs;
 using Ambry.Backup.Settings;
 using Ambry.Identity.Accounts;
 using Ambry.Identity.Kms;
@@ -18,8 +19,8 @@ internal sealed record RestoreOrder(BackupAccess Access, RestoreScope Scope, Dat
 
     public bool IsDryRun { get; init; }
 
-    /// <summary>The newest run that this store knows to be in the target; 0 for another store's backup.</summary>
-    public long NewestRun { get; init; }
+    /// <summary>The runs that this store expects in the target; none for another store's backup.</summary>
+    public IReadOnlyList<KeptRun> Known { get; init; } = [];
 }
 
 /// <summary>Checks and records a run of a restore. A refusal is a <see cref="SourceException"/>. Thread safe.</summary>
@@ -34,16 +35,21 @@ internal sealed class RestoreStart(BackupRestores restores)
     public static ImportProgress FirstPosition(bool isDryRun) =>
         new(Name, new ImportOptions([], Users: false, isDryRun, false, false, BytesPerSecond: 0, Parallel: 0));
 
-    /// <summary>An older backup takes the place of a lost one only if the operator names a time.</summary>
+    /// <summary>An older backup takes the place of a lost one only if the operator names its time.</summary>
     public static async Task<string> ChooseAsync(
-        BackupRepository repository, DateTimeOffset? at, long newestRun, CancellationToken token)
+        BackupRepository repository, DateTimeOffset? at, IReadOnlyList<KeptRun> known, CancellationToken token)
     {
         BackupChoice choice = await BackupChoice.FindAsync(repository, at, token);
         var (chosen, passedOver) = choice;
-        string? loss = passedOver is [.., var lost] ? BackupSource.Translate(lost).Message
-            : (chosen?.Run ?? 0) < newestRun ? $"{repository.Target.Name} has lost the newest run, {newestRun}"
+        KeptRun? wanted = known.LastOrDefault(run => !(run.Moment >= at?.AddSeconds(1)));
+
+        // A time cannot tell two runs of one second apart.
+        bool isSkipped = wanted?.Run > (chosen?.Run ?? 0)
+            && (at is null || wanted.Moment.ToUnixTimeSeconds() != chosen?.Moment.ToUnixTimeSeconds());
+        string? loss = passedOver is [.., var lost] && (at is null || isSkipped) ? BackupSource.Translate(lost).Message
+            : isSkipped ? $"{repository.Target.Name} has lost the run {wanted!.Run} of {wanted.Moment:u}"
             : null;
-        if (at is null && loss is not null)
+        if (loss is not null)
         {
             throw SourceException.Refused(
                 loss + (chosen is null ? "" : $"; --at {chosen.Moment.UtcDateTime:s}Z takes the backup before it"));
@@ -66,7 +72,7 @@ internal sealed class RestoreStart(BackupRestores restores)
         string? begun = order.At is null && open?.Restore is { Bucket: null } whole ? whole.Manifest : null;
         await using BackupSource source = await restores.OpenAsync(
             order.Access,
-            async repository => begun ?? await ChooseAsync(repository, order.At, order.NewestRun, token),
+            async repository => begun ?? await ChooseAsync(repository, order.At, order.Known, token),
             token);
         RestoreScope scope = order.Scope with { Manifest = source.Manifest.Backup.Id };
         if (!isWhole)

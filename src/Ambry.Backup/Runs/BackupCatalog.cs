@@ -80,7 +80,8 @@ internal sealed class BackupCatalog(BackupServices services)
                 token);
         }
 
-        bool HasRun(BackupState? state) => state?.Definition?.Target == target && state.Kept.Any(one => one.Id == run);
+        bool HasRun(BackupState? state) =>
+            state?.Definition?.Target.TrimEnd('/') == target.TrimEnd('/') && state.Kept.Any(one => one.Id == run);
     }
 
     /// <summary>Returns the id with which this store marks its targets.</summary>

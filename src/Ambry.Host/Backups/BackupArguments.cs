@@ -116,7 +116,9 @@ internal static class BackupArguments
         }
 
         BackupManifest manifest = await repository.ReadManifestAsync(chosen.Id, token);
-        if ((await PackSurvey.TakeAsync(repository, manifest, token)).Warning is { } warning)
+        var survey = await PackSurvey.TakeAsync(
+            repository, manifest, PackSurvey.QuickLimit, TimeProvider.System, token);
+        if (survey.Warning is { } warning)
         {
             await ProcessLife.PrintErrorAsync(warning);
         }

@@ -22,18 +22,23 @@ public sealed class LostFileTests : IAsyncLifetime
     [Fact]
     public async Task An_older_run_does_not_silently_take_the_place_of_one_that_has_lost_its_manifest()
     {
+        // A time names a run to the second.
+        await Task.Delay(TimeSpan.FromSeconds(1));
         await Store.PutAsync("docs", "a", "new");
         await _kit.BackUpAsync();
         File.Delete(Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!);
         await Store.S3.DeleteObjectAsync("docs", "a");
 
-        (await Store.RestoreAsync(1, "nas", "docs")).ShouldContain("has lost the newest run, 2; --at ");
+        string refusal = await Store.RestoreAsync(1, "nas", "docs");
+
+        refusal.ShouldContain("has lost the run 2 of ");
+        (await Store.RestoreAsync(1, "nas", "docs", "--at", "2999-01-01")).ShouldContain("has lost the run 2 of ");
         (await Store.ReadAsync("docs", "a")).ShouldBe("NoSuchKey");
 
         const string Warning = "files of the later run 2, but no manifest";
         (await DrillAsync(0)).ShouldContain(Warning);
         (await Store.RestoreAsync(0, [.. _kit.From, "docs", "--dry-run"])).ShouldContain(Warning);
-        await Store.RestoreAsync(0, "nas", "docs", "--at", "2999-01-01");
+        await Store.RestoreAsync(0, "nas", "docs", "--at", refusal.Split("--at ")[1].Split(' ')[0]);
         (await Store.ReadAsync("docs", "a")).ShouldBe("old");
     }
 
@@ -80,6 +85,18 @@ public sealed class LostFileTests : IAsyncLifetime
         Directory.Move(away, _kit.Folder);
         await Store.RunAsync(0, "backup", "verify", "nas");
         (await ListAsync()).ShouldNotContain("has failed");
+    }
+
+    [Fact]
+    public async Task A_file_of_another_run_that_cannot_be_opened_stops_no_restore()
+    {
+        string loop = Path.Join(_kit.Folder, "packs", "0000000001", new string('0', 32));
+        File.CreateSymbolicLink(loop, loop);
+
+        (await Store.RestoreAsync(0, "nas", "docs", "--to", "then")).ShouldContain("files were not checked");
+
+        (await Store.ReadAsync("then", "a")).ShouldBe("old");
+        (await DrillAsync(1)).ShouldContain("problem: the target's files were not checked");
     }
 
     private Task<string> ListAsync() => Store.RunAsync(0, "backup", "list");
