@@ -23,7 +23,8 @@ public sealed class LostFileTests : IAsyncLifetime
     public async Task An_older_run_does_not_silently_take_the_place_of_one_that_has_lost_its_manifest()
     {
         // A time names a run to the second.
-        await Task.Delay(TimeSpan.FromSeconds(1));
+        long first = Second();
+        await Poll.UntilAsync(() => Task.FromResult(Second() > first), TimeSpan.FromMinutes(1), "the next second");
         await Store.PutAsync("docs", "a", "new");
         await _kit.BackUpAsync();
         File.Delete(Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!);
@@ -98,6 +99,8 @@ public sealed class LostFileTests : IAsyncLifetime
         (await Store.ReadAsync("then", "a")).ShouldBe("old");
         (await DrillAsync(1)).ShouldContain("problem: the target's files were not checked");
     }
+
+    private static long Second() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
     private Task<string> ListAsync() => Store.RunAsync(0, "backup", "list");
 
