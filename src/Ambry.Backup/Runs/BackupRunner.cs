@@ -82,8 +82,9 @@ internal sealed class BackupRunner(BackupServices services)
                 BackupSummary committed = (await repository.ReadManifestAsync(newest.Id, leased)).Backup;
                 freed = (await upkeep.PruneAsync(committed, keep: null, leased)).FreedBytes;
 
-                // Only a failure of pruning comes without an attempt.
-                await pass.SaveAsync(state => state.Attempts == 0 ? state with { Failure = null } : state);
+                // Without an attempt, a failure is of a pruning, or of a check, which this has not repeated.
+                await pass.SaveAsync(
+                    now => now is { Attempts: 0, Failure.IsOfCheck: false } ? now with { Failure = null } : now);
             }
         }
     }
