@@ -2,7 +2,7 @@ using Ambry.Backup.Targets;
 
 namespace Ambry.Backup.Format;
 
-/// <summary>What the names and sizes of a target's files say about one backup. It reads no pack. Immutable.</summary>
+/// <summary>What the names and sizes of a target's files say about one backup. Immutable.</summary>
 /// <param name="Lost">The backup's packs that are gone or have another size, with the fault of each.</param>
 /// <param name="Warning">Names a later run with packs but no manifest, or why nothing is known.</param>
 internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> Lost, string? Warning)
@@ -37,9 +37,19 @@ internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> L
         BackupRepository repository, BackupManifest manifest, CancellationToken token)
     {
         Dictionary<string, long> sizes = [];
-        foreach (TargetFile file in await repository.Target.ListAsync(BackupNames.Packs, token))
+        string? unlisted = null;
+        try
         {
-            sizes[BackupNames.NameIn(file.Path)] = file.SizeBytes;
+            foreach (TargetFile file in await repository.Target.ListAsync(BackupNames.Packs, token))
+            {
+                sizes[BackupNames.NameIn(file.Path)] = file.SizeBytes;
+            }
+        }
+        catch (BackupException fault)
+        {
+            // One unreadable file fails the listing, although this backup may not need it.
+            unlisted = $"the files of other runs were not checked. {fault.Message}";
+            sizes = await ProbeAsync(repository.Target, manifest.Packs, token);
         }
 
         long written = sizes.Keys.Where(BackupNames.IsPack).Select(BackupNames.RunOf).DefaultIfEmpty().Max();
@@ -49,7 +59,31 @@ internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> L
             pack => sizes.ContainsKey(pack.Name)
                 ? BackupException.Damaged(BackupNames.OfPack(pack.Name), "it has another size")
                 : BackupException.Missing(BackupNames.OfPack(pack.Name)));
-        return new(lost, written <= ended ? null : $"the target has files of the later run {written}, but no manifest "
-            + "of it: that run is going on, has failed, or has lost its manifest");
+        return new(lost, written <= ended
+            ? unlisted
+            : $"the target has files of the later run {written}, but no manifest of it: that run is going on, has "
+                + "failed, or has lost its manifest");
+    }
+
+    /// <summary>Reads across the end of each pack. A size is right only if it equals the manifest's.</summary>
+    private static async Task<Dictionary<string, long>> ProbeAsync(
+        IBackupTarget target, IReadOnlyList<PackEntry> packs, CancellationToken token)
+    {
+        Dictionary<string, long> sizes = [];
+        foreach (PackEntry pack in packs)
+        {
+            try
+            {
+                int last = pack.SizeBytes - 1;
+                int read = await target.ReadAsync(BackupNames.OfPack(pack.Name), last, new byte[2], token);
+                sizes[pack.Name] = last + read;
+            }
+            catch (BackupException fault) when (fault.IsLoss)
+            {
+                // A pack without a size counts as missing.
+            }
+        }
+
+        return sizes;
     }
 }

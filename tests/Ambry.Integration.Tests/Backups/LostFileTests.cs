@@ -75,6 +75,7 @@ public sealed class LostFileTests : IAsyncLifetime
     [Fact]
     public async Task A_check_that_finds_the_target_empty_leaves_a_problem_until_one_succeeds()
     {
+        await _kit.BackUpAsync();
         string away = _kit.Folder + "-away";
         Directory.Move(_kit.Folder, away);
         Directory.CreateDirectory(_kit.Folder);
@@ -84,6 +85,8 @@ public sealed class LostFileTests : IAsyncLifetime
 
         Directory.Delete(_kit.Folder);
         Directory.Move(away, _kit.Folder);
+        await Store.RunAsync(0, "backup", "forget", "nas", "1", "--yes");
+        (await ListAsync()).ShouldContain("The backup nas has failed");
         await Store.RunAsync(0, "backup", "verify", "nas");
         (await ListAsync()).ShouldNotContain("has failed");
     }
@@ -94,10 +97,15 @@ public sealed class LostFileTests : IAsyncLifetime
         string loop = Path.Join(_kit.Folder, "packs", "0000000001", new string('0', 32));
         File.CreateSymbolicLink(loop, loop);
 
-        (await Store.RestoreAsync(0, "nas", "docs", "--to", "then")).ShouldContain("files were not checked");
+        (await Store.RestoreAsync(0, "nas", "docs", "--to", "then")).ShouldContain("other runs were not checked");
 
         (await Store.ReadAsync("then", "a")).ShouldBe("old");
-        (await DrillAsync(1)).ShouldContain("problem: the target's files were not checked");
+        (await DrillAsync(0)).ShouldContain("other runs were not checked");
+        await Store.RestoreAsync(0, "nas", "docs", "--to", "planned", "--dry-run");
+
+        string pack = await _kit.FindPackAsync("docs", "a");
+        File.Delete(Path.Join(_kit.Folder, pack));
+        (await DrillAsync(1)).ShouldContain($"problem: the backup's file {pack} is missing");
     }
 
     private static long Second() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
