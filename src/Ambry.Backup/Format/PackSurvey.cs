@@ -37,7 +37,6 @@ internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> L
         BackupRepository repository, BackupManifest manifest, CancellationToken token)
     {
         Dictionary<string, long> sizes = [];
-        string? unlisted = null;
         try
         {
             foreach (TargetFile file in await repository.Target.ListAsync(BackupNames.Packs, token))
@@ -48,8 +47,9 @@ internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> L
         catch (BackupException fault)
         {
             // One unreadable file fails the listing, although this backup may not need it.
-            unlisted = $"the files of other runs were not checked. {fault.Message}";
-            sizes = await ProbeAsync(repository.Target, manifest.Packs, token);
+            return new(
+                await ProbeAsync(repository.Target, manifest.Packs, token),
+                $"the files of other runs were not checked. {fault.Message}");
         }
 
         long written = sizes.Keys.Where(BackupNames.IsPack).Select(BackupNames.RunOf).DefaultIfEmpty().Max();
@@ -57,33 +57,35 @@ internal sealed record PackSurvey(IReadOnlyDictionary<string, BackupException> L
         var lost = manifest.Packs.Where(pack => sizes.GetValueOrDefault(pack.Name) != pack.SizeBytes).ToDictionary(
             pack => pack.Name,
             pack => sizes.ContainsKey(pack.Name)
-                ? BackupException.Damaged(BackupNames.OfPack(pack.Name), "it has another size")
+                ? OtherSize(pack)
                 : BackupException.Missing(BackupNames.OfPack(pack.Name)));
-        return new(lost, written <= ended
-            ? unlisted
-            : $"the target has files of the later run {written}, but no manifest of it: that run is going on, has "
-                + "failed, or has lost its manifest");
+        return new(lost, written <= ended ? null : $"the target has files of the later run {written}, but no manifest "
+            + "of it: that run is going on, has failed, or has lost its manifest");
     }
 
-    /// <summary>Reads across the end of each pack. A size is right only if it equals the manifest's.</summary>
-    private static async Task<Dictionary<string, long>> ProbeAsync(
+    /// <summary>Returns the lost packs. A read across the end of a pack of the right size gives one byte.</summary>
+    private static async Task<Dictionary<string, BackupException>> ProbeAsync(
         IBackupTarget target, IReadOnlyList<PackEntry> packs, CancellationToken token)
     {
-        Dictionary<string, long> sizes = [];
+        Dictionary<string, BackupException> lost = [];
         foreach (PackEntry pack in packs)
         {
             try
             {
-                int last = pack.SizeBytes - 1;
-                int read = await target.ReadAsync(BackupNames.OfPack(pack.Name), last, new byte[2], token);
-                sizes[pack.Name] = last + read;
+                if (await target.ReadAsync(BackupNames.OfPack(pack.Name), pack.SizeBytes - 1, new byte[2], token) != 1)
+                {
+                    lost[pack.Name] = OtherSize(pack);
+                }
             }
             catch (BackupException fault) when (fault.IsLoss)
             {
-                // A pack without a size counts as missing.
+                lost[pack.Name] = fault;
             }
         }
 
-        return sizes;
+        return lost;
     }
+
+    private static BackupException OtherSize(PackEntry pack) =>
+        BackupException.Damaged(BackupNames.OfPack(pack.Name), "it has another size");
 }
