@@ -11,6 +11,9 @@ internal sealed record BackupChoice(BackupSummary? Chosen, IReadOnlyList<BackupE
     /// <summary>Not null if the newest backup is empty, as that of a new store that took the target over is.</summary>
     public string? Doubt { get; private init; }
 
+    /// <summary>Whether an unreadable manifest precedes the next finished one, and so may fit the time.</summary>
+    public bool IsNextUnreadable { get; private init; }
+
     /// <param name="at">Null for any time.</param>
     public static async Task<BackupChoice> FindAsync(
         BackupRepository repository, DateTimeOffset? at, CancellationToken token)
@@ -23,6 +26,9 @@ internal sealed record BackupChoice(BackupSummary? Chosen, IReadOnlyList<BackupE
         var newer = listed.Where(one => one.Run >= (chosen?.Run ?? 0));
         return new(chosen, [.. newer.Select(one => one.Fault).OfType<BackupException>()])
         {
+            IsNextUnreadable = newer
+                .TakeWhile(one => one.Summary is not { IsPartial: false } || one.Run == chosen?.Run)
+                .Any(one => one.Fault is not null),
             Doubt = at is null && chosen is { Versions: 0 } && finished.FindLast(one => one.Versions > 0) is { } full
                 ? $"the newest backup has no objects; --at {full.Moment.UtcDateTime:s}Z takes the last one that has "
                     + $"some, and --at {chosen.Moment.UtcDateTime:s}Z the empty one"

@@ -46,7 +46,10 @@ internal sealed class RestoreStart(BackupRestores restores)
         // A time cannot tell two runs of one second apart.
         bool isSkipped = wanted?.Run > (chosen?.Run ?? 0)
             && (at is null || wanted.Moment.ToUnixTimeSeconds() != chosen?.Moment.ToUnixTimeSeconds());
+        bool mayBeSkipped = known.Count == 0 && choice.IsNextUnreadable
+            && at?.ToUnixTimeSeconds() != chosen?.Moment.ToUnixTimeSeconds();
         string? loss = passedOver is [.., var lost] && (at is null || isSkipped) ? BackupSource.Translate(lost).Message
+            : mayBeSkipped ? BackupSource.Translate(passedOver[0]).Message
             : isSkipped ? $"{repository.Target.Name} has lost the run {wanted!.Run} of {wanted.Moment:u}"
             : null;
         if (loss is not null)

@@ -22,12 +22,7 @@ public sealed class LostFileTests : IAsyncLifetime
     [Fact]
     public async Task An_older_run_does_not_silently_take_the_place_of_one_that_has_lost_its_manifest()
     {
-        // A time names a run to the second.
-        long first = Second();
-        await Poll.UntilAsync(() => Task.FromResult(Second() > first), TimeSpan.FromMinutes(1), "the next second");
-        await Store.PutAsync("docs", "a", "new");
-        await _kit.BackUpAsync();
-        File.Delete(Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!);
+        File.Delete(await BackUpNewContentAsync());
         await Store.S3.DeleteObjectAsync("docs", "a");
 
         string refusal = await Store.RestoreAsync(1, "nas", "docs");
@@ -41,6 +36,20 @@ public sealed class LostFileTests : IAsyncLifetime
         (await Store.RestoreAsync(0, [.. _kit.From, "docs", "--dry-run"])).ShouldContain(Warning);
         await Store.RestoreAsync(0, "nas", "docs", "--at", refusal.Split("--at ")[1].Split(' ')[0]);
         (await Store.ReadAsync("docs", "a")).ShouldBe("old");
+    }
+
+    [Fact]
+    public async Task A_restore_by_path_does_not_pass_over_a_damaged_manifest_that_may_fit_its_time()
+    {
+        string manifest = await BackUpNewContentAsync();
+        await File.WriteAllBytesAsync(manifest, (await File.ReadAllBytesAsync(manifest))[..^1]);
+        string[] restore = [.. _kit.From, "docs", "--to", "then", "--at"];
+
+        string refusal = await Store.RestoreAsync(1, [.. restore, "2999-01-01"]);
+
+        refusal.ShouldContain(Path.GetFileName(manifest));
+        await Store.RestoreAsync(0, [.. restore, refusal.Split("--at ")[1].Split(' ')[0]]);
+        (await Store.ReadAsync("then", "a")).ShouldBe("old");
     }
 
     [Fact]
@@ -109,6 +118,17 @@ public sealed class LostFileTests : IAsyncLifetime
     }
 
     private static long Second() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>Returns the file of the run's manifest.</summary>
+    private async Task<string> BackUpNewContentAsync()
+    {
+        // A time names a run to the second.
+        long first = Second();
+        await Poll.UntilAsync(() => Task.FromResult(Second() > first), TimeSpan.FromMinutes(1), "the next second");
+        await Store.PutAsync("docs", "a", "new");
+        await _kit.BackUpAsync();
+        return Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!;
+    }
 
     private Task<string> ListAsync() => Store.RunAsync(0, "backup", "list");
 
