@@ -141,7 +141,8 @@ internal static class FindingRows
         new("fullBackup",
             "A backup of the whole store has had no good run for two intervals, has damaged runs or an unreadable "
             + "state, or has a target that is full, unmounted or refuses it.",
-            "`ambryctl backup list` names the cause. Remove it, and [run the backup](backup.md)."),
+            "`ambryctl backup list` names the cause. Remove it, and [run the backup](backup.md), or repeat a failed "
+            + "`verify`."),
     ];
 
     private static readonly FindingRow[] Security =

@@ -41,7 +41,7 @@ internal static class FullBackupRules
         {
             yield return ToFinding(
                 $"The backup {name} has failed: {failure.Message}",
-                $"Remove the cause, and run `ambryctl backup run {name}`.");
+                $"Remove the cause, and run `ambryctl backup {(failure.IsOfCheck ? "verify" : "run")} {name}`.");
         }
 
         if (state.Kept.Where(run => run.IsDamaged || run.IsMissing).Select(run => run.Run).ToList() is [_, ..] runs)

@@ -227,7 +227,9 @@ internal sealed class BackupRunner(BackupServices services)
         {
             Running = null,
             AttemptedAt = Now,
-            Failure = new RunFailure(Now, fault.Message, needsOperator),
+            Failure = !needsOperator && state.Failure is { IsOfCheck: true } ofCheck
+                ? ofCheck
+                : new RunFailure(Now, fault.Message, needsOperator),
         });
     }
 }

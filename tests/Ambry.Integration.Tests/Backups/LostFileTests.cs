@@ -95,6 +95,7 @@ public sealed class LostFileTests : IAsyncLifetime
         Directory.Delete(_kit.Folder);
         Directory.Move(away, _kit.Folder);
         await Store.RunAsync(0, "backup", "forget", "nas", "1", "--yes");
+        await _kit.BackUpAsync();
         (await ListAsync()).ShouldContain("The backup nas has failed");
         await Store.RunAsync(0, "backup", "verify", "nas");
         (await ListAsync()).ShouldNotContain("has failed");
