@@ -117,7 +117,7 @@ internal sealed class DiskSetPartitions
     }
 
     /// <summary>Routers avoid a partition as soon as one replica is sealed.</summary>
-    private static bool IsOpen(PartitionEntry partition, ClusterCondition? condition) =>
+    public static bool IsOpen(PartitionEntry partition, ClusterCondition? condition) =>
         partition.PartitionState != PartitionState.ReadOnly
         && !partition.Replicas.Any(replica => condition?.Find(partition, replica) is { Sealed: true });
 

@@ -18,7 +18,7 @@ internal static class DiskSetPlanner
     {
         var space = new SetSpace(layout, condition);
         HashSet<DiskSpace> answering = [.. space.InUse.Where(disk => disk.Answers)];
-        HashSet<bool> openKinds = [.. layout.PartitionLayout.Partitions.Where(IsOpen).Select(p => p.Coding is null)];
+        HashSet<bool> openKinds = OpenKinds(layout.PartitionLayout.Partitions, condition);
         PartitionId[] ready = [.. layout.PartitionLayout.Partitions
             .Where(p => p is { PartitionClass: PartitionEntry.AwaitsRoom, Conversion: null, Recoding: null }
                 && p.Replicas.Select(space.DiskOf).All(disk => answering.Contains(disk)
@@ -54,7 +54,7 @@ internal static class DiskSetPlanner
             sealsAll = usable.Length + added.Count > 0;
         }
 
-        HashSet<bool> openKinds = [.. closed.Concat(added).Where(IsOpen).Select(p => p.Coding is null)];
+        HashSet<bool> openKinds = OpenKinds(closed.Concat(added), condition);
         PartitionEntry[] next =
             [.. all.Zip(closed, (old, shut) => sealsAll || openKinds.Contains(old.Coding is null) ? shut : old)];
         int sealedCount = all.Count(IsOpen) - next.Count(IsOpen);
@@ -91,6 +91,10 @@ internal static class DiskSetPlanner
 
         return LayoutStep.None;
     }
+
+    /// <summary>True means replicated. A partition whose store has sealed itself is open only in the map.</summary>
+    private static HashSet<bool> OpenKinds(IEnumerable<PartitionEntry> partitions, ClusterCondition condition) =>
+        [.. partitions.Where(p => IsOpen(p) && DiskSetPartitions.IsOpen(p, condition)).Select(p => p.Coding is null)];
 
     /// <summary>A partition that was just added counts, although its replicas have yet to report.</summary>
     private static bool IsUsable(PartitionEntry partition, ClusterLayout layout, ClusterCondition condition) =>

@@ -83,6 +83,21 @@ public sealed class SuddenFillTests
         Open(DiskSetPlanner.Reopen(layout, tight).Layout.ShouldNotBeNull()).ShouldContain(p => p.Coding != null);
     }
 
+    [Fact]
+    public void Partitions_that_are_full_keep_no_others_sealed()
+    {
+        ClusterLayout layout = Settle(Settle(Set(4)), "m0:1");
+        uint[] full = [.. Open(layout).Select(p => p.Id)];
+        var tight = new ClusterCondition(Reports(layout).Select(node => node with
+        {
+            FreeBytes = Terabyte / 25,
+            Replicas = [.. node.Replicas.Select(one => one with { Sealed = full.Contains(one.Partition) })],
+        }));
+
+        Open(DiskSetPlanner.Reopen(layout, tight).Layout.ShouldNotBeNull())
+            .ShouldContain(p => p.Coding == null && !full.Contains(p.Id));
+    }
+
     [Theory]
     [InlineData(Terabyte / 10, true)]
     [InlineData(Terabyte / 30, false)]
