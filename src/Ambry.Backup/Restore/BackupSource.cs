@@ -107,6 +107,19 @@ internal sealed class BackupSource(BackupRepository repository, BackupReader rea
     public Task<PackSurvey> SurveyAsync(TimeSpan limit, TimeProvider time, CancellationToken token) =>
         PackSurvey.TakeAsync(repository, Manifest, limit, time, token);
 
+    /// <summary>False also if that is unknown. An unmounted target shows no manifest, and so no damage.</summary>
+    public async Task<bool> HasManifestAsync(CancellationToken token)
+    {
+        try
+        {
+            return (await repository.ListIdsAsync(token)).Contains(Manifest.Backup.Id);
+        }
+        catch (BackupException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The last read fails unless all bytes match the row's hash.</summary>
     public Stream Open(BackupRow row) => new Content(reader.Open(row));
 

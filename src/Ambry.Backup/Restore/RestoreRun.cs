@@ -31,10 +31,10 @@ internal sealed class RestoreRun(
     private readonly StateInstaller _installer = new(services.Metadata, seal, services.Time, source.State);
     private readonly Destinations _destinations = new(services, source.State);
     private readonly Patience _patience = new(services, job);
+    private readonly HashSet<string> _judgedPacks = [];
     private ImportProgress _progress = null!;
     private long _checkpointAt;
     private PackSurvey? _survey;
-    private int _recordedPacks;
 
     /// <summary>Told of the damage that the run meets; null if nobody is.</summary>
     public BackupCatalog? OwnBackups { get; init; }
@@ -297,11 +297,11 @@ internal sealed class RestoreRun(
         if (!IsDryRun)
         {
             // A resumed run does not meet these packs again.
-            if (source.Reader.DamagedPacks is var packs && packs.Count > _recordedPacks && OwnBackups is { } own)
+            string[] packs = [.. source.Reader.DamagedPacks.Where(_judgedPacks.Add)];
+            if (packs.Length > 0 && OwnBackups is { } own && await source.HasManifestAsync(token))
             {
                 await _patience.RepeatAsync(
                     stop => own.RecordDamageAsync(import.From, _scope.Manifest, packs, stop), token);
-                _recordedPacks = packs.Count;
             }
 
             await job.CheckpointAsync(progress);
