@@ -174,6 +174,12 @@ class ReleaseTests(unittest.TestCase):
         self.release(1, "Failed: check:undo\\.", "--jobs", "2", "--keep-going", "--only", "check:*")
         self.assertEqual(self.release(3, "The next is proof", "--only", "check:*"), ["check:undo"])
 
+    def test_checks_that_use_the_same_ports_take_turns(self):
+        self.plant("rows", "manual - 1 alone pages\npackages - 1 alone packages\n")
+        for name in ("manual", "packages"):
+            self.plant(f"check:{name}", 'mkdir "$PLANTED/port"; sleep 0.5; rmdir "$PLANTED/port"')
+        self.release(3, "2 of \\d+ steps have passed", "--jobs", "2", "--only", "check:manual", "--only", "check:packages")
+
     def test_a_mend_repeats_the_named_checks_and_the_proof_shows_each_commit(self):
         self.release(0, "is ready")
         mend = self.commit("mend", "")

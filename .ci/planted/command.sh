@@ -2,7 +2,9 @@
 # Stands in for the long commands of tools/release, in .ci/release-test.py. It notes its call, and runs the script that is planted for it.
 set -eu
 if [ "$1" = --list ]; then
-  printf '%s\n' "NAME SHORT FULL RUNS AREA" "tests 1 1 alone anything:" "undo 1 1 shared undo" "backup - 1 shared backups" ""
+  printf '%s\n' "NAME SHORT FULL RUNS AREA" "tests 1 1 alone anything:" "undo 1 1 shared undo" "backup - 1 shared backups"
+  [ ! -f "$PLANTED/rows" ] || cat "$PLANTED/rows"
+  echo
   exit
 fi
 [ -z "${COMPAT_PARTS:-}" ]

@@ -6,6 +6,8 @@ import platform
 import re
 import shutil
 import subprocess
+import threading
+from contextlib import nullcontext
 from functools import partial
 
 from . import signature
@@ -17,6 +19,8 @@ from .runner import Step
 BENCHMARKS = ("peers", "tls", "cluster", "first", "encryption", "sync", "jobs", "rest")
 # The checks that take their packages from AMBRY_CI_PACKAGES.
 TRIALS = ("packages", "windows", "nuget_wine", "arm64")
+# These checks use the default ports, or build in the checkout.
+TAKE_TURNS = ("nuget", "manual", "packages")
 SAMPLES = "tests/Ambry.Integration.Tests/Formats"
 REPORT_SENTENCE = re.compile(r"^Report it privately .*$", re.MULTILINE)
 
@@ -44,7 +48,7 @@ class Plan:
             state.folder / name for name in ("changes", "packages", "programs", "results", "built"))
         self.tools = os.environ.get("AMBRY_CI_PROGRAMS", "/var/cache/ambry-ci/programs")
         self.path = f"{self.tools}/bin:{os.environ['PATH']}"
-        self.checks = read_checks()
+        self.checks, self._turn = read_checks(), threading.Lock()
         self.steps = self._list_steps()
 
     def _list_steps(self):
@@ -72,7 +76,8 @@ class Plan:
         return self.steps[[step.name for step in self.steps].index("packages"):]
 
     def check(self, name, log):
-        log.run(".ci/run", "--full", "--only", name, "--results", fresh(self.results / f"{name}.tsv"), AMBRY_CI_BUILT=self.built)
+        with self._turn if name in TAKE_TURNS else nullcontext():
+            log.run(".ci/run", "--full", "--only", name, "--results", fresh(self.results / f"{name}.tsv"), AMBRY_CI_BUILT=self.built)
 
     def prove(self, log):
         joined = self.state.folder / "checks.tsv"
