@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { click, follow, inspect, see, submit } from "../browser.mjs";
+import { click, finished, follow, inspect, see, submit, visit } from "../browser.mjs";
 import { createBucket, s3, textOf } from "../store.mjs";
 
 const Bucket = "master-keys";
@@ -28,7 +28,15 @@ export default {
         await click(page, "Delete ledger");
         await assert.rejects(submit(page, "Schedule deletion", { "Type ledger to confirm": "ledger" }), /needed/);
         await s3.deleteObject({ Bucket, Key: "a" });
-        await submit(page, "Schedule deletion");
+        await assert.rejects(submit(page, "Schedule deletion"), /which undo keeps/);
+        await click(page.getByRole("dialog"), "Cancel");
+        await visit(page, `buckets/${Bucket}/deleted`);
+        await click(page, "Erase all");
+        await submit(page, "Erase", { "Type erase to confirm": "erase" });
+        await finished(page, "Erased 1 object");
+        await follow(page, "Master keys");
+        await click(page, "Delete ledger");
+        await submit(page, "Schedule deletion", { "Type ledger to confirm": "ledger" });
         await see(page, /deleted on \d{4}/);
         await inspect(page, "master-keys");
         await step(page, "Keep");
