@@ -57,7 +57,14 @@ def write_recoded():
 
 def has_recoded():
     coded = [one for one in read_map("recoded/d1")["partitionLayout"]["partitions"] if "coding" in one]
-    return any("generation" in one for one in coded) and all("recoding" not in one and len(one["replicas"]) == 6 for one in coded)
+    return any("generation" in one for one in coded) and all(
+        "recoding" not in one and (len(one["replicas"]) == 6 or is_too_small(one)) for one in coded)
+
+
+def is_too_small(partition):
+    """4+2 saves a quarter of the space of 2+2, and a recoding must save 1 MiB. The rest allows for the logs' headers."""
+    sizes = [file.stat().st_size for file in Path("recoded").glob(f"d?/disk0/partitions/{partition['id']}/log/*.log")]
+    return 0 < sum(sizes) < 4.5 * 2**20
 
 
 WRITERS = {"set": write_set, "cluster": write_cluster, "mirror": write_mirror, "recoded": write_recoded}
