@@ -107,16 +107,16 @@ internal sealed class BackupSource(BackupRepository repository, BackupReader rea
     public Task<PackSurvey> SurveyAsync(TimeSpan limit, TimeProvider time, CancellationToken token) =>
         PackSurvey.TakeAsync(repository, Manifest, limit, time, token);
 
-    /// <summary>False also if that is unknown. An unmounted target shows no manifest, and so no damage.</summary>
+    /// <summary>An unmounted target shows no manifest, and so no damage.</summary>
     public async Task<bool> HasManifestAsync(CancellationToken token)
     {
         try
         {
             return (await repository.ListIdsAsync(token)).Contains(Manifest.Backup.Id);
         }
-        catch (BackupException)
+        catch (BackupException fault)
         {
-            return false;
+            return fault.Fault == BackupFault.Unavailable ? throw Translate(fault) : false;
         }
     }
 

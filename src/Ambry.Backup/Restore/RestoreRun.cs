@@ -298,15 +298,22 @@ internal sealed class RestoreRun(
         {
             // A resumed run does not meet these packs again.
             string[] packs = [.. source.Reader.DamagedPacks.Where(_judgedPacks.Add)];
-            if (packs.Length > 0 && OwnBackups is { } own && await source.HasManifestAsync(token))
+            if (packs.Length > 0 && OwnBackups is { } own)
             {
-                await _patience.RepeatAsync(
-                    stop => own.RecordDamageAsync(import.From, _scope.Manifest, packs, stop), token);
+                await _patience.RepeatAsync(stop => RecordDamageAsync(own, packs, stop), token);
             }
 
             await job.CheckpointAsync(progress);
             await _patience.RepeatAsync(
                 async stop => RequireOwn(await services.Catalog.FindAsync(import.Name, stop)), token);
+        }
+    }
+
+    private async Task RecordDamageAsync(BackupCatalog own, string[] packs, CancellationToken token)
+    {
+        if (await source.HasManifestAsync(token))
+        {
+            await own.RecordDamageAsync(import.From, _scope.Manifest, packs, token);
         }
     }
 
