@@ -43,11 +43,9 @@ internal sealed class RestoreStart(BackupRestores restores)
         var (chosen, passedOver) = choice;
         KeptRun? wanted = known.LastOrDefault(run => !(run.Moment >= at?.AddSeconds(1)));
 
-        // A time cannot tell two runs of one second apart.
-        bool isSkipped = wanted?.Run > (chosen?.Run ?? 0)
-            && (at is null || wanted.Moment.ToUnixTimeSeconds() != chosen?.Moment.ToUnixTimeSeconds());
-        bool mayBeSkipped = known.Count == 0 && choice.IsNextUnreadable
-            && at?.ToUnixTimeSeconds() != chosen?.Moment.ToUnixTimeSeconds();
+        bool isNamed = chosen is not null && at?.ToUnixTimeSeconds() == chosen.Moment.ToUnixTimeSeconds();
+        bool isSkipped = !isNamed && wanted?.Run > (chosen?.Run ?? 0);
+        bool mayBeSkipped = !isNamed && known.Count == 0 && choice.IsNextUnreadable;
         string? loss = passedOver is [.., var lost] && (at is null || isSkipped) ? BackupSource.Translate(lost).Message
             : mayBeSkipped ? BackupSource.Translate(passedOver[0]).Message
             : isSkipped ? $"{repository.Target.Name} has lost the run {wanted!.Run} of {wanted.Moment:u}"

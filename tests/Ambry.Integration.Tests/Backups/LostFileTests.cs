@@ -53,6 +53,20 @@ public sealed class LostFileTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_advised_time_is_accepted_after_a_take_over_of_a_damaged_manifest()
+    {
+        string manifest = await BackUpNewContentAsync();
+        await File.WriteAllBytesAsync(manifest, (await File.ReadAllBytesAsync(manifest))[..^1]);
+        RestoreStore heir = await _kit.StartAsync();
+        await heir.RunAsync(0, ["backup", "add", "nas", .. _kit.From, "--every", "0s", "--take-over", "--keep", "7d"]);
+
+        string refusal = await heir.RestoreAsync(1, "nas", "docs", "--to", "then");
+
+        await heir.RestoreAsync(0, "nas", "docs", "--to", "then", "--at", refusal.Split("--at ")[1].Split(' ')[0]);
+        (await heir.ReadAsync("then", "a")).ShouldBe("old");
+    }
+
+    [Fact]
     public async Task A_drill_and_a_dry_run_find_a_missing_pack_without_reading_it()
     {
         await Store.PutAsync("docs", "b", "later");
