@@ -41,7 +41,13 @@ internal static class FullBackupRules
         {
             yield return ToFinding(
                 $"The backup {name} has failed: {failure.Message}",
-                $"Remove the cause, and run `ambryctl backup {(failure.IsOfCheck ? "verify" : "run")} {name}`.");
+                $"Remove the cause, and run `ambryctl backup run {name}`.");
+        }
+        else if (state.CheckFailure is { } check)
+        {
+            yield return ToFinding(
+                $"The backup {name} has failed its check: {check.Message}",
+                $"Remove the cause, and run `ambryctl backup verify {name}`.");
         }
 
         if (state.Kept.Where(run => run.IsDamaged || run.IsMissing).Select(run => run.Run).ToList() is [_, ..] runs)

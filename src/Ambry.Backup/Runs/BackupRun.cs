@@ -138,7 +138,7 @@ internal sealed class BackupRun(BackupServices services, BackupPass pass, Backup
             Running = null,
             Attempts = 0,
             AttemptedAt = Time.GetUtcNow(),
-            Failure = state.Failure is { IsOfCheck: true } ? state.Failure : null,
+            Failure = null,
         });
         return manifest;
     }

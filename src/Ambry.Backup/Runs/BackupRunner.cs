@@ -82,9 +82,8 @@ internal sealed class BackupRunner(BackupServices services)
                 BackupSummary committed = (await repository.ReadManifestAsync(newest.Id, leased)).Backup;
                 freed = (await upkeep.PruneAsync(committed, keep: null, leased)).FreedBytes;
 
-                // Without an attempt, a failure is of a pruning, or of a check, which this has not repeated.
-                await pass.SaveAsync(
-                    now => now is { Attempts: 0, Failure.IsOfCheck: false } ? now with { Failure = null } : now);
+                // Only a failure of pruning comes without an attempt.
+                await pass.SaveAsync(state => state.Attempts == 0 ? state with { Failure = null } : state);
             }
         }
     }
@@ -100,12 +99,9 @@ internal sealed class BackupRunner(BackupServices services)
         }
         catch (BackupException fault) when (fault.Fault != BackupFault.Unavailable)
         {
-            var failure = new RunFailure(Now, fault.Message, NeedsOperator: true) { IsOfCheck = true };
+            var failure = new RunFailure(Now, fault.Message, NeedsOperator: true);
             await Catalog.SettingOf(name).ChangeAsync(
-                state => state.Require(before.Definition!).Failure is { NeedsOperator: true, IsOfCheck: false }
-                    ? state
-                    : state with { Failure = failure },
-                token);
+                state => state.Require(before.Definition!) with { CheckFailure = failure }, token);
             throw;
         }
     }
@@ -131,7 +127,7 @@ internal sealed class BackupRunner(BackupServices services)
         BackupState Record(BackupState state) => state.Require(before.Definition).WithRuns(Judge).WithHeirs() with
         {
             DamagedPacks = [.. state.DamagedPacks.Except(before.DamagedPacks).Union(found.DamagedPacks)],
-            Failure = state.Failure is { IsOfCheck: true } && state.Failure == before.Failure ? null : state.Failure,
+            CheckFailure = state.CheckFailure == before.CheckFailure ? null : state.CheckFailure,
         };
 
         // A run that has changed since the start has newer findings than this check.
@@ -227,9 +223,7 @@ internal sealed class BackupRunner(BackupServices services)
         {
             Running = null,
             AttemptedAt = Now,
-            Failure = !needsOperator && state.Failure is { IsOfCheck: true } ofCheck
-                ? ofCheck
-                : new RunFailure(Now, fault.Message, needsOperator),
+            Failure = new RunFailure(Now, fault.Message, needsOperator),
         });
     }
 }

@@ -59,6 +59,9 @@ internal sealed record BackupState
 
     public RunFailure? Failure { get; init; }
 
+    /// <summary>Why the last check of the whole target did not end. Only a later one takes that back.</summary>
+    public RunFailure? CheckFailure { get; init; }
+
     /// <summary>Whether a gateway that serves the handle API has seen this backup.</summary>
     public bool HasHandles { get; init; }
 
@@ -189,11 +192,7 @@ internal sealed record RunProgress(
     long Run, DateTimeOffset StartedAt, DateTimeOffset At, long Versions, long TotalVersions, long CopiedBytes);
 
 /// <param name="NeedsOperator">Whether no further attempt will mend it.</param>
-internal sealed record RunFailure(DateTimeOffset At, string Message, bool NeedsOperator)
-{
-    /// <summary>Whether a check of the whole target has failed, so that a later one can take it back.</summary>
-    public bool IsOfCheck { get; init; }
-}
+internal sealed record RunFailure(DateTimeOffset At, string Message, bool NeedsOperator);
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

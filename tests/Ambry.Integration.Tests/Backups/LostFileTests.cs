@@ -105,6 +105,7 @@ public sealed class LostFileTests : IAsyncLifetime
 
         await Store.RunAsync(1, "backup", "verify", "nas");
         (await ListAsync()).ShouldContain("The backup nas has failed");
+        await Store.RunAsync(1, "backup", "run", "nas");
 
         Directory.Delete(_kit.Folder);
         Directory.Move(away, _kit.Folder);
