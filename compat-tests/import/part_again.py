@@ -175,7 +175,10 @@ def a_fallback_serves_hidden_keys_and_takes_keys_that_MinIO_cannot_have():
     for key in (".dot", "deleted", "n/y", "out/1", "out"):
         put(old, "odd", key, b"text")
     cancel = start_slow_fallback("odd")
-    assert [status("odd", key) for key in ("out/1", "out/2", "/out", "n//x", "./x", "n/" + "x" * 300)] == [200] + [404] * 5
+    # A bucket from MinIO drops leading slashes, as MinIO does.
+    assert old.send("GET", "odd", "/out").status == 200
+    found = [status("odd", key) for key in ("out/1", "/out", "out/2", "n//x", "./x", "n/" + "x" * 300)]
+    assert found == [200] * 2 + [404] * 4, found
     for key in ("n//x", "./x"):
         put(new, "odd", key, b"here", {"if-none-match": "*"})
     delete(new, "odd", "deleted")
