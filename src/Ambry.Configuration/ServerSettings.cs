@@ -132,8 +132,8 @@ internal static class ServerSettings
         "cacheUploads",
         false,
         "Whether all writes go through the page cache, which makes first reads faster and uploads slower. Otherwise "
-        + "content of 256 KiB or more bypasses it in a disk set, under load or with little memory, and so do small "
-        + "writes while no client reads new objects.");
+        + "content of 256 KiB or more bypasses it in a disk set or a cluster, under load or with little memory, and so "
+        + "do small writes while no client reads new objects.");
 
     public static readonly SettingsKey<long> RouterMemory = SettingsKeys.Bytes(
         "router.memory", "160MiB", "16MiB", null, "Memory for the content of all requests of a gateway.");

@@ -140,9 +140,10 @@ internal sealed class LocalStorage(LocalNodes local, NodeContext node) : IAsyncD
                 $"{path} is missing{(isMount ? ": a disk has to be mounted there" : "")}.");
         }
 
-        // A set would also cache parity, which no download reads, and it reads from several disks at once anyway.
+        // Other shapes would also cache parity or further copies, which no download reads.
         FileDiskOptions options = MemoryBudget.OfProcess.DiskOptions(!_options.CachesUploads, _options.Folders.Count);
-        IFolderDisk disk = node.Machine.Files.Open(path, options with { CachesWhileRoom = _options.DiskSet is null });
+        IFolderDisk disk = node.Machine.Files.Open(
+            path, options with { CachesWhileRoom = _options.Plan == NodePlan.OneDisk });
         ImmutableInterlocked.Update(ref _disks, disks => disks.Add(disk));
         return node.Machine.Layer(disk);
     }
