@@ -70,8 +70,9 @@ public sealed class WholeRestoreTests : IAsyncLifetime
 
         (await store.RestoreAsync(1, _kit.Folder, "--all", "--key", BackupKey.Generate().Identity))
             .ShouldContain("another key");
-        (await store.RestoreAsync(1, [.. _kit.From, "--all"])).ShouldContain("takes the backup before it");
-        await store.RestoreAsync(0, [.. _kit.From, "--all", "--at", "2999-01-01"]);
+        string refusal = await store.RestoreAsync(1, [.. _kit.From, "--all"]);
+        refusal.ShouldContain("takes the backup before it");
+        await store.RestoreAsync(0, [.. _kit.From, "--all", "--at", refusal.Split("--at ")[1].Split(' ')[0]]);
         await store.RunAsync(0, "credential", "delete", "ann-key");
         await store.RestoreAsync(0, [.. _kit.From, "--all"]);
 
