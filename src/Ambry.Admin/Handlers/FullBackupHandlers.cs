@@ -172,8 +172,8 @@ internal static class FullBackupHandlers
             Running = state.RunningAt(now) is { } at
                 ? new RunProgressLine(at.Run, at.StartedAt, at.Versions, at.TotalVersions, at.CopiedBytes)
                 : null,
-            Failure = state.Failure?.Message,
-            FailedAt = state.Failure?.At,
+            Failure = (state.Failure ?? state.CheckFailure)?.Message,
+            FailedAt = (state.Failure ?? state.CheckFailure)?.At,
         };
     }
 }
