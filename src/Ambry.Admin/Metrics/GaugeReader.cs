@@ -9,11 +9,11 @@ internal sealed class GaugeReader : IDisposable
     private readonly MeterListener _listener = new();
     private List<(string Tag, long Value)> _values = [];
 
-    public GaugeReader(string name)
+    public GaugeReader(string name, Func<Instrument, bool> isWanted)
     {
         _listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Name == name && MetricsText.IsExported(instrument.Meter.Name))
+            if (instrument.Name == name && isWanted(instrument))
             {
                 self.EnableMeasurementEvents(instrument);
             }

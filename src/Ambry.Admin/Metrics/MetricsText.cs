@@ -27,13 +27,15 @@ internal sealed class MetricsText : IDisposable
     private readonly Meter _process = new(ReadinessMetrics.MeterName);
     private readonly SortedDictionary<string, InstrumentSeries> _instruments = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<GaugeReader>> _readers = [];
+    private readonly Func<Instrument, bool> _isWanted;
 
     /// <param name="isOwn">Chooses among the instruments of several servers in one process; null takes all.</param>
     public MetricsText(Func<Instrument, bool>? isOwn = null)
     {
+        _isWanted = instrument => IsExported(instrument.Meter.Name) && isOwn?.Invoke(instrument) != false;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (IsExported(instrument.Meter.Name) && isOwn?.Invoke(instrument) != false)
+            if (_isWanted(instrument))
             {
                 listener.EnableMeasurementEvents(instrument, AddInstrument(instrument));
             }
@@ -90,7 +92,7 @@ internal sealed class MetricsText : IDisposable
 
     /// <inheritdoc cref="GaugeReader.Read"/>
     public List<(string Tag, long Value)> Observe(string gauge) =>
-        _readers.GetOrAdd(gauge, name => new Lazy<GaugeReader>(() => new GaugeReader(name))).Value.Read();
+        _readers.GetOrAdd(gauge, name => new Lazy<GaugeReader>(() => new GaugeReader(name, _isWanted))).Value.Read();
 
     public string Render()
     {

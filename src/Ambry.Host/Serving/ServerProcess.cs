@@ -37,6 +37,9 @@ internal sealed class ServerProcess(ServerOptions options)
     /// <summary>See <see cref="Machine.Layer"/>.</summary>
     public Func<IFolderDisk, IDisk> Layer { get; init; } = disk => disk;
 
+    /// <summary>Chooses among the instruments of several servers in one process; null takes all.</summary>
+    public Func<Instrument, bool>? IsOwn { get; init; }
+
     /// <summary>Called once clients are served, with the duration of the start. Null logs the addresses.</summary>
     public Func<ServerNode, TimeSpan, Task>? OnReady { get; init; }
 
@@ -102,7 +105,7 @@ internal sealed class ServerProcess(ServerOptions options)
         long started = TimeProvider.System.GetTimestamp();
         ILogger logger = logs.CreateLogger("Ambry.Host");
         var readiness = new ReadinessState();
-        using var metrics = new MetricsText();
+        using var metrics = new MetricsText(IsOwn);
         using var telemetry = TelemetryExport.TryStart(options.Variables, logger);
         AdminAccess access = await OpenAccessAsync(stop);
         access.WatchPort(options.DataFolder, logger);

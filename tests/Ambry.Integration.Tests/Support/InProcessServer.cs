@@ -5,8 +5,7 @@ using Ambry.Host.Serving;
 namespace Ambry.Integration.Tests.Support;
 
 /// <summary>
-/// The whole server inside the test's process, where its code is compiled only once. Its metrics include those of the
-/// other servers there. It starts once.
+/// The whole server inside the test's process, where its code is compiled only once. It starts once.
 /// </summary>
 public sealed class InProcessServer(string? dataFolder = null) : TestServer(dataFolder)
 {
@@ -25,6 +24,7 @@ public sealed class InProcessServer(string? dataFolder = null) : TestServer(data
         var ready = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var server = new ServerProcess(ServerOptionsReader.Read(settings).Require())
         {
+            IsOwn = OwnInstruments.Claim(),
             OnReady = (node, _) =>
             {
                 Node = node;

@@ -107,6 +107,7 @@ internal sealed class StoreMachine(string root, int disks)
     {
         var server = new ServerProcess(await ReadOptionsAsync(words, stop))
         {
+            IsOwn = OwnInstruments.Claim(),
             Layer = disk => disk.Name.EndsWith(DevLayout.MountPath, StringComparison.Ordinal)
                 ? new FaultyDisk(disk, SwitchOf(Path.GetDirectoryName(disk.Name)!))
                 : WholeDisks.Contains(disk.Name) ? new FaultyDisk(disk, SwitchOf(disk.Name)) : disk,
