@@ -123,7 +123,7 @@ public sealed record FullBackupLine(
     /// <summary>Null unless a run is in progress, or was interrupted and will continue.</summary>
     public RunProgressLine? Running { get; init; }
 
-    /// <summary>Why the last run failed; null if it did not.</summary>
+    /// <summary>Why the last run or the last check failed; null if neither did.</summary>
     public string? Failure { get; init; }
 
     public DateTimeOffset? FailedAt { get; init; }

@@ -164,6 +164,7 @@ internal static class FullBackupHandlers
             {
                 IsInherited = run.IsInherited ? true : null,
             });
+        var failure = state.Failure is { NeedsOperator: true } ? state.Failure : state.CheckFailure ?? state.Failure;
         return new(backup.Name, backup.Target, (long)backup.Every.TotalSeconds, $"{backup.Keep}", [.. runs], problems)
         {
             LockSeconds = (long?)backup.Lock?.TotalSeconds,
@@ -172,8 +173,8 @@ internal static class FullBackupHandlers
             Running = state.RunningAt(now) is { } at
                 ? new RunProgressLine(at.Run, at.StartedAt, at.Versions, at.TotalVersions, at.CopiedBytes)
                 : null,
-            Failure = (state.Failure ?? state.CheckFailure)?.Message,
-            FailedAt = (state.Failure ?? state.CheckFailure)?.At,
+            Failure = failure?.Message,
+            FailedAt = failure?.At,
         };
     }
 }

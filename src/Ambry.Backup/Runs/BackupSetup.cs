@@ -110,6 +110,7 @@ internal sealed class BackupSetup(BackupServices services, BackupCatalog catalog
             LastRun = Math.Max(taken.LastRun, state.LastRun),
             DamagedPacks = state.DamagedPacks,
             LacksLock = state.LacksLock,
+            CheckFailure = state.CheckFailure,
         };
         return next.WithDamage([.. state.Kept.Where(run => run.IsDamaged).Select(run => run.Id)]);
     }
