@@ -112,7 +112,8 @@ internal sealed class BackupSource(BackupRepository repository, BackupReader rea
     {
         try
         {
-            return (await repository.ListIdsAsync(token)).Contains(Manifest.Backup.Id);
+            await repository.Target.ReadAsync(BackupNames.OfManifest(Manifest.Backup.Id), 0, new byte[1], token);
+            return true;
         }
         catch (BackupException fault)
         {

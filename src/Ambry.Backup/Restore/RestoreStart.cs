@@ -41,7 +41,12 @@ internal sealed class RestoreStart(BackupRestores restores)
     {
         BackupChoice choice = await BackupChoice.FindAsync(repository, at, token);
         var (chosen, passedOver) = choice;
-        KeptRun? wanted = known.LastOrDefault(run => !(run.Moment >= at?.AddSeconds(1)));
+        bool IsLate(KeptRun run) => run.Moment >= at?.AddSeconds(1);
+
+        // A take-over knows no time of a run with a damaged manifest, but the runs before it bound that time.
+        long firstLate = known.FirstOrDefault(IsLate)?.Run ?? long.MaxValue;
+        KeptRun? wanted = known.LastOrDefault(
+            run => run.Moment == DateTimeOffset.UnixEpoch ? run.Run < firstLate : !IsLate(run));
 
         bool isNamed = chosen is not null && at?.ToUnixTimeSeconds() == chosen.Moment.ToUnixTimeSeconds();
         bool isSkipped = !isNamed && wanted?.Run > (chosen?.Run ?? 0);

@@ -1,3 +1,6 @@
+using Ambry.Backup;
+using Ambry.Backup.Restore;
+using Ambry.Backup.Targets;
 using Ambry.Integration.Tests.Support;
 
 namespace Ambry.Integration.Tests.Backups;
@@ -6,6 +9,7 @@ namespace Ambry.Integration.Tests.Backups;
 public sealed class LostFileTests : IAsyncLifetime
 {
     private readonly RestoreKit _kit = new();
+    private string _pack = "";
 
     private RestoreStore Store => _kit.Old;
 
@@ -67,6 +71,51 @@ public sealed class LostFileTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_damaged_manifest_of_a_take_over_keeps_no_time_before_an_earlier_run_from_a_restore()
+    {
+        await NextSecondAsync();
+        string between = $"{TimeProvider.System.GetUtcNow().UtcDateTime:s}Z";
+        await BackUpNewContentAsync();
+        await _kit.ForgeAsync(state => state);
+        string manifest = NewestManifest();
+        await File.WriteAllBytesAsync(manifest, (await File.ReadAllBytesAsync(manifest))[..^1]);
+        RestoreStore heir = await _kit.StartAsync();
+        await heir.RunAsync(0, ["backup", "add", "nas", .. _kit.From, "--every", "0s", "--take-over", "--keep", "7d"]);
+
+        await heir.RestoreAsync(0, "nas", "docs", "--to", "then", "--at", between);
+
+        (await heir.ReadAsync("then", "a")).ShouldBe("old");
+    }
+
+    [Fact]
+    public async Task A_target_that_is_unmounted_during_a_restore_is_not_marked_as_damaged()
+    {
+        bool isGone = false;
+
+        Drill job = await RestoreThroughAsync((method, path) =>
+            (isGone |= method == nameof(IBackupTarget.ReadAsync) && path == _pack) ? BackupFault.Missing : null);
+
+        job.Problems.ShouldBePositive();
+        (await ListAsync()).ShouldNotContain("lost or damaged");
+    }
+
+    [Fact]
+    public async Task A_restore_records_a_lost_pack_although_the_manifests_cannot_be_listed()
+    {
+        bool isMet = false;
+
+        Drill job = await RestoreThroughAsync((method, path) =>
+        {
+            bool isPack = method == nameof(IBackupTarget.ReadAsync) && path == _pack;
+            isMet |= isPack;
+            return isPack ? BackupFault.Missing : isMet && path == "manifests" ? BackupFault.Refused : null;
+        });
+
+        job.Problems.ShouldBePositive();
+        (await ListAsync()).ShouldContain("has lost or damaged files of the run 1");
+    }
+
+    [Fact]
     public async Task A_drill_and_a_dry_run_find_a_missing_pack_without_reading_it()
     {
         await Store.PutAsync("docs", "b", "later");
@@ -112,8 +161,11 @@ public sealed class LostFileTests : IAsyncLifetime
         await Store.RunAsync(0, "backup", "forget", "nas", "1", "--yes");
         await _kit.BackUpAsync();
         (await ListAsync()).ShouldContain("The backup nas has failed");
+        (await ListAsync()).ShouldContain("failed at ");
+        await Store.RunAsync(0, ["backup", "add", "nas", .. _kit.From, "--every", "0s", "--take-over", "--keep", "7d"]);
+        (await ListAsync()).ShouldContain("The backup nas has failed its check");
         await Store.RunAsync(0, "backup", "verify", "nas");
-        (await ListAsync()).ShouldNotContain("has failed");
+        (await ListAsync()).ShouldNotContain("failed");
     }
 
     [Fact]
@@ -135,16 +187,42 @@ public sealed class LostFileTests : IAsyncLifetime
 
     private static long Second() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
+    /// <summary>A time names a run to the second.</summary>
+    private static async Task NextSecondAsync()
+    {
+        long first = Second();
+        await Poll.UntilAsync(() => Task.FromResult(Second() > first), TimeSpan.FromMinutes(1), "the next second");
+    }
+
+    /// <summary>Restores the bucket from a target whose calls fail as told, by their method and their path.</summary>
+    private async Task<Drill> RestoreThroughAsync(Func<string, string, BackupFault?> faultOf)
+    {
+        _pack = await _kit.FindPackAsync("docs", "a");
+        var node = ((InProcessServer)Store.Server).Node;
+        var restores = new BackupRestores(node.Imports!, node.Targets!, node.Seal, async (_, _) =>
+            BackedUpStore.Hook.Around(await _kit.OpenAsync(), (method, given, call) =>
+                given is [string path, ..] && faultOf(method.Name, path) is { } fault
+                    ? throw new BackupException(fault, $"{path} fails.")
+                    : call()));
+        restores.OwnBackups = node.FullBackups!.Runner.Catalog;
+        var order = new RestoreOrder(new(new(_kit.Folder), _kit.Key.Identity), new("", "docs") { To = "then" }, null);
+        var job = new Drill(restores, _ => { });
+        var import = await new RestoreStart(restores).BeginAsync(order, default);
+        await restores.RunAsync(import, job, RestoreStart.FirstPosition(false), default);
+        return job;
+    }
+
     /// <summary>Returns the file of the run's manifest.</summary>
     private async Task<string> BackUpNewContentAsync()
     {
-        // A time names a run to the second.
-        long first = Second();
-        await Poll.UntilAsync(() => Task.FromResult(Second() > first), TimeSpan.FromMinutes(1), "the next second");
+        await NextSecondAsync();
         await Store.PutAsync("docs", "a", "new");
         await _kit.BackUpAsync();
-        return Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!;
+        return NewestManifest();
     }
+
+    private string NewestManifest() =>
+        Directory.GetFiles(Path.Join(_kit.Folder, "manifests")).Max(StringComparer.Ordinal)!;
 
     private Task<string> ListAsync() => Store.RunAsync(0, "backup", "list");
 
