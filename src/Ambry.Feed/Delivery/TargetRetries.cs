@@ -23,6 +23,9 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
     private readonly Lock _gate = new();
     private readonly FaultEvidence _evidence = new();
     private TaskCompletionSource? _nextSuccess;
+
+    // Ends the pause of a probe. An attempt that had nothing to send leaves it completed for the next probe.
+    private TaskCompletionSource _nextTurn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _fault;
     private (long At, TimeSpan Pause) _ahead;
     private bool _isAway;
@@ -82,11 +85,15 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
 
         async Task WaitAsync()
         {
-            Task success = NextSuccess;
+            Task turn = Locked(() => _nextTurn.Task);
             if (IsProbe() && Locked(() => ++_probes) - FreeProbes is > 0 and var level)
             {
-                await success.WaitAsync(_pauses.After(level), services.Time, token)
+                await turn.WaitAsync(_pauses.After(level), services.Time, token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                lock (_gate)
+                {
+                    RenewTurnLocked();
+                }
             }
         }
     }
@@ -154,6 +161,11 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
             {
                 Succeeded(began, isRetry);
             }
+            else
+            {
+                // It has shown nothing about the target, so the next probe need not wait.
+                Locked(() => (_isAway || isRetry) && _nextTurn.TrySetResult());
+            }
 
             return new Attempt(began, services.Time.GetElapsedTime(started), hasSent, null);
         }
@@ -171,6 +183,8 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
         {
             _evidence.Succeeded(began, hadFailed);
             _nextSuccess?.SetResult();
+            _nextTurn.TrySetResult();
+            RenewTurnLocked();
             if (_isLogged)
             {
                 Log.TargetWorks(services.Logger, target);
@@ -179,6 +193,9 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
             (_nextSuccess, _fault, _isAway, _isLogged, _probes) = (null, null, false, false, 0);
         }
     }
+
+    private void RenewTurnLocked() =>
+        _nextTurn = _nextTurn.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _nextTurn;
 
     private T Locked<T>(Func<T> read)
     {
