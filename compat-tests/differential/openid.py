@@ -127,7 +127,10 @@ class Team:
             chosen = next(one["id"] for one in offered if one["name"] == button)
             begun = browser.visit(f"{self.console}/console/api/oidc?provider={chosen}", "POST", headers=script)
             back = browser.sign_in(json.loads(begun[2])["url"], name)
-            status = browser.visit(urljoin(back, browser.visit(back)[1]["Location"]))[0]
+            # A refusal comes as a page too, so only a session shows that the person has entered.
+            page = browser.visit(urljoin(back, browser.visit(back)[1]["Location"]))[2]
+            shown = {"X-Console-Token": "".join(re.findall('data-token="(.*?)"', page)) or "none"}
+            status = 200 if "accessKey" in json.loads(browser.visit(f"{self.console}/console/api/session", headers=shown)[2]) else 403
         return Step(f"{name} enters the console by {button}", str(status)).roughly()
 
 
