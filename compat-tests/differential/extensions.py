@@ -4,6 +4,7 @@ import json
 import re
 import shutil
 import tarfile
+import threading
 import zipfile
 from unittest.mock import patch
 from xml.etree import ElementTree
@@ -15,6 +16,8 @@ FORCE = {"x-minio-force-delete": "true"}
 EXTRACT = {"x-minio-extract": "true"}
 UNPACK = {"x-amz-meta-snowball-auto-extract": "true"}
 LARGE = "".join(f"{number}\n" for number in range(900_000))
+# Both stores run a case at the same time, and a patch of zipfile holds for the whole process.
+PATCHING = threading.Lock()
 
 
 def put(s3, bucket, *keys, **how):
@@ -131,7 +134,7 @@ def a_zip_is_a_folder(s3):
     s3.prepare("mb s3/zips")
     for name, method, limit in [("plain", zipfile.ZIP_STORED, 1 << 30), ("zip64", zipfile.ZIP_DEFLATED, 100)]:
         packed, folder = io.BytesIO(), f"s3/zips/{name}.zip/"
-        with patch("zipfile.ZIP64_LIMIT", limit), zipfile.ZipFile(packed, "w", method) as archive:
+        with PATCHING, patch("zipfile.ZIP64_LIMIT", limit), zipfile.ZipFile(packed, "w", method) as archive:
             archive.comment = b"a comment"
             files = {"z.txt": "one\ntwo\n", "d/": "", "d/large": LARGE, "d/ü +": ""} | {f"many/{number}": "" for number in range(1100)}
             for file, content in files.items():
