@@ -69,14 +69,21 @@ public sealed class BackupRepository(IBackupTarget target, BackupKey key)
     /// Reads every manifest, by ascending run, also the partial ones. Fails for a wrong key, and for a place without
     /// backups that no store has claimed.
     /// </summary>
-    public async Task<IReadOnlyList<ListedBackup>> ListAsync(CancellationToken token)
+    public Task<IReadOnlyList<ListedBackup>> ListAsync(CancellationToken token) => ListFromAsync(_ => false, token);
+
+    /// <summary>The same, but reads no run before the newest one that suffices.</summary>
+    public async Task<IReadOnlyList<ListedBackup>> ListFromAsync(
+        Func<BackupSummary, bool> suffices, CancellationToken token)
     {
         List<ListedBackup> found = [];
-        foreach (string id in await ListIdsAsync(token))
+        long first = 0;
+        foreach (string id in (await ListIdsAsync(token)).Reverse().TakeWhile(one => BackupNames.RunOf(one) >= first))
         {
             try
             {
-                found.Add(new(id, (await ReadManifestAsync(id, token)).Backup, Fault: null));
+                BackupSummary summary = (await ReadManifestAsync(id, token)).Backup;
+                found.Add(new(id, summary, Fault: null));
+                first = suffices(summary) ? summary.Run : first;
             }
             catch (BackupException fault) when (
                 fault.IsLoss || fault.Fault is BackupFault.WrongKey or BackupFault.NewerFormat)
@@ -86,6 +93,7 @@ public sealed class BackupRepository(IBackupTarget target, BackupKey key)
             }
         }
 
+        found.Reverse();
         bool isKeyWrong = found.Count > 0
             ? found.TrueForAll(one => one.Summary is null)
                 && found.Exists(one => one.Fault?.Fault == BackupFault.WrongKey)

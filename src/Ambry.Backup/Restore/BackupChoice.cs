@@ -18,11 +18,14 @@ internal sealed record BackupChoice(BackupSummary? Chosen, IReadOnlyList<BackupE
     public static async Task<BackupChoice> FindAsync(
         BackupRepository repository, DateTimeOffset? at, CancellationToken token)
     {
-        IReadOnlyList<ListedBackup> listed = await repository.ListAsync(token);
-
         // Times are printed without their fractions.
+        bool Fits(BackupSummary one) => !one.IsPartial && !(one.Moment >= at?.AddSeconds(1));
+
+        // An older manifest that cannot be opened, as on a failing disk, must not stop a restore.
+        IReadOnlyList<ListedBackup> listed =
+            await repository.ListFromAsync(one => Fits(one) && (at is not null || one.Versions > 0), token);
         var finished = listed.Select(one => one.Summary).OfType<BackupSummary>().Where(one => !one.IsPartial).ToList();
-        BackupSummary? chosen = finished.LastOrDefault(one => !(one.Moment >= at?.AddSeconds(1)));
+        BackupSummary? chosen = finished.LastOrDefault(Fits);
         var newer = listed.Where(one => one.Run >= (chosen?.Run ?? 0));
         return new(chosen, [.. newer.Select(one => one.Fault).OfType<BackupException>()])
         {

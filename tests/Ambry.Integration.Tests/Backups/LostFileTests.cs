@@ -1,4 +1,5 @@
 using Ambry.Backup;
+using Ambry.Backup.Format;
 using Ambry.Backup.Restore;
 using Ambry.Backup.Targets;
 using Ambry.Integration.Tests.Support;
@@ -113,6 +114,18 @@ public sealed class LostFileTests : IAsyncLifetime
 
         job.Problems.ShouldBePositive();
         (await ListAsync()).ShouldContain("has lost or damaged files of the run 1");
+    }
+
+    [Fact]
+    public async Task An_older_manifest_that_cannot_be_read_stops_no_restore()
+    {
+        string older = BackupNames.OfManifest(Path.GetFileName(NewestManifest()));
+        await BackUpNewContentAsync();
+
+        Drill job = await RestoreThroughAsync((_, path) => path == older ? BackupFault.Refused : null);
+
+        job.Problems.ShouldBe(0);
+        (await Store.ReadAsync("then", "a")).ShouldBe("new");
     }
 
     [Fact]
