@@ -86,14 +86,26 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
 
         stored ??= new FeedReader(Name, (await Feed.GetTailAsync(token)).Positions[shard]);
         stored = await new MissedChanges(services, target.Definition).RewindAsync(shard, stored, token);
-        return await Feed.Readers.TakeAsync(shard, stored with { LeaseEnd = now + Lease }, token);
+
+        // A claim that is cancelled on its way may still be stored, and nobody would release it.
+        token.ThrowIfCancellationRequested();
+        using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, services.Time);
+        await using var stopping = token.Register(() => grace.CancelAfter(2 * Tick));
+        return await Feed.Readers.TakeAsync(shard, stored with { LeaseEnd = now + Lease }, grace.Token);
     }
 
     private async Task RunLeasedAsync(FeedReader reader, CancellationToken token)
     {
         (_claimed, _isAtHead) = (reader, false);
         using var leased = CancellationTokenSource.CreateLinkedTokenSource(token);
-        var (consumer, queue) = await ResumeAsync(reader, leased.Token);
+        var resuming = ResumeAsync(reader, leased.Token);
+        await ((Task)resuming).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!resuming.IsCompletedSuccessfully)
+        {
+            await ReleaseAsync(reader);
+        }
+
+        var (consumer, queue) = await resuming;
         Task keeping = Task.WhenAll(KeepAsync(consumer, queue, leased), OvertakeAsync(consumer, queue, leased.Token));
         try
         {
@@ -120,12 +132,18 @@ internal sealed class FeedWorker(FeedServices services, RunningTarget target, in
         {
             await leased.CancelAsync();
             await Task.WhenAll(keeping, queue.WaitForEndAsync());
-            FeedReader last = Snapshot(consumer, queue) with { LeaseEnd = DateTimeOffset.UnixEpoch };
-            Task releasing = Feed.Readers.AdvanceAsync(shard, last, CancellationToken.None).AsTask();
-            await releasing.WaitAsync(Tick, services.Time, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReleaseAsync(Snapshot(consumer, queue));
             await queue.AbandonAsync();
         }
+    }
+
+    /// <summary>Spares the next worker the wait for the end of the lease.</summary>
+    private async Task ReleaseAsync(FeedReader reader)
+    {
+        FeedReader last = reader with { LeaseEnd = DateTimeOffset.UnixEpoch };
+        Task releasing = Feed.Readers.AdvanceAsync(shard, last, CancellationToken.None).AsTask();
+        await releasing.WaitAsync(Tick, services.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Starts the items that the former worker has left unfinished.</summary>
