@@ -88,6 +88,7 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
         queue.Fail(item, TargetRetries.Describe(fault));
         if (item.IsRepeat && await TryRecordAsync(item, setsAside: false, token))
         {
+            Retries.EndOutage();
             return null;
         }
 

@@ -33,7 +33,7 @@ internal sealed class RunningTarget : IAsyncDisposable
         Letters = new DeadLetters(services, definition);
         services.Metrics.Started(definition.Name);
         _events = new EventConnection(services, definition);
-        _objects = new S3Target(services, definition);
+        _objects = new S3Target(services, definition) { OnAnswer = Retries.NoteAnswer };
         _workers =
             [.. Enumerable.Range(0, services.Feed.ShardCount).Select(shard => new FeedWorker(services, this, shard))];
         _running = Task.WhenAll(_workers.Select(worker => Task.Run(() => worker.RunAsync(_stop.Token))));

@@ -28,6 +28,7 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
     private TaskCompletionSource _nextTurn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _fault;
     private (long At, TimeSpan Pause) _ahead;
+    private volatile bool _hasAnswered;
     private bool _isAway;
     private bool _isLogged;
     private int _probes;
@@ -129,12 +130,28 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
     /// <summary>Notes that the target has taken a part of an item that fails.</summary>
     public void NotePartialSuccess(bool hadFailed) => Succeeded(Locked(_evidence.Begin), hadFailed);
 
+    /// <summary>Notes a successful response. It ends an outage only with an attempt that does not fail.</summary>
+    public void NoteAnswer() => _hasAnswered = true;
+
+    /// <summary>Notes that the target was reached by an attempt whose outcome says nothing else about it.</summary>
+    public void EndOutage()
+    {
+        lock (_gate)
+        {
+            if (_isAway)
+            {
+                (_isAway, _fault) = (false, null);
+                _nextTurn.TrySetResult();
+            }
+        }
+    }
+
     /// <summary>Returns the key's history with a failed attempt. One that found no connection adds nothing.</summary>
     public FailureHistory? Failed(FailureHistory? history, Attempt attempt)
     {
         lock (_gate)
         {
-            _isAway = attempt.IsAway;
+            (_isAway, _hasAnswered) = (attempt.IsAway, false);
             if (!_isAway)
             {
                 history = _evidence.Failed(history, attempt.Began, attempt.IsTimeout ? TimeoutWeight : 1);
@@ -163,8 +180,12 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
             }
             else
             {
-                // It has shown nothing about the target, so the next probe need not wait.
+                // It has not failed, so the next probe need not wait.
                 Locked(() => (_isAway || isRetry) && _nextTurn.TrySetResult());
+                if (_hasAnswered)
+                {
+                    EndOutage();
+                }
             }
 
             return new Attempt(began, services.Time.GetElapsedTime(started), hasSent, null);

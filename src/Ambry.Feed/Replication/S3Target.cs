@@ -40,6 +40,9 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
     /// <summary>Another mark than this target's, to ask whether the server knows it as its own.</summary>
     public string? ShownMark { get; init; }
 
+    /// <summary>Called for each successful response.</summary>
+    public Action? OnAnswer { get; init; }
+
     /// <summary>Bounds the versions in flight over all shards, and with them the connections and buffers.</summary>
     public SemaphoreSlim Slots { get; } = new(32, 32);
 
@@ -76,6 +79,7 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         try
         {
             using HttpResponseMessage response = await client.OpenAsync(marked, either.Token);
+            OnAnswer?.Invoke();
             return new Answer(response);
         }
         catch (S3ClientException refusal) when (
@@ -135,6 +139,7 @@ internal sealed class S3Target(FeedServices services, TargetDefinition definitio
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, limit.Token);
         var (client, marked) = await PrepareAsync(request, either.Token);
         using HttpResponseMessage response = await client.OpenAsync(marked, either.Token);
+        OnAnswer?.Invoke();
         return (new Answer(response), ResponseReader.ToDocument(
             await ResponseReader.ReadAsync(response, either.Token)));
     }

@@ -54,6 +54,23 @@ public sealed class TargetRetriesTests : IDisposable
         await next.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
+    [Fact]
+    public async Task An_answer_ends_an_outage_only_with_an_attempt_that_does_not_fail()
+    {
+        await BeginOutageAsync();
+        _retries.NoteAnswer();
+        await FailAsync();
+        await SendNothingAsync();
+        _retries.Fault.ShouldBe("cut");
+
+        _retries.NoteAnswer();
+        await SendNothingAsync();
+
+        _retries.Fault.ShouldBeNull();
+        (await TakeTurnAsync()).ShouldBeFalse();
+        (await TakeTurnAsync()).ShouldBeFalse();
+    }
+
     private async Task BeginOutageAsync()
     {
         for (int probe = 0; probe < 10; probe++)
