@@ -114,7 +114,11 @@ internal sealed class EraseJob(
             var keys = request.All ? new ErasedKeys() : new(ranges[0].Bucket.Name, request.Prefix, ranges[0].IsKey);
             var cleanup = new DiskCleanup($"{job.Id}-end", Overwrites: false, Compacts: request.All) { Keys = keys };
             var results = await CleanDisksAsync(job, cleanup, token);
-            Add(job, "bytes freed", request.All ? results.Sum(one => one.FreedBytes) : 0);
+            if (request.All)
+            {
+                job.Count("bytes freed", results.Sum(one => one.FreedBytes));
+            }
+
             ReportDisks(job, results);
         }
 
