@@ -111,7 +111,8 @@ def a_bucket_is_copied():
     write("profiles", f"[profile backup]\naws_access_key_id={KEY}\naws_secret_access_key={SECRET}\n")
     version = far.head_object(Bucket="photos-copy", Key="cat.jpg")["VersionId"]
     sh(f"AWS_CONFIG_FILE=profiles AWS_ENDPOINT_URL={FAR} " + text("--profile", {"KEY": "cat.jpg", "ID": version}))
-    assert "cat.jpg" not in keys("photos-copy", far)
+    # The resync may still run, and then brings the key back as another version.
+    assert version not in [one["VersionId"] for one in far.list_object_versions(Bucket="photos-copy", Prefix="cat.jpg").get("Versions", [])]
     run("target skip")
 
 
