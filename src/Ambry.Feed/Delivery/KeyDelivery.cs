@@ -88,7 +88,11 @@ internal sealed class KeyDelivery(FeedServices services, RunningTarget target, D
         queue.Fail(item, TargetRetries.Describe(fault));
         if (item.IsRepeat && await TryRecordAsync(item, setsAside: false, token))
         {
-            Retries.EndOutage();
+            if (fault is RejectedException)
+            {
+                Retries.EndOutage();
+            }
+
             return null;
         }
 

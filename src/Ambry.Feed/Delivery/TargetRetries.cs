@@ -140,7 +140,12 @@ internal sealed class TargetRetries(FeedServices services, string target, Attemp
         {
             if (_isAway)
             {
-                (_isAway, _fault) = (false, null);
+                if (_isLogged)
+                {
+                    Log.TargetWorks(services.Logger, target);
+                }
+
+                (_isAway, _fault, _isLogged) = (false, null, false);
                 _nextTurn.TrySetResult();
             }
         }
