@@ -116,7 +116,7 @@ internal sealed class EraseJob(
             var results = await CleanDisksAsync(job, cleanup, token);
             if (request.All)
             {
-                job.Count("bytes freed", results.Sum(one => one.FreedBytes));
+                job.Count("bytes freed", job.CountOf("bytes freed") + results.Sum(one => one.FreedBytes));
             }
 
             ReportDisks(job, results);
