@@ -1,12 +1,12 @@
 """A store on one disk loses one part after the other, is copied while it runs, and fills up."""
 
-import shutil
 from pathlib import Path
 
 from checks import MIB, content
 from reader import HERE, buckets, disks, get, keys, put, reads, run, serve, sh, start, text
 
 SERVER = "ambry server /data"
+USED = "df -B1 --output=used /disk1 | tail -1"
 
 
 @reads("missing-parts")
@@ -77,10 +77,10 @@ def a_full_disk_takes_uploads_again():
         # Compaction frees the remains of refused uploads, so the disk may have room again.
         sh(f"{fill} || {status}", "attention: [^\n]* is full.*space.md#the-disk-is-full.*are kept for undo", exits=1, wait=True)
         assert get(f"photos/{keys('photos')[0]}") == large
-        stored, used = len(keys("photos")) * len(large), shutil.disk_usage("/disk1").used
+        stored, used = len(keys("photos")) * len(large), int(sh(USED))
         sh("aws s3 rm --recursive s3://photos")
         # A compaction in the background may come before the job's own, so the file system is the judge.
         run("erase --all --yes", r"bytes freed \d")
-        freed = used - shutil.disk_usage("/disk1").used
+        freed = used - int(sh(USED))
         assert freed > 0.9 * stored, f"{freed} of {stored} bytes have returned"
         put("photos/again", large)
