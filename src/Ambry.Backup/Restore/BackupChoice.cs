@@ -14,6 +14,9 @@ internal sealed record BackupChoice(BackupSummary? Chosen, IReadOnlyList<BackupE
     /// <summary>Whether an unreadable manifest precedes the next finished one, and so may fit the time.</summary>
     public bool IsNextUnreadable { get; private init; }
 
+    /// <summary>Whether the time is that of the chosen backup, so that the operator wants no later one.</summary>
+    public bool IsNamed { get; private init; }
+
     /// <param name="at">Null for any time.</param>
     public static async Task<BackupChoice> FindAsync(
         BackupRepository repository, DateTimeOffset? at, CancellationToken token)
@@ -32,6 +35,7 @@ internal sealed record BackupChoice(BackupSummary? Chosen, IReadOnlyList<BackupE
             IsNextUnreadable = newer
                 .TakeWhile(one => one.Summary is not { IsPartial: false } || one.Run == chosen?.Run)
                 .Any(one => one.Fault is not null),
+            IsNamed = chosen is not null && at?.ToUnixTimeSeconds() == chosen.Moment.ToUnixTimeSeconds(),
             Doubt = at is null && chosen is { Versions: 0 } && finished.FindLast(one => one.Versions > 0) is { } full
                 ? $"the newest backup has no objects; --at {full.Moment.UtcDateTime:s}Z takes the last one that has "
                     + $"some, and --at {chosen.Moment.UtcDateTime:s}Z the empty one"

@@ -48,9 +48,8 @@ internal sealed class RestoreStart(BackupRestores restores)
         KeptRun? wanted = known.LastOrDefault(
             run => run.Moment == DateTimeOffset.UnixEpoch ? run.Run < firstLate : !IsLate(run));
 
-        bool isNamed = chosen is not null && at?.ToUnixTimeSeconds() == chosen.Moment.ToUnixTimeSeconds();
-        bool isSkipped = !isNamed && wanted?.Run > (chosen?.Run ?? 0);
-        bool mayBeSkipped = !isNamed && known.Count == 0 && choice.IsNextUnreadable;
+        bool isSkipped = !choice.IsNamed && wanted?.Run > (chosen?.Run ?? 0);
+        bool mayBeSkipped = !choice.IsNamed && known.Count == 0 && choice.IsNextUnreadable;
         string? loss = passedOver is [.., var lost] && (at is null || isSkipped) ? BackupSource.Translate(lost).Message
             : mayBeSkipped ? BackupSource.Translate(passedOver[0]).Message
             : isSkipped ? $"{repository.Target.Name} has lost the run {wanted!.Run} of {wanted.Moment:u}"

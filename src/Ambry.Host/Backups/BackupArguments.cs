@@ -90,7 +90,8 @@ internal static class BackupArguments
     }
 
     /// <summary>Returns the newest finished backup up to --at, and prints which it is and how it falls short.</summary>
-    public static async Task<BackupManifest> ChooseAsync(
+    /// <returns>With an objection if the backup may stand in for a later one that is damaged.</returns>
+    public static async Task<(BackupManifest Manifest, string? Objection)> ChooseAsync(
         ParseResult parsed, BackupRepository repository, CancellationToken token)
     {
         DateTimeOffset? at = ReadTime(parsed);
@@ -123,7 +124,10 @@ internal static class BackupArguments
             await ProcessLife.PrintErrorAsync(warning);
         }
 
-        return manifest;
+        return (manifest, choice is { IsNextUnreadable: true, IsNamed: false }
+            ? $"the files are those of an earlier backup, because a later one is damaged; --at {Show(chosen.Moment)} "
+                + "asks for the earlier one."
+            : null);
     }
 
     private static string Show(DateTimeOffset time) => $"{time.UtcDateTime:s}Z";

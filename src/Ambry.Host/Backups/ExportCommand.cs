@@ -51,9 +51,11 @@ internal static class ExportCommand
             BackupKey key = BackupArguments.ReadKey(parsed);
             using IBackupTarget target = await BackupArguments.OpenAsync(BackupArguments.ReadAddress(parsed), token);
             var repository = new BackupRepository(target, key);
-            await using BackupReader reader =
-                repository.OpenReader(await BackupArguments.ChooseAsync(parsed, repository, token));
-            return await ExportAsync(parsed, reader, folder, token) ? 0 : Failed;
+            (BackupManifest manifest, string? objection) = await BackupArguments.ChooseAsync(parsed, repository, token);
+            await using BackupReader reader = repository.OpenReader(manifest);
+            bool isWhole = await ExportAsync(parsed, reader, folder, token);
+            await (objection is null ? Task.CompletedTask : ProcessLife.PrintErrorAsync(objection));
+            return isWhole && objection is null ? 0 : Failed;
         }
         catch (Exception fault) when (
             fault is BackupException or IOException or UnauthorizedAccessException or ArgumentException)

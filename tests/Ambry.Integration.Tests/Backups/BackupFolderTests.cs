@@ -152,6 +152,25 @@ public sealed class BackupFolderTests : IAsyncLifetime
         (await File.ReadAllBytesAsync(file)).ShouldBe(whole);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1, "--at", "2027-01-06T00:00Z")]
+    [InlineData(0, "--at", "2027-01-04T12:00Z")]
+    public async Task An_export_of_the_run_before_a_damaged_one_succeeds_only_by_its_time(int exit, params string[] at)
+    {
+        byte[] earlier = _model.Put("a", 10).Plain;
+        await _model.BackUpAsync();
+        _model.Moment += TimeSpan.FromDays(1);
+        _model.Put("a", 20);
+        string newest = (await _model.BackUpAsync()).Backup.Id;
+        await File.WriteAllTextAsync($"{_root}/target/{BackupNames.OfManifest(newest)}", "torn");
+
+        string output = await ExportAsync(at).ShouldExitAsync(exit);
+
+        output.Contains("--at 2027-01-04T12:00:00Z").ShouldBe(exit == 1);
+        (await File.ReadAllBytesAsync($"{_root}/deep/out/photos/a")).ShouldBe(earlier);
+    }
+
     [Fact]
     public async Task An_export_with_a_wrong_key_writes_nothing()
     {
