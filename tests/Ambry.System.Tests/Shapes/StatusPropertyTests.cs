@@ -135,7 +135,9 @@ public sealed class StatusPropertyTests(ITestOutputHelper output)
     private async Task GoBeyondAsync(ShapedStore store, string[] lost)
     {
         await Task.WhenAll(store.Folders.Select(folder => CopyAsync($"{folder}-image", folder)));
-        Array.ForEach(lost, folder => ShapedStore.Empty($"{folder}/disk0/partitions"));
+
+        // An added disk may have no replica yet.
+        lost.Select(folder => $"{folder}/disk0/partitions").Where(Directory.Exists).ToList().ForEach(ShapedStore.Empty);
         store.Flags = ["--accept-loss", "content"];
         await store.StartAsync();
         StatusSummary status = await store.UntilStatusAsync(
