@@ -5,7 +5,8 @@ A check without SHORT runs only with --full or by name, and one with equal minut
 CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
-system      5     90    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+system      5     55    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
+shapes      -     35    alone   the same: the life of a store in each shape, and its status after losses
 faults      1     75    alone   the router, replication between nodes, Raft, coding, recoding, backups
 whole_store 1.2   30    alone   the start, the status, moves, restores, backups, undo, the metadata store
 whole_1000  -     45    alone   the same: the seeds up to 1,000
@@ -81,11 +82,18 @@ run_system() {
     local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
   fi
   system "system of clusters" 'Form=Long&FullyQualifiedName~.Cluster.'
-  system "system of shapes" 'Form=Long&FullyQualifiedName~.Shapes.&FullyQualifiedName!~IdleRequestsTests'
   system "system of 30 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName!~100'
   # Each collection scans the 2,750 threads of this process, so it gets a young generation of 256 MiB.
   DOTNET_GCgen0size=10000000 system "system of 100 machines" 'Form=Long&FullyQualifiedName~IdleRequestsTests&DisplayName~100'
   system "system of other areas" 'Form=Long&FullyQualifiedName!~.Cluster.&FullyQualifiedName!~.Shapes.'
+}
+
+run_shapes() {
+  if has_commit $RELEASE_LAST; then
+    check "shapes: the last release is built" build_release $RELEASE_LAST
+    local -x AMBRY_TEST_RELEASE=$releases/$RELEASE_LAST
+  fi
+  system shapes 'Form=Long&FullyQualifiedName~.Shapes.&FullyQualifiedName!~IdleRequestsTests'
 }
 
 faults() { "$work/faults/ambry-faults" --seed 2026 "$@"; }
