@@ -62,7 +62,7 @@ suites() {
   if is_long; then count "$1" compat-tests/run "${@:2}"; else count "$1" compat-tests/run --short "${@:2}"; fi
 }
 
-tool() { "tools/$1/bin/Release/net10.0/$1" "${@:2}"; }
+tool() { "tools/$1/bin/Release/net11.0/$1" "${@:2}"; }
 
 run_tests() { AMBRY_TEST_FORM=$form count_live tests .ci/tests.py tests/Core.slnf -c Release -p:RunAnalyzers=false --tl:off --no-build; }
 

@@ -22,16 +22,18 @@ publish_server() {
 # the same assemblies.
 publish() {
   publish_server . "$published" &&
-    cp -r tools/ambry-faults/bin/Release/net10.0 "$work/faults" &&
+    cp -r tools/ambry-faults/bin/Release/net11.0 "$work/faults" &&
     cp "$published"/*.dll "$work/faults"
 }
 
 has_commit() { git cat-file -e "$1^{commit}" 2>/dev/null; }
 
+# An earlier release asks for its own SDK. Today's builds it, and adds the runtime that the release ran on.
 build_release() {
   if [ -d "$releases/$1" ] || ! has_commit "$1"; then return; fi
-  mkdir -p "$work/$1" "$releases" && git archive "$1" | tar -x -C "$work/$1" &&
-    publish_server "$work/$1" "$releases/$1.$$" -p:RunAnalyzers=false -p:PublishReadyToRun=true &&
+  mkdir -p "$work/$1" "$releases" && git archive "$1" ':!global.json' | tar -x -C "$work/$1" &&
+    publish_server "$work/$1" "$releases/$1.$$" --use-current-runtime --self-contained \
+      -p:RunAnalyzers=false -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=false &&
     { mv -T "$releases/$1.$$" "$releases/$1" || { [ -d "$releases/$1" ] && rm -r "$releases/$1.$$"; }; }
 }
 

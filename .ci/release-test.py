@@ -12,7 +12,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-STOOD_IN = (".ci/run", ".ci/install", "compat-tests/run", "tools/package", "tools/bench/bin/Release/net10.0/bench", "bin/dotnet")
+STOOD_IN = (".ci/run", ".ci/install", "compat-tests/run", "tools/package", "tools/bench/bin/Release/net11.0/bench", "bin/dotnet")
 COPIED = ("tools/release", "tools/proof", "tools/performance", "docs/proof.md", "SECURITY.md", ".ci/planted/bench.json")
 INPUTS = ("--registry", "registry.example/team", "--repository", "https://code.example/ambry",
           "--security-address", "security@code.example", "--maintainer", "The Team <team@code.example>")

@@ -25,7 +25,7 @@ def extract(release):
     """Today's programs and npm packages take the places where the release expects its own."""
     tree = Path(release).resolve()
     tree.mkdir()
-    archive = subprocess.check_output(["git", "-C", ROOT, "archive", COMMITS[release], ":!src", ":!tests"])
+    archive = subprocess.check_output(["git", "-C", ROOT, "archive", COMMITS[release], ":!src", ":!tests", ":!global.json"])
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     for place, today in (("src/Ambry.Host/bin/Release/net10.0", Path(os.environ["AMBRY"]).parent),
                          ("tools/ambryctl/bin/Release/net10.0", Path(os.environ["AMBRYCTL"]).parent),
@@ -61,6 +61,8 @@ def inputs(tree, part):
 def run(tree, part):
     variables = {name: value for name, value in os.environ.items() if not name.startswith(("COMPAT_", "AWS_", "AMBRY", "PYTHONPATH"))}
     variables |= {"COMPAT_NO_BUILD": "1", "TMPDIR": os.environ["COMPAT_SCRATCH"], "CHECKPOINT_DISABLE": "1"}
+    # The release's client program was written for an earlier .NET.
+    variables["DOTNET_ROLL_FORWARD"] = "Major"
     if part == "dotnet":
         subprocess.run(["dotnet", "build", tree / DOTNET_SUITE, "-c", "Release", "-v", "q", "-p:RunAnalyzers=false"], check=True,
                        env=variables | {"HOME": pwd.getpwuid(os.getuid()).pw_dir})

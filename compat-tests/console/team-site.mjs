@@ -13,7 +13,7 @@ import { holdPorts, startNginx } from "./servers.mjs";
 const {
     COMPAT_HERE,
     COMPAT_ROOT,
-    COMPAT_BINARY = `${COMPAT_ROOT}/src/Ambry.Host/bin/Release/net10.0/ambry`,
+    COMPAT_BINARY = `${COMPAT_ROOT}/src/Ambry.Host/bin/Release/net11.0/ambry`,
 } = process.env;
 
 const children = [];

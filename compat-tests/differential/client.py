@@ -10,7 +10,7 @@ from starts import eventually
 from steps import Step, case
 from stores import ROOT, allow, policy, send, stable
 
-OWN = str(Path(__file__).resolve().parents[2] / "tools/mc/bin/Release/net10.0/mc")
+OWN = str(Path(__file__).resolve().parents[2] / "tools/mc/bin/Release/net11.0/mc")
 
 
 def own(s3, *lines):

@@ -8,7 +8,7 @@ cat >client.csproj <<EOF
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <RestoreAdditionalProjectSources>$work/packages</RestoreAdditionalProjectSources>
   </PropertyGroup>
@@ -28,7 +28,7 @@ read -r port admin < <(python3 -c '
 import socket
 sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
 print(*(one.getsockname()[1] for one in sockets))')
-ambryctl=$root/tools/ambryctl/bin/Release/net10.0/ambryctl
+ambryctl=$root/tools/ambryctl/bin/Release/net11.0/ambryctl
 "$ambryctl" cluster init --out map.json --name client --replicas 1 --partitions 1 --partition-capacity 512MiB \
   --dc dc1=1 --node "dc1/rack1/127.0.0.1:$port,disk=disk0:1GiB" >/dev/null
 "$ambryctl" cluster secret --gateway-of cluster-secret --out gateway-secret >/dev/null
@@ -44,7 +44,7 @@ head -c 100000000 /dev/urandom >original
 
 # A subshell, so that its trap stops the node before the folder is removed.
 (
-  "$root/src/Ambry.Host/bin/Release/net10.0/ambry" server --config node.json >log 2>&1 &
+  "$root/src/Ambry.Host/bin/Release/net11.0/ambry" server --config node.json >log 2>&1 &
   node=$!
   trap '[ $? -eq 0 ] || tail -n 20 log >&2; kill "$node"; wait "$node" || true' EXIT
   curl --silent --fail --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors -o /dev/null \

@@ -1,6 +1,6 @@
 # Starts, kills and restarts the `ambry dev` that the suites talk to. State in files, so that suites can restart it too.
 
-server_binary() { echo "${COMPAT_BINARY:-$COMPAT_ROOT/src/Ambry.Host/bin/Release/net10.0/ambry}"; }
+server_binary() { echo "${COMPAT_BINARY:-$COMPAT_ROOT/src/Ambry.Host/bin/Release/net11.0/ambry}"; }
 
 server_build() {
   [ -n "${COMPAT_BINARY:-}${COMPAT_NO_BUILD:-}" ] && return 0

@@ -6,7 +6,7 @@ need nginx "apt-get install nginx"
 need rclone "micromamba create -p DIR -c conda-forge rclone"
 need_boto3
 need_node
-[ -x "$COMPAT_HERE/../tools/mc/bin/Release/net10.0/mc" ] || dotnet build "$COMPAT_HERE/../tools/mc" -c Release -v q >&2 || exit
+[ -x "$COMPAT_HERE/../tools/mc/bin/Release/net11.0/mc" ] || dotnet build "$COMPAT_HERE/../tools/mc" -c Release -v q >&2 || exit
 # The cases use MinIO's default ports, so they get their own network.
 isolate=(unshare --net --mount --uts)
 [ "$(id -u)" = 0 ] || isolate+=(--map-root-user)

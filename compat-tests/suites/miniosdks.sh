@@ -13,4 +13,4 @@ MINIO_ROOT_USER=$AWS_ACCESS_KEY_ID MINIO_ROOT_PASSWORD=$AWS_SECRET_ACCESS_KEY "$
 trap 'kill $!' EXIT
 curl -fs --retry 120 --retry-delay 1 --retry-all-errors "$AWS_ENDPOINT_URL/minio/health/cluster" >&2 || exit 1
 PYTHONPATH=$COMPAT_HERE/lib minio-python -B "$COMPAT_HERE/suites/miniosdks_suite.py" &&
-  dotnet "$COMPAT_HERE/Ambry.Compat.DotNet/bin/Release/net10.0/Ambry.Compat.DotNet.dll" minio
+  dotnet "$COMPAT_HERE/Ambry.Compat.DotNet/bin/Release/net11.0/Ambry.Compat.DotNet.dll" minio

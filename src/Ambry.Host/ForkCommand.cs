@@ -61,7 +61,7 @@ internal static class ForkCommand
     {
         try
         {
-            await Console.Out.WriteLineAsync(await ForkAsync(parsed, token));
+            Console.Out.WriteLine(await ForkAsync(parsed, token));
             return 0;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or StartupException)

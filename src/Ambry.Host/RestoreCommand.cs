@@ -95,7 +95,7 @@ internal static class RestoreCommand
     {
         try
         {
-            await Console.Out.WriteLineAsync(await RestoreAsync(parsed, token));
+            Console.Out.WriteLine(await RestoreAsync(parsed, token));
             return 0;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or CorruptRecordException
@@ -105,7 +105,7 @@ internal static class RestoreCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync("ambry: stopped; nothing was restored.");
+            Console.Error.WriteLine("ambry: stopped; nothing was restored.");
         }
 
         return Failed;

@@ -56,7 +56,7 @@ public sealed class LayoutTests
             var project = Load(row);
             faults.AddRange(project.ProjectReferences.Except(row.References).Select(name => $"{row.Name} -> {name}"));
             faults.AddRange(project.PackageReferences
-                .Where(package => !ProjectTable.Allows([.. row.Packages, .. ProjectTable.CommonPackages], package))
+                .Where(package => !ProjectTable.Allows(row.Packages, package))
                 .Select(package => $"{row.Name} -> package {package}"));
             faults.AddRange(project.FrameworkReferences
                 .Where(_ => !row.UsesAspNet)
@@ -155,7 +155,7 @@ public sealed class LayoutTests
             row.UsesAspNet || ProjectTable.Allows(row.Packages, assembly),
         _ when assembly.StartsWith("Microsoft.Extensions", StringComparison.Ordinal) =>
             row.UsesAspNet
-            || ProjectTable.CommonPackages.Contains(assembly)
+            || ProjectTable.CommonAssemblies.Contains(assembly)
             || ProjectTable.Allows(row.Packages, assembly),
         _ => IsPlatform(assembly) || IsProject(row, assembly)
             || (row.Name is "Feed.Brokers" or "Columnar" && ProjectTable.Allows(row.Packages, assembly)),

@@ -15,7 +15,7 @@ internal sealed record ProjectRow(string Name, string[] References, string[] Pac
 internal static class ProjectTable
 {
     /// <summary>Abstractions every project may log, measure and be configured through.</summary>
-    public static readonly string[] CommonPackages =
+    public static readonly string[] CommonAssemblies =
     [
         "Microsoft.Extensions.Logging.Abstractions",
         "Microsoft.Extensions.Options",

@@ -171,7 +171,7 @@ internal static class FaultsCommand
         }
         catch (UsageFault fault)
         {
-            await Console.Error.WriteLineAsync($"ambry-faults: {fault.Message}");
+            Console.Error.WriteLine($"ambry-faults: {fault.Message}");
             return UsageError;
         }
     }
@@ -189,7 +189,7 @@ internal static class FaultsCommand
         }
         catch (Exception fault) when (fault is FaultException or Win32Exception or OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"ambry-faults: {fault.Message}");
+            Console.Error.WriteLine($"ambry-faults: {fault.Message}");
             return false;
         }
     }

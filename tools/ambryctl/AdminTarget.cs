@@ -59,7 +59,7 @@ internal sealed class AdminTarget : IDisposable
     /// <inheritdoc cref="CallAsync"/>
     public async Task PrintAsync<TRequest>(
         AdminOperation<TRequest, TextLine> operation, TRequest request, CancellationToken token)
-        where TRequest : class => await _io.Output.WriteLineAsync((await CallAsync(operation, request, token)).Text);
+        where TRequest : class => _io.Output.WriteLine((await CallAsync(operation, request, token)).Text);
 
     /// <summary>Like <see cref="PrintAsync"/>, but a warning at the end of the line goes to standard error.</summary>
     /// <inheritdoc cref="CallAsync"/>
@@ -68,11 +68,11 @@ internal sealed class AdminTarget : IDisposable
         where TRequest : class
     {
         string[] parts = (await CallAsync(operation, request, token)).Text.Split("; warning: ", 2);
-        await _io.Output.WriteLineAsync(parts[0]);
+        _io.Output.WriteLine(parts[0]);
         _io.Result.Set("effect", parts[0]);
         if (parts is [_, var warning])
         {
-            await _io.Error.WriteLineAsync($"warning: {warning}");
+            _io.Error.WriteLine($"warning: {warning}");
             _io.Result.Set("warning", warning);
         }
     }

@@ -65,7 +65,7 @@ internal static class AuditCommand
             (T value, string json) = await target.CallAsync(operation, request, token);
             if (parsed.GetValue(Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

@@ -46,7 +46,7 @@ internal static class CompactCommand
             string body = (await answer.Content.ReadAsStringAsync(token)).Trim();
             if (answer.StatusCode != HttpStatusCode.OK)
             {
-                await io.Error.WriteLineAsync(answer.StatusCode == HttpStatusCode.Unauthorized
+                io.Error.WriteLine(answer.StatusCode == HttpStatusCode.Unauthorized
                     ? $"ambryctl: {AdminAnswer.WantsToken}"
                     : $"ambryctl: {body}");
                 return ControlLine.Failed;
@@ -54,23 +54,23 @@ internal static class CompactCommand
 
             if (AdminJson.TryRead(Encoding.UTF8.GetBytes(body), typeof(CompactionReport)) is not CompactionReport round)
             {
-                await io.Error.WriteLineAsync($"ambryctl: what answers at {admin} is no admin listener.");
+                io.Error.WriteLine($"ambryctl: what answers at {admin} is no admin listener.");
                 return ControlLine.Failed;
             }
 
-            await io.Output.WriteLineAsync(body);
+            io.Output.WriteLine(body);
             if (round.Failed == 0)
             {
                 return 0;
             }
 
-            await io.Error.WriteLineAsync("ambryctl: compaction did not finish in "
+            io.Error.WriteLine("ambryctl: compaction did not finish in "
                 + $"{Formats.Count(round.Failed, "partition")}. For a full disk, see docs/operations/space.md.");
             return ControlLine.Failed;
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {
-            await io.Error.WriteLineAsync($"ambryctl: not reachable at {admin}: {fault.Message}");
+            io.Error.WriteLine($"ambryctl: not reachable at {admin}: {fault.Message}");
             return ControlLine.Failed;
         }
     }

@@ -53,7 +53,7 @@ internal static class ControlLine
             .Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (UsageErrors.Find(parsed) is { } error)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {error} Try 'ambryctl --help'.");
+            io.Error.WriteLine($"ambryctl: {error} Try 'ambryctl --help'.");
             return UsageError;
         }
 
@@ -82,12 +82,12 @@ internal static class ControlLine
         }
         catch (UsageException fault)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
+            io.Error.WriteLine($"ambryctl: {fault.Message}");
             return UsageError;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
+            io.Error.WriteLine($"ambryctl: {fault.Message}");
             return Failed;
         }
         catch (OperationCanceledException)

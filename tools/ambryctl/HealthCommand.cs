@@ -60,7 +60,7 @@ internal static class HealthCommand
             if (ready || io.Time.GetElapsedTime(start) >= wait)
             {
                 io.Result.Set("status", line.ToString());
-                await (ready ? io.Output : io.Error).WriteLineAsync($"{line}");
+                (ready ? io.Output : io.Error).WriteLine($"{line}");
                 return ready ? 0 : 1;
             }
 

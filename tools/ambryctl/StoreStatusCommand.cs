@@ -63,7 +63,7 @@ internal static class StoreStatusCommand
             (T value, string json) = await target.CallAsync(operation, request, token);
             if (parsed.GetValue(Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

@@ -59,7 +59,7 @@ internal static class VerifyCommand
         bool isRight = reports.TrueForAll(report => report.IsRight);
         if (json)
         {
-            await io.Output.WriteLineAsync(Formats.ToJson(new
+            io.Output.WriteLine(Formats.ToJson(new
             {
                 Right = isRight,
                 Places = reports.Select(VerifyText.ToModel),
@@ -68,7 +68,7 @@ internal static class VerifyCommand
 
         if (!isRight)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {VerifyText.WayOut(reports)}");
+            io.Error.WriteLine($"ambryctl: {VerifyText.WayOut(reports)}");
         }
 
         return isRight ? 0 : ControlLine.Failed;

@@ -27,7 +27,7 @@ internal static class WorkersCommand
             (WorkerList list, string json) = await target.CallAsync(JobApi.ListWorkers, new NoRequest(), token);
             if (parsed.GetValue(Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

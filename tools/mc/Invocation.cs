@@ -97,7 +97,7 @@ internal sealed class Invocation(List<string> arguments, ILookup<string, string>
                 string note = $"mc: waiting for {context.DnsEndPoint.Host}:{context.DnsEndPoint.Port}: {fault.Message}";
                 if (isFirst)
                 {
-                    await output.Terminal.Error.WriteLineAsync(note);
+                    output.Terminal.Error.WriteLine(note);
                 }
                 else
                 {

@@ -56,7 +56,7 @@ if (faults is not [])
 // The SDK chooses the runtime. Microsoft's libraries are released with it, so they show whether a newer one exists.
 Version? ReleaseOf(string prefix) =>
     packages.Where(one => one.Id.StartsWith(prefix, StringComparison.Ordinal)).Max(one => new Version(one.Version));
-if (ReleaseOf("Microsoft.NETCore.App.") is { } runtime && ReleaseOf("Microsoft.Extensions.") is { } newest
+if (ReleaseOf("Microsoft.NETCore.App.") is { } runtime && ReleaseOf("System.IO.Hashing") is { } newest
     && runtime < newest)
 {
     Console.Error.WriteLine($"warning: the runtime is {runtime}, but {newest} exists. Update the SDK for a release.");

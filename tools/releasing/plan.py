@@ -95,7 +95,7 @@ class Plan:
 
     def measure(self, case, log):
         figures = fresh(self.results / f"bench-{case}.json")
-        log.run("tools/bench/bin/Release/net10.0/bench", "peers", "--only", case, "--seconds", 2, "--binary", self.programs / "ambry",
+        log.run("tools/bench/bin/Release/net11.0/bench", "peers", "--only", case, "--seconds", 2, "--binary", self.programs / "ambry",
                 "--dir", fresh(self.state.folder / "bench"), "--json", figures, PATH=self.path)
         # That refuses a run with errors, or without one of the other servers.
         log.run("tools/performance", figures, "--commit", self.state.commit[:8], "--page", os.devnull)

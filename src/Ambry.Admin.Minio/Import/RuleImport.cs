@@ -44,11 +44,11 @@ internal sealed class RuleImport(INodeComponents node, StoredSettings stored)
             stopped.AddRange(plan?.Stopped ?? [Unreadable(bucket).Line]);
         }
 
-        await output.WriteLineAsync($"\nMinIO's settings and rules: {continued.Count} go on, {stopped.Count} stop");
+        output.WriteLine($"\nMinIO's settings and rules: {continued.Count} go on, {stopped.Count} stop");
         var lines = continued.Select(one => $"goes on: {one}").Concat(stopped.Select(one => $"stops: {one}"));
         foreach (PlainText line in lines)
         {
-            await output.WriteLineAsync($"  {line}");
+            output.WriteLine($"  {line}");
         }
     }
 

@@ -110,10 +110,10 @@ internal static class BackupArguments
         }
 
         string marks = (chosen.Marks.IsInexact ? ", inexact" : "") + (chosen.Marks.IsIncomplete ? ", incomplete" : "");
-        await Console.Out.WriteLineAsync($"Backup {chosen.Id} of {Show(chosen.Moment)}{marks}");
+        Console.Out.WriteLine($"Backup {chosen.Id} of {Show(chosen.Moment)}{marks}");
         foreach (PlainText note in chosen.Marks.Notes)
         {
-            await Console.Out.WriteLineAsync($"  {note}");
+            Console.Out.WriteLine($"  {note}");
         }
 
         BackupManifest manifest = await repository.ReadManifestAsync(chosen.Id, token);

@@ -33,7 +33,7 @@ internal static class DrillCommand
             long problems = await DrillAsync(parsed, stop.Token);
             if (problems == 0)
             {
-                await Console.Out.WriteLineAsync("The drill has passed.");
+                Console.Out.WriteLine("The drill has passed.");
                 return 0;
             }
 
@@ -58,7 +58,7 @@ internal static class DrillCommand
         var restores = new BackupRestores(node.Imports!, node.Targets!, node.Seal, BackupArguments.OpenAsync);
         node.Imports!.Restores = restores;
         var drill = new Drill(restores, line => Console.Out.WriteLine($"{line}"));
-        await Console.Out.WriteLineAsync(await drill.RunAsync(access, BackupArguments.ReadTime(parsed), token));
+        Console.Out.WriteLine(await drill.RunAsync(access, BackupArguments.ReadTime(parsed), token));
         return drill.Problems;
     }
 }

@@ -81,10 +81,10 @@ internal static class ExportCommand
         }
 
         new PlainFolder(folder).Sync();
-        await Console.Out.WriteLineAsync($"Exported {Done()} to {folder}.");
+        Console.Out.WriteLine($"Exported {Done()} to {folder}.");
         if (export.Escaped > 0)
         {
-            await Console.Out.WriteLineAsync(
+            Console.Out.WriteLine(
                 $"Keys that are no safe paths: {export.Escaped:N0}. {ExportFolder.EscapedList} lists their files.");
         }
 

@@ -18,18 +18,7 @@ internal static class InventoryComponent
     /// <summary>How soon a report starts after midnight, a change of its configuration or a request.</summary>
     private const double PollSecondsMax = 5;
 
-    public static ParquetEncoder? FindParquet()
-    {
-        try
-        {
-            return LoadParquet();
-        }
-        catch (FileNotFoundException)
-        {
-            // The embedded package lacks the assembly.
-            return null;
-        }
-    }
+    public static ParquetEncoder? FindParquet() => OptionalAssemblies.Has("Ambry.Columnar") ? LoadParquet() : null;
 
     public static InventoryWorker Open(
         ComponentLifetime lifetime, NodeContext node, LifecycleServices lifecycle, S3Gateway gateway)

@@ -10,18 +10,8 @@ internal static class TargetTypes
 {
     public static IReadOnlyList<TargetType> All => field ??= [.. FeedOptions.BuiltInTypes, .. FindBrokers()];
 
-    private static IReadOnlyList<TargetType> FindBrokers()
-    {
-        try
-        {
-            return LoadBrokers();
-        }
-        catch (FileNotFoundException)
-        {
-            // The embedded package lacks their assembly.
-            return [];
-        }
-    }
+    private static IReadOnlyList<TargetType> FindBrokers() =>
+        OptionalAssemblies.Has("Ambry.Feed.Brokers") ? LoadBrokers() : [];
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static IReadOnlyList<TargetType> LoadBrokers() => BrokerTypes.All;

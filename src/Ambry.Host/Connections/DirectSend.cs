@@ -13,7 +13,7 @@ internal static class DirectSend
     public const string Variable = "AMBRY_DIRECT_SEND";
 
     /// <summary>The versions of .NET and ASP.NET Core on which DirectWriterTests have passed, on Linux.</summary>
-    private static readonly string[] Tested = ["10.0.12"];
+    private static readonly string[] Tested = ["11.0.0"];
 
     /// <exception cref="StartupException">The variable has an unknown value.</exception>
     public static bool IsOn =>
@@ -30,10 +30,10 @@ internal static class DirectSend
         _ => throw new StartupException($"{Variable} must be on, off or auto."),
     };
 
-    /// <param name="versions">Informational versions, such as 10.0.12+commit. The core library of a released
-    /// patch has the form 10.0.12-servicing.build+commit.</param>
+    /// <param name="versions">Informational versions, such as 11.0.0+commit. That of a released core
+    /// library has the form 11.0.0-rtm.build+commit, or 11.0.1-servicing.build+commit.</param>
     public static bool IsTested(params string?[] versions) =>
-        Array.TrueForAll(versions, version => Tested.Contains(version?.Split('+')[0].Split("-servicing.")[0]));
+        versions.All(version => Tested.Contains(version?.Split(["+", "-rtm.", "-servicing."], 2, default)[0]));
 
     private static string? VersionOf(Type type) =>
         type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;

@@ -52,7 +52,7 @@ internal sealed class DrivePlan(ServerOptions options, DriveSource source, TextW
     public async Task<long> WriteAsync(CancellationToken token)
     {
         string[] buckets = [.. (await source.ListBucketsAsync(token)).Keys.Order(StringComparer.Ordinal)];
-        await output.WriteLineAsync("\nThe start imports MinIO's drives, and leaves their files as they are:");
+        output.WriteLine("\nThe start imports MinIO's drives, and leaves their files as they are:");
         try
         {
             await RunDryAsync(buckets, token);

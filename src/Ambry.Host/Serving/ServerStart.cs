@@ -100,8 +100,8 @@ internal static class ServerStart
     private static async Task<int> CheckAsync(
         ServerMode mode, ServerOptions options, SettingsReader settings, CancellationToken token)
     {
-        await Console.Out.WriteAsync(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
-        await Console.Out.WriteLineAsync(string.Join('\n', SettingsReport.Lines(settings)));
+        Console.Out.Write(mode == ServerMode.Minio ? MinioBanner.Render(options) : "");
+        Console.Out.WriteLine(string.Join('\n', SettingsReport.Lines(settings)));
         (StartupException? refusal, long problems) = await DriveStart.CheckAsync(options, Console.Out, token);
         refusal ??= await CheckAccessFileAsync(options, settings.Warnings, token);
         await WarnAsync(settings.Warnings);
@@ -110,7 +110,7 @@ internal static class ServerStart
             return await RefuseAsync(refusal);
         }
 
-        await Console.Out.WriteLineAsync(CheckVerdict.Of(options, settings.Warnings.Count, problems));
+        Console.Out.WriteLine(CheckVerdict.Of(options, settings.Warnings.Count, problems));
         return 0;
     }
 

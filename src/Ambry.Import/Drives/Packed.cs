@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using MessagePack;
 
@@ -18,10 +17,20 @@ internal readonly struct Packed(ReadOnlyMemory<byte> encoded)
     {
         get
         {
-            var reader = new MessagePackReader(encoded);
-            return IsNil ? default
-                : reader.NextMessagePackType == MessagePackType.Extension ? reader.ReadExtensionFormat().Data.First
-                : (reader.ReadBytes() ?? ReadOnlySequence<byte>.Empty).First;
+            if (IsNil)
+            {
+                return default;
+            }
+
+            if (MessagePackPrimitives.TryReadExtHeader(encoded.Span, out _, out int length, out int header)
+                != DecodeResult.Success)
+            {
+                // That also reads the header of a string.
+                var reader = new MessagePackReader(encoded);
+                (length, header) = (reader.ReadBinHeader(), (int)reader.BytesConsumed);
+            }
+
+            return length <= encoded.Length - header ? encoded.Slice(header, length) : throw new InvalidDataException();
         }
     }
 
@@ -39,7 +48,9 @@ internal readonly struct Packed(ReadOnlyMemory<byte> encoded)
         List<Packed> items = [];
         for (var reader = new MessagePackReader(values); !reader.End;)
         {
-            items.Add(new Packed(reader.ReadRaw().First));
+            int start = (int)reader.BytesConsumed;
+            reader.Skip();
+            items.Add(new Packed(values[start..(int)reader.BytesConsumed]));
         }
 
         return items;
@@ -48,14 +59,14 @@ internal readonly struct Packed(ReadOnlyMemory<byte> encoded)
     public List<Packed> ToList()
     {
         var reader = new MessagePackReader(encoded);
-        return ItemsFrom(IsNil ? 0 : reader.ReadArrayHeader(), reader.Consumed);
+        return ItemsFrom(IsNil ? 0 : reader.ReadArrayHeader(), reader.BytesConsumed);
     }
 
     /// <summary>MinIO spells the same name in several cases, so the result ignores case.</summary>
     public Dictionary<string, Packed> ToMap()
     {
         var reader = new MessagePackReader(encoded);
-        List<Packed> items = ItemsFrom(IsNil ? 0 : 2L * reader.ReadMapHeader(), reader.Consumed);
+        List<Packed> items = ItemsFrom(IsNil ? 0 : 2L * reader.ReadMapHeader(), reader.BytesConsumed);
         var map = new Dictionary<string, Packed>(items.Count / 2, StringComparer.OrdinalIgnoreCase);
         for (int at = 0; at < items.Count; at += 2)
         {

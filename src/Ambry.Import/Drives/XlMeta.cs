@@ -79,17 +79,26 @@ internal static class XlMeta
     {
         Dictionary<string, (long, long)> found = [];
         byte[] window = new byte[64];
+        int filled = 0;
         try
         {
             var reader = ReaderAt(offset);
-            int count = reader.ReadByte() == 1 && reader.TryReadMapHeader(out int listed) ? listed : 0;
-            for (offset += reader.Consumed; count > 0; count--)
+
+            // The reader refuses a header whose content lies beyond the window.
+            if (reader.ReadByte() != 1
+                || MessagePackPrimitives.TryReadMapHeader(Rest(reader.BytesConsumed), out int count, out int header)
+                    != DecodeResult.Success)
+            {
+                return found;
+            }
+
+            for (offset += reader.BytesConsumed + header; count > 0; count--)
             {
                 reader = ReaderAt(offset);
                 string name = reader.ReadString() ?? "";
-                int at = (int)reader.Consumed;
-                if (MessagePackPrimitives.TryReadBinHeader(window.AsSpan(at), out uint length, out int header)
-                    != MessagePackPrimitives.DecodeResult.Success)
+                long at = reader.BytesConsumed;
+                if (MessagePackPrimitives.TryReadBinHeader(Rest(at), out int length, out header)
+                    != DecodeResult.Success)
                 {
                     break;
                 }
@@ -108,8 +117,11 @@ internal static class XlMeta
         MessagePackReader ReaderAt(long position)
         {
             file.Position = position;
-            return new(window.AsMemory(0, file.ReadAtLeast(window, window.Length, throwOnEndOfStream: false)));
+            filled = file.ReadAtLeast(window, window.Length, throwOnEndOfStream: false);
+            return new(Rest(0));
         }
+
+        ReadOnlySpan<byte> Rest(long consumed) => window.AsSpan((int)consumed..filled);
     }
 
     private static byte[] ReadSection(Stream file, long fileBytes)

@@ -14,7 +14,7 @@ internal static class DotNextInternals
     /// The package version that these assumptions hold for. A wrong one can lose committed entries, so a test fails for
     /// any other version. Check each member here against the library's source before raising it.
     /// </summary>
-    public const string PinnedVersion = "6.12.0";
+    public const string PinnedVersion = "6.12.2";
 
     /// <summary>
     /// The library's log interface has a setter that only its own classes can implement, so our log derives from the

@@ -7,12 +7,13 @@ namespace Ambry.Integration.Tests.Host;
 public sealed class DirectSendTests
 {
     [Theory]
-    [InlineData("10.0.12+abc", "10.0.12", true)]
-    [InlineData("10.0.12-servicing.26422.108+abc", "10.0.12+abc", true)]
-    [InlineData("10.0.12", "10.0.120", false)]
-    [InlineData("10.0.99", "10.0.12", false)]
-    [InlineData("10.0.12-rc.1+abc", "10.0.12", false)]
-    [InlineData("10.0.12", null, false)]
+    [InlineData("11.0.0+abc", "11.0.0", true)]
+    [InlineData("11.0.0-servicing.26422.108+abc", "11.0.0+abc", true)]
+    [InlineData("11.0.0-rtm.26529.118+abc", "11.0.0+abc", true)]
+    [InlineData("11.0.0", "11.0.01", false)]
+    [InlineData("11.0.99", "11.0.0", false)]
+    [InlineData("11.0.0-rc.1+abc", "11.0.0", false)]
+    [InlineData("11.0.0", null, false)]
     public void Both_the_runtime_and_the_web_server_must_be_tested(string runtime, string? server, bool isTested) =>
         DirectSend.IsTested(runtime, server).ShouldBe(isTested);
 

@@ -43,14 +43,14 @@ internal static class LogCommand
             }
             catch (IOException fault)
             {
-                await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
+                io.Error.WriteLine($"ambryctl: {fault.Message}");
                 exitCode = ControlLine.Failed;
             }
         }
 
         if (found.Count > limit)
         {
-            await io.Error.WriteLineAsync("ambryctl: older records match too; raise --limit to see them");
+            io.Error.WriteLine("ambryctl: older records match too; raise --limit to see them");
         }
 
         foreach ((AdminTarget target, AccessRecord record) in found.OrderBy(line => line.Record.Time).TakeLast(limit))

@@ -86,7 +86,7 @@ internal static class RateLimitCommand
             }
             else
             {
-                await io.Output.WriteLineAsync("No rate limits.");
+                io.Output.WriteLine("No rate limits.");
             }
 
             io.Result.Set("limits", list.Limits);

@@ -54,7 +54,7 @@ internal static class TopCommand
             ];
             if (parsed.GetValue(ActivityOptions.Json))
             {
-                await io.Output.WriteLineAsync(Gateways.ToJson(new { time = io.Time.GetUtcNow(), seconds, totals }));
+                io.Output.WriteLine(Gateways.ToJson(new { time = io.Time.GetUtcNow(), seconds, totals }));
             }
             else
             {

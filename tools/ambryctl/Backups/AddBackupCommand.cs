@@ -73,7 +73,7 @@ internal static class AddBackupCommand
             // The key is on the disk before any backup needs it.
             request = request with { Key = (await target.CallAsync(FullBackupApi.CreateKey, new(), token)).Text };
             await SecretFile.WriteAsync(file, request.Key, token);
-            await io.Error.WriteLineAsync($"the key is in {file}: keep a copy away from this store and its target");
+            io.Error.WriteLine($"the key is in {file}: keep a copy away from this store and its target");
         }
 
         await target.ReportAsync(FullBackupApi.Add, request, token);

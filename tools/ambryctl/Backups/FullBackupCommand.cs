@@ -106,7 +106,7 @@ internal static class FullBackupCommand
                 throw new IOException($"{target.Address}: there is no backup '{name}'");
             }
 
-            await io.Output.WriteAsync(backups is [] ? "the store has no backup; see 'ambryctl backup add'\n" : "");
+            io.Output.Write(backups is [] ? "the store has no backup; see 'ambryctl backup add'\n" : "");
             foreach (FullBackupLine backup in backups)
             {
                 await PrintAsync(backup, io.Output);

@@ -28,7 +28,7 @@ internal static class BucketCommand
 
             if (parsed.GetValue(KeyOptions.Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

@@ -63,7 +63,7 @@ internal static class CacheCommand
             var (list, _) = await target.CallAsync(CacheApi.List, new(parsed.GetValue(Bucket)!), token);
             foreach (CacheDefaultLine line in list.Defaults)
             {
-                await io.Output.WriteLineAsync($"{line.Prefix}*  {line.CacheControl}");
+                io.Output.WriteLine($"{line.Prefix}*  {line.CacheControl}");
             }
 
             io.Result.Set("defaults", list.Defaults);

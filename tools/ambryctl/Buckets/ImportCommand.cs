@@ -156,7 +156,7 @@ internal static class ImportCommand
                 return await watch.FollowAsync(job, json, token);
             }
 
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 parsed.GetValue(Json) ? json : $"job {job.Id} runs; see 'ambryctl import status'");
             return 0;
         });
@@ -198,12 +198,12 @@ internal static class ImportCommand
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
             (ImportList list, string json) = await target.CallAsync(ImportApi.List, new NoRequest(), token);
-            await io.Output.WriteLineAsync(parsed.GetValue(Json) ? json
+            io.Output.WriteLine(parsed.GetValue(Json) ? json
                 : list.Imports.Count == 0 ? "no import is incomplete; 'ambryctl jobs' lists the finished ones"
                 : string.Join('\n', list.Imports.Select(import => $"{(PlainText)Describe(import)}")));
             foreach (PlainText line in parsed.GetValue(Json) ? [] : list.Unconfirmed ?? [])
             {
-                await io.Output.WriteLineAsync($"unconfirmed: {line}");
+                io.Output.WriteLine($"unconfirmed: {line}");
             }
 
             // A program that reads the JSON sees the problems there.

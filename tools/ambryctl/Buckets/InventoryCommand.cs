@@ -41,7 +41,7 @@ internal static class InventoryCommand
             var lines = status.Inventories.SelectMany(Describe).DefaultIfEmpty("the bucket has no inventory");
             foreach (string line in lines.Append(status.Obstacle).OfType<string>())
             {
-                await io.Output.WriteLineAsync(line);
+                io.Output.WriteLine(line);
             }
 
             return 0;
@@ -61,7 +61,7 @@ internal static class InventoryCommand
             var request = new InventoryRunRequest(parsed.GetValue(Bucket)!, parsed.GetValue(Id)!);
             (InventoryStatus status, _) = await target.CallAsync(InventoryApi.Run, request, token);
             io.Result.Set("status", status);
-            await io.Output.WriteLineAsync("a report is requested; `ambryctl inventory status` shows its outcome");
+            io.Output.WriteLine("a report is requested; `ambryctl inventory status` shows its outcome");
             return 0;
         });
         return command;

@@ -54,13 +54,13 @@ internal static class LifecycleCommand
             var request = new LifecycleReportRequest(parsed.GetValue(Bucket)!);
             (LifecycleReport report, _) = await target.CallAsync(LifecycleApi.GetReport, request, token);
             io.Result.Set("report", report);
-            await io.Output.WriteLineAsync(report.StartedAt is null
+            io.Output.WriteLine(report.StartedAt is null
                 ? "no pass has run"
                 : $"the latest pass started at {Formats.Time(report.StartedAt)}, has read {report.Scanned} items and "
                     + (report.FinishedAt is null ? "is unfinished" : $"finished at {Formats.Time(report.FinishedAt)}"));
             foreach (var row in report.Removed)
             {
-                await io.Output.WriteLineAsync($"{Formats.Time(row.Pass)}  rule '{(PlainText)row.Rule}'  "
+                io.Output.WriteLine($"{Formats.Time(row.Pass)}  rule '{(PlainText)row.Rule}'  "
                     + $"{row.Kind}: {row.Count}, {Formats.Bytes(row.Bytes)}");
             }
 

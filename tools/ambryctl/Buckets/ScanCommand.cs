@@ -73,7 +73,7 @@ internal static class ScanCommand
             var (status, _) = await target.CallAsync(ScanApi.Status, new(), token);
             var lines = status.Scanners.Select(Describe)
                 .Concat(status.Buckets.Select(Describe).DefaultIfEmpty("No bucket's uploads are checked."));
-            await io.Output.WriteLineAsync(string.Join(Environment.NewLine, lines));
+            io.Output.WriteLine(string.Join(Environment.NewLine, lines));
             io.Result.Set("scanners", status.Scanners);
             io.Result.Set("buckets", status.Buckets);
             return status.Scanners.Any(line => line.Fault is not null) ? 1 : 0;

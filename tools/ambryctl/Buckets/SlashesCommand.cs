@@ -28,7 +28,7 @@ internal static class SlashesCommand
             (BucketSlashes now, _) = parsed.GetValue(Choice) is { } choice
                 ? await target.CallAsync(SlashApi.Set, new(bucket, choice), token)
                 : await target.CallAsync(SlashApi.Get, new(bucket), token);
-            await io.Output.WriteLineAsync($"{now.Bucket} {now.Slashes}s leading slashes");
+            io.Output.WriteLine($"{now.Bucket} {now.Slashes}s leading slashes");
             io.Result.Set("bucket", now.Bucket);
             io.Result.Set("slashes", now.Slashes);
             return 0;

@@ -190,13 +190,13 @@ internal static class UndoCommand
         while (page.NextMarker is not null);
 
         io.Result.Set("horizon", page.Horizon);
-        await io.Output.WriteLineAsync(
+        io.Output.WriteLine(
             $"{Formats.Count(count, "object")}; the list is complete since {Formats.Time(page.Horizon)}"
             + (page.IsVersioned ? "\nFor objects behind delete markers, see `undo restore --dry-run`." : ""));
         io.Result.Set("earlierBuckets", page.EarlierBuckets ?? []);
         foreach (string earlier in page.EarlierBuckets ?? [])
         {
-            await io.Output.WriteLineAsync($"An earlier bucket of this name was deleted; see `undo list {earlier}`.");
+            io.Output.WriteLine($"An earlier bucket of this name was deleted; see `undo list {earlier}`.");
         }
     }
 
@@ -219,7 +219,7 @@ internal static class UndoCommand
     {
         SpaceReport space = (await target.CallAsync(UndoApi.GetSpace, new(), token)).Value;
         io.Result.Set("space", space);
-        await io.Output.WriteLineAsync(string.Join('\n', Describe(space)));
+        io.Output.WriteLine(string.Join('\n', Describe(space)));
     }
 
     private static Task RetainAsync(

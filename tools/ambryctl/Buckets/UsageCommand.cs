@@ -42,7 +42,7 @@ internal static class UsageCommand
 
         do
         {
-            await io.Error.WriteLineAsync("counting the existing objects");
+            io.Error.WriteLine("counting the existing objects");
             answer = await target.Client.SendAsync(target.Address, QuotaApi.CountUsage, new NoRequest(), token);
             target.Read(QuotaApi.CountUsage, answer);
         }
@@ -64,7 +64,7 @@ internal static class UsageCommand
 
         if (parsed.GetValue(KeyOptions.Json))
         {
-            await io.Output.WriteLineAsync(JsonSerializer.Serialize(report, AdminJson.Of(typeof(UsageList))));
+            io.Output.WriteLine(JsonSerializer.Serialize(report, AdminJson.Of(typeof(UsageList))));
         }
         else
         {

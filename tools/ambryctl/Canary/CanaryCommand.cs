@@ -91,7 +91,7 @@ internal static class CanaryCommand
         }
 
         int seed = parsed.GetValue(Seed) ?? RandomNumberGenerator.GetInt32(1_000_000_000);
-        await io.Error.WriteLineAsync($"Checking {endpoint} with seed {seed}.");
+        io.Error.WriteLine($"Checking {endpoint} with seed {seed}.");
         await using (io.Time.CreateTimer(
             _ => io.Error.WriteLine($"{Formats.Time(io.Time.GetUtcNow())} {report.Totals}"),
             null,

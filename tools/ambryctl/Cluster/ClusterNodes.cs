@@ -83,7 +83,7 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
                 && !_behind.Contains(admins[node])
                 && from.HardwareLayout.Datacenters.Any(d => d.DataNodes.Any(n => IdOf(n) == node)))
             {
-                await io.Error.WriteLineAsync(
+                io.Error.WriteLine(
                     $"ambryctl: the map was changed by someone else meanwhile; nothing was done: {node}: "
                     + answer.Problem);
                 return false;
@@ -174,12 +174,12 @@ internal sealed class ClusterNodes(DataNodeId entry, AdminClient client, Control
         AdminAnswer answer = await client.PutMapAsync(entry, to.ToJson(), from.Version, token);
         if (!answer.IsSuccess)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {entry} did not take the map: {answer.Problem}");
+            io.Error.WriteLine($"ambryctl: {entry} did not take the map: {answer.Problem}");
             return false;
         }
 
         io.Result.Set("version", to.Version);
-        await io.Output.WriteLineAsync($"map: {EditText.Summary(to)}");
+        io.Output.WriteLine($"map: {EditText.Summary(to)}");
         return true;
     }
 

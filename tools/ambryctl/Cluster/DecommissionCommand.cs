@@ -109,7 +109,7 @@ internal static class DecommissionCommand
         using AdminTarget target = AdminTarget.Of(parsed.GetValue(ClusterOptions.Admin)!, parsed, io);
         if (parsed.GetValue(Gone))
         {
-            await io.Error.WriteLineAsync("ambryctl: --gone has no effect in a disk set. To give up a disk that still "
+            io.Error.WriteLine("ambryctl: --gone has no effect in a disk set. To give up a disk that still "
                 + "answers, unmount it, then retire it.");
         }
 
@@ -139,7 +139,7 @@ internal static class DecommissionCommand
             return true;
         }
 
-        await io.Error.WriteLineAsync(
+        io.Error.WriteLine(
             $"ambryctl: {MetadataHolds.NextStep(node, hold)}, and decommission it again. Nothing was changed.");
         return false;
     }
@@ -165,7 +165,7 @@ internal static class DecommissionCommand
                 layout, node, mountPath: null, HardwareState.Unavailable);
             if (MovePlanner.Decommission(without.Layout ?? layout, node).Faults is { Count: > 0 } faults)
             {
-                await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(faults)}");
+                io.Error.WriteLine($"ambryctl: {Faults.Text(faults)}");
                 return false;
             }
 
@@ -186,7 +186,7 @@ internal static class DecommissionCommand
             MovePlan plan = MovePlanner.Decommission(layout, node);
             if (plan.Faults.Count > 0)
             {
-                await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(plan.Faults)}");
+                io.Error.WriteLine($"ambryctl: {Faults.Text(plan.Faults)}");
                 return false;
             }
 
@@ -226,7 +226,7 @@ internal static class DecommissionCommand
                 MetadataMembership hold = await MetadataHolds.FindAsync(nodes, layout, node, token);
                 string? next = MetadataHolds.NextStep(node, hold);
                 io.Result.Set("mayBeStopped", next is null);
-                await io.Output.WriteLineAsync(next is not null
+                io.Output.WriteLine(next is not null
                     ? $"{node} is out of the map, but {next}"
                     : $"{node} is out of the map and may be stopped");
                 return true;

@@ -78,7 +78,7 @@ internal static class EditCommand
     {
         if (result.Layout is not { } to)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(result.Faults)}");
+            io.Error.WriteLine($"ambryctl: {Faults.Text(result.Faults)}");
             return false;
         }
 
@@ -88,19 +88,19 @@ internal static class EditCommand
         io.Result.Append("changes", lines);
         if (lines.Count == 0)
         {
-            await io.Output.WriteLineAsync($"nothing to change in version {from.Version}");
+            io.Output.WriteLine($"nothing to change in version {from.Version}");
             return true;
         }
 
         foreach (string line in lines)
         {
-            await io.Output.WriteLineAsync(line);
+            io.Output.WriteLine(line);
         }
 
         await EditText.PrintWarningsAsync(to, io.Error);
         if (isDryRun)
         {
-            await io.Output.WriteLineAsync($"dry run: version {from.Version} would become {to.Version}");
+            io.Output.WriteLine($"dry run: version {from.Version} would become {to.Version}");
             return true;
         }
 

@@ -57,7 +57,7 @@ internal static class GiveUpCommand
         foreach ((DataNodeId node, NodeAnswer answer) in answers.Where(pair => pair.Value.Status is null))
         {
             isDone = false;
-            await io.Error.WriteLineAsync($"ambryctl: {node} does not report what it is missing: {answer.Fault}");
+            io.Error.WriteLine($"ambryctl: {node} does not report what it is missing: {answer.Fault}");
         }
 
         foreach (string blob in blobs)
@@ -83,7 +83,7 @@ internal static class GiveUpCommand
     {
         if (missing.Length == 0)
         {
-            await io.Error.WriteLineAsync($"ambryctl: no replica that answered is missing {blob}");
+            io.Error.WriteLine($"ambryctl: no replica that answered is missing {blob}");
             return false;
         }
 
@@ -97,11 +97,11 @@ internal static class GiveUpCommand
             isDone &= answer.IsSuccess;
             if (answer.IsSuccess)
             {
-                await io.Output.WriteLineAsync($"{node} no longer waits for {blob}");
+                io.Output.WriteLine($"{node} no longer waits for {blob}");
             }
             else
             {
-                await io.Error.WriteLineAsync($"ambryctl: {node}: {answer.Problem}");
+                io.Error.WriteLine($"ambryctl: {node}: {answer.Problem}");
             }
         }
 

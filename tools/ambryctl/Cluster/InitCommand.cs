@@ -78,7 +78,7 @@ internal static class InitCommand
         ClusterLayoutResult result = ClusterPlanner.Create(parsed.GetValue(Name)!, datacenters, request!);
         if (result.Layout is not { } layout)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(result.Faults)}");
+            io.Error.WriteLine($"ambryctl: {Faults.Text(result.Faults)}");
             return ControlLine.Failed;
         }
 
@@ -86,7 +86,7 @@ internal static class InitCommand
         await EditText.PrintWarningsAsync(layout, io.Error);
         io.Result.Set("file", file);
         io.Result.Set("version", layout.Version);
-        await io.Output.WriteLineAsync($"{file}: {EditText.Summary(layout)}");
+        io.Output.WriteLine($"{file}: {EditText.Summary(layout)}");
         await WriteSecretAsync(Path.Combine(Path.GetDirectoryName(file) ?? "", SecretFile.Name), io, token);
         return 0;
     }
@@ -101,7 +101,7 @@ internal static class InitCommand
             await SecretFile.WriteAsync(file, ClusterSecret.NewText(), token);
         }
 
-        await io.Output.WriteLineAsync(
+        io.Output.WriteLine(
             $"{file}: {(isThere ? "a secret was there and stays" : "the secret of the cluster")}; copy it to each "
             + "machine and name it in node.json: \"clusterSecret\": {\"file\": \"...\"}");
     }

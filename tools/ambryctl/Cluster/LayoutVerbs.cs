@@ -183,7 +183,7 @@ internal static class LayoutVerbs
         if (switches is [var (_, operation, outcome)])
         {
             io.Result.Set("version", (await target.CallAsync(operation, new(), token)).Value.Version);
-            await io.Output.WriteLineAsync(outcome);
+            io.Output.WriteLine(outcome);
             return 0;
         }
 
@@ -200,13 +200,13 @@ internal static class LayoutVerbs
 
         if (ids.Length == 0)
         {
-            await io.Output.WriteLineAsync("Every partition has a code.");
+            io.Output.WriteLine("Every partition has a code.");
             return parsed.GetValue(NoWait) ? 0 : await new ProgressWatch(io, target).RunAsync(IsRunning, token);
         }
 
         var request = new ConvertRequest(code, ids, parsed.GetValue(ClusterOptions.DryRun));
         LayoutEdit edit = (await target.CallAsync(LayoutApi.Convert, request, token)).Value;
-        await io.Output.WriteLineAsync($"{Formats.Count(ids.Length, "partition")} to {code}: {string.Join(", ", ids)}");
+        io.Output.WriteLine($"{Formats.Count(ids.Length, "partition")} to {code}: {string.Join(", ", ids)}");
         return await FinishAsync(parsed, io, edit, () => new ProgressWatch(io, target).RunAsync(IsRunning, token));
 
         static bool IsRunning(LayoutProgress progress) => progress.Conversions > 0;

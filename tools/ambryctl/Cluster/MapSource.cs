@@ -25,7 +25,7 @@ internal sealed class FileMapSource(string path, ControlStreams io) : IMapSource
     {
         await MapFile.WriteAsync(path, to, token);
         io.Result.Set("version", to.Version);
-        await io.Output.WriteLineAsync($"{path}: {EditText.Summary(to)}");
+        io.Output.WriteLine($"{path}: {EditText.Summary(to)}");
         return true;
     }
 

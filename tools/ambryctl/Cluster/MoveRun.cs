@@ -55,7 +55,7 @@ internal sealed class MoveRun(ControlStreams io, ClusterNodes nodes)
     {
         if (result.Layout is not { } to)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {Faults.Text(result.Faults)}");
+            io.Error.WriteLine($"ambryctl: {Faults.Text(result.Faults)}");
             return false;
         }
 

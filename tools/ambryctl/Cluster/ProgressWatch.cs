@@ -38,7 +38,7 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
     /// <summary>Returns the exit code. It fails if the change needs an operator, or the process stays away.</summary>
     public async Task<int> RunAsync(Func<LayoutProgress, bool> isRunning, CancellationToken token)
     {
-        await io.Output.WriteLineAsync("The servers carry this out; interrupting this command does not stop them.");
+        io.Output.WriteLine("The servers carry this out; interrupting this command does not stop them.");
         for (int failures = 0; ; await Task.Delay(PollPause, io.Time, token))
         {
             AdminAnswer answer = await target.Client.SendAsync(target.Address, StatusApi.Get, new(), token);
@@ -52,7 +52,7 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
             StatusSummary status = target.Read(StatusApi.Get, answer);
             if (status.Progress is { } rest && isRunning(rest) && IsOnlyPaused(rest))
             {
-                await io.Output.WriteLineAsync($"Done, but recoding is paused. {status.Tolerance?.Text}");
+                io.Output.WriteLine($"Done, but recoding is paused. {status.Tolerance?.Text}");
                 return 0;
             }
 
@@ -60,7 +60,7 @@ internal sealed class ProgressWatch(ControlStreams io, AdminTarget target)
             {
                 string? failure = await FindFailureAsync();
                 await (failure is null
-                    ? io.Output.WriteLineAsync($"Done. {status.Tolerance?.Text}")
+                    ? io.Output.WriteLineAsync($"Done. {status.Tolerance?.Text}", CancellationToken.None)
                     : target.FailAsync(failure));
                 return failure is null ? 0 : ControlLine.Failed;
             }

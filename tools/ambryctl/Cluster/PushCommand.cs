@@ -59,7 +59,7 @@ internal static class PushCommand
             (bool isInSync, string line) = await PushAsync(client, admin, layout, token);
             io.Result.Append("nodes", new { Admin = admin.ToString(), Ok = isInSync, Message = line });
             notTaken += isInSync ? 0 : 1;
-            await (isInSync ? io.Output : io.Error).WriteLineAsync(isInSync ? line : $"ambryctl: {line}");
+            (isInSync ? io.Output : io.Error).WriteLine(isInSync ? line : $"ambryctl: {line}");
         }
 
         return notTaken == 0 ? 0 : ControlLine.Failed;

@@ -79,7 +79,7 @@ internal static class RebalanceCommand
     private static async Task<int> WatchAsync(
         ParseResult parsed, ControlStreams io, ClusterLayout layout, CancellationToken token)
     {
-        await io.Output.WriteLineAsync(
+        io.Output.WriteLine(
             "A disk set moves replicas by itself, from disks with less than a quarter free to emptier ones.");
         ReplicaMove[] running = [.. ReplicaMoves.InProgress(layout).Select(move => move with { Reason = "running" })];
         await MoveText.PrintAsync(io, layout, new MovePlan(running, []));

@@ -96,7 +96,7 @@ internal static class RemovePartitionsCommand
                 if (await FaultOfAsync(partition, layout, token) is { } fault)
                 {
                     areEmpty = false;
-                    await io.Error.WriteLineAsync($"ambryctl: partition {partition.Id}: {fault}");
+                    io.Error.WriteLine($"ambryctl: partition {partition.Id}: {fault}");
                 }
             }
 
@@ -155,7 +155,7 @@ internal static class RemovePartitionsCommand
 
             foreach ((DataNodeId node, NodeAnswer answer) in answers.Where(pair => IsBehind(pair.Value)))
             {
-                await io.Error.WriteLineAsync(
+                io.Error.WriteLine(
                     $"ambryctl: {node} has not closed them: {answer.Fault ?? "it follows an older map"}");
             }
 

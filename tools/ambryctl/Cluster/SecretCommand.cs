@@ -41,7 +41,7 @@ internal static class SecretCommand
             : ClusterSecret.NewText();
         await SecretFile.WriteAsync(file, secret, token);
         io.Result.Set("file", file);
-        await io.Output.WriteLineAsync(file);
+        io.Output.WriteLine(file);
         return 0;
     }
 }

@@ -47,7 +47,7 @@ internal static class ShowCommand
         ClusterLayout layout = await source.ReadAsync(token);
         if (parsed.GetValue(Json))
         {
-            await io.Output.WriteLineAsync(Encoding.UTF8.GetString(layout.ToJson()));
+            io.Output.WriteLine(Encoding.UTF8.GetString(layout.ToJson()));
             return 0;
         }
 
@@ -70,7 +70,7 @@ internal static class ShowCommand
         {
             foreach (DataNodeId node in all)
             {
-                await io.Output.WriteLineAsync(answers[node].Status is { } status
+                io.Output.WriteLine(answers[node].Status is { } status
                     ? Encoding.UTF8.GetString(status.ToJsonLine())
                     : Formats.ToJson(new { Node = node.ToString(), answers[node].Fault }));
             }

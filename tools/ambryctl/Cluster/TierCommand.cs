@@ -66,7 +66,7 @@ internal static class TierCommand
 
         await table.PrintAsync(io.Output);
         string age = tiers.CoolingAfterSeconds > 0 ? $", or after {tiers.CoolingAfterSeconds} s" : "";
-        await io.Output.WriteLineAsync(
+        io.Output.WriteLine(
             $"\n{tiers.Text}\nData cools at {Formats.Bytes(tiers.CoolingBytesPerSecond)} a second when the fast disks "
             + $"need room{age}. Partitions: {tiers.CoolingPartitions} cooling, {tiers.CooledPartitions} cooled.");
         return 0;
@@ -90,7 +90,7 @@ internal static class TierCommand
             : await target.CallAsync(TierApi.GetBucket, new(name), token);
         io.Result.Set("bucket", bucket.Bucket);
         io.Result.Set("tier", bucket.Tier);
-        await io.Output.WriteLineAsync(
+        io.Output.WriteLine(
             $"{bucket.Bucket}: {bucket.Tier}{(bucket.HasFastDisks ? "" : "; the store has no fast disks yet")}");
         return 0;
     }

@@ -73,7 +73,7 @@ internal static class VerifyClusterCommand
             faults.ThrowIfAny();
             if (nodes.AdminsOf(layout).Count == 0 && layout.PartitionLayout.Partitions.All(p => p.Replicas.Count == 1))
             {
-                await io.Error.WriteLineAsync(
+                io.Error.WriteLine(
                     "ambryctl: this store has no replicas to compare. 'ambryctl verify FOLDER' reads its disk.");
             }
 
@@ -87,7 +87,7 @@ internal static class VerifyClusterCommand
         }
         catch (IOException fault)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
+            io.Error.WriteLine($"ambryctl: {fault.Message}");
             return ControlLine.UsageError;
         }
     }
@@ -118,8 +118,8 @@ internal static class VerifyClusterCommand
                 {
                     io.Result.Append("partitions", new { partition.Id, Error = fault.Message });
                     _notAsked++;
-                    await io.Output.WriteLineAsync($"partition {new PartitionId(partition.Id)}: NOT COMPARED");
-                    await io.Error.WriteLineAsync($"ambryctl: {fault.Message}");
+                    io.Output.WriteLine($"partition {new PartitionId(partition.Id)}: NOT COMPARED");
+                    io.Error.WriteLine($"ambryctl: {fault.Message}");
                 }
             }
 
@@ -133,7 +133,7 @@ internal static class VerifyClusterCommand
                 (_, 0) => $"DIFFERENT in {Formats.Count(_different, "partition")}",
                 _ => $"DIFFERENT in {Formats.Count(_different, "partition")}, NOT COMPARED in {_notAsked}",
             };
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 $"cluster: {outcome}; {Formats.Count(count, "partition")}, {Formats.Count(_liveBlobs, "live blob")}");
             return _different > 0 ? ControlLine.Failed : _notAsked > 0 ? ControlLine.UsageError : 0;
         }

@@ -58,7 +58,7 @@ internal static class CredentialCommand
             io.Result.Set("keyId", done.KeyId);
             io.Result.Set("sealed", done.Sealed);
             io.Result.Set("unreadable", done.Unreadable);
-            await io.Output.WriteLineAsync($"{Formats.Count(done.Sealed, "secret")} sealed with key {done.KeyId}");
+            io.Output.WriteLine($"{Formats.Count(done.Sealed, "secret")} sealed with key {done.KeyId}");
             foreach (PlainText accessKey in done.Unreadable)
             {
                 await target.FailAsync($"access key {accessKey} is sealed with a key that is not in the ring");
@@ -86,7 +86,7 @@ internal static class CredentialCommand
                 parsed.GetValue(KeyOptions.AccessKey),
                 await KeyOptions.ReadSecretAsync(parsed, io));
             (CreatedAccessKey made, string json) = await target.CallAsync(AccessKeyApi.Create, wanted, token);
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 parsed.GetValue(KeyOptions.Json) ? json : KeyOptions.Describe(made.AccessKey, made.SecretKey));
             return 0;
         });
@@ -120,7 +120,7 @@ internal static class CredentialCommand
 
             if (parsed.GetValue(KeyOptions.Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

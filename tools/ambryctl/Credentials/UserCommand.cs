@@ -83,7 +83,7 @@ internal static class UserCommand
                 parsed.GetValue(KeyOptions.AccessKey),
                 await KeyOptions.ReadSecretAsync(parsed, io));
             (CreatedAccount made, string json) = await target.CallAsync(AccountApi.Create, wanted, token);
-            await io.Output.WriteLineAsync(parsed.GetValue(KeyOptions.Json)
+            io.Output.WriteLine(parsed.GetValue(KeyOptions.Json)
                 ? json
                 : $"user        {made.Id}\naccount id  {made.AccountId}\n"
                     + KeyOptions.Describe(made.AccessKey, made.SecretKey));
@@ -111,14 +111,14 @@ internal static class UserCommand
 
             if (parsed.GetValue(KeyOptions.Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {
                 await table.PrintAsync(io.Output);
                 if (list.Accounts.Count == 0)
                 {
-                    await io.Error.WriteLineAsync($"There is no account beside root. {IamHint}");
+                    io.Error.WriteLine($"There is no account beside root. {IamHint}");
                 }
             }
 
@@ -186,13 +186,13 @@ internal static class UserCommand
             io.Result.Set("names", all.Names);
             foreach (PlainText name in all.Names)
             {
-                await io.Output.WriteLineAsync(name.ToString());
+                io.Output.WriteLine(name.ToString());
             }
 
             io.Result.Set("unmatched", all.Unmatched ?? []);
             foreach (PlainText name in all.Unmatched ?? [])
             {
-                await io.Error.WriteLineAsync($"warning: {name} stops the keys of no stored person");
+                io.Error.WriteLine($"warning: {name} stops the keys of no stored person");
             }
 
             return 0;

@@ -89,7 +89,7 @@ internal static class KmsCommand
         command.SetAction(async (parsed, token) =>
         {
             using AdminTarget target = AdminTarget.Of(parsed, io);
-            await io.Output.WriteLineAsync((await target.CallAsync(operation, request(parsed), token)).Text);
+            io.Output.WriteLine((await target.CallAsync(operation, request(parsed), token)).Text);
             return 0;
         });
         return command;

@@ -35,7 +35,7 @@ internal static class FeedCommand
         async (parsed, target, token) =>
         {
             (FeedReport feed, string json) = await target.CallAsync(FeedApi.GetStatus, new NoRequest(), token);
-            await io.Output.WriteLineAsync(parsed.GetValue(FeedVerbs.Json) ? json : Describe(feed));
+            io.Output.WriteLine(parsed.GetValue(FeedVerbs.Json) ? json : Describe(feed));
             return 0;
         });
 

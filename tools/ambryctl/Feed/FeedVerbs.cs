@@ -33,7 +33,7 @@ internal static class FeedVerbs
         {
             string line = (await target.CallAsync(operation, toRequest(parsed), token)).Text;
             io.Result.Set("message", line);
-            await io.Output.WriteLineAsync($"{(PlainText)line}");
+            io.Output.WriteLine($"{(PlainText)line}");
             return 0;
         });
 

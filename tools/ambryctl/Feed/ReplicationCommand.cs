@@ -27,7 +27,7 @@ internal static class ReplicationCommand
             async (parsed, target, token) =>
             {
                 ReplicationPage sum = await CountAsync(parsed.GetValue(Bucket)!, target, io, token);
-                await io.Output.WriteLineAsync(parsed.GetValue(FeedVerbs.Json) ? Formats.ToJson(sum) : Describe(sum));
+                io.Output.WriteLine(parsed.GetValue(FeedVerbs.Json) ? Formats.ToJson(sum) : Describe(sum));
                 return sum.Failed > 0 ? ControlLine.Failed : 0;
             }),
         FeedVerbs.Printing(

@@ -96,7 +96,7 @@ internal static class TargetCommand
             (TargetList list, string json) = await target.CallAsync(TargetApi.List, new NoRequest(), token);
             if (parsed.GetValue(FeedVerbs.Json))
             {
-                await io.Output.WriteLineAsync(json);
+                io.Output.WriteLine(json);
             }
             else
             {

@@ -45,10 +45,10 @@ internal static class TargetItemVerbs
                 (request, count) = (request with { From = page.Next }, count + page.Items.Count);
                 hasLeft |= page.Items.Any(item => item.State == TargetItemLine.SetAside);
                 kept.AddRange(page.Items.Take(isJson ? JsonItemsMax - kept.Count : 0));
-                await io.Output.WriteAsync(isJson ? "" : string.Concat(page.Items.Select(Describe)));
+                io.Output.Write(isJson ? "" : string.Concat(page.Items.Select(Describe)));
             }
             while (request.From is not null);
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 isJson ? Formats.ToJson(new TargetItemPage(kept, null)) : Formats.Count(count, "item"));
 
             // A key without a failed item is probably misspelt.

@@ -44,7 +44,7 @@ internal sealed class IndexDump(ControlStreams io, bool json, RecordFilter filte
         {
             if (filter.Takes(entry.Lsn, entry.Id))
             {
-                await io.Output.WriteLineAsync(json ? ToJson(entry, file, place) : ToText(entry));
+                io.Output.WriteLine(json ? ToJson(entry, file, place) : ToText(entry));
             }
         }
 

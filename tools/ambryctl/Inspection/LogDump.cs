@@ -19,7 +19,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
         LogInspection? log = await LogInspector.InspectAsync(disk, place.LogFolder, token);
         if (log is null)
         {
-            await io.Error.WriteLineAsync($"ambryctl: {place.Name} has no log yet.");
+            io.Error.WriteLine($"ambryctl: {place.Name} has no log yet.");
             return 0;
         }
 
@@ -129,7 +129,7 @@ internal sealed class LogDump(ControlStreams io, bool json, bool all, RecordFilt
             {
                 bool isDamaged = isHole || record.Log.State == InspectedRecordState.DamagedPart;
                 _damaged += isDamaged && segment.Role == InspectedSegmentRole.Live ? 1 : 0;
-                await io.Output.WriteLineAsync(json ? ToJson(record, place) : ToText(record));
+                io.Output.WriteLine(json ? ToJson(record, place) : ToText(record));
             }
         }
     }

@@ -24,7 +24,7 @@ internal sealed class TokensDump(ControlStreams io, bool json)
 
         if (bytes.Length == FindToken.EncodedLength && FindToken.TryRead(bytes, out FindToken single))
         {
-            await io.Output.WriteLineAsync(json
+            io.Output.WriteLine(json
                 ? Formats.ToJson(new { Type = "token", single.Incarnation, single.Lsn })
                 : $"token: {Describe(single)}");
             return 0;
@@ -32,7 +32,7 @@ internal sealed class TokensDump(ControlStreams io, bool json)
 
         if (ReplicaTokens.TryRead(bytes) is not { } tokens)
         {
-            await io.Error.WriteLineAsync(
+            io.Error.WriteLine(
                 $"ambryctl: '{shown}' is damaged or no file of tokens. A store without one reads its peers from their "
                 + "start; the file can be removed.");
             return ControlLine.Failed;

@@ -59,8 +59,8 @@ internal static class BackupCommand
 
         io.Result.Set("file", path);
         io.Result.Set("bytes", bytes);
-        await io.Output.WriteLineAsync($"{path}: {Formats.Bytes(bytes)}");
-        await io.Error.WriteLineAsync(
+        io.Output.WriteLine($"{path}: {Formats.Bytes(bytes)}");
+        io.Error.WriteLine(
             "ambryctl: a restore elsewhere needs the key ring too, which opens the access keys in it: the file 'keys' "
             + "of the data folder, or what 'keyRing' names. Keep a copy apart from the backup.");
         return 0;

@@ -56,7 +56,9 @@ internal static class JobCommand
                 table.Add(job.Id, job.Kind, job.State, Formats.Time(job.StartedAt), job.Line ?? JobWatch.Counters(job));
             }
 
-            await (parsed.GetValue(Json) ? io.Output.WriteLineAsync(json) : table.PrintAsync(io.Output));
+            await (parsed.GetValue(Json)
+                ? io.Output.WriteLineAsync(json, CancellationToken.None)
+                : table.PrintAsync(io.Output));
             return 0;
         });
         return command;
@@ -97,7 +99,7 @@ internal static class JobCommand
         if (parsed.GetValue(Cancel))
         {
             await target.CallAsync(JobApi.Cancel, new CancelJobRequest(job.Id), token);
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 parsed.GetValue(Json) ? Formats.ToJson(new { Ok = true, job.Id, job.Kind }) : $"{job.Kind} stops");
             return 0;
         }

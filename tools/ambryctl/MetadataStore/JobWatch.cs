@@ -30,7 +30,7 @@ internal sealed class JobWatch(AdminTarget target, ControlStreams io, bool asJso
         (JobReport job, string json) = await target.CallAsync(operation, request, token);
         if (isDetached)
         {
-            await io.Output.WriteLineAsync(
+            io.Output.WriteLine(
                 asJson ? json : $"job {job.Id} runs; see 'ambryctl jobs' and 'ambryctl mapping job {job.Id}'");
             return 0;
         }

@@ -37,7 +37,7 @@ internal static class StatusCommand
         MetadataReport report = answer.TryRead<MetadataReport>() ?? throw new IOException(
             $"{target.Address}: {(answer.IsSuccess ? "its answer is no status of a metadata store" : answer.Problem)}");
         await (parsed.GetValue(Json)
-            ? io.Output.WriteAsync(Encoding.UTF8.GetString(answer.Body))
+            ? io.Output.WriteAsync(Encoding.UTF8.GetString(answer.Body), CancellationToken.None)
             : PrintAsync(io.Output, report));
         return report.Members.All(member => member.Fault is null)
             && report.Shards.All(shard => shard.Leader is not null)

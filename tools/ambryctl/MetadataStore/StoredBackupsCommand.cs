@@ -93,7 +93,7 @@ internal static class StoredBackupsCommand
             string id = parsed.GetValue(Id)!;
             await target.CallAsync(BackupApi.Delete, new DeleteBackupRequest(id), token);
             io.Result.Set("id", id);
-            await io.Output.WriteLineAsync($"the backup {id} is deleted");
+            io.Output.WriteLine($"the backup {id} is deleted");
             return 0;
         });
         return command;

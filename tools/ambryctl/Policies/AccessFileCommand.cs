@@ -32,11 +32,11 @@ internal static class AccessFileCommand
             io.Result.Append("changes", changes);
             foreach (PlainText line in changes.SelectMany(Describe))
             {
-                await io.Output.WriteLineAsync(line.ToString());
+                io.Output.WriteLine(line.ToString());
             }
 
             string done = operation == AccessApi.Plan ? "planned" : "applied";
-            await io.Output.WriteLineAsync($"{Formats.Count(changes.Count, "change")} {done}");
+            io.Output.WriteLine($"{Formats.Count(changes.Count, "change")} {done}");
             return 0;
         });
         return command;

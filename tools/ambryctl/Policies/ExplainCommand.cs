@@ -58,7 +58,7 @@ internal static class ExplainCommand
 
             foreach (PlainText line in Describe(explanation))
             {
-                await io.Output.WriteLineAsync(line.ToString());
+                io.Output.WriteLine(line.ToString());
             }
 
             return 0;

@@ -34,7 +34,7 @@ internal static class WhoCommand
                 all.AddRange(JsonElement.Parse(json).GetProperty("principals").EnumerateArray());
                 foreach (PlainText line in page.Principals.Select(Describe))
                 {
-                    await io.Output.WriteLineAsync(line.ToString());
+                    io.Output.WriteLine(line.ToString());
                 }
 
                 mappings.AddRange(page.Mappings ?? []);
@@ -47,14 +47,14 @@ internal static class WhoCommand
             io.Result.Set("mappings", mappings);
             foreach (PlainText line in mappings.Select(one => Describe(one with { Principal = $"LDAP {one.Name}" })))
             {
-                await io.Output.WriteLineAsync(line.ToString());
+                io.Output.WriteLine(line.ToString());
             }
 
-            await io.Output.WriteLineAsync($"{all.Count + mappings.Count} allowed");
+            io.Output.WriteLine($"{all.Count + mappings.Count} allowed");
             if (gap is not null)
             {
                 io.Result.Set("gap", gap);
-                await io.Error.WriteLineAsync(gap);
+                io.Error.WriteLine(gap);
             }
 
             return 0;

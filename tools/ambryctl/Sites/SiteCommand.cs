@@ -148,8 +148,8 @@ internal static class SiteCommand
         {
             var request = new AddSiteRequest(parsed.GetValue(Name)!, parsed.GetValue(OwnName));
             (SiteInvitation added, string json) = await target.CallAsync(SiteApi.Add, request, token);
-            await io.Output.WriteLineAsync(parsed.GetValue(FeedVerbs.Json) ? json : $"{(PlainText)added.Invitation}");
-            await io.Error.WriteLineAsync(SiteText.Advise(added));
+            io.Output.WriteLine(parsed.GetValue(FeedVerbs.Json) ? json : $"{(PlainText)added.Invitation}");
+            io.Error.WriteLine(SiteText.Advise(added));
             return 0;
         });
 
@@ -159,7 +159,7 @@ internal static class SiteCommand
         async (parsed, target, token) =>
         {
             (SiteStatus status, string json) = await target.CallAsync(SiteApi.GetStatus, new NoRequest(), token);
-            await io.Output.WriteLineAsync(parsed.GetValue(FeedVerbs.Json) ? json : SiteText.Describe(status));
+            io.Output.WriteLine(parsed.GetValue(FeedVerbs.Json) ? json : SiteText.Describe(status));
             return status.Problems.Count > 0 ? ControlLine.Failed : 0;
         });
 
@@ -176,7 +176,7 @@ internal static class SiteCommand
             (SiteBucket bucket, string json) = await (request is { WritingSite: null, PeerReads: null }
                 ? target.CallAsync(SiteApi.GetBucket, new(request.Name), token)
                 : target.CallAsync(SiteApi.SetBucket, request, token));
-            await io.Output.WriteLineAsync(parsed.GetValue(FeedVerbs.Json) ? json : SiteText.Describe(bucket));
+            io.Output.WriteLine(parsed.GetValue(FeedVerbs.Json) ? json : SiteText.Describe(bucket));
             return 0;
         });
 }

@@ -57,7 +57,7 @@ internal sealed class BackupPrograms(S3Context context, SingleNode node, string 
     private string[] Control(params string[] words)
     {
         string beside = Path.Combine(Path.GetDirectoryName(context.Binary)!, "ambryctl");
-        string program = File.Exists(beside) ? beside : "tools/ambryctl/bin/Release/net10.0/ambryctl";
+        string program = File.Exists(beside) ? beside : "tools/ambryctl/bin/Release/net11.0/ambryctl";
         return [program, "backup", .. words, "--admin", $"{node.Admin}"];
     }
 

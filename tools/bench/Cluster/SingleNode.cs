@@ -41,7 +41,7 @@ internal sealed class SingleNode : IAsyncDisposable
 
     /// <summary>The executable of a source tree's Release build.</summary>
     public static string BinaryOf(string repository) =>
-        Path.Combine(repository, "src", "Ambry.Host", "bin", "Release", "net10.0", "ambry");
+        Path.Combine(repository, "src", "Ambry.Host", "bin", "Release", "net11.0", "ambry");
 
     /// <param name="options">Extra arguments for `ambry dev`.</param>
     public static async Task<SingleNode> StartAsync(

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net;
-using System.Net.Http.Json;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Engine;
 using Ambry.Bench.S3;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Ambry.Bench.Cluster;
@@ -37,7 +36,7 @@ internal sealed class ExpiringBucket(SingleNode node, CancellationToken token) :
             await _s3.SendAsync(HttpMethod.Put, $"{number:D9}", content, stop);
             if (number % BlockObjects == 0)
             {
-                await Console.Error.WriteLineAsync($"{number} written");
+                Console.Error.WriteLine($"{number} written");
             }
         });
     }

@@ -26,7 +26,7 @@ internal sealed class FindCase(string? kept) : IS3Case
         await using var node = await SingleNode.StartAsync(context.Binary, folder, token);
         node.KeepsFolder = true;
         string beside = Path.Combine(Path.GetDirectoryName(context.Binary)!, "ambryctl");
-        string program = File.Exists(beside) ? beside : "tools/ambryctl/bin/Release/net10.0/ambryctl";
+        string program = File.Exists(beside) ? beside : "tools/ambryctl/bin/Release/net11.0/ambryctl";
         string[] find = [program, "find", S3Context.Bucket, "--admin", node.Admin.Authority];
         await MeasureMemoryAsync(context, node, [.. find, "--name", Wanted], token);
         await CompareAsync(context, node, [.. find, "--name", Wanted], token);

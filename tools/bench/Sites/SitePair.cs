@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Ambry.Bench.Cluster;
 using Ambry.Bench.Feed;
