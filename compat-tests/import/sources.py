@@ -33,8 +33,9 @@ class Minio(Source):
             run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj",
                 "/CN=old store", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", certificates / "private.key", "-out", self.authority)
         self.command = ["minio", "server", self.folder / "data", "--address", f"127.0.0.1:{self.port}", "--certs-dir", certificates]
+        # The last letter of the master key has unused bits set, as in most keys that people type.
         self.variables = {"MINIO_ROOT_USER": keys[0], "MINIO_ROOT_PASSWORD": keys[1], "MINIO_BROWSER": "off",
-                          "MINIO_KMS_SECRET_KEY": f"{KMS_KEY}:{base64_of(bytes(range(32)))}"}
+                          "MINIO_KMS_SECRET_KEY": f"{KMS_KEY}:{base64_of(bytes(range(32)))[:-2]}9="}
         self.s3 = Client(self.url, keys, authority=self.authority)
 
     def is_ready(self):

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Errors;
+using Ambry.S3.Requests;
 
 namespace Ambry.Gateway.Encryption;
 
@@ -38,7 +39,8 @@ internal sealed class CustomerKey(byte[] bytes, string md5)
         }
 
         byte[] bytes = new byte[KeyWrap.KeyBytes];
-        if (!Convert.TryFromBase64String(key ?? "", bytes, out int length) || length != bytes.Length)
+        if (!Convert.TryFromBase64String(Base64Text.ClearUnusedBits(key ?? ""), bytes, out int length)
+            || length != bytes.Length)
         {
             throw EncryptionHeaders.Invalid(prefix + "key", "The customer-provided key must be 32 bytes in Base64.");
         }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Ambry.Gateway.Pipeline;
 using Ambry.S3.Errors;
+using Ambry.S3.Requests;
 
 namespace Ambry.Gateway.Encryption;
 
@@ -124,7 +125,7 @@ internal readonly record struct EncryptionHeaders(
     {
         try
         {
-            byte[] json = Convert.FromBase64String(text);
+            byte[] json = Convert.FromBase64String(Base64Text.ClearUnusedBits(text));
             return text.Length <= ContextLengthMax
                 && JsonSerializer.Deserialize<Dictionary<string, string>>(json) is not null
                     ? Convert.ToBase64String(json)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using Ambry.S3.Requests;
 
 namespace Ambry.Gateway.Operations;
 
@@ -54,7 +55,9 @@ internal static partial class EncodedWords
     private static byte[]? FromBase64(string payload)
     {
         var bytes = new byte[payload.Length];
-        return Convert.TryFromBase64String(payload, bytes, out var length) ? bytes[..length] : null;
+        return Convert.TryFromBase64String(Base64Text.ClearUnusedBits(payload), bytes, out var length)
+            ? bytes[..length]
+            : null;
     }
 
     private static byte[]? FromQuoted(string payload)

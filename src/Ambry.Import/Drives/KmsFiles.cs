@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Ambry.S3.Minio;
+using Ambry.S3.Requests;
 
 namespace Ambry.Import.Drives;
 
@@ -37,7 +38,7 @@ internal static class KmsFiles
                 return file;
             }
 
-            byte[] key = Unwrap(Convert.FromBase64String(master), wrapped, path);
+            byte[] key = Unwrap(Convert.FromBase64String(Base64Text.ClearUnusedBits(master)), wrapped, path);
             bool isAes = envelope.Algorithm == "AES-256-GCM";
             return MinioPayload.TryOpenFile(key, nonce, isAes, file.AsSpan(HeaderBytes + length)) ?? file;
         }

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Ambry.S3.Requests;
 
 namespace Ambry.S3.Checksums;
 
@@ -85,7 +86,8 @@ public static class ChecksumAlgorithms
     {
         var size = DigestSizeBytes(algorithm);
         return base64 is not null && base64.Length == Base64.GetMaxEncodedToUtf8Length(size)
-            && Convert.TryFromBase64String(base64, digest[..size], out var written) && written == size;
+            && Convert.TryFromBase64String(Base64Text.ClearUnusedBits(base64), digest[..size], out var written)
+            && written == size;
     }
 
     private static bool TryFind(string[] names, string? name, out ChecksumAlgorithm algorithm)

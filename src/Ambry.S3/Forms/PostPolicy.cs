@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using Ambry.S3.Errors;
+using Ambry.S3.Requests;
 
 namespace Ambry.S3.Forms;
 
@@ -40,7 +41,7 @@ public sealed class PostPolicy
     {
         ArgumentNullException.ThrowIfNull(base64);
         var text = new byte[base64.Length];
-        if (!Convert.TryFromBase64String(base64, text, out var length))
+        if (!Convert.TryFromBase64String(Base64Text.ClearUnusedBits(base64), text, out var length))
         {
             throw FormErrors.InvalidPolicy("invalid Base64 encoding.");
         }

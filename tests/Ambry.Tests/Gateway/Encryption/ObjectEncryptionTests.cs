@@ -18,6 +18,17 @@ public sealed class ObjectEncryptionTests : EncryptionTest
         (await World.GetAsync("/bucket/key", [("Range", "bytes=7-399999")])).Text.ShouldBe(text[7..400_000]);
     }
 
+    [Fact]
+    public async Task A_customers_key_with_unused_bits_set_is_the_same_key()
+    {
+        await WriteAsync("key", "c1");
+        (string Name, string Value)[] headers = Reading("c1");
+        string key = headers[1].Value;
+        headers[1].Value = $"{key[..^2]}{(char)(key[^2] + 1)}=";
+
+        (await World.GetAsync("/bucket/key", headers)).Text.ShouldBe(Secret);
+    }
+
     [Theory]
     [InlineData("s3", Sse, "AES256")]
     [InlineData("alias/first", Sse + "-aws-kms-key-id", "arn:aws:kms:us-east-1:000000000000:key/first")]
