@@ -70,11 +70,13 @@ internal sealed class InstrumentSeries
         }
     }
 
-    public void Write(StringBuilder text)
+    public void Write(StringBuilder text, string name)
     {
+        text.Append("# HELP ").Append(name).Append(' ').Append(Description).Append('\n');
+        text.Append("# TYPE ").Append(name).Append(' ').Append(Kind).Append('\n');
         foreach (MetricSeries series in _all)
         {
-            series.Write(text, Name);
+            series.Write(text, name);
         }
     }
 

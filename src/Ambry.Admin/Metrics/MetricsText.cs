@@ -22,6 +22,10 @@ internal sealed class MetricsText : IDisposable
     /// <summary>Memory, garbage collection, threads and exceptions.</summary>
     public const string RuntimeMeter = "System.Runtime";
 
+    /// <summary>.NET 10 declared these gauges as counters, and dashboards have their names of that time.</summary>
+    private static readonly string[] FormerCounters =
+        ["dotnet_thread_pool_queue_length", "dotnet_thread_pool_thread_count"];
+
     private readonly Lock _gate = new();
     private readonly MeterListener _listener = new();
     private readonly Meter _process = new(ReadinessMetrics.MeterName);
@@ -107,9 +111,11 @@ internal sealed class MetricsText : IDisposable
             var text = new StringBuilder();
             foreach ((string name, InstrumentSeries instrument) in _instruments)
             {
-                text.Append("# HELP ").Append(name).Append(' ').Append(instrument.Description).Append('\n');
-                text.Append("# TYPE ").Append(name).Append(' ').Append(instrument.Kind).Append('\n');
-                instrument.Write(text);
+                instrument.Write(text, name);
+                if (FormerCounters.Contains(name))
+                {
+                    instrument.Write(text, $"{name}_total");
+                }
             }
 
             return text.ToString();

@@ -26,6 +26,18 @@ public sealed class MetricsTextTests
         series["ambry_test_lag"].ShouldBe(7);
     }
 
+    [Theory]
+    [InlineData("dotnet_thread_pool_queue_length")]
+    [InlineData("dotnet_thread_pool_thread_count")]
+    public void A_gauge_that_the_runtime_once_called_a_counter_has_both_names(string name)
+    {
+        using var text = new MetricsText();
+
+        var series = Scrape.Parse(text.Render());
+
+        series[$"{name}_total"].ShouldBe(series[name]);
+    }
+
     [Fact]
     public void A_meter_that_is_disposed_during_a_scrape_does_not_fail_it()
     {
