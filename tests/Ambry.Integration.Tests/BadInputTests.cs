@@ -6,6 +6,20 @@ namespace Ambry.Integration.Tests;
 /// <summary>What no client should send: refused, nothing stored, and the next request served.</summary>
 public sealed class BadInputTests(AmbryFixture fixture) : SharedStoreTest(fixture)
 {
+    [Theory]
+    [InlineData("/absent?prefix=a#b", "AccessDenied")]
+    [InlineData("/absent/a#b", "InvalidURI")]
+    public async Task An_unescaped_number_sign_gets_the_answer_of_s3(string target, string code)
+    {
+        await using var ambry = new AmbryProcess();
+        await ambry.StartAsync();
+        await using var connection = await RawConnection.OpenAsync(ambry);
+
+        await connection.SendAsync($"GET {target} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+
+        (await connection.ReceiveAsync()).Code.ShouldBe(code);
+    }
+
     [Fact]
     public async Task A_key_has_at_most_1024_bytes()
     {
