@@ -55,8 +55,8 @@ need_boto3() {
 
 # Node.js and the packages of ../node, which its lock file pins.
 need_node() {
-  need node "apt-get install nodejs npm"
-  [ "$(node -p 'parseInt(process.versions.node)')" -ge 20 ] || { echo "skip Node.js is too old: the AWS SDK needs version 20"; exit 0; }
+  need node "install Node.js 26"
+  [ "$(node -p 'parseInt(process.versions.node)')" -ge 26 ] || { echo "skip Node.js is too old: the suites need version 26"; exit 0; }
   [ -d "$COMPAT_HERE/${1:-node}/node_modules" ] || { echo "skip the npm packages are not installed: npm ci --prefix compat-tests/${1:-node}"; exit 0; }
 }
 
