@@ -11,6 +11,9 @@ public static class SetCapacity
     /// <summary>The usable part of the tails, and the segment by which the planner is early, as measured.</summary>
     private const int OpenSegments = 2;
 
+    /// <summary>A narrower code gives each disk about two new replicas, each with its headroom and a tail.</summary>
+    private const int NewSegments = 4;
+
     /// <summary>Counts neither silent disks nor fast ones, whose data cools.</summary>
     public static long StillFits(ClusterLayout layout, ClusterCondition condition)
     {
@@ -33,7 +36,7 @@ public static class SetCapacity
         for (double added; (added = FillOnce(Usable())) >= 1; filling.Clear())
         {
             fits += added;
-            ChargeNewReplicas(room, space.Domains.SpansMachines);
+            Array.ForEach(disks, disk => room[disk] = Math.Max(0, room[disk] - SegmentsOf(disk, NewSegments)));
         }
 
         var rest = room.ToDictionary(disk => (disk.Key.Node, disk.Key.MountPath), disk => disk.Value);
@@ -63,22 +66,6 @@ public static class SetCapacity
     /// <summary>The open segments have room that the file system counts as used.</summary>
     private static double RoomOf(DiskSpace disk) =>
         disk.FreeBytes <= 0 ? 0 : disk.FreeBytes + Math.Min(disk.FreeBytes, SegmentsOf(disk, OpenSegments));
-
-    /// <summary>
-    /// The partitions on a full disk get successors. Each new replica costs a segment of headroom, and a tail. The last
-    /// disk of a machine takes part in most of them.
-    /// </summary>
-    private static void ChargeNewReplicas(Dictionary<DiskSpace, double> room, bool spansMachines)
-    {
-        foreach (var machine in room.Keys.Where(disk => room[disk] >= 1).ToLookup(disk => disk.Machine))
-        {
-            int replicas = spansMachines && machine.Count() == 1 ? 4 : 2;
-            foreach (DiskSpace disk in machine)
-            {
-                room[disk] = Math.Max(0, room[disk] - SegmentsOf(disk, 2 * replicas));
-            }
-        }
-    }
 
     /// <summary>Takes as much as fits on so many disks at once, and returns the bytes of one piece.</summary>
     /// <param name="perMachine">The most pieces of a blob on one machine. A disk has at most one.</param>
