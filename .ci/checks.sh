@@ -20,7 +20,8 @@ samples     3     19    shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
-disks       1.5   80    shared  disk sets, clusters from URLs, coding
+disks       1.5   60    shared  disk sets, clusters from URLs, coding
+room        -     25    shared  the planner of a set's partitions, the figure of what still fits
 import      1     4     shared  imports, the fall-back
 drives      1.5   55    shared  the start on MinIO's drives, imports
 undo        0.4   7     shared  undo, imports, bucket replication, sites
@@ -212,7 +213,6 @@ run_disks() {
     COMPAT_PARTS=recovery suites "disks in pairs of four" --suite disks
     COMPAT_PARTS=parity suites "disks with parity four" --suite disks
     COMPAT_PARTS=space suites "disks that are full" --suite disks
-    COMPAT_PARTS=room COMPAT_SUITE_SECONDS=2400 suites "disks that are filled as forecast" --suite disks
     COMPAT_PARTS=overwrites COMPAT_SUITE_SECONDS=2400 suites "disks under overwrites" --suite disks
     COMPAT_PARTS=undo suites "disks with deleted objects" --suite disks
     COMPAT_PARTS=small suites "disks that are small" --suite disks
@@ -225,6 +225,8 @@ run_disks() {
     suites disks --suite disks
   fi
 }
+
+run_room() { COMPAT_PARTS=room COMPAT_SUITE_SECONDS=2400 suites room --suite disks; }
 
 run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 
