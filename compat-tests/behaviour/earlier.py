@@ -4,6 +4,8 @@ import os
 import pwd
 import re
 import runpy
+import shlex
+import shutil
 import subprocess
 from functools import cache
 from pathlib import Path
@@ -21,12 +23,21 @@ ISOLATE = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"
            "sh", "-ec", 'PATH=$PATH:/usr/sbin ip link set lo up; "$@"; exit', "-"]
 
 
+@cache
+def copy_sdk():
+    """The suites upload the SDK as a tree of real files, but it now has links in the place of equal ones."""
+    folder = re.findall(r"\[(.*)\]", subprocess.check_output(["dotnet", "--list-sdks"], text=True))[-1]
+    return shutil.copytree(folder, Path("sdk").resolve())
+
+
 def extract(release):
     """Today's programs and npm packages take the places where the release expects its own."""
     tree = Path(release).resolve()
     tree.mkdir()
     archive = subprocess.check_output(["git", "-C", ROOT, "archive", COMMITS[release], ":!src", ":!tests", ":!global.json"])
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
+    library = tree / "compat-tests/lib/check.sh"
+    library.write_text(re.sub(r"(?m)^SDK_FOLDER=.*", lambda _: f"SDK_FOLDER={shlex.quote(str(copy_sdk()))}", library.read_text()))
     for place, today in (("src/Ambry.Host/bin/Release/net10.0", Path(os.environ["AMBRY"]).parent),
                          ("tools/ambryctl/bin/Release/net10.0", Path(os.environ["AMBRYCTL"]).parent),
                          ("compat-tests/node/node_modules", ROOT / "compat-tests/node/node_modules")):

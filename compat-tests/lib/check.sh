@@ -98,10 +98,13 @@ SDK_FOLDER=$(dirname "$(dotnet --list-sdks | tail -n 1 | sed 's/.*\[\(.*\)\]/\1/
 
 # Sets TREE to a tree of real files: the .NET SDK, or with --short about 35 MB of it and a file that goes in parts.
 need_tree() {
-  TREE=$SDK_FOLDER
-  is_short || return 0
   TREE=$COMPAT_SCRATCH/tree
   [ ! -d "$TREE" ] || return 0
+  if ! is_short; then
+    # The SDK has links in the place of equal files.
+    cp -rL --preserve=timestamps "$SDK_FOLDER" "$TREE" || exit 1
+    return 0
+  fi
   make_file "$TREE/large" $((17 * 1024 * 1024))
   (cd "$SDK_FOLDER" && find . -type f -size -1000k | sort | awk 'NR % 8 == 0 && ++taken <= 300' | xargs -d '\n' cp --parents -t "$TREE") || exit 1
   # S3 lists whole seconds, so a sync takes a file that was made in the second of its upload for the newer one.

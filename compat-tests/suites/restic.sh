@@ -5,7 +5,7 @@ dir=$COMPAT_SCRATCH/restic
 bucket=$(unique_bucket restic)
 mkdir -p "$dir/tree"
 export RESTIC_REPOSITORY=s3:$AWS_ENDPOINT_URL/$bucket/backups RESTIC_PASSWORD=compat RESTIC_CACHE_DIR=$dir/cache
-cp -r "$SDK_FOLDER"/*/Roslyn "$dir/tree/"
+cp -rL "$SDK_FOLDER"/*/Roslyn "$dir/tree/"
 make_file "$dir/tree/changing" $((20 * 1024 * 1024))
 
 restic() { command restic --option s3.bucket-lookup=path --option s3.region="$AWS_REGION" --quiet "$@"; }
