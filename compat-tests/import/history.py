@@ -50,8 +50,9 @@ class History:
                 method(self)
             except AssertionError as refusal:
                 # The releases have faults of their own, and the remains of a failed request belong to a history.
+                # They also list versions whose files they have lost, and a step may choose one.
                 self._failures += 1
-                if not re.search(r"answered 50[03] |WORM protected", str(refusal)) or self._failures > FAILURES_MAX:
+                if not re.search(r"answered (50[03]|404 NoSuchKey) |WORM protected", str(refusal)) or self._failures > FAILURES_MAX:
                     raise
                 print(f"# MinIO fails in {self._step} ({self.era}): {refusal!s:.120}", flush=True)
 
