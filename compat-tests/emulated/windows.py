@@ -33,7 +33,7 @@ def run_powershell(wine, installed, script):
     environment = {name: value for name, value in os.environ.items() if not re.match("AWS_(ENDPOINT|REGION|ACCESS|SECRET)", name)}
     environment |= {"PATH": f"{shims}:{os.environ['PATH']}", "POWERSHELL_TELEMETRY_OPTOUT": "1", "POWERSHELL_UPDATECHECK": "Off",
                     "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT": "1"}
-    ended = subprocess.run([f"{installed}/powershell/pwsh", "-NoProfile", "-NonInteractive", Path("script.ps1").resolve()], text=True,
+    ended = subprocess.run([f"{installed}/powershell/bin/pwsh", "-NoProfile", "-NonInteractive", Path("script.ps1").resolve()], text=True,
                            env=environment, cwd=wine.home, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     assert ended.returncode == 0, ended.stdout[-1500:]
 
