@@ -120,8 +120,10 @@ maintenance() {
   refuses "may not survive" answers 412 no "$hook"
   answers 412 "ask 'ambryctl health --survives machine'" "$hook"
   answers 412,412,200 no "$stop"
-  render "${cluster[@]}" --set maintenance.checkBeforeUpgrade=false | lacks pre-upgrade
-  render | lacks -e pre-upgrade -e preStop:
+  # The job that checks these values' policies also runs before an upgrade.
+  same "$(render "${cluster[@]}" | grep -c 'Source: .*/upgrade.yaml')" 1
+  render "${cluster[@]}" --set maintenance.checkBeforeUpgrade=false | lacks /upgrade.yaml
+  render | lacks -e /upgrade.yaml -e preStop:
 }
 
 check "the image unpacks" unpack
