@@ -112,11 +112,13 @@ class Wine(Linux):
         self.drive = self.own / "prefix/drive_c"
         self.home = self.drive / "work"
         self.own.mkdir()
-        for folder in ("mnt", "tmp", "proc", "dev"):
+        for folder in ("mnt", "tmp", "proc", "sys", "dev"):
             (self.root / folder).mkdir(exist_ok=True)
         sh("mount", "--bind", self.own, self.root / "mnt")
         sh("mount", "-t", "tmpfs", "tmp", self.root / "tmp")
         sh("mount", "-t", "proc", "proc", self.root / "proc")
+        # Wine reads the processors there, and .NET does not start without a group of them.
+        sh("mount", "-t", "sysfs", "-o", "ro", "sysfs", self.root / "sys")
         sh("mount", "--rbind", "/dev", self.root / "dev")
         # The package's installation script would make this file, and an extraction runs none.
         self._add_zlib(self.root / "usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll")
