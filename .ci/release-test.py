@@ -192,6 +192,30 @@ class ReleaseTests(unittest.TestCase):
         self.git("checkout", self.first)
         self.release(2, "which HEAD does not contain", "--mend")
 
+    def prove(self, *rows):
+        page = "**0 of 0 checks have passed.**\n\n| Check | Step | Suites | Result | Commit | Date |\n|---|---|---|---|---|---|\n"
+        self.commit("docs/proof.md", page + "".join(f"| {check} | step {number} |  | {result} | {commit} | today |\n"
+                                                    for number, (check, result, commit) in enumerate(rows)))
+
+    def test_a_release_begins_with_the_checks_that_the_proof_has_since_a_commit(self):
+        since = self.commit("feature", "")
+        elsewhere = self.git("commit-tree", "-p", since, "-m", "not merged", "HEAD^{tree}")[:8]
+        flaws = {"older": ("1 passed", self.first), "unmerged": ("1 passed", elsewhere), "unknown": ("1 passed", "0123abcd"),
+                 "dirty": ("1 passed", f"{since}-dirty"), "failed": ("1 passed, **1 failed**", since), "cut": ("**not finished**", since)}
+        self.plant("rows", "".join(f"{name} - 1 alone area\n" for name in flaws))
+        self.prove(*((name, *flaw) for name, flaw in flaws.items()),
+                   *((name, "7 passed", since) for name in ("tests", "undo", "backup", *flaws)))
+        self.assertEqual(self.release(2, "no commit that HEAD contains", "--keep-proof", elsewhere), [])
+        calls = self.release(0, "is ready", "--keep-proof", since, "--repeat", "check:backup")
+        self.assertEqual([call for call in calls if call.startswith("check:")], [f"check:{name}" for name in ("tests", "backup", *flaws)])
+        self.assertIn(f"| 7 passed | {since} |", self.read("packages/proof.md"))
+        self.release(0, f"check:undo +passed +{since}", "--list")
+
+    def test_the_proof_does_not_cancel_a_repetition(self):
+        self.prove(("undo", "1 passed", self.first))
+        self.release(3, "1 of", "--keep-proof", self.first, "--repeat", "check:undo", "--only", "check:tests")
+        self.assertEqual(self.release(3, "adds nothing", "--keep-proof", self.first, "--only", "check:*"), CHECKS[1:])
+
     def test_a_benchmark_with_errors_fails(self):
         figures = json.loads((self.root / ".ci/planted/bench.json").read_text())
         figures["Notes"].append("GET 4 KiB had errors at MinIO, so its rate and ratios are not valid.")

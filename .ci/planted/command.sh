@@ -25,8 +25,15 @@ if [ -f "$PLANTED/$call" ]; then
   eval "$script"
 fi
 
+# result STEP COUNTS: a line as .ci/tally.sh writes it.
+result() { printf '%s\t%s\t%s\t\t%s\ttoday\n' "${call#*:}" "$1" "$2" "$(git rev-parse --short=8 HEAD)" >>"${given[--results]}"; }
+
 case $call in
-  check:*) printf '%s\tstep\t1 0 0\t\t%s\ttoday\n' "${call#*:}" "$(git rev-parse --short=8 HEAD)" >>"${given[--results]}" ;;
+  check:*)
+    result "the rest of ${call#*:}" '0 1 0'
+    result step '1 0 0'
+    result "the rest of ${call#*:}" '0 0 0'
+    ;;
   trial:*) [ -f "$AMBRY_CI_PACKAGES/SHA256SUMS" ] ;;
   bench:*) cp .ci/planted/bench.json "${given[--json]}" ;;
   sample) mkdir "$COMPAT_SAMPLE" ;;

@@ -45,6 +45,7 @@ ELSEWHERE = [
     ("own-map", "start-node", "tests/Ambry.System.Tests/Cluster/ClusterFixture.cs", "start-node"),
     ("releasing", "--registry", ".ci/release-test.py", '"--registry"'),
     ("releasing", "--mend", ".ci/release-test.py", '"--mend"'),
+    ("releasing", "--keep-proof", ".ci/release-test.py", '"--keep-proof"'),
     ("resize", "--gone", f"{CONTROL}/ControlClusterTests.cs", "--gone"),
     ("sessions", "--oidc-private-origin", "compat-tests/suites/sts.sh", "--oidc-private-origin"),
     ("sessions", "revoke 'URL'", "tests/Ambry.Integration.Tests/WebConsole/LockoutTests.cs", "session revoke {links"),

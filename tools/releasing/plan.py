@@ -79,6 +79,13 @@ class Plan:
         with self._turn if name in TAKE_TURNS else nullcontext():
             log.run(".ci/run", "--full", "--only", name, "--results", fresh(self.results / f"{name}.tsv"), AMBRY_CI_BUILT=self.built)
 
+    def keep_checks(self, rows):
+        """A check without results keeps its rows in the page."""
+        for name, is_general in self.checks.items():
+            if name in rows and not is_general:
+                fresh(self.results / f"{name}.tsv").touch()
+                self.state.keep(f"check:{name}", rows[name].commit, rows[name].date)
+
     def prove(self, log):
         joined = self.state.folder / "checks.tsv"
         joined.write_bytes(b"".join((self.results / f"{name}.tsv").read_bytes() for name in self.checks))

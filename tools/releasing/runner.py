@@ -171,5 +171,5 @@ def show(version, steps, state):
     print(f"{kind} {version},", f"commit {state.commit[:8]}" if state.commit else "not begun")
     for step in steps:
         one = state.steps.get(step.name)
-        print(f"{step.name:20}", f"{one['result']:11} {one['commit'][:8]}  {one['date']} {one['seconds'] / 60:6.1f} min" if one else "-")
+        print(f"{step.name:20}", f"{one['result']:11} {one['commit'][:8]}  {one['date']:16} {one['seconds'] / 60:6.1f} min" if one else "-")
     return count_left(steps, state)

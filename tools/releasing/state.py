@@ -43,6 +43,10 @@ class State:
             self.steps[name] = {"result": result, "commit": self.commit, "date": f"{datetime.now():%F %R}", "seconds": round(seconds)}
             self._save()
 
+    def keep(self, name, commit, date):
+        """Takes a step as passed elsewhere. The next change saves that."""
+        self.steps[name] = {"result": "passed", "commit": commit, "date": date, "seconds": 0}
+
     def forget(self, names):
         with self._changing:
             for name in names:
