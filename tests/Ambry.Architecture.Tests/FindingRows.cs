@@ -110,7 +110,7 @@ internal static class FindingRows
             "The copying from another disk is blocked, or has been behind for more than 15 minutes.",
             "Check both disks and the network between them. `ambryctl cluster show` has the lag."),
         new("corruption",
-            "Stored data has failed its checksum in the last day, since the process started.",
+            "Stored data has failed its checksum or could not be read in the last day, since the process started.",
             "The log names the disk; check that device. Then read all content with "
             + "[`ambryctl verify cluster --content`](verify.md#compare-replicas), or on a single disk with "
             + "`ambryctl verify FOLDER`."),

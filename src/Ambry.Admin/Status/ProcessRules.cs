@@ -235,7 +235,7 @@ internal static class ProcessRules
         {
             yield return Attention(
                 "corruption",
-                $"Stored data failed its checksum at {facts.CorruptionAt:u}",
+                $"Stored data failed its checksum or could not be read at {facts.CorruptionAt:u}",
                 "The log names the disk; check that device. `ambryctl verify cluster --content --admin HOST:PORT` "
                     + "reads all content of several disks, and `ambryctl verify FOLDER` that of a single one.",
                 "troubleshooting.md#disk-space-and-damage");
