@@ -18,7 +18,7 @@ internal sealed class MqttTransport(MqttSettings settings, SslClientAuthenticati
             return await TargetSettings.ConnectAsync(settings.Server, tls, cancellationToken);
         }
 
-        using var http = new HttpMessageInvoker(new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false });
+        using HttpMessageInvoker http = TargetSettings.CreateInvoker(tls);
         var socket = new ClientWebSocket();
         socket.Options.AddSubProtocol("mqtt");
 

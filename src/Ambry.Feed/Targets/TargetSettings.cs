@@ -41,6 +41,10 @@ public sealed class TargetSettings(IReadOnlyDictionary<string, string> values)
         DnsEndPoint server, SslClientAuthenticationOptions tls, CancellationToken token) =>
         ConfiguredServers.ConnectAsync(server.Host, server.Port, tls, token);
 
+    /// <summary>The same for the handshake of a WebSocket.</summary>
+    public static HttpMessageInvoker CreateInvoker(SslClientAuthenticationOptions tls) =>
+        new(OutboundConnections.CreateHandler(tls));
+
     public string Require(string name) => this[name] ?? throw new FormatException($"{name} is required");
 
     public bool IsOn(string name, bool absent = false) => this[name]?.ToLowerInvariant() switch

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 
 namespace Ambry.Network;
@@ -21,11 +22,16 @@ public static class OutboundConnections
     public static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan connectLimit) =>
         CreateHandler(guard, connectLimit, OutboundNetwork.Direct);
 
+    /// <summary>For the handshake of a WebSocket with a server whose addresses the caller has checked.</summary>
+    public static SocketsHttpHandler CreateHandler(SslClientAuthenticationOptions tls) =>
+        new() { SslOptions = tls, AllowAutoRedirect = false, MeterFactory = new ClosedMeters() };
+
     internal static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan limit, OutboundNetwork via) => new()
     {
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
+        MeterFactory = new ClosedMeters(),
         ConnectTimeout = limit,
         PooledConnectionLifetime = TimeSpan.FromMinutes(1),
         ConnectCallback = (call, token) => ConnectAsync(via, guard, call.InitialRequestMessage.RequestUri!, token),

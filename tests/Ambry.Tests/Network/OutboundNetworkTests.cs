@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -86,6 +87,29 @@ public sealed class OutboundNetworkTests : IDisposable
         head.ShouldStartWith(line);
         head.Contains("Proxy-Authorization").ShouldBe(line != "GET /");
         await sent;
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_disposed_client_leaves_no_instrument_in_the_process(bool isProxied)
+    {
+        AsyncLocal<bool> isOwn = new();
+        int left = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (one, _) => Interlocked.Add(ref left, isOwn.Value && one.IsObservable ? 1 : 0);
+        listener.Start();
+        isOwn.Value = true;
+
+        string url = $"http://a.test:{Port}";
+        using (HttpClient http = ClientOf(url, Port, isProxied, [IPAddress.Loopback]))
+        {
+            Task<string> sent = http.GetStringAsync(url);
+            await AnswerAsync(200);
+            await sent;
+        }
+
+        left.ShouldBe(0);
     }
 
     [Fact]
