@@ -435,6 +435,7 @@ internal sealed class DiskThreads : IDisposable
             }
 
             _woken.Dispose();
+            UnusedBuffers.Discard(_piece);
         }
     }
 #pragma warning restore RS0030 // End of the threads' exception.

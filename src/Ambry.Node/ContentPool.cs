@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using Ambry.Disks;
 using Ambry.Protocol;
 
 namespace Ambry.Node;
@@ -62,7 +63,7 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
         }
     }
 
-    /// <summary>Until the timer is disposed, slabs that stay unused for a period go to the garbage collector.</summary>
+    /// <summary>Until the timer is disposed, slabs that stay unused for a period return to the system.</summary>
     public ITimer StartTrimming(TimeProvider time) => time.CreateTimer(_ => Trim(), null, TrimPeriod, TrimPeriod);
 
     protected override void Dispose(bool disposing)
@@ -81,11 +82,15 @@ internal sealed class ContentPool(long keptBytes, int arenas = 1) : MemoryPool<b
     {
         foreach (Arena arena in _arenas)
         {
+            List<Slab> idle;
             lock (arena.Gate)
             {
+                idle = arena.Slabs.FindAll(slab => slab.IsIdle);
                 Interlocked.Add(ref _heldBytes, (long)arena.Slabs.RemoveAll(slab => slab.IsIdle) * -SlabBytes);
                 arena.Slabs.ForEach(slab => slab.IsIdle = slab.FreePages == PagesOfSlab);
             }
+
+            idle.ForEach(slab => UnusedBuffers.Discard(slab.Bytes));
         }
     }
 

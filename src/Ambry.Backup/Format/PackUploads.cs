@@ -1,4 +1,5 @@
 using Ambry.Backup.Format.Age;
+using Ambry.Disks;
 
 namespace Ambry.Backup.Format;
 
@@ -66,6 +67,12 @@ internal sealed class PackUploads(BackupRepository repository, RunOptions option
         while (_running.TryDequeue(out var one))
         {
             await one.Upload.CatchAsync();
+        }
+
+        // An upload that has failed may still read its buffer, so only the free ones are discarded.
+        while (_free.TryPop(out byte[]? buffer))
+        {
+            UnusedBuffers.Discard(buffer);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Ambry.Node;
+using Ambry.Testing;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Ambry.Integration.Tests.Host;
@@ -63,6 +64,25 @@ public sealed class ContentPoolTests
         pool.HeldBytes.ShouldBe(2L * ContentPool.SlabBytes);
         time.Advance(TimeSpan.FromMinutes(5));
         pool.HeldBytes.ShouldBe(ContentPool.SlabBytes);
+    }
+
+    [LinuxFact("madvise")]
+    public void Only_an_idle_slab_returns_its_pages_to_the_system()
+    {
+        var time = new FakeTimeProvider();
+        using var pool = new ContentPool(64 * MiB);
+        using ITimer trimming = pool.StartTrimming(time);
+        using IMemoryOwner<byte> held = pool.Rent(4 * MiB);
+        IMemoryOwner<byte> returned = pool.Rent(4 * MiB);
+        Memory<byte> idle = returned.Memory;
+        idle.Span.Fill(1);
+        held.Memory.Span.Fill(1);
+        returned.Dispose();
+
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        idle.Span[Block..^Block].IndexOfAnyExcept((byte)0).ShouldBe(-1);
+        held.Memory.Span.IndexOfAnyExcept((byte)1).ShouldBe(-1);
     }
 
     [Fact]

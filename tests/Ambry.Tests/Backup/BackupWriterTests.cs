@@ -3,6 +3,7 @@ using Ambry.Backup.Format;
 using Ambry.Backup.Upkeep;
 using Ambry.Metadata;
 using Ambry.Router;
+using Ambry.Testing;
 using Ambry.Testing.Peers;
 using Shouldly;
 using Xunit;
@@ -37,6 +38,19 @@ public sealed class BackupWriterTests
         await _model.PutEncryptedAsync("sealed", 70_000, new(Ambry.Gateway.Encryption.EncryptionKind.Kms, "known"));
 
         await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+    }
+
+    [LinuxFact("madvise")]
+    public async Task A_run_returns_the_pages_of_its_packs_to_the_system()
+    {
+        List<ReadOnlyMemory<byte>> full = [];
+        _target.Written = (_, bytes) => full.AddRange(bytes.Length > 200_000 ? [bytes] : []);
+        PutMany(10, 100_000);
+
+        await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+
+        full.ShouldNotBeEmpty();
+        full.Count(buffer => buffer.Span[99_000..101_000].ContainsAnyExcept((byte)0)).ShouldBe(0);
     }
 
     [Fact]

@@ -18,6 +18,9 @@ internal sealed class MemoryTarget : IBackupTarget
     /// <summary>Awaited before each write or deletion takes effect.</summary>
     public Func<string, Task> Changing { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Receives the caller's own buffer.</summary>
+    public Action<string, ReadOnlyMemory<byte>> Written { get; set; } = (_, _) => { };
+
     public Action<string> Reading { get; set; } = _ => { };
 
     public int Extensions { get; private set; }
@@ -41,6 +44,7 @@ internal sealed class MemoryTarget : IBackupTarget
 
             Files.Add(path, bytes.ToArray());
             Locks[path] = lockedUntil ?? default;
+            Written(path, bytes);
         }
     }
 
