@@ -15,6 +15,7 @@ internal sealed class PackUploads(BackupRepository repository, RunOptions option
     private readonly List<PackEntry> _sealed = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly OpenPack?[] _open = new OpenPack?[2];
+    private bool _isDisposed;
 
     /// <summary>They are durable after <see cref="FlushAsync"/>.</summary>
     public IReadOnlyList<PackEntry> Sealed => _sealed;
@@ -56,6 +57,7 @@ internal sealed class PackUploads(BackupRepository repository, RunOptions option
     /// <summary>Makes all appended bytes durable.</summary>
     public async Task FlushAsync(CancellationToken token)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         await SealAsync(0, token);
         await SealAsync(1, token);
         await DrainAsync(0, token);
@@ -63,13 +65,23 @@ internal sealed class PackUploads(BackupRepository repository, RunOptions option
 
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         _closing.Cancel();
         while (_running.TryDequeue(out var one))
         {
-            await one.Upload.CatchAsync();
+            // An upload that has failed may still read its buffer.
+            if (await one.Upload.CatchAsync() is null)
+            {
+                _free.Push(one.Buffer);
+            }
         }
 
-        // An upload that has failed may still read its buffer, so only the free ones are discarded.
+        foreach (OpenPack pack in _open.OfType<OpenPack>())
+        {
+            _free.Push(pack.Buffer);
+        }
+
+        Array.Clear(_open);
         while (_free.TryPop(out byte[]? buffer))
         {
             UnusedBuffers.Discard(buffer);

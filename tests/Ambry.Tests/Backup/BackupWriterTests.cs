@@ -40,14 +40,24 @@ public sealed class BackupWriterTests
         await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
     }
 
-    [LinuxFact("madvise")]
-    public async Task A_run_returns_the_pages_of_its_packs_to_the_system()
+    [LinuxTheory("madvise")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_run_returns_the_pages_of_its_packs_to_the_system(bool isCancelled)
     {
         List<ReadOnlyMemory<byte>> full = [];
         _target.Written = (_, bytes) => full.AddRange(bytes.Length > 200_000 ? [bytes] : []);
         PutMany(10, 100_000);
 
-        await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+        if (isCancelled)
+        {
+            _model.Added = _ => full.Count < 3 ? Task.CompletedTask : Task.FromCanceled(new(canceled: true));
+            await Should.ThrowAsync<OperationCanceledException>(_model.BackUpAsync());
+        }
+        else
+        {
+            await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+        }
 
         full.ShouldNotBeEmpty();
         full.Count(buffer => buffer.Span[99_000..101_000].ContainsAnyExcept((byte)0)).ShouldBe(0);
