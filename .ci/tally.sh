@@ -10,6 +10,30 @@ keep() {
     "$(sed -nE 's/^== ([a-z0-9]+) \(.*/\1/p' "$work/logs/$1" 2>/dev/null | xargs)" "${commit:-}" "$(date +%F)" >>"$results"
 }
 
+describe_commit() {
+  git rev-parse --short=8 HEAD | tr -d '\n'
+  ! grep -qvxF -e '' -e "?? $(realpath --relative-to=. "$results")" <<<"$(git status --porcelain --untracked-files=all)" || echo -dirty
+}
+
+# The variables of the tests could narrow a check, or give it other programs, and its rows would not show that.
+begin_results() {
+  local name
+  commit=$(describe_commit)
+  for name in $(compgen -e | grep -E '^(AMBRY|COMPAT)_' | grep -v '^AMBRY_CI_'); do
+    echo "$name is ignored, because the results are kept."
+    unset "$name"
+  done
+}
+
+# end_results CHECK…: a fault of the whole run fails each of its checks in the results.
+end_results() {
+  local group_name form=long fault
+  check "the checkout is unchanged" test "$(describe_commit)" = "$commit"
+  for fault in "no server is left" "the checkout is unchanged"; do
+    has_passed "$fault" || for group_name; do keep "$fault" 0 1 0; done
+  done
+}
+
 # A failure that a full disk keeps out of the tally would pass, so that ends the whole run.
 record() {
   echo "$2 $3 $4" >"$work/tally/$1" && keep "$@" && return
