@@ -22,7 +22,7 @@ public static class OutboundConnections
     public static SocketsHttpHandler CreateHandler(OutboundGuard guard, TimeSpan connectLimit) =>
         CreateHandler(guard, connectLimit, OutboundNetwork.Direct);
 
-    /// <summary>For the handshake of a WebSocket with a server whose addresses the caller has checked.</summary>
+    /// <summary>For a broker's WebSocket. It has no guard, and takes its proxy from the environment.</summary>
     public static SocketsHttpHandler CreateHandler(SslClientAuthenticationOptions tls) =>
         new() { SslOptions = tls, AllowAutoRedirect = false, MeterFactory = new ClosedMeters() };
 
