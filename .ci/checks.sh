@@ -6,7 +6,7 @@ CHECKS="\
 NAME        SHORT FULL  RUNS    RUN ITS LONG FORM AFTER A CHANGE OF
 tests       9     15    alone   anything: these are README's tests
 system      5     55    alone   start and stop, disks, backups, clusters, Raft members, tools/bench
-shapes      -     35    alone   the same: the life of a store in each shape, and its status after losses
+shapes      -     40    alone   the same: the life of a store in each shape, and its status after losses
 faults      1     75    alone   the router, replication between nodes, Raft, coding, recoding, backups
 whole_store 1.2   30    alone   the start, the status, moves, restores, backups, undo, the metadata store
 whole_1000  -     45    alone   the same: the seeds up to 1,000
@@ -20,7 +20,7 @@ samples     3     19    shared  formats, recovery, restore
 mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
-disks       1.5   60    shared  disk sets, clusters from URLs, coding
+disks       1.5   100   shared  disk sets, clusters from URLs, coding
 room        -     25    shared  the planner of a set's partitions, the figure of what still fits
 import      1     4     shared  imports, the fall-back
 drives      1.5   55    shared  the start on MinIO's drives, imports
