@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Ambry.Backup.Format.Age;
+using Ambry.Disks;
 
 namespace Ambry.Backup.Format;
 
@@ -31,6 +33,9 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
 
     /// <summary>The packs that a read has found damaged or missing.</summary>
     public IReadOnlyCollection<string> Damaged => _damaged;
+
+    /// <summary>Whether no window is read after the disposal, which then returns their pages to the system.</summary>
+    public bool OutlivesReaders { get; init; }
 
     public void NoteDamage(string pack) => ImmutableInterlocked.Update(ref _damaged, known => known.Add(pack));
 
@@ -64,7 +69,11 @@ internal sealed class PackCache(BackupRepository repository, IReadOnlyList<PackE
 
         foreach (Window window in windows)
         {
-            await window.Chunks.CatchAsync();
+            if (await window.Chunks.CatchAsync() is null && OutlivesReaders
+                && MemoryMarshal.TryGetArray((await window.Chunks)[0], out var first))
+            {
+                UnusedBuffers.Discard(first.Array!);
+            }
         }
     }
 

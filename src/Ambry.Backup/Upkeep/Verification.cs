@@ -131,7 +131,7 @@ public sealed class Verification
     private async Task CheckPacksAsync(
         BackupManifest manifest, IReadOnlyList<PackEntry> packs, Action<long> progress, CancellationToken token)
     {
-        await using var cache = new PackCache(_repository, packs);
+        await using var cache = new PackCache(_repository, packs) { OutlivesReaders = true };
         foreach (PackEntry pack in packs.Where(pack => !_checked.ContainsKey(pack.Name)))
         {
             _checked[pack.Name] = await FindLossAsync(cache, pack, token);

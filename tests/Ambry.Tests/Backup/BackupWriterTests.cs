@@ -43,10 +43,10 @@ public sealed class BackupWriterTests
     [LinuxTheory("madvise")]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_run_returns_the_pages_of_its_packs_to_the_system(bool isCancelled)
+    public async Task A_run_and_its_check_return_the_pages_of_their_packs_to_the_system(bool isCancelled)
     {
         List<ReadOnlyMemory<byte>> full = [];
-        _target.Written = (_, bytes) => full.AddRange(bytes.Length > 200_000 ? [bytes] : []);
+        _target.Transferred = bytes => full.AddRange(bytes.Length > 200_000 ? [bytes] : []);
         PutMany(10, 100_000);
 
         if (isCancelled)
@@ -56,7 +56,8 @@ public sealed class BackupWriterTests
         }
         else
         {
-            await _model.ShouldRestoreAsync((await _model.BackUpAsync()).Backup.Id);
+            await _model.BackUpAsync();
+            (await Verification.CheckAllAsync(_model.Repository, (_, _) => { }, default)).IsIntact.ShouldBeTrue();
         }
 
         full.ShouldNotBeEmpty();

@@ -18,8 +18,8 @@ internal sealed class MemoryTarget : IBackupTarget
     /// <summary>Awaited before each write or deletion takes effect.</summary>
     public Func<string, Task> Changing { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>Receives the caller's own buffer.</summary>
-    public Action<string, ReadOnlyMemory<byte>> Written { get; set; } = (_, _) => { };
+    /// <summary>Receives the caller's own buffer of each write and read.</summary>
+    public Action<ReadOnlyMemory<byte>> Transferred { get; set; } = _ => { };
 
     public Action<string> Reading { get; set; } = _ => { };
 
@@ -44,7 +44,7 @@ internal sealed class MemoryTarget : IBackupTarget
 
             Files.Add(path, bytes.ToArray());
             Locks[path] = lockedUntil ?? default;
-            Written(path, bytes);
+            Transferred(bytes);
         }
     }
 
@@ -54,6 +54,7 @@ internal sealed class MemoryTarget : IBackupTarget
         byte[] file = Files.GetValueOrDefault(path) ?? throw BackupException.Missing(path);
         int count = (int)Math.Clamp(file.Length - offset, 0, destination.Length);
         file.AsMemory((int)Math.Min(offset, file.Length), count).CopyTo(destination);
+        Transferred(destination[..count]);
         return Task.FromResult(count);
     }
 
