@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Ambry.Disks;
 using Ambry.Testing;
 using Shouldly;
-using Xunit;
 
 namespace Ambry.Tests.Disks;
 
