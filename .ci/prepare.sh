@@ -38,16 +38,18 @@ build_release() {
 }
 
 # The runs of one call of tools/release share the build of the first, in the folder that AMBRY_CI_BUILT names.
+# Another commit gets a new build.
 build_once() {
   local kept=${AMBRY_CI_BUILT:-}
-  if [ -d "$kept" ]; then
+  if [ -f "$kept/commit" ] && [ "$(cat "$kept/commit")" = "$(git rev-parse HEAD)" ]; then
     check "copy of the build" cp -r "$kept/published" "$kept/faults" "$work"
     return
   fi
   check "build with analysers" build_solution
   has_passed "build with analysers" && check "publish" publish
   if [ -n "$kept" ] && has_passed publish && [ -z "$(git status --porcelain)" ]; then
-    rm -rf "$kept.new" && mkdir "$kept.new" && cp -r "$published" "$work/faults" "$kept.new" && mv -T "$kept.new" "$kept"
+    rm -rf "$kept.new" && mkdir "$kept.new" && cp -r "$published" "$work/faults" "$kept.new" &&
+      git rev-parse HEAD >"$kept.new/commit" && rm -rf "$kept"/{published,faults,commit} && mv -T "$kept.new" "$kept"
   fi
 }
 
