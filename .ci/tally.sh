@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # .ci/run sets the forms.
 # Runs checks and adds up their results in the folder $work. A check counts as failed from its start until it has
 # reported, so one that is killed cannot pass. Checks may run side by side.
 mkdir -p "${work:?}/tally" "$work/logs" "$work/times"
@@ -11,26 +11,32 @@ keep() {
 }
 
 describe_commit() {
+  local changes
   git rev-parse --short=8 HEAD | tr -d '\n'
-  ! grep -qvxF -e '' -e "?? $(realpath --relative-to=. "$results")" <<<"$(git status --porcelain --untracked-files=all)" || echo -dirty
+  changes=$(git status --porcelain --untracked-files=all) || changes=unknown
+  ! grep -qvxF -e '' -e "?? $(realpath --relative-to=. "$results")" <<<"$changes" || echo -dirty
 }
 
 # The variables of the tests could narrow a check, or give it other programs, and its rows would not show that.
 begin_results() {
   local name
   commit=$(describe_commit)
-  for name in $(compgen -e | grep -E '^(AMBRY|COMPAT)_' | grep -v '^AMBRY_CI_'); do
+  for name in $(compgen -e | grep -E '^(AMBRY|COMPAT)_' | grep -vxE 'AMBRY_CI_(BUILT|PROGRAMS)'); do
     echo "$name is ignored, because the results are kept."
     unset "$name"
   done
 }
 
-# end_results CHECK…: a fault of the whole run fails each of its checks in the results.
+# end_results CHECK…: finishes the checks in the results. A fault of the whole run fails each of them.
 end_results() {
-  local group_name form=long fault
+  local group_name form fault
   check "the checkout is unchanged" test "$(describe_commit)" = "$commit"
-  for fault in "no server is left" "the checkout is unchanged"; do
-    has_passed "$fault" || for group_name; do keep "$fault" 0 1 0; done
+  for group_name; do
+    form=${forms[$group_name]}
+    for fault in "no server is left" "the checkout is unchanged"; do
+      has_passed "$fault" || keep "$fault" 0 1 0 || continue 2
+    done
+    [ "$(cat "$work/tally/the rest of $group_name")" != "0 0 0" ] || record "the rest of $group_name" 0 0 0
   done
 }
 
@@ -64,11 +70,12 @@ check() {
 }
 
 # group NAME COMMAND…: the command runs checks. If its shell dies, the checks that it has not begun are one failure.
+# In the results, that failure stands until end_results has judged the whole run.
 group() {
   local group_name=$1
   record "the rest of $1" 0 1 0
   "${@:2}"
-  record "the rest of $1" 0 0 0
+  results='' record "the rest of $1" 0 0 0
 }
 
 # skip NAME REASON
