@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Ambry.Admin.Api;
+using Ambry.Control.Access;
 using Ambry.Control.Cluster;
 
 namespace Ambry.Control;
@@ -70,7 +71,7 @@ internal static class CompactCommand
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {
-            io.Error.WriteLine($"ambryctl: not reachable at {admin}: {fault.Message}");
+            io.Error.WriteLine($"ambryctl: not reachable at {admin}: {AdminLink.Explain(fault)}");
             return ControlLine.Failed;
         }
     }

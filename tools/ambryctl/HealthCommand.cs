@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Sockets;
 using System.Text;
 using Ambry.Admin.Api;
+using Ambry.Control.Access;
 using Ambry.Control.Cluster;
 using Ambry.Protocol;
 
@@ -109,7 +110,7 @@ internal static class HealthCommand
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {
-            return (false, $"not reachable at {http.BaseAddress}: {fault.Message}");
+            return (false, $"not reachable at {http.BaseAddress}: {AdminLink.Explain(fault)}");
         }
         catch (TaskCanceledException) when (!token.IsCancellationRequested)
         {

@@ -32,6 +32,7 @@ public sealed class ControlAccessTests : IDisposable
 
         exit.ShouldBe(isTrusted ? 0 : 1, said);
         said.ShouldContain(isTrusted ? "admin" : "not reachable");
+        said.Contains("certificate", StringComparison.Ordinal).ShouldBe(!isTrusted, said);
     }
 
     [Fact]

@@ -45,6 +45,12 @@ internal sealed record AdminLink(string? Bearer, bool IsSecure, string? Authorit
     public static bool IsUrlWithTls(string address) =>
         address.StartsWith(SecureScheme, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>The runtime's message for a failed handshake only points to an inner exception.</summary>
+    public static string Explain(Exception fault) =>
+        fault is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            ? $"The SSL connection could not be established: {fault.GetBaseException().Message}"
+            : fault.Message;
+
     /// <exception cref="UsageException">The authority cannot be read.</exception>
     public SslClientAuthenticationOptions ToSslOptions()
     {

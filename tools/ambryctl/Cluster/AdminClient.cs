@@ -118,7 +118,7 @@ internal sealed class AdminClient : IDisposable
         catch (Exception fault) when (fault is HttpRequestException or SocketException or UriFormatException
             or HttpIOException)
         {
-            return new AdminAnswer(null, [], $"broke off: {fault.Message}");
+            return new AdminAnswer(null, [], $"broke off: {AdminLink.Explain(fault)}");
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -159,7 +159,7 @@ internal sealed class AdminClient : IDisposable
         catch (Exception fault) when (!isTaking
             && fault is HttpRequestException or SocketException or UriFormatException or IOException)
         {
-            return new AdminAnswer(null, [], $"not reachable: {fault.Message}");
+            return new AdminAnswer(null, [], $"not reachable: {AdminLink.Explain(fault)}");
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
@@ -208,7 +208,7 @@ internal sealed class AdminClient : IDisposable
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException or UriFormatException)
         {
-            return new AdminAnswer(null, [], $"not reachable: {fault.Message}");
+            return new AdminAnswer(null, [], $"not reachable: {AdminLink.Explain(fault)}");
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
