@@ -72,7 +72,7 @@ internal sealed class S3Calls(string target, TimeProvider time)
         },
         OperationCanceledException => new(BackupFault.Unavailable, $"{target} did not answer in time."),
         { InnerException: AuthenticationException tls } =>
-            new(BackupFault.Refused, $"The TLS connection to {target} failed: {tls.Message}"),
+            new(BackupFault.Refused, $"The TLS connection to {target} failed: {tls.GetBaseException().Message}"),
         _ => new(BackupFault.Unavailable, $"{target} cannot be reached: {fault.GetBaseException().Message}"),
     };
 }

@@ -75,7 +75,8 @@ internal sealed class LdapClient(
     private static string? Explain(Exception fault) => fault switch
     {
         TypeInitializationException or DllNotFoundException => "this machine lacks OpenLDAP's library libldap",
-        IOException or AuthenticationException or AsnContentException or DirectoryException or InvalidDataException
+        AuthenticationException => fault.GetBaseException().Message.TrimEnd('.'),
+        IOException or AsnContentException or DirectoryException or InvalidDataException
             or OperationCanceledException => fault.Message.TrimEnd('.'),
         _ => null,
     };

@@ -77,7 +77,7 @@ internal sealed class PeerDialer
         }
         catch (AuthenticationException fault)
         {
-            return new DialFault($"fails the TLS handshake ({fault.Message})", true);
+            return new DialFault($"fails the TLS handshake ({fault.GetBaseException().Message})", true);
         }
         catch (SocketException fault)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Ambry.Protocol;
 
@@ -60,7 +61,7 @@ internal sealed class PeerAdmission
         catch (Exception exception)
         {
             // Refusals are aggregated per address, so that connection attempts cannot flood the log.
-            refusal = exception.Message;
+            refusal = (exception is AuthenticationException ? exception.GetBaseException() : exception).Message;
         }
         finally
         {

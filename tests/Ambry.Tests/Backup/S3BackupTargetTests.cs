@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using Ambry.Backup;
 using Ambry.Backup.Targets;
 using Microsoft.Extensions.Time.Testing;
@@ -150,6 +151,18 @@ public sealed class S3BackupTargetTests : HttpMessageHandler
 
         (await FaultOfAsync(() => Open().ReadAsync("packs/a", 0, new byte[9], default)))
             .ShouldBe(BackupFault.Unavailable);
+    }
+
+    [Fact]
+    public async Task A_refused_certificate_is_named()
+    {
+        var cause = new AuthenticationException("The remote certificate is invalid: UntrustedRoot");
+        Serve(_ => throw new HttpRequestException(null, new AuthenticationException("See inner exception.", cause)));
+
+        var fault = await Should.ThrowAsync<BackupException>(() => Open().DeleteAsync("packs/a", default));
+
+        fault.Fault.ShouldBe(BackupFault.Refused);
+        fault.Message.ShouldEndWith(cause.Message);
     }
 
     [Fact]

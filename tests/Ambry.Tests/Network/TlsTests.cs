@@ -1,7 +1,10 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Ambry.Control.Certificates;
 using Ambry.Network;
 using Ambry.Protocol;
+using Ambry.Testing;
+using Microsoft.Extensions.Logging;
 using Shouldly;
 using Xunit;
 
@@ -60,6 +63,35 @@ public sealed class TlsTests : IDisposable
         await using var kit = Kit(Make("node", other, "127.0.0.1") with { RequireClientCertificate = false });
 
         await ShouldBeRefusedAsync(kit, Client(kit, Make("client", _authority, "gateway")));
+    }
+
+    [Fact]
+    public async Task A_diagnosis_names_the_certificate_of_a_refused_node()
+    {
+        await using var kit = Kit(Make("node", _authority, "other.example"));
+
+        DialFault? fault = await Client(kit, Make("client", _authority, "gateway")).DiagnoseAsync(kit.Node);
+
+        fault.ShouldNotBeNull().Reason.ShouldContain("certificate");
+    }
+
+    [Fact]
+    public async Task The_log_names_the_certificate_of_a_refused_client()
+    {
+        var warning = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var log = new RecordingLogger { LevelMin = LogLevel.Warning, OnLine = line => warning.TrySetResult(line.Text) };
+        PeerTls tls = Make("node", _authority, "127.0.0.1");
+        await using var kit = Kit(tls);
+        await using var listener = new PeerListener(
+            new() { Listen = new(IPAddress.Loopback, 0), Tls = tls }, kit.Service, new(TimeProvider.System, log));
+        listener.Start();
+        PemPair other = CertificateMaker.MakeAuthority("Ours", Now, TimeSpan.FromDays(2));
+        PeerTls stranger = Make("stranger", other, "gateway") with { AuthorityPath = tls.AuthorityPath };
+
+        await Client(kit, stranger)
+            .PutAsync(new("127.0.0.1", listener.LocalEndPoint.Port), NetworkKit.Blob(1, 10), default).InTimeAsync();
+
+        (await warning.Task.WaitAsync(NetworkKit.Patience)).ShouldContain("certificate");
     }
 
     [Theory]
