@@ -30,7 +30,8 @@ def restart(s3, flags="--wait", **how):
         """mc prints nothing while it waits for a server that has not come back."""
         return [one.get("err") for row in rows[-1:] for one in row["result"]["results"]]
 
-    return s3.mc(f"admin service restart s3 {flags}", errors, **how)
+    # Two of mc's goroutines wait for each result, and only one prints it. On a single thread, that one waits first.
+    return s3.mc(f"admin service restart s3 {flags}", errors, variables={"GOMAXPROCS": "1"}, **how)
 
 
 def restart_all(s3):

@@ -124,10 +124,10 @@ class Program:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(content if isinstance(content, str) else json.dumps(content), encoding="utf-8")
 
-    def run(self, command, keys=ROOT, stdin="", seconds=60):
+    def run(self, command, keys=ROOT, stdin="", seconds=60, variables=None):
         """Returns the exit code, or None after the time is up, and the output."""
         host = self.url.replace("//", f"//{':'.join(keys)}@")
-        variables = QUIET | {"HOME": str(self.folder), "MC_HOST_s3": host}
+        variables = QUIET | {"HOME": str(self.folder), "MC_HOST_s3": host} | (variables or {})
         try:
             done = subprocess.run(command, env=variables, cwd=self.folder, input=stdin.encode(), timeout=seconds,
                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
