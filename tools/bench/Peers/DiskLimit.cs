@@ -10,6 +10,7 @@ internal static class DiskLimit
     {
         var (load, folder) = (Comparison.MiddlePuts, context.NewFolder("dd"));
         var once = context with { Rounds = 1, Loads = [] };
+        var puts = new LoadRow($"{load.Shape.Name}, in turns with dd", ambry.Name, load.Shape.Connections);
         List<(double Puts, double Cached, double Direct)> rounds = [];
         for (int round = 0; round < context.Rounds; round++)
         {
@@ -19,8 +20,10 @@ internal static class DiskLimit
             var row = (await S3Loads.RunAsync(once, load.Shape, load.Asks, token, ambry))[0];
             double direct = await DiskCopies.CountDirectAsync(context.Length, number => $"{path}d{number}", token);
             rounds.Add((row.PerSecond, cached * DiskCopies.Mebibytes, direct * DiskCopies.Mebibytes));
+            puts.Samples.AddRange(row.Samples);
         }
 
+        context.Loads.Add(puts);
         Add("dd conv=fdatasync", round => round.Cached, context.IsOneCore ? null : Target.Above(0.8));
         Add("dd oflag=direct conv=fdatasync", round => round.Direct, target: null);
 

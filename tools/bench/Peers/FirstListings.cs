@@ -17,20 +17,22 @@ internal static class FirstListings
             await filled.StopAsync("TERM");
         }
 
-        List<(double First, double Later)> rounds = [];
+        var (shape, seconds) = (load.Shape, context.WarmUp.TotalSeconds);
+        var early = new LoadRow($"{shape.Name}, the first {seconds} s", "ambry", shape.Connections);
+        var late = new LoadRow($"{shape.Name}, the next {seconds} s", "ambry", shape.Connections);
         var once = context with { Rounds = 1, Loads = [], Length = context.WarmUp };
         for (int round = 0; round < context.Rounds; round++)
         {
             await using var node = await SingleNode.StartAsync(context.Binary, folder, token);
             var first = await S3Loads.RunAsync(once, load.Shape, load.Asks, token, context.Measured(node));
             var later = await S3Loads.RunAsync(once, load.Shape, load.Asks, token, context.Measured(node));
-            rounds.Add((first[0].PerSecond, later[0].PerSecond));
+            early.Samples.AddRange(first[0].Samples);
+            late.Samples.AddRange(later[0].Samples);
             await node.StopAsync("TERM");
         }
 
-        string early = $"{load.Shape.Name}, the first {context.WarmUp.TotalSeconds} s";
-        context.Report.Add(name, early, "/s", rounds.Select(round => round.First));
-        context.Report.Add(
-            name, $"{early} / the next", "×", rounds.Select(round => round.First / round.Later), Target.Above(0.8));
+        context.Loads.AddRange([early, late]);
+        context.Report.Add(name, early.Load, "/s", early.Samples.Select(sample => sample.Result.PerSecond));
+        context.Report.Add(name, $"{early.Load} / the next", "×", Comparison.Ratios(early, late), Target.Above(0.8));
     }
 }
