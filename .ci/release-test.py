@@ -94,6 +94,7 @@ class ReleaseTests(unittest.TestCase):
         self.assertIn("privately to <security@code.example>", self.read("packages/SECURITY.md"))
         self.assertIn("**3 of 3 checks have passed.**", self.read("packages/proof.md"))
         self.assertIn(f"commit {self.first}", self.read("packages/performance.md"))
+        self.assertIn("The machine has 2 cores (A Processor), 24 GiB, ext4 and .NET 11.0.0.", self.read("packages/performance.md"))
         self.assertIn(self.first, self.read("changes/tests/Ambry.Integration.Tests/Formats/release-1.2.3/README.md"))
         self.assertNotIn("TRIAL", self.read("packages/SHA256SUMS"))
         subprocess.run(["gpg", "--verify", self.folder / "packages/SHA256SUMS.asc"], capture_output=True, check=True)
@@ -216,11 +217,13 @@ class ReleaseTests(unittest.TestCase):
         self.release(3, "1 of", "--keep-proof", self.first, "--repeat", "check:undo", "--only", "check:tests")
         self.assertEqual(self.release(3, "adds nothing", "--keep-proof", self.first, "--only", "check:*"), CHECKS[1:])
 
-    def test_a_benchmark_with_errors_fails(self):
+    def test_a_benchmark_that_is_not_valid_fails(self):
         figures = json.loads((self.root / ".ci/planted/bench.json").read_text())
-        figures["Notes"].append("GET 4 KiB had errors at MinIO, so its rate and ratios are not valid.")
+        notes = ["GET 4 KiB had errors at MinIO, so its rate and ratios are not valid.", "`dd conv=fdatasync` failed here.",
+                 "Other work kept 1.9 cores busy, so the figures are not valid."]
+        figures["Notes"] += notes
         self.commit(".ci/planted/bench.json", json.dumps(figures))
-        self.release(1, "(?s)had errors at MinIO.*bench:peers has FAILED")
+        self.release(1, f"(?s){'.*'.join(notes)}.*bench:peers has FAILED")
 
 
 if __name__ == "__main__":

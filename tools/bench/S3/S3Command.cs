@@ -109,7 +109,7 @@ internal static class S3Command
         {
             Dir, Binary, Baseline, Quick, only, clients, Rounds, Seconds, OneCore, GrownKeys, Stores, Json,
         };
-        command.SetAction((parsed, token) =>
+        command.SetAction(async (parsed, token) =>
         {
             bool quick = parsed.GetValue(Quick);
             IS3Case[] cases =
@@ -127,7 +127,12 @@ internal static class S3Command
                 Baseline = parsed.GetValue(Baseline) is { } baseline ? Path.GetFullPath(baseline) : null,
             };
             string[]? names = context.IsOneCore ? ["peers"] : parsed.GetValue(only);
-            return RunAsync(
+            if (!quick)
+            {
+                await Machine.WaitUntilIdleAsync(context.Report, token);
+            }
+
+            await RunAsync(
                 cases.Where(one => names is not [_, ..] || names.Contains(one.Name)),
                 context,
                 parsed.GetValue(Json),
