@@ -140,6 +140,7 @@ class ReleaseTests(unittest.TestCase):
         self.assertEqual(self.release(2, r"differs from its commit:\n\?\? new"), [])
         self.commit("CHANGELOG.md", "# Changelog\n## [Unreleased]\n")
         self.assertEqual(self.release(2, "CHANGELOG.md has no section"), [])
+        self.release(3, "CHANGELOG.md has no section.* A release will need it", "--trial", "--mend", "--only", "check:undo", inputs=())
 
     def test_a_failed_or_killed_step_is_repeated(self):
         self.plant("check:undo", "exit 3")

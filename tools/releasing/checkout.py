@@ -32,6 +32,5 @@ def is_ancestor(earlier, later):
     return subprocess.run(["git", "-C", ROOT, "merge-base", "--is-ancestor", earlier, later], capture_output=True).returncode == 0
 
 
-def require_changelog(version):
-    if f"\n## [{version}]" not in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"):
-        raise Refused(f"CHANGELOG.md has no section '## [{version}]'.")
+def has_changelog(version):
+    return f"\n## [{version}]" in (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
