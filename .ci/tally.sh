@@ -6,8 +6,12 @@ mkdir -p "${work:?}/tally" "$work/logs" "$work/times"
 # keep NAME PASSED FAILED SKIPPED: adds the result of a long form to the file $results, from which tools/proof writes its page.
 keep() {
   [[ -n ${results:-} && -n ${group_name:-} && ${form:-} == long ]] || return 0
-  printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$group_name" "$1" "$2 $3 $4" \
-    "$(sed -nE 's/^== ([a-z0-9]+) \(.*/\1/p' "$work/logs/$1" 2>/dev/null | xargs)" "${commit:-}" "$(date +%F)" >>"$results"
+  printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$group_name" "$1" "$2 $3 $4" "$(list_suites "$1")" "${commit:-}" "$(date +%F)" >>"$results"
+}
+
+# tools/package has the same headings, but counts nothing.
+list_suites() {
+  ! grep -qsE '^[0-9]+ passed, ' "$work/logs/$1" || sed -nE 's/^== ([a-z0-9]+) \(.*/\1/p' "$work/logs/$1" | xargs
 }
 
 describe_commit() {
