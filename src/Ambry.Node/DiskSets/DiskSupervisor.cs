@@ -50,7 +50,7 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
 
     public async ValueTask<int> RunOnceAsync(CancellationToken token)
     {
-        if (slot.Open is null && slot.Fault != SetRules.Retired)
+        if (slot.Open is null && slot.Fault is not (SetRules.Retired or SetRules.RetiredAndEmpty))
         {
             WorkerStatus.KeepActive();
         }

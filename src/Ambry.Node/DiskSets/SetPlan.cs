@@ -67,13 +67,6 @@ internal sealed record SetPlan(
                 select copies.First().Layout).LastOrDefault();
     }
 
-    /// <summary>The place of a retired disk is ignored until it holds an empty disk.</summary>
-    private static bool IsRetired(FolderFacts folder, SetRoster roster) => folder.Label is { } label
-        ? roster.IsRetired(label.Node)
-        : roster.Disks.All(disk => disk.Place.Folder != folder.Folder) && roster.Retired.Any(
-            disk => disk.Place.Folder == folder.Folder
-                && (folder.Kind != FolderKind.Empty || SetRules.FindUnmounted(disk, folder.Place) is not null));
-
     private static string Describe(IEnumerable<FolderFacts> folders) =>
         string.Join("; ", folders.Select(folder => $"{folder.Folder} {folder.State}"));
 
@@ -141,7 +134,8 @@ internal sealed record SetPlan(
 
     private static FolderPlan Recognise(FolderFacts folder, SetRoster roster, bool isGrowing) => folder switch
     {
-        _ when IsRetired(folder, roster) => new(folder, FolderStep.Wait, null) { Fault = SetRules.Retired },
+        _ when SetRules.FindRetirement(folder, roster) == SetRules.Retired =>
+            new(folder, FolderStep.Wait, null) { Fault = SetRules.Retired },
         { Kind: FolderKind.SingleStore } when isGrowing => new(folder, FolderStep.Keep, ModeSettings.SingleNode),
         { Kind: FolderKind.Labelled } => new(folder, FolderStep.Keep, folder.Label!.Node),
 

@@ -10,6 +10,9 @@ internal static class SetRules
 {
     public const string Retired = "is retired; leave it out of the next start, or empty it to add it again";
 
+    public const string RetiredAndEmpty =
+        "is empty, and its former disk is retired; the next start adds it as a new disk, unless you leave it out";
+
     /// <summary>Less than the first segments and the headroom of the smallest set.</summary>
     public const long FirstBytesMin = 32_000_000;
 
@@ -28,6 +31,21 @@ internal static class SetRules
             ? $"is the former disk of node {label.Node}, which was replaced; it lacks later writes, so empty it to use "
                 + "it again"
         : null;
+
+    /// <summary>The place of a retired disk is ignored until it holds an empty disk. Null for other places.</summary>
+    public static string? FindRetirement(FolderFacts folder, SetRoster roster)
+    {
+        if (folder.Label is { } label)
+        {
+            return roster.IsRetired(label.Node) ? Retired : null;
+        }
+
+        RosterEntry[] former = [.. roster.Retired.Where(disk => disk.Place.Folder == folder.Folder)];
+        return former is [] || roster.Disks.Any(disk => disk.Place.Folder == folder.Folder) ? null
+            : folder.Kind == FolderKind.Empty && former.All(disk => FindUnmounted(disk, folder.Place) is null)
+                ? RetiredAndEmpty
+            : Retired;
+    }
 
     /// <summary>Whether the disk has a fork's file, but not yet its label.</summary>
     public static bool IsHalfForked(FolderFacts disk) => disk.Files.GetValueOrDefault(StoreFork.FileName) is { } copy
@@ -56,7 +74,7 @@ internal static class SetRules
         if (facts.Kind is not (FolderKind.Empty or FolderKind.Unfinished or FolderKind.Remains)
             || ChooseNode(facts.Folder, absent, others) is not { } replaced)
         {
-            return (null, facts.State);
+            return (null, FindRetirement(facts, roster) ?? facts.State);
         }
 
         // A replaced disk can never return, so none is replaced while the store needs one of the lost disks.

@@ -130,6 +130,29 @@ public sealed class SetFolderTests : IDisposable
         (found ?? "none").ShouldContain(fault ?? "none");
     }
 
+    [Theory]
+    [InlineData(true, true, "the next start adds it as a new disk")]
+    [InlineData(true, false, "is retired; leave it out")]
+    [InlineData(false, true, "is retired; leave it out")]
+    public async Task A_running_set_does_not_miss_a_retired_disk(bool isReadable, bool isMounted, string fault)
+    {
+        RunningSet set = await StartAsync(1, 2, 3, 4);
+        RosterEntry last = set.Roster.Disks[3];
+        SetRoster roster = set.Roster with
+        {
+            Disks = [.. set.Roster.Disks.Take(3)],
+            Retired = [last with { Place = last.Place with { IsMounted = true } }],
+        };
+        FolderFacts facts = isReadable
+            ? new(last.Place with { IsMounted = isMounted }, FolderKind.Empty)
+            : FolderFacts.Unusable(last.Place.Folder, "cannot be read");
+
+        (RosterEntry? entry, string? found) = SetRules.Admit(facts, roster, set.Layout, [], []);
+
+        entry.ShouldBeNull();
+        found.ShouldNotBeNull().ShouldContain(fault);
+    }
+
     [Fact]
     public async Task Fragments_that_may_still_be_empty_do_not_stand_in_for_the_full_replica()
     {

@@ -142,6 +142,7 @@ internal sealed class StoreAdmin(SimWorld world)
     private static IEnumerable<string> ProblemsOf(StatusSummary status) =>
         from finding in status.Findings
         where finding.Kind != "tierLimit" && !finding.Problem.Contains(SetRules.Retired, StringComparison.Ordinal)
+            && !finding.Problem.Contains(SetRules.RetiredAndEmpty, StringComparison.Ordinal)
         select finding.Kind;
 
     private SimProcess? PickRunning() =>

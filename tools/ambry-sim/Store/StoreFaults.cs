@@ -1,5 +1,6 @@
 using Ambry.Admin.Api;
 using Ambry.Disks;
+using Ambry.Node.DiskSets;
 using Ambry.Testing;
 
 namespace Ambry.Simulator.Store;
@@ -90,6 +91,15 @@ internal sealed class StoreFaults(
             await world.WaitAsync(0, 10);
             drive.Replace();
             await SettleAsync();
+
+            // Only a start adds an empty disk in the place of a retired one.
+            if (host.Process!.Node!.Folders.Any(folder =>
+                folder.Folder == drive.Path && folder.Fault is SetRules.Retired or SetRules.RetiredAndEmpty))
+            {
+                await host.StopAsync();
+                await world.StartAsync();
+                await SettleAsync();
+            }
         }
     }
 
