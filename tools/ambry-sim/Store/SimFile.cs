@@ -4,18 +4,17 @@ using Microsoft.Win32.SafeHandles;
 namespace Ambry.Simulator.Store;
 
 /// <summary>
-/// An open file of a <see cref="SimFolder"/>. It lets go of everything when its process ends: an engine of LiteDB that
-/// nobody closed stays in memory, and its finalizer writes from another thread.
+/// A file of a <see cref="SimFolder"/>. It lets go of everything when its process ends, also if it is closed: LiteDB
+/// keeps its streams in variables of the only thread, and the finalizer of an open engine writes from another one.
 /// </summary>
 internal sealed class SimFile : IDiskFile
 {
-    private readonly CancellationTokenRegistration _ending;
     private (SimFolder Folder, IDiskFile File)? _open;
 
     public SimFile(SimFolder folder, IDiskFile file, CancellationToken ending)
     {
         _open = (folder, file);
-        _ending = ending.UnsafeRegister(static self => ((SimFile)self!)._open = null, this);
+        ending.UnsafeRegister(static self => ((SimFile)self!)._open = null, this);
     }
 
     public long LengthBytes => Open.File.LengthBytes;
@@ -67,9 +66,5 @@ internal sealed class SimFile : IDiskFile
 
     public void Truncate(long bytes) => Open.File.Truncate(bytes);
 
-    public void Dispose()
-    {
-        _ending.Unregister();
-        _open?.File.Dispose();
-    }
+    public void Dispose() => _open?.File.Dispose();
 }

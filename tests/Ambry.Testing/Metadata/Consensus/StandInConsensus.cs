@@ -171,7 +171,11 @@ internal sealed class StandInConsensus(
             {
                 double rest = Math.Ceiling((IsLeader ? timeout : timeout - Waited).TotalMilliseconds);
                 using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Max(1, rest)), setup.Time);
-                await timer.WaitForNextTickAsync(_stop.Token);
+                if (!await timer.WaitForNextTickAsync(_stop.Token))
+                {
+                    // The timer's finalizer has run, so this member belongs to a simulation that has ended.
+                    return;
+                }
             }
             while (!await LockedAsync(() => Task.FromResult(TryGiveUpLeaderLocked(timeout))));
 
