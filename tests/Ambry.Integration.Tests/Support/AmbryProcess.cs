@@ -16,6 +16,9 @@ public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFol
     /// <summary>The program to start in place of `ambry`.</summary>
     public string? Executable { get; set; }
 
+    /// <summary>A command that gets the program and its words as further arguments, and executes them.</summary>
+    public string[] Wrapper { get; set; } = [];
+
     /// <summary>Everything the process said on both streams so far.</summary>
     public OutputLog Output => _process.Output;
 
@@ -58,6 +61,13 @@ public sealed class AmbryProcess(string? dataFolder = null) : TestServer(dataFol
     {
         string[] words = [.. CommandLine ?? DevWords, .. moreWords];
         ProcessStartInfo start = Executable is null ? Programs.ToStart("ambry", words) : new(Executable, words);
+        if (Wrapper is [var wrapper, .. var options])
+        {
+            string[] before = [.. options, start.FileName];
+            start.FileName = wrapper;
+            before.Index().ToList().ForEach(word => start.ArgumentList.Insert(word.Index, word.Item));
+        }
+
         start.Environment["AMBRY_ACCESS_KEY"] = CommandLine is null ? AccessKey : null;
         start.Environment["AMBRY_SECRET_KEY"] = CommandLine is null ? SecretKey : null;
         foreach ((string name, string value) in Variables)

@@ -8,6 +8,7 @@ public sealed class DirectUploadTests
 {
     private const string Ext4 = "mkfs.ext4 -q -F -E nodiscard";
     private const string Xfs = "mkfs.xfs -q";
+    private const string HideLoad = "mount --bind /dev/null /proc/stat; exec \"$@\"";
 
     private static readonly int[] Sizes = [300_001, 100, 1 << 20, 70_000, (4 << 20) + 1, 5, 262_144, 9_000_003];
 
@@ -106,6 +107,9 @@ public sealed class DirectUploadTests
         var ambry = new AmbryProcess(Path.Combine(mount.Path, "data"));
         var (name, value) = hasRoom ? ("DOTNET_PROCESSOR_COUNT", "8") : ("DOTNET_GCHeapHardLimit", "30000000");
         ambry.Variables[name] = value;
+
+        // The server would otherwise see how busy the machine is.
+        ambry.Wrapper = hasRoom ? ["unshare", "-m", "sh", "-ec", HideLoad, "sh"] : [];
         return ambry;
     }
 
