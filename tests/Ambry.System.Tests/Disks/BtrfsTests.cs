@@ -132,6 +132,9 @@ public sealed class BtrfsTests
 
         mount.Run($"{take}; sync -f $1/mnt");
         long free = Free();
+
+        // The server looks for snapshots every five seconds, which is longer than this test's least retention.
+        await ambry.UntilStatusAsync(status => status.HasNote("snapshots"));
         await ambry.DeleteAsync(Enumerable.Range(0, count / 3).Select(third => 3 * third));
         await ambry.UntilStatusAsync(status => status.HasNote("snapshots") && status.Space?.KeptObjects == count / 3);
 
