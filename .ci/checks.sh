@@ -11,7 +11,8 @@ faults      1     75    alone   the router, replication between nodes, Raft, cod
 whole_store 1.2   30    alone   the start, the status, moves, restores, backups, undo, the metadata store
 whole_1000  -     45    alone   the same: the seeds up to 1,000
 whole_2000  -     50    alone   the same: the seeds up to 2,000
-whole_saved -     55    alone   backups and their restores
+whole_saved -     45    alone   backups and their restores: the seeds up to 1,000
+saved_2000  -     45    alone   the same: the seeds up to 2,000
 upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
@@ -319,7 +320,9 @@ run_whole_1000() { check "the whole store, seeds 101 to 1,000" tool ambry-sim --
 
 run_whole_2000() { check "the whole store, seeds 1,001 to 2,000" tool ambry-sim --scenario store --seeds 1001-2000 --keep-going; }
 
-run_whole_saved() { check "the whole store's backups, 2,000 seeds" tool ambry-sim --scenario backups --seeds 1-2000 --keep-going; }
+run_whole_saved() { check "the whole store's backups, seeds 1 to 1,000" tool ambry-sim --scenario backups --seeds 1-1000 --keep-going; }
+
+run_saved_2000() { check "the whole store's backups, seeds 1,001 to 2,000" tool ambry-sim --scenario backups --seeds 1001-2000 --keep-going; }
 
 run_mutation() {
   AMBRY_MUTATION_SECONDS=600 check mutation dotnet test tests/Ambry.Integration.Tests -c Release --no-build --filter MutationTests
