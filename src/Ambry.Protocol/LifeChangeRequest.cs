@@ -5,6 +5,12 @@ namespace Ambry.Protocol;
 /// <param name="LifeVersionMin">A replica that has missed undeletes raises the blob to this life version.</param>
 public sealed record LifeChangeRequest(BlobId Id, bool IsUndelete, DateTimeOffset ChangedAt, ushort LifeVersionMin = 0)
 {
+    /// <summary>
+    /// Whether a replica leaves the blob alone if it is in a later life than the request was made for. It then responds
+    /// <see cref="PeerError.NotDeleted"/> to a delete, and <see cref="PeerError.Deleted"/> to an undelete.
+    /// </summary>
+    public bool IsConditional { get; init; }
+
     /// <summary>Sends the request in the form that every release takes, which has no life version.</summary>
     public async ValueTask<LifeChangeResponse> SendPlainAsync(
         IPeerClient peers, DataNodeId node, CancellationToken token) => new(IsUndelete

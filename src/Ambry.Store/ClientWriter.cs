@@ -94,7 +94,9 @@ internal sealed class ClientWriter(
         var head = new DeleteHead(request.Id, life, UnixMillis.From(request.ChangedAt));
         if (found.Kind != StoreRecordKind.Delete)
         {
-            return (new DeleteRecord(head), life);
+            return request.IsConditional && found.LifeVersion > request.LifeVersionMin
+                ? (PeerError.NotDeleted, life)
+                : (new DeleteRecord(head), life);
         }
 
         // Compaction drops the superseded tombstone, so the new one takes over its expiry.
@@ -146,6 +148,11 @@ internal sealed class ClientWriter(
         if (await reader.IsErasedAsync(request.Id, token) || state.ExpiresAtMillis is not { } expires)
         {
             return (PeerError.NotFound, null);
+        }
+
+        if (request.IsConditional && state.LifeVersion > 0 && state.LifeVersion >= request.LifeVersionMin)
+        {
+            return (PeerError.Deleted, state.LifeVersion);
         }
 
         ushort life = Math.Max((ushort)(state.LifeVersion + 1), request.LifeVersionMin);

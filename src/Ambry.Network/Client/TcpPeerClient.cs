@@ -80,15 +80,20 @@ public sealed class TcpPeerClient : IPeerConnections
         DataNodeId node, UndeleteBlobRequest request, CancellationToken token) =>
         (await CallAsync(node, BlobCodec.EncodeUndelete(request), default, 0, token).ConfigureAwait(false)).Error;
 
-    /// <summary>Repeats the request without life versions for an earlier release, which refuses it.</summary>
+    /// <summary>Repeats the request in the next older form for an earlier release, which refuses it.</summary>
     public async ValueTask<LifeChangeResponse> ChangeLifeAsync(
         DataNodeId node, LifeChangeRequest request, CancellationToken token)
     {
         EncodedFrame head = LifeChangeCodec.Encode(request);
         PeerAnswer answer = await CallAsync(node, head, default, 0, token).ConfigureAwait(false);
-        return answer.Error == PeerError.BadRequest
-            ? await request.SendPlainAsync(this, node, token).ConfigureAwait(false)
-            : answer.Value as LifeChangeResponse ?? new LifeChangeResponse(answer.Error);
+        if (answer.Error != PeerError.BadRequest)
+        {
+            return answer.Value as LifeChangeResponse ?? new LifeChangeResponse(answer.Error);
+        }
+
+        return request.IsConditional
+            ? await ChangeLifeAsync(node, request with { IsConditional = false }, token).ConfigureAwait(false)
+            : await request.SendPlainAsync(this, node, token).ConfigureAwait(false);
     }
 
     public async ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(

@@ -11,13 +11,19 @@ internal static class LifeChangeCodec
         writer.Write(request.Id);
         writer.Write(request.ChangedAt);
         writer.Write(request.LifeVersionMin);
-        return writer.End(request.IsUndelete ? MessageType.UndeleteLife : MessageType.DeleteLife);
+        return writer.End(request.IsConditional
+            ? request.IsUndelete ? MessageType.UndeleteIf : MessageType.DeleteIf
+            : request.IsUndelete ? MessageType.UndeleteLife : MessageType.DeleteLife);
     }
 
-    public static LifeChangeRequest? TryReadRequest(ReadOnlySpan<byte> body, bool isUndelete)
+    public static LifeChangeRequest? TryReadRequest(ReadOnlySpan<byte> body, MessageType type)
     {
+        bool isUndelete = type is MessageType.UndeleteLife or MessageType.UndeleteIf;
         var reader = new FieldReader(body);
-        var request = new LifeChangeRequest(reader.ReadId(), isUndelete, reader.ReadTime(), reader.ReadUInt16());
+        var request = new LifeChangeRequest(reader.ReadId(), isUndelete, reader.ReadTime(), reader.ReadUInt16())
+        {
+            IsConditional = type is MessageType.DeleteIf or MessageType.UndeleteIf,
+        };
         return reader.IsComplete ? request : null;
     }
 

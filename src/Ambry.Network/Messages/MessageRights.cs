@@ -29,6 +29,8 @@ internal static class MessageRights
         [MessageType.Undelete] = Gateway,
         [MessageType.DeleteLife] = Gateway | Metadata,
         [MessageType.UndeleteLife] = Gateway,
+        [MessageType.DeleteIf] = Gateway | Metadata,
+        [MessageType.UndeleteIf] = Gateway,
 
         // Gateways compare keys with blobs, and metadata replicas search for their backups.
         [MessageType.ReplicaMetadata] = PeerRoles.All,

@@ -45,6 +45,12 @@ internal enum MessageType : byte
     /// <summary>An UNDELETE with life versions. Earlier releases refuse it.</summary>
     UndeleteLife = 20,
 
+    /// <summary>A DELETE that spares a later life version. Earlier releases refuse it.</summary>
+    DeleteIf = 21,
+
+    /// <summary>An UNDELETE that spares a later life version. Earlier releases refuse it.</summary>
+    UndeleteIf = 22,
+
     /// <summary>An error, or a success without further data. A valid response to any request.</summary>
     Outcome = 0x80,
     GetAnswer = 0x82,
@@ -73,9 +79,9 @@ internal static class MessageTypes
     {
         MessageType.Put => "Put",
         MessageType.Get => "Get",
-        MessageType.Delete or MessageType.DeleteLife => "Delete",
+        MessageType.Delete or MessageType.DeleteLife or MessageType.DeleteIf => "Delete",
         MessageType.UpdateTtl => "UpdateTtl",
-        MessageType.Undelete or MessageType.UndeleteLife => "Undelete",
+        MessageType.Undelete or MessageType.UndeleteLife or MessageType.UndeleteIf => "Undelete",
         MessageType.ReplicaMetadata => "ReplicaMetadata",
         MessageType.FetchBlobs => "FetchBlobs",
         MessageType.ClusterMap => "ClusterMap",
@@ -102,7 +108,7 @@ internal static class MessageTypes
         {
             MessageType.GetFragment => MessageType.GetAnswer,
             MessageType.FetchFragments => MessageType.FetchBlobsAnswer,
-            MessageType.UndeleteLife => MessageType.LifeAnswer,
+            MessageType.UndeleteLife or MessageType.DeleteIf or MessageType.UndeleteIf => MessageType.LifeAnswer,
             _ => (MessageType)((byte)request | 0x80),
         };
 }

@@ -346,8 +346,8 @@ internal sealed partial class ServerConnection : IDisposable
         MessageType.PutFragment => BlobCodec.TryReadPut(body, isFragment: true),
         MessageType.GetFragment => BlobCodec.TryReadGet(body, isFragment: true),
         MessageType.Delete => BlobCodec.TryReadDelete(body),
-        MessageType.DeleteLife => LifeChangeCodec.TryReadRequest(body, isUndelete: false),
-        MessageType.UndeleteLife => LifeChangeCodec.TryReadRequest(body, isUndelete: true),
+        MessageType.DeleteLife or MessageType.UndeleteLife or MessageType.DeleteIf or MessageType.UndeleteIf =>
+            LifeChangeCodec.TryReadRequest(body, type),
         MessageType.UpdateTtl => BlobCodec.TryReadUpdateTtl(body),
         MessageType.Undelete => BlobCodec.TryReadUndelete(body),
         MessageType.ReplicaMetadata => ReplicationCodec.TryReadMetadataRequest(body),

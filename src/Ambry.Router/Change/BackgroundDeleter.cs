@@ -127,7 +127,8 @@ public sealed class BackgroundDeleter
     private async Task<bool> TryDeleteAsync(Item item)
     {
         Invariant.Check(_deletes is not null);
-        DeleteOneResult result = await _deletes.DeleteOneAsync(item.Id, item.Scope);
+        DeleteOneResult result = await _deletes.DeleteOneAsync(
+            item.Id, item.Scope, isRepeated: item.Scope != DeleteScope.Unused);
         if (result.AllAnswered)
         {
             return true;

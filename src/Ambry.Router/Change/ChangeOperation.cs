@@ -22,7 +22,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     public async ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token)
     {
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
-        var change = new Change(true, one => UndeleteOneAsync(new(one, IsUndelete: true, now), token));
+        var change = new Change(true, one => UndeleteOneAsync(new(services, one, isUndelete: true, now), token));
         RouterError error = await RunAsync(id, isNested: false, change, token);
         services.NotFounds.OnUndeleted(id);
         return error;
@@ -109,18 +109,20 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
             : await ConfirmAsync(spread, RouterError.None);
     }
 
-    private async Task<RouterError> UndeleteOneAsync(LifeChangeRequest request, CancellationToken token)
+    private async Task<RouterError> UndeleteOneAsync(LifeChange round, CancellationToken token)
     {
-        var first = new LifeChange(services, request);
-        RouterError result = await HoldUndeleteRoundAsync(first, token);
-        if (result is not (RouterError.None or RouterError.NotDeleted) || first.FindSecondRound() is not { } second)
+        RouterError result = await HoldUndeleteRoundAsync(round, token);
+        while (result is RouterError.None or RouterError.NotDeleted && round.FindNextRound() is { } next)
         {
-            return result;
+            round = next;
+            if (round.IsOneTooMany
+                || await HoldUndeleteRoundAsync(round, token) is not (RouterError.None or RouterError.NotDeleted))
+            {
+                return RouterError.Unavailable;
+            }
         }
 
-        return await HoldUndeleteRoundAsync(second, token) is RouterError.None or RouterError.NotDeleted
-            ? result
-            : RouterError.Unavailable;
+        return result;
     }
 
     /// <summary>After a failed attempt, "not deleted" may be that attempt's own effect.</summary>

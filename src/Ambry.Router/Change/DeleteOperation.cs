@@ -54,17 +54,27 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// and does not serve deleted content. One missing response, or one from a replica that is not in sync, leaves the
     /// outcome unknown.
     /// </summary>
-    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope)
+    /// <param name="isRepeated">The delete has been acknowledged, so an undelete may have followed it.</param>
+    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope, bool isRepeated = false)
     {
         // A list is always retained, because repeating an interrupted delete needs it.
         DateTimeOffset deletedAt = scope != DeleteScope.Unused || id.IsList
             ? services.Time.GetUtcNow().TruncateToMilliseconds()
             : DeleteBlobRequest.LongAgo;
-        var first = new LifeChange(services, new LifeChangeRequest(id, IsUndelete: false, deletedAt));
-        DeleteOneResult result = await RunRoundAsync(first, scope);
-        return result.Error == RouterError.None && first.FindSecondRound() is { } second
-            ? await RunRoundAsync(second, scope)
-            : result;
+        var round = new LifeChange(services, id, isUndelete: false, deletedAt);
+        while (!round.IsOneTooMany)
+        {
+            DeleteOneResult result = await RunRoundAsync(round, scope);
+            if (result.Error != RouterError.None || round.FindNextRound() is not { } next
+                || (isRepeated && round.WasDeferred))
+            {
+                return result;
+            }
+
+            round = next;
+        }
+
+        return new DeleteOneResult(RouterError.Unavailable, AllAnswered: false);
     }
 
     private Task<DeleteOneResult> RunRoundAsync(LifeChange change, DeleteScope scope) =>

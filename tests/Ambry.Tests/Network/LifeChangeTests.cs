@@ -30,28 +30,40 @@ public sealed class LifeChangeTests
         (await ChangeAsync(1, isUndelete: true, 301)).ShouldBe(new(PeerError.None, 301));
         (await ChangeAsync(2, isUndelete: false, 1)).ShouldBe(new(PeerError.NotFound));
 
-        ValueTask<LifeChangeResponse> ChangeAsync(int blob, bool isUndelete, ushort life) => client.ChangeLifeAsync(
-            new DataNodeId("127.0.0.1", listener.LocalEndPoint.Port),
-            new LifeChangeRequest(NodesWorld.Blob(0, blob), isUndelete, world.Time.GetUtcNow(), life),
-            default);
+        (await ChangeAsync(1, isUndelete: false, 300, isConditional: true)).ShouldBe(new(PeerError.NotDeleted, 301));
+        (await ChangeAsync(1, isUndelete: false, 301, isConditional: true)).ShouldBe(new(PeerError.None, 301));
+        (await ChangeAsync(1, isUndelete: true, 301, isConditional: true)).ShouldBe(new(PeerError.Deleted, 301));
+        (await ChangeAsync(1, isUndelete: true, 302, isConditional: true)).ShouldBe(new(PeerError.None, 302));
+
+        ValueTask<LifeChangeResponse> ChangeAsync(int blob, bool isUndelete, ushort life, bool isConditional = false) =>
+            client.ChangeLifeAsync(
+                new DataNodeId("127.0.0.1", listener.LocalEndPoint.Port),
+                new(NodesWorld.Blob(0, blob), isUndelete, world.Time.GetUtcNow(), life)
+                {
+                    IsConditional = isConditional,
+                },
+                default);
     }
 
     [Theory]
-    [InlineData(false, 19, 3)]
-    [InlineData(true, 20, 5)]
-    public async Task An_earlier_release_gets_the_plain_request(bool isUndelete, byte refused, byte plain)
+    [InlineData(false, new byte[] { 21, 19 })]
+    [InlineData(true, new byte[] { 22, 20 })]
+    [InlineData(false, new byte[] { 21, 19, 3 })]
+    [InlineData(true, new byte[] { 22, 20, 5 })]
+    public async Task An_earlier_release_gets_the_request_that_it_knows(bool isUndelete, byte[] types)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         await using var kit = new NetworkKit();
         Task<LifeChangeResponse> change = kit.Client(options => options with { SmallConnections = 1 }).ChangeLifeAsync(
             new DataNodeId("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port),
-            new LifeChangeRequest(NetworkKit.Id(1), isUndelete, DateTimeOffset.UnixEpoch),
+            new LifeChangeRequest(NetworkKit.Id(1), isUndelete, DateTimeOffset.UnixEpoch) { IsConditional = true },
             default).AsTask();
         using var peer = new RawPeer(await listener.AcceptSocketAsync());
 
-        foreach (var (type, outcome) in new[] { (refused, PeerError.BadRequest), (plain, PeerError.None) })
+        foreach (byte type in types)
         {
+            PeerError outcome = type == types[^1] ? PeerError.None : PeerError.BadRequest;
             FrameHeader header = (await peer.ReceiveAsync())!.Value.Header;
             header.Type.ShouldBe(type);
             await peer.SendAsync(RawPeer.Frame(MessageType.Outcome, header.CorrelationId, [(byte)outcome]));

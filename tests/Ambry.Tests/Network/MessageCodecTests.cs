@@ -54,7 +54,7 @@ public sealed class MessageCodecTests
         new(
             nameof(MessageType.DeleteLife),
             () => LifeChangeCodec.Encode(new LifeChangeRequest(NetworkKit.Id(1), IsUndelete: false, Time, 3)),
-            body => LifeChangeCodec.TryReadRequest(body, isUndelete: false)),
+            body => LifeChangeCodec.TryReadRequest(body, MessageType.DeleteLife)),
         new(
             nameof(MessageType.LifeAnswer),
             () => LifeChangeCodec.Encode(new LifeChangeResponse(PeerError.Deleted, 3)),

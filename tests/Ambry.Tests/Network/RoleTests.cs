@@ -115,6 +115,8 @@ public sealed class RoleTests : IDisposable
             MessageType.Undelete => await client.UndeleteAsync(node, new UndeleteBlobRequest(id, now), default),
             MessageType.DeleteLife or MessageType.UndeleteLife =>
                 (await client.ChangeLifeAsync(node, new(id, type == MessageType.UndeleteLife, now), default)).Error,
+            MessageType.DeleteIf or MessageType.UndeleteIf => (await client.ChangeLifeAsync(
+                node, new(id, type == MessageType.UndeleteIf, now) { IsConditional = true }, default)).Error,
             MessageType.ReplicaMetadata => (await client.GetReplicaMetadataAsync(
                 node, new ReplicaMetadataRequest(node, [], 1), default)).Error,
             MessageType.ChangedPartitions => (await client.GetChangedPartitionsAsync(

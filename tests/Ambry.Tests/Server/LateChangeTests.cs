@@ -1,0 +1,107 @@
+using System.Reflection;
+using Ambry.Protocol;
+using Ambry.Router;
+using Ambry.Server;
+using Ambry.Testing.Peers;
+using Microsoft.Extensions.Logging.Abstractions;
+using Shouldly;
+using Xunit;
+
+namespace Ambry.Tests.Server;
+
+/// <summary>A change returns at its quorum, so its request to the third replica may arrive after later ones.</summary>
+public sealed class LateChangeTests
+{
+    private static readonly BlobId Id = NodesWorld.Blob(0, 1);
+
+    /// <summary>Deletes and undeletes alternate, and all but the last send node 2 their requests late.</summary>
+    [Theory]
+    [InlineData(2, PeerError.None)]
+    [InlineData(3, PeerError.Deleted)]
+    [InlineData(4, PeerError.None)]
+    [InlineData(5, PeerError.Deleted)]
+    public async Task A_late_request_does_not_undo_the_last_change(int changes, PeerError expected)
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        List<LifeChangeRequest> late = [];
+        for (int step = 0; step < changes; step++)
+        {
+            BlobRouter router = RouterOf(world, step < changes - 1 ? late : null);
+            RouterError error = step % 2 == 0
+                ? await router.DeleteAsync(Id, DeleteScope.Whole, default)
+                : await router.UndeleteAsync(Id, default);
+            error.ShouldBe(RouterError.None);
+            await world.RunAsync(rounds: 5);
+        }
+
+        late.Count.ShouldBeGreaterThanOrEqualTo(changes - 1);
+        foreach (LifeChangeRequest request in late)
+        {
+            await world[2].ChangeLifeAsync(request, default);
+            await ExpectAsync(world, expected);
+        }
+    }
+
+    [Fact]
+    public async Task The_repetition_of_a_delete_spares_a_blob_that_was_undeleted_since()
+    {
+        await using NodesWorld world = await StartAsync(replicates: false);
+        BlobRouter router = RouterOf(world, late: null);
+        (await router.DeleteAsync(Id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+        router.BackgroundDeleter.Count.ShouldBe(1);
+        (await world[0].UndeleteAsync(new(Id, world.Time.GetUtcNow()), default)).ShouldBe(PeerError.None);
+        await ExpectAsync(world, PeerError.None);
+
+        world.Time.Advance(TimeSpan.FromMinutes(1));
+        await router.BackgroundDeleter.RunOnceAsync(default);
+
+        router.BackgroundDeleter.Count.ShouldBe(0);
+        await ExpectAsync(world, PeerError.None);
+    }
+
+    private static async Task<NodesWorld> StartAsync(bool replicates)
+    {
+        var world = new NodesWorld(nodes: 3, partitions: 1);
+        await world.StartAllAsync();
+        await world.RunAsync(rounds: 5);
+        (await world.PutAsync(0, 0, 1)).ShouldBe(PeerError.None);
+        await world.RunAsync(rounds: replicates ? 5 : 0);
+        return world;
+    }
+
+    private static async Task ExpectAsync(NodesWorld world, PeerError expected)
+    {
+        await world.RunAsync(rounds: 5);
+        for (int node = 0; node < 3; node++)
+        {
+            (await world.GetAsync(node, 0, 1)).ShouldBe(expected, $"node {node}");
+        }
+    }
+
+    private static BlobRouter RouterOf(NodesWorld world, List<LifeChangeRequest>? late)
+    {
+        IPeerClient peers = DispatchProxy.Create<IPeerClient, Delaying>();
+        (((Delaying)peers).Inner, ((Delaying)peers).Late) = (new InProcessPeerClient(world.Find), late);
+        return new(
+            world.ToView(), peers, new(), new SequentialIds(seed: 1), world.Time, NullLogger<BlobRouter>.Instance);
+    }
+
+    /// <summary>Keeps the changes for node 2 instead of sending them.</summary>
+    public class Delaying : DispatchProxy
+    {
+        public IPeerClient? Inner { get; set; }
+
+        internal List<LifeChangeRequest>? Late { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (Late is null || args is not [DataNodeId to, LifeChangeRequest request, _] || to != NodesWorld.IdOf(2))
+            {
+                return targetMethod!.Invoke(Inner, args);
+            }
+
+            Late.Add(request);
+            return new ValueTask<LifeChangeResponse>(new LifeChangeResponse(PeerError.Unreachable));
+        }
+    }
+}
