@@ -143,8 +143,7 @@ internal sealed class ReplicaRebuilder(
     {
         string path = new DamagedFolder(disk, replica.Place).Path;
         var flags = new ReplicaFlags(disk, path);
-        bool isGivenUp = flags.HasDropped || disk.ListFiles(path).Count + disk.ListDirectories(path).Count == 0;
-        if (!isGivenUp && !peers.Replaces(await ReadTokensAsync(disk, path, token)))
+        if (!flags.IsGivenUp && !peers.Replaces(await ReadTokensAsync(disk, path, token)))
         {
             if (_obstacles.TryAdd(replica.Partition, path))
             {

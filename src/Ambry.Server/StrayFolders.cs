@@ -65,7 +65,8 @@ internal static class StrayFolders
                 Partition? partition = named is null ? null : view.FindPartition(named.Value.Id);
                 bool isObsolete = named is not null && IsObsolete(view, opener.Node, named.Value, flags);
                 bool hasCooled = named is not null && view.HasCooledFrom(opener.Node, named.Value.Id);
-                if (flags.HasDropped || (isObsolete && deletesObsolete
+                bool isGivenUp = partition is not null || hasCooled ? flags.IsGivenUp : flags.HasDropped;
+                if (isGivenUp || (isObsolete && deletesObsolete
                     && await IsReplacedAsync(opener, named!.Value.Id, flags, view.Layout.Version, token)))
                 {
                     await flags.DeleteFolderAsync(token);

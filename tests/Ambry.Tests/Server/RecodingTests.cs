@@ -231,6 +231,21 @@ public sealed class RecodingTests
     }
 
     [Fact]
+    public async Task The_empty_folder_of_an_interrupted_deletion_goes_without_a_warning()
+    {
+        await using RecodingWorld world = await RecodingWorld.StartAsync(4, "2+1");
+        await world.BeginAsync("2+2");
+        await world.RunUntilAsync(null);
+
+        world.Nodes.Crash(0);
+        world.Nodes.DiskOf(0, "/d0").CreateDirectory("partitions/0");
+        await world.Nodes.StartAsync(0);
+
+        world.Nodes[0].OtherGenerations.ShouldBeEmpty();
+        world.Folders().ShouldBe(world.PlannedFolders(), ignoreOrder: true);
+    }
+
+    [Fact]
     public async Task Machines_that_were_rolled_back_save_their_map_when_they_get_a_later_one()
     {
         await using RecodingWorld world = await RecodingWorld.StartAsync(4, "2+1");
