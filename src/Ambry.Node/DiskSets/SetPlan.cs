@@ -184,13 +184,20 @@ internal sealed record SetPlan(
     /// <summary>Makes new nodes of the folders beyond the roster.</summary>
     private static SetRoster Add(SetRoster roster, List<FolderPlan> plans)
     {
-        int count = plans.Count(plan => plan.Fault != SetRules.Retired);
+        // A set that lacks a disk cannot grow, and must start although a retired disk has been swapped.
+        bool lacksDisk = plans.Count(plan => plan.Node is not null) < roster.Disks.Count;
+        FolderPlan[] used =
+        [
+            .. plans.Where(plan => plan.Fault != SetRules.Retired
+                && !(lacksDisk && plan.Node is null && SetRules.FindRetirement(plan.Facts, roster) is not null)),
+        ];
+        int count = used.Length;
         if (count <= roster.Disks.Count)
         {
             return roster;
         }
 
-        FolderPlan[] added = [.. plans.Where(plan => plan is { Node: null, Fault: not SetRules.Retired })];
+        FolderPlan[] added = [.. used.Where(plan => plan.Node is null)];
         string states = string.Join("; ", added.Select(plan => $"{plan.Facts.Folder} {plan.Fault}"));
         if (count - added.Length < roster.Disks.Count || !Array.TrueForAll(added, plan => plan.Facts.IsBlank))
         {

@@ -154,6 +154,22 @@ public sealed class SetFolderTests : IDisposable
     }
 
     [Fact]
+    public async Task An_empty_disk_in_the_place_of_a_retired_one_does_not_stop_a_set_that_lacks_a_disk()
+    {
+        RunningSet set = await StartAsync(1, 2, 3, 4, 5);
+        await set.ChangeRosterAsync(
+            roster => roster with { Disks = [.. roster.Disks.Take(4)], Retired = [roster.Disks[4]] });
+        Directory.Delete(PathOf(5), recursive: true);
+        Directory.CreateDirectory(PathOf(5));
+        Directory.Move(PathOf(4), PathOf(9));
+
+        (await StartAsync(1, 2, 3, 4, 5)).Roster.Disks.Count.ShouldBe(4);
+
+        Directory.Move(PathOf(9), PathOf(4));
+        (await StartAsync(1, 2, 3, 4, 5)).Roster.Disks.Count.ShouldBe(5);
+    }
+
+    [Fact]
     public async Task Fragments_that_may_still_be_empty_do_not_stand_in_for_the_full_replica()
     {
         ClusterLayout layout = (await StartAsync(1, 2, 3, 4)).Layout;
