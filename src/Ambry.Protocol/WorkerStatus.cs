@@ -18,6 +18,9 @@ public sealed class WorkerStatus(string name, TimeProvider time, Func<long?>? ba
 
     public ProcessActivity Activity { get; init; } = new(time);
 
+    /// <inheritdoc cref="WorkerReport.IsFailing"/>
+    public bool IsFailing => Volatile.Read(ref _report).IsFailing;
+
     /// <summary>Keeps the process active while the caller's run has unfinished work. Does nothing outside.</summary>
     public static void KeepActive() => Current.Value?.Activity.Note();
 

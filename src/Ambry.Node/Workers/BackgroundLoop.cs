@@ -52,16 +52,18 @@ internal sealed class BackgroundLoop : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        int failures = 0;
+        int failures = 0, reported = 0;
         while (!_stop.IsCancellationRequested)
         {
             try
             {
                 int done = await RunOnceAsync();
-                failures = 0;
+                (failures, reported) = (0, Status.IsFailing ? Math.Min(reported + 1, 10) : 0);
                 if (_interval.PausesAfter(done))
                 {
-                    await PauseAsync();
+                    // The status shows a failure until the next run, so a rare worker repeats such a run sooner.
+                    await PauseAsync(
+                        reported == 0 ? _interval.Pause : Backoff.Doubled(LongestPause, _interval.Pause, reported - 1));
                 }
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -91,7 +93,7 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         }
     }
 
-    private Task PauseAsync()
+    private Task PauseAsync(TimeSpan pause)
     {
         ProcessActivity activity = Status.Activity;
         bool isIdle = activity.IsIdle;
@@ -103,9 +105,9 @@ internal sealed class BackgroundLoop : IAsyncDisposable
         }
 
         _wasIdle = isIdle;
-        return !isIdle ? Task.Delay(_interval.Pause, _time, _stop.Token)
-            : _interval.IdleWait is { } limit ? activity.WaitForWorkAsync(_interval.Pause, limit, _stop.Token)
-            : activity.PauseAsync(_interval.Pause, _stop.Token);
+        return !isIdle ? Task.Delay(pause, _time, _stop.Token)
+            : _interval.IdleWait is { } limit ? activity.WaitForWorkAsync(pause, limit, _stop.Token)
+            : activity.PauseAsync(pause, _stop.Token);
     }
 
     private async Task PauseAfterFailureAsync(int failures)

@@ -31,6 +31,31 @@ public sealed class BackgroundLoopTests
     }
 
     [Fact]
+    public async Task A_rare_worker_repeats_a_run_with_a_handled_fault_sooner()
+    {
+        int runs = 0;
+        var rare = LoopInterval.AfterEveryRun(TimeSpan.FromSeconds(100));
+        await using var loop = new BackgroundLoop(Named("worker"), RunAsync, rare, _time, _logger);
+
+        foreach (int seconds in new[] { 30, 60, 100, 100, 30 })
+        {
+            var timer = await _time.NextAsync();
+            timer.DueTime.ShouldBe(TimeSpan.FromSeconds(seconds));
+            timer.Fire();
+        }
+
+        ValueTask<int> RunAsync(CancellationToken token)
+        {
+            if (++runs != 4)
+            {
+                WorkerStatus.Fail("handled");
+            }
+
+            return ValueTask.FromResult(0);
+        }
+    }
+
+    [Fact]
     public async Task The_status_has_thrown_and_handled_faults_and_keeps_the_last_after_a_recovery()
     {
         var runs = new Queue<Action>(
