@@ -6,8 +6,8 @@ namespace Ambry.Protocol;
 public sealed record LifeChangeRequest(BlobId Id, bool IsUndelete, DateTimeOffset ChangedAt, ushort LifeVersionMin = 0)
 {
     /// <summary>
-    /// Whether a replica leaves the blob alone if it is in a later life than the request was made for. It then responds
-    /// <see cref="PeerError.NotDeleted"/> to a delete, and <see cref="PeerError.Deleted"/> to an undelete.
+    /// Whether a replica leaves the blob alone if the change would take it beyond <see cref="LifeVersionMin"/>. It then
+    /// responds <see cref="PeerError.NotDeleted"/> to a delete, and <see cref="PeerError.Deleted"/> to an undelete.
     /// </summary>
     public bool IsConditional { get; init; }
 

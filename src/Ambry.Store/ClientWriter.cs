@@ -84,6 +84,12 @@ internal sealed class ClientWriter(
         LifeChangeRequest request, CancellationToken token)
     {
         IndexEntry? newest = await data.Index.FindAsync(request.Id, kind: null, token);
+        if (request.IsConditional && newest is { Kind: not StoreRecordKind.Delete } live
+            && live.LifeVersion > request.LifeVersionMin)
+        {
+            return (PeerError.NotDeleted, live.LifeVersion);
+        }
+
         services.Deleted.OnDeleted(newest is { Kind: StoreRecordKind.Put } put ? put.SizeBytes : 0);
         if (newest is not { } found)
         {
@@ -94,9 +100,7 @@ internal sealed class ClientWriter(
         var head = new DeleteHead(request.Id, life, UnixMillis.From(request.ChangedAt));
         if (found.Kind != StoreRecordKind.Delete)
         {
-            return request.IsConditional && found.LifeVersion > request.LifeVersionMin
-                ? (PeerError.NotDeleted, life)
-                : (new DeleteRecord(head), life);
+            return (new DeleteRecord(head), life);
         }
 
         // Compaction drops the superseded tombstone, so the new one takes over its expiry.
@@ -150,7 +154,7 @@ internal sealed class ClientWriter(
             return (PeerError.NotFound, null);
         }
 
-        if (request.IsConditional && state.LifeVersion > 0 && state.LifeVersion >= request.LifeVersionMin)
+        if (request.IsConditional && state.LifeVersion >= request.LifeVersionMin)
         {
             return (PeerError.Deleted, state.LifeVersion);
         }

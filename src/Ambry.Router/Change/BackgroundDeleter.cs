@@ -76,10 +76,11 @@ public sealed class BackgroundDeleter
     /// <summary>
     /// Repeats a delete after the first back-off, for a blob already deleted wherever currently possible.
     /// </summary>
-    internal void EnqueueAgain(BlobId id)
+    internal void EnqueueAgain(BlobId id, ushort life)
     {
         _metrics.DeleteQueued();
-        Enqueue(new Item(id, DeleteScope.Whole, 0, _time.GetTimestamp() + ToTicks(_options.BackgroundDeleteBackoff)));
+        long dueAt = _time.GetTimestamp() + ToTicks(_options.BackgroundDeleteBackoff);
+        Enqueue(new Item(id, DeleteScope.Whole, 0, dueAt, life));
     }
 
     private void Enqueue(Item item)
@@ -127,8 +128,7 @@ public sealed class BackgroundDeleter
     private async Task<bool> TryDeleteAsync(Item item)
     {
         Invariant.Check(_deletes is not null);
-        DeleteOneResult result = await _deletes.DeleteOneAsync(
-            item.Id, item.Scope, isRepeated: item.Scope != DeleteScope.Unused);
+        DeleteOneResult result = await _deletes.DeleteOneAsync(item.Id, item.Scope, item.RepeatedLife);
         if (result.AllAnswered)
         {
             return true;
@@ -158,5 +158,6 @@ public sealed class BackgroundDeleter
     private long ToTicks(TimeSpan span) => (long)(span.TotalSeconds * _time.TimestampFrequency);
 
     /// <param name="DueAt">Timestamp before which it is not tried again.</param>
-    private readonly record struct Item(BlobId Id, DeleteScope Scope, int Attempts, long DueAt);
+    private readonly record struct Item(
+        BlobId Id, DeleteScope Scope, int Attempts, long DueAt, ushort? RepeatedLife = null);
 }

@@ -22,7 +22,7 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     public async ValueTask<RouterError> UndeleteAsync(BlobId id, CancellationToken token)
     {
         DateTimeOffset now = services.Time.GetUtcNow().TruncateToMilliseconds();
-        var change = new Change(true, one => UndeleteOneAsync(new(services, one, isUndelete: true, now), token));
+        var change = new Change(true, one => UndeleteOneAsync(new(services, new(one, IsUndelete: true, now)), token));
         RouterError error = await RunAsync(id, isNested: false, change, token);
         services.NotFounds.OnUndeleted(id);
         return error;

@@ -9,8 +9,12 @@ namespace Ambry.Router;
 /// lists, so they are kept. Thread safe.
 /// </summary>
 /// <param name="repeat">Called for blobs that were deleted on fewer replicas than the quorum.</param>
-internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId> repeat)
+internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetcher, Action<BlobId, ushort> repeat)
 {
+    /// <summary>How long a delete waits for a replica outside its quorum that a failed undelete may have reached.
+    /// </summary>
+    private static readonly TimeSpan StragglerWait = TimeSpan.FromSeconds(1);
+
     public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
         id.Kind == BlobKind.Composite && scope != DeleteScope.MetadataBlobOnly
             ? DeleteCompositeAsync(id, scope, isNested: false, token)
@@ -54,21 +58,21 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// and does not serve deleted content. One missing response, or one from a replica that is not in sync, leaves the
     /// outcome unknown.
     /// </summary>
-    /// <param name="isRepeated">The delete has been acknowledged, so an undelete may have followed it.</param>
-    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope, bool isRepeated = false)
+    /// <param name="repeatedLife">The life version of an acknowledged delete that this one repeats.</param>
+    public async Task<DeleteOneResult> DeleteOneAsync(BlobId id, DeleteScope scope, ushort? repeatedLife = null)
     {
         // A list is always retained, because repeating an interrupted delete needs it.
         DateTimeOffset deletedAt = scope != DeleteScope.Unused || id.IsList
             ? services.Time.GetUtcNow().TruncateToMilliseconds()
             : DeleteBlobRequest.LongAgo;
-        var round = new LifeChange(services, id, isUndelete: false, deletedAt);
+        var round = new LifeChange(services, new(id, IsUndelete: false, deletedAt, repeatedLife ?? 0));
         while (!round.IsOneTooMany)
         {
             DeleteOneResult result = await RunRoundAsync(round, scope);
             if (result.Error != RouterError.None || round.FindNextRound() is not { } next
-                || (isRepeated && round.WasDeferred))
+                || (repeatedLife is not null && round.WasDeferred))
             {
-                return result;
+                return result with { LifeVersion = round.LifeVersion };
             }
 
             round = next;
@@ -117,6 +121,12 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             }
         }
 
+        if (change.WasDeleted && scope != DeleteScope.Unused)
+        {
+            await fanOut.Settled.WaitAsync(StragglerWait, services.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         // An unused blob that comes back is only garbage.
         return scope == DeleteScope.Unused || await spread.ConfirmAsync()
             ? new DeleteOneResult(RouterError.None, AllAnswered: true, BelowQuorum: !hasQuorum)
@@ -133,7 +143,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
         DeleteOneResult result = await DeleteOneAsync(id, scope);
         if (result.BelowQuorum)
         {
-            repeat(id);
+            repeat(id, result.LifeVersion);
         }
 
         return result.Error;
@@ -187,4 +197,6 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
 
 /// <param name="AllAnswered">No replica is left whose answer could still change anything.</param>
 /// <param name="BelowQuorum">Deleted wherever it was, on fewer replicas than the quorum.</param>
-internal readonly record struct DeleteOneResult(RouterError Error, bool AllAnswered, bool BelowQuorum = false);
+/// <param name="LifeVersion">The one that its last round has named.</param>
+internal readonly record struct DeleteOneResult(
+    RouterError Error, bool AllAnswered, bool BelowQuorum = false, ushort LifeVersion = 0);

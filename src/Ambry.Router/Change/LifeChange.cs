@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Ambry.ClusterMap;
 using Ambry.Protocol;
 
@@ -5,9 +6,8 @@ namespace Ambry.Router;
 
 /// <summary>
 /// Sends one round of a delete or undelete, and compares the replicas' life versions. A replica that has missed an
-/// undelete changes an earlier life version, which does not protect the change. One in a later life than the request
-/// names defers it, because a request that arrives after its round must not undo a later change. <c>_gate</c> guards
-/// the responses.
+/// undelete changes an earlier life version, which does not protect the change. A replica defers a request that names
+/// too early a version; see ADR 192. <c>_gate</c> guards the responses.
 /// </summary>
 internal sealed class LifeChange
 {
@@ -18,17 +18,25 @@ internal sealed class LifeChange
     private readonly RouterServices _services;
     private readonly LifeChangeRequest _request;
     private readonly int _round;
+
+    // The nodes that have undeleted the blob without life versions, and so call it not deleted in later rounds.
+    private readonly ConcurrentDictionary<DataNodeId, bool>? _undeleted;
     private ushort _lifeMin = ushort.MaxValue;
     private ushort _lifeMax;
     private bool _wasDeferred;
+    private bool _wasDeleted;
 
-    public LifeChange(RouterServices services, BlobId id, bool isUndelete, DateTimeOffset changedAt)
-        : this(services, new(id, isUndelete, changedAt) { IsConditional = true }, round: 1)
+    public LifeChange(RouterServices services, LifeChangeRequest request)
     {
+        (_services, _request, _round) = (services, request with { IsConditional = true }, 1);
+        _undeleted = request.IsUndelete ? [] : null;
     }
 
-    private LifeChange(RouterServices services, LifeChangeRequest request, int round) =>
-        (_services, _request, _round) = (services, request, round);
+    private LifeChange(LifeChange before, ushort life)
+    {
+        (_services, _round, _undeleted) = (before._services, before._round + 1, before._undeleted);
+        _request = before._request with { LifeVersionMin = life };
+    }
 
     public BlobId Id => _request.Id;
 
@@ -37,6 +45,12 @@ internal sealed class LifeChange
 
     /// <summary>Whether a replica has left the change to the next round.</summary>
     public bool WasDeferred => Volatile.Read(ref _wasDeferred);
+
+    /// <summary>Whether a replica had a tombstone before this change.</summary>
+    public bool WasDeleted => Volatile.Read(ref _wasDeleted) && _round == 1;
+
+    /// <summary>The life version that this round names.</summary>
+    public ushort LifeVersion => _request.LifeVersionMin;
 
     /// <summary>A replica that defers the change counts for this round, which then has a next one.</summary>
     public ValueTask<PeerError> SendAsync(Replica replica, CancellationToken token) =>
@@ -50,28 +64,48 @@ internal sealed class LifeChange
     {
         lock (_gate)
         {
-            return _wasDeferred || (_round == 1 && _lifeMin < _lifeMax)
-                ? new(_services, _request with { LifeVersionMin = _lifeMax }, _round + 1)
-                : null;
+            return _wasDeferred || (_round == 1 && _lifeMin < _lifeMax) ? new(this, _lifeMax) : null;
         }
     }
 
     private async ValueTask<PeerError> AskAsync(Replica replica, CancellationToken token)
     {
         LifeChangeResponse response = await _services.Peers.ChangeLifeAsync(replica.Node, _request, token);
-        if (response is not { LifeVersion: { } life, Error: not PeerError.NotLevel })
+        if (response.LifeVersion is not { } life)
+        {
+            return RecordPlain(replica.Node, response.Error);
+        }
+
+        // A replica that is not in sync never counts, and only its life version shows that it may have deferred.
+        bool counts = response.Error != PeerError.NotLevel;
+        bool defers = counts
+            ? response.Error == (_request.IsUndelete ? PeerError.Deleted : PeerError.NotDeleted)
+            : !_request.IsUndelete && life > _request.LifeVersionMin;
+        if (!counts && !defers)
         {
             return response.Error;
         }
 
-        bool defers = response.Error == (_request.IsUndelete ? PeerError.Deleted : PeerError.NotDeleted);
         ushort after = defers && _request.IsUndelete ? (ushort)(life + 1) : life;
         lock (_gate)
         {
             (_lifeMin, _lifeMax) = (Math.Min(_lifeMin, after), Math.Max(_lifeMax, after));
             _wasDeferred |= defers;
+            _wasDeleted |= response.Error == PeerError.Deleted;
         }
 
-        return defers ? PeerError.None : response.Error;
+        return counts && defers ? PeerError.None : response.Error;
+    }
+
+    private PeerError RecordPlain(DataNodeId node, PeerError error)
+    {
+        if (error == PeerError.None)
+        {
+            _undeleted?[node] = true;
+        }
+
+        return error == PeerError.NotDeleted && _round > 1 && _undeleted?.ContainsKey(node) == true
+            ? PeerError.None
+            : error;
     }
 }

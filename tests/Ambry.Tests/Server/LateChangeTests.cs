@@ -14,6 +14,9 @@ public sealed class LateChangeTests
 {
     private static readonly BlobId Id = NodesWorld.Blob(0, 1);
 
+    internal delegate ValueTask<LifeChangeResponse> Carrier(
+        LifeChangeRequest request, Func<ValueTask<LifeChangeResponse>> send);
+
     /// <summary>Deletes and undeletes alternate, and all but the last send node 2 their requests late.</summary>
     [Theory]
     [InlineData(2, PeerError.None)]
@@ -59,6 +62,56 @@ public sealed class LateChangeTests
         await ExpectAsync(world, PeerError.None);
     }
 
+    [Fact]
+    public async Task A_late_undelete_of_a_live_blob_does_not_undo_its_first_delete()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        List<LifeChangeRequest> late = [];
+        (await RouterOf(world, late).UndeleteAsync(Id, default)).ShouldBe(RouterError.NotDeleted);
+        (await RouterOf(world, late: null).DeleteAsync(Id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+        await ExpectAsync(world, PeerError.Deleted);
+
+        await world[2].ChangeLifeAsync(late.ShouldHaveSingleItem(), default);
+
+        await ExpectAsync(world, PeerError.Deleted);
+    }
+
+    [Fact]
+    public async Task A_delete_waits_for_the_only_replica_that_a_failed_undelete_has_reached()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        (await RouterOf(world, late: null).DeleteAsync(Id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+        await ExpectAsync(world, PeerError.Deleted);
+        (await world[2].UndeleteAsync(new(Id, world.Time.GetUtcNow()), default)).ShouldBe(PeerError.None);
+        var arrival = new TaskCompletionSource();
+
+        Task<RouterError> delete = RouterOf(world, async (_, send) =>
+        {
+            await arrival.Task;
+            return await send();
+        }).DeleteAsync(Id, DeleteScope.Whole, default).AsTask();
+        delete.IsCompleted.ShouldBeFalse();
+        arrival.SetResult();
+
+        (await delete).ShouldBe(RouterError.None);
+        await ExpectAsync(world, PeerError.Deleted);
+    }
+
+    [Fact]
+    public async Task A_node_without_life_versions_counts_for_the_second_round_of_an_undelete()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        (await RouterOf(world, late: null).DeleteAsync(Id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+        await ExpectAsync(world, PeerError.Deleted);
+        world.Crash(1);
+
+        BlobRouter router = RouterOf(
+            world, async (request, _) => new(await world[2].UndeleteAsync(new(Id, request.ChangedAt), default)));
+
+        (await router.UndeleteAsync(Id, default)).ShouldBe(RouterError.None);
+        (await world.GetAsync(0, 0, 1)).ShouldBe(PeerError.None);
+    }
+
     private static async Task<NodesWorld> StartAsync(bool replicates)
     {
         var world = new NodesWorld(nodes: 3, partitions: 1);
@@ -78,30 +131,32 @@ public sealed class LateChangeTests
         }
     }
 
-    private static BlobRouter RouterOf(NodesWorld world, List<LifeChangeRequest>? late)
+    /// <param name="late">Receives the changes in place of node 2; null sends them.</param>
+    private static BlobRouter RouterOf(NodesWorld world, List<LifeChangeRequest>? late) =>
+        RouterOf(world, (request, send) =>
+        {
+            late?.Add(request);
+            return late is null ? send() : new(new LifeChangeResponse(PeerError.Unreachable));
+        });
+
+    private static BlobRouter RouterOf(NodesWorld world, Carrier carry)
     {
         IPeerClient peers = DispatchProxy.Create<IPeerClient, Delaying>();
-        (((Delaying)peers).Inner, ((Delaying)peers).Late) = (new InProcessPeerClient(world.Find), late);
+        (((Delaying)peers).Inner, ((Delaying)peers).Carry) = (new InProcessPeerClient(world.Find), carry);
         return new(
             world.ToView(), peers, new(), new SequentialIds(seed: 1), world.Time, NullLogger<BlobRouter>.Instance);
     }
 
-    /// <summary>Keeps the changes for node 2 instead of sending them.</summary>
+    /// <summary>Hands the changes for node 2 to the test.</summary>
     public class Delaying : DispatchProxy
     {
         public IPeerClient? Inner { get; set; }
 
-        internal List<LifeChangeRequest>? Late { get; set; }
+        internal Carrier? Carry { get; set; }
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
-        {
-            if (Late is null || args is not [DataNodeId to, LifeChangeRequest request, _] || to != NodesWorld.IdOf(2))
-            {
-                return targetMethod!.Invoke(Inner, args);
-            }
-
-            Late.Add(request);
-            return new ValueTask<LifeChangeResponse>(new LifeChangeResponse(PeerError.Unreachable));
-        }
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            args is [DataNodeId node, LifeChangeRequest request, _] && node == NodesWorld.IdOf(2)
+                ? Carry!(request, () => Inner!.ChangeLifeAsync(node, request, default))
+                : targetMethod!.Invoke(Inner, args);
     }
 }
