@@ -49,8 +49,8 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasDropped => disk.FileExists(PathOf(Dropped));
 
-    /// <summary>Whether a deletion of the folder was interrupted. Its last steps leave an empty folder.</summary>
-    public bool IsGivenUp => HasDropped || disk.ListFiles(folder).Count + disk.ListDirectories(folder).Count == 0;
+    /// <summary>Also true if the folder cannot be examined.</summary>
+    public bool IsEmpty => disk.ListFiles(folder).Count + disk.ListDirectories(folder).Count == 0;
 
     public bool HasLost => disk.FileExists(PathOf(Lost));
 

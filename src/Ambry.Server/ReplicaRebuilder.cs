@@ -143,7 +143,7 @@ internal sealed class ReplicaRebuilder(
     {
         string path = new DamagedFolder(disk, replica.Place).Path;
         var flags = new ReplicaFlags(disk, path);
-        if (!flags.IsGivenUp && !peers.Replaces(await ReadTokensAsync(disk, path, token)))
+        if (!flags.HasDropped && !flags.IsEmpty && !peers.Replaces(await ReadTokensAsync(disk, path, token)))
         {
             if (_obstacles.TryAdd(replica.Partition, path))
             {

@@ -65,8 +65,12 @@ internal static class StrayFolders
                 Partition? partition = named is null ? null : view.FindPartition(named.Value.Id);
                 bool isObsolete = named is not null && IsObsolete(view, opener.Node, named.Value, flags);
                 bool hasCooled = named is not null && view.HasCooledFrom(opener.Node, named.Value.Id);
-                bool isGivenUp = partition is not null || hasCooled ? flags.IsGivenUp : flags.HasDropped;
-                if (isGivenUp || (isObsolete && deletesObsolete
+                if ((partition is not null || hasCooled) && flags.IsEmpty)
+                {
+                    // The last steps of a deletion were interrupted. This call fails if the folder only seemed empty.
+                    disk.Disk!.DeleteDirectory($"{StoreOpener.PartitionsFolder}/{folder}");
+                }
+                else if (flags.HasDropped || (isObsolete && deletesObsolete
                     && await IsReplacedAsync(opener, named!.Value.Id, flags, view.Layout.Version, token)))
                 {
                     await flags.DeleteFolderAsync(token);
