@@ -22,6 +22,10 @@ internal sealed class SimHost(SimWorld world, string name, TimeSpan skew)
     /// <summary>Null while the host is off.</summary>
     public SimProcess? Process { get; private set; }
 
+    /// <summary>Whether the running process ignores this disk, because it or its predecessor is retired.</summary>
+    public bool HasRetired(SimDrive drive) => Process?.Node?.Folders.Any(
+        folder => folder.Folder == drive.Path && folder.Fault is SetRules.Retired or SetRules.RetiredAndEmpty) == true;
+
     /// <summary>The seed of a new cluster, which its machines would agree on over HTTP.</summary>
     public static StoreSeed Form(SimWorld world)
     {

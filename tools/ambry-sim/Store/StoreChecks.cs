@@ -42,11 +42,12 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
 
         int place = world.Drives.FindIndex(one => one.Drive == lost);
         world.Run.Count("fork after a delete", $"without {SimWorld.NamesOf([world.Drives[place]])}");
+        bool[] areRetired = [.. world.Drives.Select(one => one.Host.HasRetired(one.Drive))];
         await world.InForkAsync(async fork =>
         {
             fork.Drives[place].Drive.Disk.Broken = DiskFault.Device;
-            await Task.WhenAll(fork.Hosts.Where(host => host.Drives.Exists(drive => drive.Disk.Broken is null))
-                .Select(host => host.StartAsync()));
+            await Task.WhenAll(fork.Drives.Where((one, i) => one.Drive.Disk.Broken is null && !areRetired[i])
+                .Select(one => one.Host).Distinct().Select(host => host.StartAsync()));
             await fork.WaitAsync(5);
             var reader = new HandleClient(fork);
             for (int tries = 0; await reader.FindAsync(id) is var found and not RouterError.NotFound; tries++)
@@ -80,6 +81,7 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
         // The status counts from the present state, so what has failed stays out too.
         bool[] areOff = [.. world.Hosts.Select(host => host.Process is null)];
         bool[] areBroken = [.. world.Drives.Select(one => one.Drive.Disk.Broken is not null)];
+        bool[] areRetired = [.. world.Drives.Select(one => one.Host.HasRetired(one.Drive))];
         await world.InForkAsync(async fork =>
         {
             List<SimHost> hosts = [.. fork.Hosts.Where((_, i) => !areOff[i])];
@@ -90,7 +92,10 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
             }
 
             fork.Drives.Except(drives).ToList().ForEach(one => one.Drive.Disk.Broken = DiskFault.Device);
-            hosts.RemoveAll(host => !drives.Exists(one => one.Host == host));
+
+            // A machine that keeps only a retired disk is lost.
+            var used = drives.Except(fork.Drives.Where((_, i) => areRetired[i])).ToList();
+            hosts.RemoveAll(host => !used.Exists(one => one.Host == host));
             string kept = SimWorld.NamesOf(drives.Where(one => hosts.Contains(one.Host)));
             world.Run.Count("fork", $"with {kept}");
             await ReadForkAsync(fork, hosts, promised, $"The status said \"{tolerance.Text}\" With {kept},");

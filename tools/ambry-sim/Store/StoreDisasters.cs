@@ -4,7 +4,6 @@ using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Configuration;
 using Ambry.Metadata;
-using Ambry.Node.DiskSets;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Testing.Simulation;
@@ -57,8 +56,7 @@ internal sealed class StoreDisasters(
 
         // An empty disk in the place of a retired one is an added disk, which a restore refuses.
         List<SimDrive> lost = [.. world.Drives.OrderBy(_ => world.Random.Next())
-            .Where(one => !one.Host.Process!.Node!.Folders.Any(
-                folder => folder.Folder == one.Drive.Path && folder.Fault == SetRules.Retired))
+            .Where(one => !one.Host.HasRetired(one.Drive))
             .Select(one => one.Drive)
             .Take(status.Tolerance!.Disks + world.Random.Next(1, 3))];
 

@@ -1,6 +1,5 @@
 using Ambry.Admin.Api;
 using Ambry.Disks;
-using Ambry.Node.DiskSets;
 using Ambry.Testing;
 
 namespace Ambry.Simulator.Store;
@@ -93,8 +92,7 @@ internal sealed class StoreFaults(
             await SettleAsync();
 
             // Only a start adds an empty disk in the place of a retired one.
-            if (host.Process!.Node!.Folders.Any(folder =>
-                folder.Folder == drive.Path && folder.Fault is SetRules.Retired or SetRules.RetiredAndEmpty))
+            if (host.HasRetired(drive))
             {
                 await host.StopAsync();
                 await world.StartAsync();
