@@ -121,16 +121,30 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             }
         }
 
-        if (change.WasDeleted && scope != DeleteScope.Unused)
+        if (change.WasDeleted && scope != DeleteScope.Unused && !fanOut.Settled.IsCompleted)
         {
-            await fanOut.Settled.WaitAsync(StragglerWait, services.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await WaitForStragglersAsync(fanOut);
         }
 
         // An unused blob that comes back is only garbage.
         return scope == DeleteScope.Unused || await spread.ConfirmAsync()
             ? new DeleteOneResult(RouterError.None, AllAnswered: true, BelowQuorum: !hasQuorum)
             : new DeleteOneResult(RouterError.Unavailable, AllAnswered: false);
+    }
+
+    private async Task WaitForStragglersAsync(FanOut fanOut)
+    {
+        var ended = new TaskCompletionSource();
+        await using ITimer limit =
+            services.Time.CreateTimer(_ => ended.TrySetResult(), null, StragglerWait, Timeout.InfiniteTimeSpan);
+        _ = EndWhenSettledAsync();
+        await ended.Task;
+
+        async Task EndWhenSettledAsync()
+        {
+            await fanOut.Settled;
+            ended.TrySetResult();
+        }
     }
 
     /// <summary>
