@@ -105,7 +105,7 @@ internal sealed class MinioExport
                 ? new SortedDictionary<string, T>(table, StringComparer.Ordinal)
                 : throw new JsonException();
         }
-        catch (Exception fault) when (fault is JsonException or IOException)
+        catch (Exception fault) when (fault is JsonException or IOException or NotSupportedException)
         {
             // The parser's message may quote a secret.
             throw new InvalidDataException($"The file {name}.json in the archive is damaged.");

@@ -53,6 +53,16 @@ public sealed class MalformedInputTests
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(10 << 20);
     }
 
+    [Fact]
+    public void An_export_that_claims_an_unknown_encryption_is_refused()
+    {
+        const byte StrongEncryption = 0x41;
+        byte[] zip = FixedSource.Zip([("iam-assets/policies.json", [.. "{}"u8])]);
+        zip[zip.AsSpan().IndexOf("PK\u0001\u0002"u8) + 8] |= StrongEncryption;
+
+        Assert.Throws<InvalidDataException>(() => MinioExport.Read(zip)).Message.ShouldContain("damaged");
+    }
+
     [Theory]
     [InlineData("objects for mc", ">12<", ">1e400<")]
     [InlineData("objects for mc", "false", "true")]
