@@ -156,7 +156,8 @@ public sealed class LateChangeTests
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
             args is [DataNodeId node, LifeChangeRequest request, _] && node == NodesWorld.IdOf(2)
-                ? Carry!(request, () => Inner!.ChangeLifeAsync(node, request, default))
+                ? new ValueTask<LifeChangeResponse>(
+                    Carry!(request, () => Inner!.ChangeLifeAsync(node, request, default)).AsTask())
                 : targetMethod!.Invoke(Inner, args);
     }
 }
