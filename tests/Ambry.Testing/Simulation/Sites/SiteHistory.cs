@@ -229,6 +229,13 @@ internal sealed class SiteHistory(SiteWorld world)
                 (returned.Name, returned.Version.Number) == (name, next.Number),
                 $"a version returns to another place at {view.Site.Name}: {returned}");
             returned.Returns.Add((change, LifeOf(next)));
+
+            // A store counts no lives before it has a peer, and its own order decides.
+            if (_views.Count == 1 && LifeOf(next) == 0)
+            {
+                returned.Removals.Clear();
+            }
+
             return;
         }
 
