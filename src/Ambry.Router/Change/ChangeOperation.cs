@@ -112,6 +112,13 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
     private async Task<RouterError> UndeleteOneAsync(LifeChange round, CancellationToken token)
     {
         RouterError result = await HoldUndeleteRoundAsync(round, token);
+
+        // If too few replicas retain the blob, they still revive it. Replication spreads it, and a retry succeeds.
+        if (result == RouterError.Unavailable && round.WasDeferred)
+        {
+            result = await HoldUndeleteRoundAsync(round = round.FindNextRound()!, token);
+        }
+
         while (result is RouterError.None or RouterError.NotDeleted && round.FindNextRound() is { } next)
         {
             round = next;
@@ -169,7 +176,8 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         await fanOut.Decided;
         if (quorum.Reached)
         {
-            return await ConfirmAsync(spread, RouterError.None);
+            // The fragments of a conversion must not get a change that the serving replicas have only deferred.
+            return change.WasDeferred ? RouterError.None : await ConfirmAsync(spread, RouterError.None);
         }
 
         await fanOut.Settled;

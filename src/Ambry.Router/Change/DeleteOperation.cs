@@ -15,6 +15,11 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
     /// </summary>
     private static readonly TimeSpan StragglerWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>After a wait in vain, deletes skip it for this long, so that a hung disk slows no long job.</summary>
+    private static readonly TimeSpan StragglerPause = TimeSpan.FromSeconds(30);
+
+    private long _waitedInVainAt = long.MinValue;
+
     public ValueTask<RouterError> RunAsync(BlobId id, DeleteScope scope, CancellationToken token) => new(
         id.Kind == BlobKind.Composite && scope != DeleteScope.MetadataBlobOnly
             ? DeleteCompositeAsync(id, scope, isNested: false, token)
@@ -121,7 +126,7 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
             }
         }
 
-        if (change.WasDeleted && scope != DeleteScope.Unused && !fanOut.Settled.IsCompleted)
+        if (change is { WasDeleted: true, WasDeferred: false } && scope != DeleteScope.Unused)
         {
             await WaitForStragglersAsync(fanOut);
         }
@@ -134,11 +139,22 @@ internal sealed class DeleteOperation(RouterServices services, BlobFetcher fetch
 
     private async Task WaitForStragglersAsync(FanOut fanOut)
     {
+        long last = Volatile.Read(ref _waitedInVainAt);
+        bool isPaused = last != long.MinValue && services.Time.GetElapsedTime(last) < StragglerPause;
+        if (isPaused || fanOut.Settled.IsCompleted)
+        {
+            return;
+        }
+
         var ended = new TaskCompletionSource();
         await using ITimer limit =
             services.Time.CreateTimer(_ => ended.TrySetResult(), null, StragglerWait, Timeout.InfiniteTimeSpan);
         _ = EndWhenSettledAsync();
         await ended.Task;
+        if (!fanOut.Settled.IsCompleted)
+        {
+            Volatile.Write(ref _waitedInVainAt, services.Time.GetTimestamp());
+        }
 
         async Task EndWhenSettledAsync()
         {

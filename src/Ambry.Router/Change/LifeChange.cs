@@ -80,7 +80,7 @@ internal sealed class LifeChange
         bool counts = response.Error != PeerError.NotLevel;
         bool defers = counts
             ? response.Error == (_request.IsUndelete ? PeerError.Deleted : PeerError.NotDeleted)
-            : !_request.IsUndelete && life > _request.LifeVersionMin;
+            : life > _request.LifeVersionMin || (_request.IsUndelete && _round == 1);
         if (!counts && !defers)
         {
             return response.Error;

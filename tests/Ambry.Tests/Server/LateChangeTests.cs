@@ -112,6 +112,45 @@ public sealed class LateChangeTests
         (await world.GetAsync(0, 0, 1)).ShouldBe(PeerError.None);
     }
 
+    [Fact]
+    public async Task An_undelete_revives_a_blob_that_only_one_replica_retains()
+    {
+        await using NodesWorld world = await StartAsync(replicates: false);
+        (await world[0].DeleteAsync(new(Id, world.Time.GetUtcNow()), default)).ShouldBe(PeerError.None);
+
+        (await RouterOf(world, late: null).UndeleteAsync(Id, default)).ShouldBe(RouterError.Unavailable);
+
+        await ExpectAsync(world, PeerError.None);
+    }
+
+    [Fact]
+    public async Task An_undelete_overrides_a_failed_delete_on_a_replica_that_is_not_in_sync()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        (await world[2].DeleteAsync(new(Id, world.Time.GetUtcNow()), default)).ShouldBe(PeerError.None);
+        BlobRouter router = RouterOf(world, async (_, send) => await send() with { Error = PeerError.NotLevel });
+
+        (await router.UndeleteAsync(Id, default)).ShouldBe(RouterError.NotDeleted);
+
+        await ExpectAsync(world, PeerError.None);
+    }
+
+    [Fact]
+    public async Task Repeated_deletes_wait_only_once_for_a_hung_replica()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        var hang = new TaskCompletionSource<LifeChangeResponse>();
+        BlobRouter router = RouterOf(world, (_, _) => new(hang.Task));
+        (await router.DeleteAsync(Id, DeleteScope.Whole, default)).ShouldBe(RouterError.None);
+
+        Task<RouterError> second = router.DeleteAsync(Id, DeleteScope.Whole, default).AsTask();
+        second.IsCompleted.ShouldBeFalse();
+        world.Time.Advance(TimeSpan.FromSeconds(1));
+        (await second).ShouldBe(RouterError.None);
+
+        router.DeleteAsync(Id, DeleteScope.Whole, default).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
+    }
+
     private static async Task<NodesWorld> StartAsync(bool replicates)
     {
         var world = new NodesWorld(nodes: 3, partitions: 1);
