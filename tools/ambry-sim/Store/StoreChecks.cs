@@ -1,3 +1,4 @@
+using Ambry.Admin.Api;
 using Ambry.Configuration;
 using Ambry.Disks;
 using Ambry.Router;
@@ -69,8 +70,19 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
     /// <summary>Forks the disks, removes what the status allows, and reads all that was acknowledged before.</summary>
     public async Task CheckToleranceAsync()
     {
-        TimeSpan asked = world.Time.Elapsed;
-        if ((await admin.AskAsync())?.Tolerance is not { Disks: >= 0 } tolerance)
+        TimeSpan asked;
+        int members;
+        StatusSummary? status;
+
+        // A retirement may take a metadata replica away while the status is collected, and so lower the tolerance.
+        do
+        {
+            (asked, members) = (world.Time.Elapsed, CountMembers());
+            status = await admin.AskAsync();
+        }
+        while (CountMembers() < members);
+
+        if (status?.Tolerance is not { Disks: >= 0 } tolerance)
         {
             return;
         }
@@ -101,6 +113,8 @@ internal sealed class StoreChecks(SimWorld world, StoreClients clients, HandleCl
             await ReadForkAsync(fork, hosts, promised, $"The status said \"{tolerance.Text}\" With {kept},");
         });
     }
+
+    private int CountMembers() => world.Serving.Max(process => process.Node!.Disks?.Roster.Members.Count) ?? 0;
 
     private async Task<string?> FindDifferenceAsync()
     {
