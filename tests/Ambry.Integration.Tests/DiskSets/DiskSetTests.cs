@@ -330,7 +330,11 @@ public sealed class DiskSetTests : IAsyncLifetime
     private async Task LoseHalfAsync(int disk)
     {
         Directory.Move(Folder(disk), Folder(9));
-        await UntilAsync(() => Set.Roster.Survivor is not null, "no half goes on");
+
+        // The routers follow the survivor's record a moment later, and this client does not retry.
+        await UntilAsync(
+            () => _server!.Node.Maps.Live.ForRouters.Current.Partitions.All(one => one.OnlyCopy is not null),
+            "no half goes on");
 
         // Unlike an unmount, the move lets a write that was under way create the folder again.
         if (Directory.Exists(Folder(disk)))
