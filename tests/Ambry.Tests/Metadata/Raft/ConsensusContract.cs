@@ -174,7 +174,10 @@ public abstract class ConsensusContract(ITestOutputHelper output)
         var cluster = new MetadataCluster(output.WriteLine, shards)
         {
             Consensus = Factory,
-            Timing = RaftTiming.For(10 * MetadataCluster.Patience) with { SupervisionPeriod = TimeSpan.FromHours(1) },
+            Timing = RaftTiming.For(ElectionTimeouts.AtMost(10 * MetadataCluster.Patience)) with
+            {
+                SupervisionPeriod = TimeSpan.FromHours(1),
+            },
         };
         await cluster.OpenTogetherAsync(Three, Three);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("first"))).Error.ShouldBe(MetadataError.None);
