@@ -11,6 +11,10 @@ public sealed record LifeChangeRequest(BlobId Id, bool IsUndelete, DateTimeOffse
     /// </summary>
     public bool IsConditional { get; init; }
 
+    /// <summary>Whether a store has left the blob alone because the request <see cref="IsConditional"/>.</summary>
+    public bool IsDeferredBy(PeerError error) =>
+        IsConditional && error == (IsUndelete ? PeerError.Deleted : PeerError.NotDeleted);
+
     /// <summary>Sends the request in the form that every release takes, which has no life version.</summary>
     public async ValueTask<LifeChangeResponse> SendPlainAsync(
         IPeerClient peers, DataNodeId node, CancellationToken token) => new(IsUndelete

@@ -44,7 +44,10 @@ internal sealed class BlobRequests(
             request.IsUndelete ? ReplicaOperation.Undelete : ReplicaOperation.Delete,
             0,
             async store => (stored = await store.ChangeLifeAsync(request, token)).Error);
-        return new LifeChangeResponse(error, stored?.LifeVersion);
+
+        // NotLevel hides the store's result, so a life version beside it stands for a deferral.
+        bool hasLife = error != PeerError.NotLevel || (stored is not null && request.IsDeferredBy(stored.Error));
+        return new LifeChangeResponse(error, hasLife ? stored?.LifeVersion : null);
     }
 
     /// <inheritdoc cref="IBatchDeleteClient.DeleteTogetherAsync"/>

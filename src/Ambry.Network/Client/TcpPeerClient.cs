@@ -91,9 +91,14 @@ public sealed class TcpPeerClient : IPeerConnections
             return answer.Value as LifeChangeResponse ?? new LifeChangeResponse(answer.Error);
         }
 
-        return request.IsConditional
-            ? await ChangeLifeAsync(node, request with { IsConditional = false }, token).ConfigureAwait(false)
-            : await request.SendPlainAsync(this, node, token).ConfigureAwait(false);
+        if (!request.IsConditional)
+        {
+            return await request.SendPlainAsync(this, node, token).ConfigureAwait(false);
+        }
+
+        // Such a release defers nothing, and a life version beside NotLevel would say that it has.
+        var former = await ChangeLifeAsync(node, request with { IsConditional = false }, token).ConfigureAwait(false);
+        return former.Error == PeerError.NotLevel ? new LifeChangeResponse(PeerError.NotLevel) : former;
     }
 
     public async ValueTask<ChangedPartitionsResponse> GetChangedPartitionsAsync(

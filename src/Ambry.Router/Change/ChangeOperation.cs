@@ -114,14 +114,15 @@ internal sealed class ChangeOperation(RouterServices services, BlobFetcher fetch
         RouterError result = await HoldUndeleteRoundAsync(round, token);
 
         // If too few replicas retain the blob, they still revive it. Replication spreads it, and a retry succeeds.
-        if (result == RouterError.Unavailable && round.WasDeferred)
+        if (result is not (RouterError.None or RouterError.NotDeleted) && round.WasDeferred)
         {
-            result = await HoldUndeleteRoundAsync(round = round.FindNextRound()!, token);
+            result = await HoldUndeleteRoundAsync(round = round.FindNextRound(hadQuorum: false)!, token);
         }
 
         while (result is RouterError.None or RouterError.NotDeleted && round.FindNextRound() is { } next)
         {
-            round = next;
+            // A deferral means that a replica has a tombstone, which the next round overrides.
+            (result, round) = (round.WasDeferred ? RouterError.None : result, next);
             if (round.IsOneTooMany
                 || await HoldUndeleteRoundAsync(round, token) is not (RouterError.None or RouterError.NotDeleted))
             {

@@ -18,6 +18,7 @@ internal sealed class LifeChange
     private readonly RouterServices _services;
     private readonly LifeChangeRequest _request;
     private readonly int _round;
+    private readonly bool _followsQuorum;
 
     // The nodes that have undeleted the blob without life versions, and so call it not deleted in later rounds.
     private readonly ConcurrentDictionary<DataNodeId, bool>? _undeleted;
@@ -32,9 +33,10 @@ internal sealed class LifeChange
         _undeleted = request.IsUndelete ? [] : null;
     }
 
-    private LifeChange(LifeChange before, ushort life)
+    private LifeChange(LifeChange before, ushort life, bool followsQuorum)
     {
         (_services, _round, _undeleted) = (before._services, before._round + 1, before._undeleted);
+        (_followsQuorum, _wasDeleted) = (followsQuorum, before.WasDeleted);
         _request = before._request with { LifeVersionMin = life };
     }
 
@@ -47,7 +49,7 @@ internal sealed class LifeChange
     public bool WasDeferred => Volatile.Read(ref _wasDeferred);
 
     /// <summary>Whether a replica had a tombstone before this change.</summary>
-    public bool WasDeleted => Volatile.Read(ref _wasDeleted) && _round == 1;
+    public bool WasDeleted => Volatile.Read(ref _wasDeleted);
 
     /// <summary>The life version that this round names.</summary>
     public ushort LifeVersion => _request.LifeVersionMin;
@@ -57,14 +59,15 @@ internal sealed class LifeChange
         _services.PendingChanges.TrackAsync(Id, replica, AskAsync(replica, token));
 
     /// <summary>
-    /// The round that raises all replicas to the latest life version; null if the change is complete. Call it after
-    /// this round's quorum, which includes a replica of every acknowledged undelete.
+    /// The round that raises all replicas to the latest life version; null if the change is complete. The
+    /// first quorum compares the versions, because it includes a replica of every acknowledged undelete.
     /// </summary>
-    public LifeChange? FindNextRound()
+    /// <param name="hadQuorum">False only for a round that <see cref="WasDeferred"/>.</param>
+    public LifeChange? FindNextRound(bool hadQuorum = true)
     {
         lock (_gate)
         {
-            return _wasDeferred || (_round == 1 && _lifeMin < _lifeMax) ? new(this, _lifeMax) : null;
+            return _wasDeferred || (!_followsQuorum && _lifeMin < _lifeMax) ? new(this, _lifeMax, hadQuorum) : null;
         }
     }
 
@@ -76,22 +79,15 @@ internal sealed class LifeChange
             return RecordPlain(replica.Node, response.Error);
         }
 
-        // A replica that is not in sync never counts, and only its life version shows that it may have deferred.
+        // A replica that is not in sync never counts, and names its life version only if it defers.
         bool counts = response.Error != PeerError.NotLevel;
-        bool defers = counts
-            ? response.Error == (_request.IsUndelete ? PeerError.Deleted : PeerError.NotDeleted)
-            : life > _request.LifeVersionMin || (_request.IsUndelete && _round == 1);
-        if (!counts && !defers)
-        {
-            return response.Error;
-        }
-
+        bool defers = !counts || _request.IsDeferredBy(response.Error);
         ushort after = defers && _request.IsUndelete ? (ushort)(life + 1) : life;
         lock (_gate)
         {
             (_lifeMin, _lifeMax) = (Math.Min(_lifeMin, after), Math.Max(_lifeMax, after));
             _wasDeferred |= defers;
-            _wasDeleted |= response.Error == PeerError.Deleted;
+            _wasDeleted |= _round == 1 && response.Error == PeerError.Deleted;
         }
 
         return counts && defers ? PeerError.None : response.Error;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Ambry.ClusterMap;
 using Ambry.Protocol;
 using Ambry.Router;
 using Ambry.Server;
@@ -128,9 +129,11 @@ public sealed class LateChangeTests
     {
         await using NodesWorld world = await StartAsync(replicates: true);
         (await world[2].DeleteAsync(new(Id, world.Time.GetUtcNow()), default)).ShouldBe(PeerError.None);
-        BlobRouter router = RouterOf(world, async (_, send) => await send() with { Error = PeerError.NotLevel });
+        BlobRouter router = RouterOf(world, async (_, send) => await send() is { Error: PeerError.Deleted } deferral
+            ? deferral with { Error = PeerError.NotLevel }
+            : new(PeerError.NotLevel));
 
-        (await router.UndeleteAsync(Id, default)).ShouldBe(RouterError.NotDeleted);
+        (await router.UndeleteAsync(Id, default)).ShouldBe(RouterError.None);
 
         await ExpectAsync(world, PeerError.None);
     }
@@ -150,6 +153,79 @@ public sealed class LateChangeTests
 
         router.DeleteAsync(Id, DeleteScope.Whole, default).AsTask().IsCompletedSuccessfully.ShouldBeTrue();
     }
+
+    [Fact]
+    public async Task A_replica_that_is_not_in_sync_names_its_life_version_only_if_it_defers()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        world.Cut.Add(NodesWorld.IdOf(1));
+        world.Cut.Add(NodesWorld.IdOf(2));
+        foreach (ReplicaState state in (ReplicaState[])[ReplicaState.Inactive, ReplicaState.Standby])
+        {
+            world.Put(partition: 0, node: 0, state);
+            await world.ApplyAsync();
+        }
+
+        var undelete = new LifeChangeRequest(Id, IsUndelete: true, world.Time.GetUtcNow()) { IsConditional = true };
+
+        (await world[0].ChangeLifeAsync(undelete, default)).ShouldBe(new(PeerError.NotLevel));
+        await world[0].ChangeLifeAsync(undelete with { IsUndelete = false }, default);
+        (await world[0].ChangeLifeAsync(undelete, default)).ShouldBe(new(PeerError.NotLevel, 0));
+    }
+
+    [Fact]
+    public async Task An_undelete_revives_a_blob_whose_retention_has_ended_on_another_replica()
+    {
+        await using NodesWorld world = await StartAsync(replicates: false);
+        await SetAsync(world, node: 0, isLive: false, life: 0);
+        BlobRouter router = RouterOf(world, (_, _) => new(new LifeChangeResponse(PeerError.UndeleteRefused)));
+
+        (await router.UndeleteAsync(Id, default)).ShouldNotBe(RouterError.None);
+
+        await ExpectAsync(world, PeerError.None);
+    }
+
+    [Fact]
+    public async Task A_deferred_delete_also_waits_for_the_replica_of_a_failed_undelete()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        await SetAsync(world, node: 0, isLive: false, life: 1);
+        await SetAsync(world, node: 1, isLive: true, life: 1);
+        await SetAsync(world, node: 2, isLive: true, life: 2);
+        var arrival = new TaskCompletionSource();
+
+        Task<RouterError> delete = RouterOf(world, async (_, send) =>
+        {
+            await arrival.Task;
+            return await send();
+        }).DeleteAsync(Id, DeleteScope.Whole, default).AsTask();
+        delete.IsCompleted.ShouldBeFalse();
+        arrival.SetResult();
+
+        (await delete).ShouldBe(RouterError.None);
+        await ExpectAsync(world, PeerError.Deleted);
+    }
+
+    [Fact]
+    public async Task The_first_quorum_of_an_undelete_agrees_on_the_life_version_although_it_is_the_second_round()
+    {
+        await using NodesWorld world = await StartAsync(replicates: true);
+        await SetAsync(world, node: 0, isLive: false, life: 0);
+        await SetAsync(world, node: 2, isLive: true, life: 2);
+        world.Crash(1);
+        int calls = 0;
+        BlobRouter router = RouterOf(
+            world, (_, send) => calls++ > 0 ? send() : new(new LifeChangeResponse(PeerError.Unreachable)));
+
+        (await router.UndeleteAsync(Id, default)).ShouldBe(RouterError.None);
+
+        (await world[0].ChangeLifeAsync(new(Id, IsUndelete: true, world.Time.GetUtcNow()), default))
+            .ShouldBe(new(PeerError.NotDeleted, 2));
+    }
+
+    private static async Task SetAsync(NodesWorld world, int node, bool isLive, ushort life) =>
+        (await world[node].ChangeLifeAsync(new(Id, isLive, world.Time.GetUtcNow(), life), default))
+            .ShouldBe(new(PeerError.None, life));
 
     private static async Task<NodesWorld> StartAsync(bool replicates)
     {
