@@ -48,9 +48,11 @@ public sealed class LifeChangeTests
     [Theory]
     [InlineData(false, new byte[] { 21, 19 })]
     [InlineData(true, new byte[] { 22, 20 })]
+    [InlineData(true, new byte[] { 22, 20 }, PeerError.NotLevel)]
     [InlineData(false, new byte[] { 21, 19, 3 })]
     [InlineData(true, new byte[] { 22, 20, 5 })]
-    public async Task An_earlier_release_gets_the_request_that_it_knows(bool isUndelete, byte[] types)
+    public async Task An_earlier_release_gets_the_request_that_it_knows(
+        bool isUndelete, byte[] types, PeerError result = PeerError.None)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -63,12 +65,16 @@ public sealed class LifeChangeTests
 
         foreach (byte type in types)
         {
-            PeerError outcome = type == types[^1] ? PeerError.None : PeerError.BadRequest;
+            PeerError outcome = type == types[^1] ? result : PeerError.BadRequest;
             FrameHeader header = (await peer.ReceiveAsync())!.Value.Header;
             header.Type.ShouldBe(type);
-            await peer.SendAsync(RawPeer.Frame(MessageType.Outcome, header.CorrelationId, [(byte)outcome]));
+
+            // Release 0.4.0 adds a life version to NotLevel although it has deferred nothing.
+            await peer.SendAsync(outcome == PeerError.NotLevel
+                ? RawPeer.Frame(MessageType.LifeAnswer, header.CorrelationId, [(byte)outcome, 1, 0])
+                : RawPeer.Frame(MessageType.Outcome, header.CorrelationId, [(byte)outcome]));
         }
 
-        (await change).ShouldBe(new LifeChangeResponse(PeerError.None));
+        (await change).ShouldBe(new LifeChangeResponse(result));
     }
 }
