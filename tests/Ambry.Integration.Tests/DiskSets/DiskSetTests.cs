@@ -46,7 +46,7 @@ public sealed class DiskSetTests : IAsyncLifetime
     [InlineData(4)]
     public async Task A_set_starts_and_restarts_without_waiting_for_an_election_timeout(int count)
     {
-        _electionTimeout = ElectionTimeouts.AtMost(2 * TestNode.Limit);
+        _electionTimeout = await ElectionTimeouts.OutlastAsync(TestNode.Limit);
         int[] disks = [.. Enumerable.Range(1, count)];
 
         await StartAsync(disks);
@@ -59,7 +59,7 @@ public sealed class DiskSetTests : IAsyncLifetime
     [Fact]
     public async Task A_disk_that_returns_waits_out_the_lease_of_its_leader()
     {
-        _electionTimeout = ElectionTimeouts.AtMost(2 * TestNode.Limit);
+        _electionTimeout = await ElectionTimeouts.OutlastAsync(TestNode.Limit);
         await StartAsync(1, 2, 3, 4);
         SetNode follower = Set.Nodes.Last(node => node.HasMember);
         await UntilAsync(() => follower.CanGoOnAlone, "the member does not start");

@@ -1,11 +1,21 @@
+using Ambry.Metadata.Raft.Groups;
+
 namespace Ambry.Testing.Metadata;
 
 public static class ElectionTimeouts
 {
     /// <summary>
-    /// Shortens a long timeout on a machine that has just started. DotNext refuses votes for one timeout after the last
-    /// heartbeat, and counts the start of the monotonic clock as one.
+    /// Returns a timeout that outlasts a test's limit, once the machine has run for that long. DotNext refuses votes
+    /// for one timeout after the last heartbeat, and counts the start of the monotonic clock as one.
     /// </summary>
-    public static TimeSpan AtMost(TimeSpan wanted) =>
-        TimeSpan.FromTicks(Math.Min(wanted.Ticks, TimeProvider.System.GetElapsedTime(0).Ticks / 2));
+    public static async Task<TimeSpan> OutlastAsync(TimeSpan limit)
+    {
+        TimeSpan timeout = 2 * limit;
+        while (TimeProvider.System.GetElapsedTime(0) <= RaftTiming.For(timeout).ElectionMax)
+        {
+            await Pauses.ForAsync(1000);
+        }
+
+        return timeout;
+    }
 }

@@ -171,13 +171,11 @@ public abstract class ConsensusContract(ITestOutputHelper output)
     /// <summary>No election timeout ends during the test, and no leader hands over.</summary>
     private async Task<MetadataCluster> OpenTogetherAsync(int shards)
     {
+        TimeSpan timeout = await ElectionTimeouts.OutlastAsync(MetadataCluster.Patience);
         var cluster = new MetadataCluster(output.WriteLine, shards)
         {
             Consensus = Factory,
-            Timing = RaftTiming.For(ElectionTimeouts.AtMost(10 * MetadataCluster.Patience)) with
-            {
-                SupervisionPeriod = TimeSpan.FromHours(1),
-            },
+            Timing = RaftTiming.For(timeout) with { SupervisionPeriod = TimeSpan.FromHours(1) },
         };
         await cluster.OpenTogetherAsync(Three, Three);
         (await cluster.SubmitAsync(0, MetadataLoad.Create("first"))).Error.ShouldBe(MetadataError.None);
