@@ -58,8 +58,10 @@ public sealed class InlineRequestsTests : IDisposable
         (await client.SendAsync("PUT", "/inline/key", body: [1])).Status.ShouldBe(200);
         await using var connection = await RawConnection.OpenAsync(ambry);
 
-        double workItems = Reads;
-        for (int round = 0; round < 50 && workItems >= Reads / 2; round++)
+        // A turn ends after some milliseconds, so a busy machine needs more rounds until one is quick.
+        await Poll.UntilAsync(IsMostlyInlineAsync, Poll.Limit, "half of the reads or more need a work item");
+
+        async Task<bool> IsMostlyInlineAsync()
         {
             double before = await CountWorkItemsAsync(ambry);
             for (int i = 0; i < Reads; i++)
@@ -68,10 +70,8 @@ public sealed class InlineRequestsTests : IDisposable
                 (await connection.ReceiveAsync()).Status.ShouldBe(200);
             }
 
-            workItems = await CountWorkItemsAsync(ambry) - before;
+            return await CountWorkItemsAsync(ambry) - before < Reads / 2;
         }
-
-        workItems.ShouldBeLessThan(Reads / 2);
     }
 
     [Theory]
