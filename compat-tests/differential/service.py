@@ -57,6 +57,9 @@ def a_script_defines_a_target_and_restarts(s3):
         s3.prepare("mb s3/hooked")
         yield from restart_all(s3)
         yield settles("the ARNs", lambda: info(s3).get("sqsARN"), ["arn:minio:sqs::one:webhook"])
+        if s3.name == "MinIO":
+            # It reports every drive as online before this machine has its own connections to them.
+            settles("a write", lambda: s3.send("PUT", "/hooked/first", body="text")[0], 200, seconds=120)
         s3.prepare("event add s3/hooked arn:minio:sqs::one:webhook --event put")
         exported = s3.run(["mc", "admin", "config", "export", "s3"])[1]
         yield Step("the secret is exported", str("abc=" in exported)).differs("Configuration", "False")
