@@ -17,14 +17,14 @@ upgrade     1.5   19    alone   formats, the peer protocol, metadata commands
 clients     3     8     shared  the S3 protocol, the gateway, objects
 behaviour   0.5   20    shared  guards, refusals, rights, exit codes, defaults
 console     2     10    shared  the console, admin operations
-samples     3     19    shared  formats, recovery, restore
-mixed       2     10    shared  imports, lifecycle, bucket replication, notifications, sites
+samples     1.5   19    shared  formats, recovery, restore
+mixed       -     10    shared  imports, lifecycle, bucket replication, notifications, sites
 lint        1     1     shared  anything: the formatter, linters, alert rules and these scripts
 sites       1     1     shared  sites, the change feed: two single servers
 disks       1.5   100   shared  disk sets, clusters from URLs, coding
 room        -     25    shared  the planner of a set's partitions, the figure of what still fits
 import      1     4     shared  imports, the fall-back
-drives      1.5   55    shared  the start on MinIO's drives, imports
+drives      0.5   55    shared  the start on MinIO's drives, imports
 undo        0.4   7     shared  undo, imports, bucket replication, sites
 backup      0.5   7     shared  backups, restores, new settings
 replication 1     3     shared  bucket replication, the change feed
@@ -166,14 +166,13 @@ run_console() {
   suites "console over TLS" --tls --suite console
 }
 
-# The system tests open the samples of format 1. The long form adds format 2, and all other parts of 0.3.0 and 0.4.0.
+# The system tests open the samples of format 1. The long form adds format 2, 0.3.0, and all other parts of 0.4.0.
 run_samples() {
   if is_long; then
     count samples compat-tests/run --suite format2 --suite release3 --suite release4
     COMPAT_SUITE_SECONDS=2400 count "samples of later releases and of today" compat-tests/run --suite sample
     COMPAT_PARTS="grown-cluster grown-set" count "samples that grow" compat-tests/run --suite release3 --suite release4
   else
-    COMPAT_PARTS="cluster set" count "samples of 0.3.0" compat-tests/run --suite release3
     COMPAT_PARTS="drives large degraded" count "samples of 0.4.0" compat-tests/run --suite release4
   fi
 }
@@ -232,12 +231,12 @@ run_room() { COMPAT_PARTS=room COMPAT_SUITE_SECONDS=2400 suites room --suite dis
 run_import() { PATH=$PATH:$programs/proxies/bin suites import --suite import; }
 
 run_drives() {
-  local parts="drives plan layouts misread settings"
+  local parts=drives
   local -x AMBRY_RELEASE_4=$releases/$RELEASE_4
-  if is_long; then parts+=" unreadable volume"; fi
+  if is_long; then parts+=" plan layouts misread settings unreadable volume"; fi
   COMPAT_PARTS=$parts COMPAT_SUITE_SECONDS=2400 suites drives --suite import
-  COMPAT_PARTS=aged COMPAT_SUITE_SECONDS=3600 suites "drives that have aged" --suite import
   is_long || return 0
+  COMPAT_PARTS=aged COMPAT_SUITE_SECONDS=3600 suites "drives that have aged" --suite import
   COMPAT_PARTS=fill COMPAT_SUITE_SECONDS=2400 suites "drives that fill up" --suite import
 }
 
