@@ -2,6 +2,7 @@
 import json
 import threading
 import time
+from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from admin import expect
@@ -19,6 +20,18 @@ class Hook(BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+@contextmanager
+def webhook():
+    """A thread that goes on polling the closed descriptor would keep a later case's socket open."""
+    with ThreadingHTTPServer(("127.0.0.1", 0), Hook) as hook:
+        hook.events = set()
+        threading.Thread(target=hook.serve_forever, daemon=True).start()
+        try:
+            yield hook
+        finally:
+            hook.shutdown()
 
 
 def info(s3):
@@ -49,9 +62,7 @@ def restart_all(s3):
 
 @covers("Configuration", "Restart")
 def a_script_defines_a_target_and_restarts(s3):
-    with ThreadingHTTPServer(("127.0.0.1", 0), Hook) as hook:
-        hook.events = set()
-        threading.Thread(target=hook.serve_forever, daemon=True).start()
+    with webhook() as hook:
         line = f"admin config set s3 notify_webhook:one endpoint=http://127.0.0.1:{hook.server_port}/in?a=b auth_token='Basic abc='"
         yield Step("set", s3.mc(f"{line} queue_limit=0 client_cert= comment='two words'").outcome).gives("ok")
         s3.prepare("mb s3/hooked")
@@ -84,7 +95,6 @@ def a_script_defines_a_target_and_restarts(s3):
         yield s3.mc("admin config reset s3 notify_webhook:one").gives("ok")
         yield from restart_all(s3)
         yield settles("the target", lambda: s3.mc("admin config get s3 notify_webhook:one").outcome, "fails XMinioConfigError")
-        hook.shutdown()
 
 
 @covers("Restart")
