@@ -39,8 +39,10 @@ public abstract class ConsensusContract(ITestOutputHelper output)
         (await stale).Error.ShouldBe(MetadataError.NoLeader);
         string[][] contents = await cluster.SettledContentsAsync(0);
         Array.ForEach(contents, content => content.ShouldBe(contents[0]));
+
+        // An entry reaches the cache just after the state.
+        await cluster.UntilAsync(() => old.BucketCache.Find("second") is not null, "the second bucket in the cache");
         old.BucketCache.Find("stale").ShouldBeNull();
-        old.BucketCache.Find("second").ShouldNotBeNull();
     }
 
     [Fact]
