@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from admin import expect
+from launcher import until
 from replicate import Bucket, settles
 from steps import Step, covers
 from stores import ROOT
@@ -70,7 +71,7 @@ def a_script_defines_a_target_and_restarts(s3):
         yield settles("the ARNs", lambda: info(s3).get("sqsARN"), ["arn:minio:sqs::one:webhook"])
         if s3.name == "MinIO":
             # It reports every drive as online before this machine has its own connections to them.
-            settles("a write", lambda: s3.send("PUT", "/hooked/first", body="text")[0], 200, seconds=120)
+            until(lambda: s3.send("PUT", "/hooked/first", body="text")[0] == 200, "MinIO takes a write")
         s3.prepare("event add s3/hooked arn:minio:sqs::one:webhook --event put")
         exported = s3.run(["mc", "admin", "config", "export", "s3"])[1]
         yield Step("the secret is exported", str("abc=" in exported)).differs("Configuration", "False")
