@@ -110,7 +110,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
 
     public bool IsShared(string path) => Sharing == BlockSharing.Visible && VolumeCalls.IsShared(Full(path));
 
-    public bool FileExists(string path) => File.Exists(Full(path));
+    public bool FileExists(string path) => PathKinds.Of(Full(path)) == PathKind.File;
 
     public void CreateDirectory(string path) => Guard(Full(path), full =>
     {
@@ -162,7 +162,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
     public void Delete(string path)
     {
         string full = Full(path);
-        if (File.Exists(full))
+        if (PathKinds.Of(full) == PathKind.File)
         {
             Keep(full);
             ChangeName(full, FolderCalls.DeleteFile);
@@ -172,7 +172,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
     public void DeleteDirectory(string path)
     {
         string full = Full(path);
-        if (Directory.Exists(full))
+        if (PathKinds.Of(full) == PathKind.Folder)
         {
             Guard(full, FolderCalls.DeleteFolder);
         }
@@ -283,7 +283,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
     {
         string full = Full(directory);
         List<string> names = [];
-        if (Directory.Exists(full))
+        if (PathKinds.Of(full) == PathKind.Folder)
         {
             Guard(full, name => names.AddRange(list(name).Select(path => Path.GetFileName(path))));
         }

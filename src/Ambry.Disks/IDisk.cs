@@ -43,6 +43,7 @@ public interface IDisk
     /// </summary>
     string ReadDeviceState();
 
+    /// <exception cref="IOException">The name cannot be examined.</exception>
     bool FileExists(string path);
 
     /// <summary>

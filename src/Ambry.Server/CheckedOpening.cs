@@ -70,6 +70,21 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
         return (await BlobStore.OpenAsync(options, disk, replica.Folder, setup.Time, logger, token), true);
     }
 
+    /// <summary>Reads the flags that decide how the opened store serves. Closes it on an exception.</summary>
+    public async ValueTask<(bool HasRolledBack, bool HasLost, bool HasProvisional)> ReadFlagsAsync(BlobStore store)
+    {
+        try
+        {
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            return (flags.HasRolledBack, flags.HasLost, flags.HasProvisional);
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
+        }
+    }
+
     /// <summary>Returns whether the store lost records that peers must supply. Closes it on an exception.</summary>
     /// <exception cref="InvalidDataException">The only copy lost records.</exception>
     public async ValueTask<bool> IsRolledBackAsync(BlobStore store, CancellationToken token)

@@ -37,7 +37,7 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         }
     }
 
-    public bool FileExists(string path) => disk.FileExists(path);
+    public bool FileExists(string path) => Read(() => disk.FileExists(path));
 
     public void CreateDirectory(string path) => Change(() => disk.CreateDirectory(path));
 

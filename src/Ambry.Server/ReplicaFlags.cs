@@ -49,7 +49,7 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasDropped => disk.FileExists(PathOf(Dropped));
 
-    /// <summary>Also true if the folder cannot be examined.</summary>
+    /// <summary>Also true if the folder is missing, as on an unmounted disk.</summary>
     public bool IsEmpty => disk.ListFiles(folder).Count + disk.ListDirectories(folder).Count == 0;
 
     public bool HasLost => disk.FileExists(PathOf(Lost));

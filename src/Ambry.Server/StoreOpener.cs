@@ -160,10 +160,10 @@ internal sealed class StoreOpener(
             (BlobStore store, bool isSalvaged) = await check.OpenAsync(options, setup, token);
             isBehind |= isSalvaged && PeersOf(place.Partition) == ReplicaPeers.Some;
             isBehind |= await check.IsRolledBackAsync(store, token);
-            var flags = new ReplicaFlags(disk.Disk!, replica.Folder);
-            bool isOutrun = isOutdated || flags.HasRolledBack;
-            replica.HasLost = isBehind && flags.HasLost;
-            replica.OnOpened(store, isBehind || isOutrun, isBehind && !isOutrun && flags.HasProvisional);
+            (bool hasRolledBack, bool hasLost, bool hasProvisional) = await check.ReadFlagsAsync(store);
+            bool isOutrun = isOutdated || hasRolledBack;
+            replica.HasLost = isBehind && hasLost;
+            replica.OnOpened(store, isBehind || isOutrun, isBehind && !isOutrun && hasProvisional);
             if (isOutrun)
             {
                 replica.OnOutrun(store);

@@ -38,6 +38,9 @@ public sealed partial class SimDisk
     /// <summary>Called with the path of every file that is about to be opened.</summary>
     public Action<string>? Opening { get; set; }
 
+    /// <summary>Gets the path of each <see cref="FileExists"/>, and may refuse it with an exception.</summary>
+    public Action<string>? Examining { get; set; }
+
     /// <summary>Gets the target of each rename, and may refuse it with an exception.</summary>
     public Action<string>? Renaming { get; set; }
 

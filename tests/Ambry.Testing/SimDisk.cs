@@ -95,6 +95,8 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
     {
         lock (_gate)
         {
+            ThrowIfBroken();
+            Examining?.Invoke(path);
             return _tree.Files.ContainsKey(path);
         }
     }

@@ -33,6 +33,31 @@ public sealed class FileDiskTests : IDisposable
         _disk.ListFiles("none").ShouldBeEmpty();
     }
 
+    [LinuxFact("a loop of symbolic links")]
+    public void A_name_that_cannot_be_examined_is_not_taken_for_missing()
+    {
+        File.CreateSymbolicLink(Path.Combine(_root, "loop"), "loop");
+
+        Should.Throw<IOException>(() => _disk.FileExists("loop/file"));
+        Should.Throw<IOException>(() => _disk.ListFiles("loop/folder"));
+        Should.Throw<IOException>(() => _disk.ListDirectories("loop/folder"));
+        Should.Throw<IOException>(() => _disk.Delete("loop/file"));
+        Should.Throw<IOException>(() => _disk.DeleteDirectory("loop/folder"));
+    }
+
+    [Fact]
+    public void A_name_that_cannot_exist_is_missing()
+    {
+        _disk.CreateDirectory("folder");
+        _disk.Open("file", create: true).Dispose();
+
+        _disk.FileExists("folder").ShouldBeFalse();
+        _disk.FileExists("file/below").ShouldBeFalse();
+        _disk.FileExists(new string('x', 300)).ShouldBeFalse();
+        _disk.ListFiles("file").ShouldBeEmpty();
+        _disk.ListDirectories("file/below").ShouldBeEmpty();
+    }
+
     [Fact]
     public void A_renamed_file_takes_the_place_of_another_and_a_missing_one_is_named()
     {

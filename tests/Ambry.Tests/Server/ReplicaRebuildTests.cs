@@ -107,6 +107,31 @@ public sealed class ReplicaRebuildTests
         world[0].Health.Faults.ShouldHaveSingleItem().ShouldContain("aside");
     }
 
+    [Theory]
+    [InlineData(Descriptor)]
+    [InlineData("partitions/0/bootstrap_in_progress")]
+    [InlineData("partitions/0/rolled_back")]
+    public async Task A_file_that_cannot_be_examined_is_not_taken_for_damage(string file)
+    {
+        await using NodesWorld world = await StartAsync();
+        SimDisk disk = world.DiskOf(0, "/d0");
+        await world.StopAsync(0);
+        disk.Examining = path =>
+        {
+            if (path == file)
+            {
+                throw new IOException("Structure needs cleaning");
+            }
+        };
+        await world.StartAsync(0);
+        (world.StatusOf(0, 0).IsInSync, world.StatusOf(0, 0).IsDamaged).ShouldBe((false, false));
+
+        disk.Examining = null;
+        await world.RunAsync();
+        await ShouldBeWholeAsync(world, 0);
+        disk.ListDirectories("").ShouldNotContain("damaged");
+    }
+
     [Fact]
     public async Task A_replica_is_rebuilt_three_times_in_a_week()
     {
