@@ -11,6 +11,8 @@ internal static class ServerHelp
 
           ambry server /data
               One disk. It survives a crash and a power cut.
+          ambry server /data{1...2}
+              A mirror, with each folder on its own disk. Either disk has all data.
           ambry server /data{1...4}
               A disk set, with each folder on its own disk. It also survives a lost disk.
           ambry server http://node{1...3}/data{1...2}

@@ -11,6 +11,7 @@ public sealed partial class HelpTests
     [Theory]
     [InlineData("server --help", "ambry server http://node{1...3}/data{1...2}")]
     [InlineData("server /data --parity 9 -h", "ambry server /data{1...4}")]
+    [InlineData("server -h", "ambry server /data{1...2}")]
     [InlineData("dev --help", "./ambry-data")]
     public async Task The_help_of_a_server_has_its_command_lines_and_few_options(string line, string expected)
     {
