@@ -23,6 +23,19 @@ public static class DiskExtensions
         await file.SyncAsync(token);
     }
 
+    /// <summary>Returns null if the name cannot be examined. It serves callers that can do without the file.</summary>
+    public static bool? FileExistsIfKnown(this IDisk disk, string path)
+    {
+        try
+        {
+            return disk.FileExists(path);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads a small file whole. Returns null if it is missing.</summary>
     /// <exception cref="InvalidDataException">The file is larger than <paramref name="maxBytes"/>.</exception>
     public static async ValueTask<byte[]?> TryReadAllAsync(

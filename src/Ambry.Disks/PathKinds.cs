@@ -9,6 +9,9 @@ internal static class PathKinds
     /// <summary>The runtime returns these attributes for a missing name, and throws for any other error.</summary>
     private const FileAttributes Missing = (FileAttributes)(-1);
 
+    /// <summary>ERROR_INVALID_NAME as an HRESULT.</summary>
+    private const int InvalidNameOnWindows = unchecked((int)0x8007007B);
+
     /// <exception cref="IOException">The name cannot be examined.</exception>
     public static PathKind Of(string path)
     {
@@ -19,13 +22,17 @@ internal static class PathKinds
                 : attributes.HasFlag(FileAttributes.Directory) ? PathKind.Folder
                 : PathKind.File;
         }
-        catch (PathTooLongException)
+        catch (IOException fault) when (fault is PathTooLongException || fault.HResult == InvalidNameOnWindows)
         {
             return PathKind.Missing;
         }
-        catch (Exception fault) when (fault is UnauthorizedAccessException or IOException)
+        catch (UnauthorizedAccessException fault)
         {
             throw DiskErrors.Translate(fault, path);
+        }
+        catch (IOException fault)
+        {
+            throw DiskErrors.Translate(fault, $"Cannot examine {path}; check its disk and file system");
         }
     }
 }

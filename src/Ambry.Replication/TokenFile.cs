@@ -26,6 +26,12 @@ public sealed class TokenFile(
     public async ValueTask<ReplicaTokens> LoadAsync(CancellationToken token)
     {
         var none = new ReplicaTokens(store.IncarnationId, []);
+        if (disk.FileExistsIfKnown(_path) is null)
+        {
+            Log.TokensDamaged(logger, _path);
+            return none;
+        }
+
         byte[]? bytes;
         try
         {

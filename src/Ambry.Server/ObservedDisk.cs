@@ -37,7 +37,8 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         }
     }
 
-    public bool FileExists(string path) => Read(() => disk.FileExists(path));
+    /// <remarks>It is not observed, because repeated calls for one bad inode must not fail the whole disk.</remarks>
+    public bool FileExists(string path) => disk.FileExists(path);
 
     public void CreateDirectory(string path) => Change(() => disk.CreateDirectory(path));
 

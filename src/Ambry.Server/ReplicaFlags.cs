@@ -49,6 +49,9 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasDropped => disk.FileExists(PathOf(Dropped));
 
+    /// <summary>False for a folder that cannot be examined, such as a copy that another user has made.</summary>
+    public bool IsKnownDropped => disk.FileExistsIfKnown(PathOf(Dropped)) == true;
+
     /// <summary>Also true if the folder is missing, as on an unmounted disk.</summary>
     public bool IsEmpty => disk.ListFiles(folder).Count + disk.ListDirectories(folder).Count == 0;
 

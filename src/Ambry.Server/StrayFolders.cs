@@ -70,7 +70,7 @@ internal static class StrayFolders
                     // The last steps of a deletion were interrupted. This call fails if the folder only seemed empty.
                     disk.Disk!.DeleteDirectory($"{StoreOpener.PartitionsFolder}/{folder}");
                 }
-                else if (flags.HasDropped || (isObsolete && deletesObsolete
+                else if (flags.IsKnownDropped || (isObsolete && deletesObsolete
                     && await IsReplacedAsync(opener, named!.Value.Id, flags, view.Layout.Version, token)))
                 {
                     await flags.DeleteFolderAsync(token);

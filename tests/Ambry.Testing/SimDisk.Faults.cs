@@ -38,8 +38,8 @@ public sealed partial class SimDisk
     /// <summary>Called with the path of every file that is about to be opened.</summary>
     public Action<string>? Opening { get; set; }
 
-    /// <summary>Gets the path of each <see cref="FileExists"/>, and may refuse it with an exception.</summary>
-    public Action<string>? Examining { get; set; }
+    /// <summary>This file or folder has a bad inode, so <see cref="FileExists"/> and listings fail for it.</summary>
+    public string? Unexaminable { get; set; }
 
     /// <summary>Gets the target of each rename, and may refuse it with an exception.</summary>
     public Action<string>? Renaming { get; set; }
@@ -86,6 +86,14 @@ public sealed partial class SimDisk
         if (_broken is { } broken)
         {
             throw new DiskException(broken.Value, $"The simulated disk is broken: {broken.Value}.", null);
+        }
+    }
+
+    private void ThrowIfUnexaminable(string path)
+    {
+        if (Unexaminable is { } bad && $"{path}/".StartsWith($"{bad}/", StringComparison.Ordinal))
+        {
+            throw new IOException($"{path} has a bad inode.");
         }
     }
 

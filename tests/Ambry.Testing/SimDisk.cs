@@ -96,7 +96,7 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
         lock (_gate)
         {
             ThrowIfBroken();
-            Examining?.Invoke(path);
+            ThrowIfUnexaminable(path);
             return _tree.Files.ContainsKey(path);
         }
     }
@@ -285,6 +285,7 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
         lock (_gate)
         {
             ThrowIfDead();
+            ThrowIfUnexaminable(directory);
             return [.. paths
                 .Where(path => SimTree.IsChild(path, directory))
                 .Select(path => path[(path.LastIndexOf('/') + 1)..])

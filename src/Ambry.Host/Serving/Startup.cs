@@ -1,5 +1,6 @@
 using Ambry.Access.Policies;
 using Ambry.Configuration;
+using Ambry.Disks;
 using Ambry.Host.Dev;
 using Ambry.Node;
 using Ambry.Node.Fences;
@@ -43,7 +44,7 @@ internal sealed class Startup(NodeContext process)
 
     private static async Task<NodeSecrets> ReadSecretsAsync(LocalNodes local, CancellationToken token)
     {
-        bool hadStore = local.Folder?.FileExists(FenceCopies.FileName) == true;
+        bool hadStore = local.Folder is { } folder && folder.FileExistsIfKnown(FenceCopies.FileName) != false;
         return await NodeSecrets.OpenAsync(
             local.Process, local.Secrets, !local.Process.Options.SharesMetadata, hadStore, token);
     }

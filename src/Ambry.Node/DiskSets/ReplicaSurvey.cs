@@ -16,10 +16,28 @@ internal sealed record ReplicaSurvey(IReadOnlySet<PartitionId> Incomplete, IRead
     public static async Task<ReplicaSurvey> OfFoldersAsync(
         IDisk folder, IEnumerable<Replica> replicas, ReplicaPositions recorded)
     {
-        HashSet<PartitionId> missing = [];
-        await folder.CallAsync(disk => missing.UnionWith(
-            replicas.Where(replica => disk.ListFiles(FolderOf(replica)).Count == 0).Select(empty => empty.Partition)));
-        return new(missing, [.. WithRecords(recorded).Select(entry => entry.Key).Where(missing.Contains)]);
+        HashSet<PartitionId> missing = [], unreadable = [];
+        await folder.CallAsync(disk =>
+        {
+            foreach (Replica replica in replicas)
+            {
+                try
+                {
+                    if (disk.ListFiles(FolderOf(replica)).Count == 0)
+                    {
+                        missing.Add(replica.Partition);
+                    }
+                }
+                catch (IOException)
+                {
+                    // Its opening reports the fault, and the disk's other replicas serve.
+                    unreadable.Add(replica.Partition);
+                }
+            }
+        });
+        return new(
+            missing.Concat(unreadable).ToHashSet(),
+            [.. WithRecords(recorded).Select(entry => entry.Key).Where(missing.Contains)]);
     }
 
     /// <summary>Finds the stores that opened damaged or as older copies, and those that still catch up.</summary>

@@ -63,6 +63,12 @@ internal sealed class FenceCopies(ServerOptions options, IFileSystem files, IFol
 
     private async Task<Fence?> TryReadAsync(IFolderDisk disk, string name, CancellationToken token)
     {
+        if (disk.FileExistsIfKnown(name) is null)
+        {
+            Log.FenceIgnored(logger, disk.Name, "it cannot be examined");
+            return null;
+        }
+
         if (await disk.TryReadAllAsync(name, FileBytesMax, token) is not { } bytes)
         {
             return null;

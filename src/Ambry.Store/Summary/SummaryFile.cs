@@ -32,7 +32,7 @@ internal sealed class SummaryFile(IDisk disk, string folder, Guid incarnation)
     /// <summary>Leaves the large filters on disk. Returns null if there is no usable summary.</summary>
     public async ValueTask<StoreSummary?> ReadAsync(CancellationToken token)
     {
-        if (!disk.FileExists(_path))
+        if (disk.FileExistsIfKnown(_path) != true)
         {
             return null;
         }

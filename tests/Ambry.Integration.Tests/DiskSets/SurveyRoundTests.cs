@@ -2,6 +2,8 @@ using Ambry.ClusterMap;
 using Ambry.ClusterMap.Planning;
 using Ambry.Node.DiskSets;
 using Ambry.Protocol;
+using Ambry.Server;
+using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.DiskSets;
 
@@ -21,6 +23,19 @@ public sealed class SurveyRoundTests
     private static readonly ReplicaSurvey Lost = CatchingUp with { Lost = [Partition] };
 
     private SurveyRound _round = new(Nodes, Nodes);
+
+    [Fact]
+    public async Task A_folder_that_cannot_be_examined_is_incomplete_but_not_lost()
+    {
+        var replica = new Replica(Partition, Nodes[0], default, "rack", "/disk0", 1L << 30, ReplicaState.Standby);
+        var disk = new SimDisk { Unexaminable = ReplicaSurvey.FolderOf(replica) };
+        var recorded = new ReplicaPositions([new(Partition, new(Guid.Empty, Lsn: 7, IsOnlyCopy: false))]);
+
+        ReplicaSurvey survey = await ReplicaSurvey.OfFoldersAsync(disk, [replica], recorded);
+
+        survey.Incomplete.ShouldBe([Partition]);
+        survey.Lost.ShouldBeEmpty();
+    }
 
     [Fact]
     public async Task A_disk_with_a_loss_waits_for_one_complete_copy_and_not_for_a_hung_disk()

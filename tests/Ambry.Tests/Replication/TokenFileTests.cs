@@ -90,6 +90,17 @@ public class TokenFileTests
     }
 
     [Fact]
+    public async Task A_file_that_cannot_be_examined_is_no_file()
+    {
+        var disk = new SimDisk();
+        await using BlobStore store = await SampleWriter.OpenAsync(disk);
+        await KeepAsync(disk, store, peerLsn: 9);
+        disk.Unexaminable = Path;
+
+        (await FileOf(disk, store).LoadAsync(NoToken)).Peers.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Tokens_of_a_replaced_store_are_not_used()
     {
         var disk = new SimDisk();

@@ -116,20 +116,29 @@ public sealed class ReplicaRebuildTests
         await using NodesWorld world = await StartAsync();
         SimDisk disk = world.DiskOf(0, "/d0");
         await world.StopAsync(0);
-        disk.Examining = path =>
-        {
-            if (path == file)
-            {
-                throw new IOException("Structure needs cleaning");
-            }
-        };
+        disk.Unexaminable = file;
         await world.StartAsync(0);
         (world.StatusOf(0, 0).IsInSync, world.StatusOf(0, 0).IsDamaged).ShouldBe((false, false));
 
-        disk.Examining = null;
+        disk.Unexaminable = null;
         await world.RunAsync();
         await ShouldBeWholeAsync(world, 0);
         disk.ListDirectories("").ShouldNotContain("damaged");
+    }
+
+    [Fact]
+    public async Task A_foreign_folder_that_cannot_be_examined_does_not_stop_the_sweep()
+    {
+        await using NodesWorld world = await StartAsync();
+        SimDisk disk = world.DiskOf(0, "/d0");
+        await world.StopAsync(0);
+        disk.CreateDirectory(disk.Unexaminable = "partitions/0.bak");
+        disk.CreateDirectory("partitions/9");
+        disk.Open("partitions/9/dropped", create: true).Dispose();
+
+        await world.StartAsync(0);
+
+        disk.ListDirectories("partitions").ShouldBe(["0", "0.bak"]);
     }
 
     [Fact]

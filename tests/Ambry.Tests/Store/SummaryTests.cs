@@ -66,6 +66,17 @@ public sealed class SummaryTests
     }
 
     [Fact]
+    public async Task A_store_opens_without_a_summary_that_cannot_be_examined()
+    {
+        await FillAsync(0, 30, Large);
+        _disk.Unexaminable = Summary;
+
+        await using BlobStore store = await OpenAsync();
+
+        await ShouldHoldAllAsync(store, 0, 30, Large);
+    }
+
+    [Fact]
     public async Task The_summary_is_renewed_where_an_open_file_cannot_be_replaced()
     {
         await FillAsync(0, 30, Large);
