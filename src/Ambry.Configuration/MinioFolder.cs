@@ -1,3 +1,5 @@
+using Ambry.Disks;
+
 namespace Ambry.Configuration;
 
 /// <summary>Checks the drives of a MinIO command line. Changes nothing on disk.</summary>
@@ -42,7 +44,7 @@ internal static class MinioFolder
 
     /// <summary>Passes over a disk that hangs.</summary>
     public static async Task<bool> AnyHasAsync(IReadOnlyList<string> folders, string name) =>
-        (await LookAsync(folders, folder => Has(folder, name))).Contains(true);
+        (await LookAsync(folders, folder => PathKinds.IsListed(Path.Join(folder, name)))).Contains(true);
 
     /// <exception cref="StartupException">A folder is not usable, or overlaps with another.</exception>
     public static async Task CheckAsync(IReadOnlyList<string> folders)

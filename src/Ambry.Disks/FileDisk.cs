@@ -110,7 +110,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
 
     public bool IsShared(string path) => Sharing == BlockSharing.Visible && VolumeCalls.IsShared(Full(path));
 
-    public bool FileExists(string path) => PathKinds.Of(Full(path)) == PathKind.File;
+    public bool FileExists(string path) => PathKinds.IsFile(Full(path));
 
     public void CreateDirectory(string path) => Guard(Full(path), full =>
     {
@@ -162,7 +162,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
     public void Delete(string path)
     {
         string full = Full(path);
-        if (PathKinds.Of(full) == PathKind.File)
+        if (PathKinds.IsFile(full))
         {
             Keep(full);
             ChangeName(full, FolderCalls.DeleteFile);

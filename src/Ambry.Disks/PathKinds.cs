@@ -4,7 +4,7 @@ namespace Ambry.Disks;
 /// Tells a missing name from one that cannot be examined. <see cref="File.Exists"/> and <see cref="Directory.Exists"/>
 /// return false for both, and a caller would then replace or delete data that is still there.
 /// </summary>
-internal static class PathKinds
+public static class PathKinds
 {
     /// <summary>The runtime returns these attributes for a missing name, and throws for any other error.</summary>
     private const FileAttributes Missing = (FileAttributes)(-1);
@@ -13,7 +13,23 @@ internal static class PathKinds
     private const int InvalidNameOnWindows = unchecked((int)0x8007007B);
 
     /// <exception cref="IOException">The name cannot be examined.</exception>
-    public static PathKind Of(string path)
+    public static bool IsFile(string path) => Of(path) == PathKind.File;
+
+    /// <summary>Whether its folder lists the name, also with a bad inode. False if the folder is unreadable.</summary>
+    public static bool IsListed(string path)
+    {
+        try
+        {
+            return Of(path) != PathKind.Missing;
+        }
+        catch (IOException)
+        {
+            return IsInListing(path);
+        }
+    }
+
+    /// <exception cref="IOException">The name cannot be examined.</exception>
+    internal static PathKind Of(string path)
     {
         try
         {
@@ -33,6 +49,19 @@ internal static class PathKinds
         catch (IOException fault)
         {
             throw DiskErrors.Translate(fault, $"Cannot examine {path}; check its disk and file system");
+        }
+    }
+
+    private static bool IsInListing(string path)
+    {
+        try
+        {
+            return Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(path)!)
+                .Any(entry => Path.GetFileName(entry) == Path.GetFileName(path));
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return false;
         }
     }
 }

@@ -103,8 +103,11 @@ internal static class DriveSettings
     private static async Task<Folder> LookAsync(string folder, CancellationToken token)
     {
         var file = new FileInfo(Path.Join(folder, DriveMarks.Settings));
-        var seen = new Folder(
-            file.FullName, new DriveMarks([folder]).Has(DriveMarks.Served), file.Exists ? file.LastWriteTimeUtc : null);
+        var marks = new DriveMarks([folder]);
+        DateTime? writtenAt = file.Exists ? file.LastWriteTimeUtc
+            : marks.Has(DriveMarks.Settings) ? DateTime.MinValue
+            : null;
+        var seen = new Folder(file.FullName, marks.Has(DriveMarks.Served), writtenAt);
         try
         {
             var copy = !file.Exists ? null : JsonSerializer.Deserialize<StoredSettings.Copy>(

@@ -32,7 +32,7 @@ internal sealed class DriveMarks(IReadOnlyList<string> folders)
     /// <summary>Names the deployment that was imported.</summary>
     public static string Of(DriveLayout layout) => $".minio-{CanonicalText.DigestOf(layout.Drives[0].Deployment)}";
 
-    public bool Has(string mark) => folders.Any(folder => Path.Exists(Path.Join(folder, mark)));
+    public bool Has(string mark) => folders.Any(folder => PathKinds.IsListed(Path.Join(folder, mark)));
 
     public async Task SetAsync(string mark, CancellationToken token)
     {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
+using Ambry.Testing;
 using Ambry.Tests.Samples;
 using Shouldly;
 using Xunit;
@@ -217,6 +218,15 @@ public sealed class ControlDumpTests
         Should.Throw<NotSupportedException>(() => file.Truncate(0));
         Should.Throw<NotSupportedException>(() => file.Preallocate(1));
         Should.Throw<FileNotFoundException>(() => disk.Open("missing", create: true));
+    }
+
+    [LinuxFact("a loop of symbolic links")]
+    public void The_disk_of_the_tool_does_not_miss_a_file_that_cannot_be_examined()
+    {
+        using var sample = new UnpackedSample(SamplesV2.ClosedStore);
+        File.CreateSymbolicLink(Path.Combine(sample.Root, "loop"), "loop");
+
+        Should.Throw<IOException>(() => new Ambry.Control.ReadOnlyDisk(sample.Root).FileExists("loop/file"));
     }
 
     private static void ShouldBeJsonLines(string output)

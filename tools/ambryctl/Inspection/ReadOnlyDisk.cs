@@ -29,7 +29,7 @@ internal sealed class ReadOnlyDisk(string root) : IDisk
         return ValueTask.CompletedTask;
     }
 
-    public bool FileExists(string path) => File.Exists(Full(path));
+    public bool FileExists(string path) => PathKinds.IsFile(Full(path));
 
     public IReadOnlyList<string> ListFiles(string directory) => List(directory, Directory.GetFiles);
 
