@@ -278,7 +278,8 @@ internal sealed class SegmentRecovery(IDisk disk, string folder, bool isNeverTru
         List<string> names = [.. numbers.Where(number => !live.Contains(number)).Select(LogSegment.FileName)];
         names.Add(LogManifest.FileName + DiskExtensions.TemporarySuffix);
         names.Add(EraseJournal.FileName + DiskExtensions.TemporarySuffix);
-        List<string> paths = [.. names.Select(name => $"{folder}/{name}").Where(disk.FileExists)];
+        List<string> paths =
+            [.. names.Select(name => $"{folder}/{name}").Where(path => disk.FileExistsIfKnown(path) == true)];
         if (paths.Count == 0)
         {
             return;

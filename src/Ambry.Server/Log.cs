@@ -62,6 +62,10 @@ internal static partial class Log
     public static partial void DiskOvercommitted(
         ILogger logger, string mountPath, long totalBytes, long assignedBytes);
 
+    [LoggerMessage(4598, LogLevel.Warning,
+        "The unused folder partitions/{Folder} of the disk at {MountPath} stays for now: {Reason}")]
+    public static partial void FolderNotSwept(ILogger logger, string mountPath, string folder, string reason);
+
     [LoggerMessage(4527, LogLevel.Warning,
         "The disk at {MountPath} holds a folder partitions/{Folder} that is no replica of this node; it is left alone")]
     public static partial void UnexpectedFolder(ILogger logger, string mountPath, string folder);

@@ -60,31 +60,14 @@ internal static class StrayFolders
             await disk.Disk!.CallAsync(calls => found = calls.ListDirectories(StoreOpener.PartitionsFolder));
             foreach (string folder in found.Where(f => !expected.Contains(f)))
             {
-                var flags = new ReplicaFlags(disk.Disk!, $"{StoreOpener.PartitionsFolder}/{folder}");
-                (PartitionId Id, long Generation)? named = GenerationFolders.Parse(folder);
-                Partition? partition = named is null ? null : view.FindPartition(named.Value.Id);
-                bool isObsolete = named is not null && IsObsolete(view, opener.Node, named.Value, flags);
-                bool hasCooled = named is not null && view.HasCooledFrom(opener.Node, named.Value.Id);
-                if ((partition is not null || hasCooled) && flags.IsEmpty)
+                try
                 {
-                    // The last steps of a deletion were interrupted. This call fails if the folder only seemed empty.
-                    disk.Disk!.DeleteDirectory($"{StoreOpener.PartitionsFolder}/{folder}");
+                    await SweepOneAsync(folder);
                 }
-                else if (flags.IsKnownDropped || (isObsolete && deletesObsolete
-                    && await IsReplacedAsync(opener, named!.Value.Id, flags, view.Layout.Version, token)))
+                catch (IOException e)
                 {
-                    await flags.DeleteFolderAsync(token);
-                }
-                else if (isObsolete)
-                {
+                    Log.FolderNotSwept(logger, disk.MountPath, folder, e.Message);
                     disk.NeedsSweep = isUnfinished = true;
-                    kept.AddRange(disk.UnfinishedSweeps >= QuietSweepsMax ? [folder] : []);
-                }
-                else if (hasCooled || partition?.Recoding is null)
-                {
-                    Log.UnexpectedFolder(logger, disk.MountPath, folder);
-                    bool isOfOtherGeneration = partition is not null && partition.Generation != named?.Generation;
-                    kept.AddRange(hasCooled || isOfOtherGeneration ? [folder] : []);
                 }
             }
 
@@ -98,5 +81,35 @@ internal static class StrayFolders
         }
 
         disk.UnfinishedSweeps = isUnfinished && deletesObsolete ? disk.UnfinishedSweeps + 1 : 0;
+
+        async ValueTask SweepOneAsync(string folder)
+        {
+            var flags = new ReplicaFlags(disk.Disk!, $"{StoreOpener.PartitionsFolder}/{folder}");
+            (PartitionId Id, long Generation)? named = GenerationFolders.Parse(folder);
+            Partition? partition = named is null ? null : view.FindPartition(named.Value.Id);
+            bool isObsolete = named is not null && IsObsolete(view, opener.Node, named.Value, flags);
+            bool hasCooled = named is not null && view.HasCooledFrom(opener.Node, named.Value.Id);
+            if ((partition is not null || hasCooled) && flags.IsEmpty)
+            {
+                // The last steps of a deletion were interrupted. This call fails if the folder only seemed empty.
+                disk.Disk!.DeleteDirectory($"{StoreOpener.PartitionsFolder}/{folder}");
+            }
+            else if (flags.IsKnownDropped || (isObsolete && deletesObsolete
+                && await IsReplacedAsync(opener, named!.Value.Id, flags, view.Layout.Version, token)))
+            {
+                await flags.DeleteFolderAsync(token);
+            }
+            else if (isObsolete)
+            {
+                disk.NeedsSweep = isUnfinished = true;
+                kept.AddRange(disk.UnfinishedSweeps >= QuietSweepsMax ? [folder] : []);
+            }
+            else if (hasCooled || partition?.Recoding is null)
+            {
+                Log.UnexpectedFolder(logger, disk.MountPath, folder);
+                bool isOfOtherGeneration = partition is not null && partition.Generation != named?.Generation;
+                kept.AddRange(hasCooled || isOfOtherGeneration ? [folder] : []);
+            }
+        }
     }
 }

@@ -31,8 +31,9 @@ public sealed class StoreSalvage(IDisk disk, string folder, string aside, IIdSou
         }
 
         // These go first, because they describe records by their places.
-        foreach (string name in disk.ListFiles(folder)
-            .Where(name => name == SummaryFile.FileName || name.EndsWith(".position", StringComparison.Ordinal)))
+        foreach (string name in disk.ListFiles(folder).Where(name => name == SummaryFile.FileName
+            || (name.EndsWith(".position", StringComparison.Ordinal)
+                && disk.FileExistsIfKnown($"{folder}/{name}") == true)))
         {
             disk.Delete($"{folder}/{name}");
         }

@@ -161,6 +161,7 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
 
     public void Delete(string path)
     {
+        ThrowIfUnexaminable(path);
         lock (_gate)
         {
             Mutate();

@@ -34,7 +34,8 @@ internal sealed class IndexFolder(IDisk disk, string folder)
         var files = new List<IndexFileName>();
         foreach (string name in disk.ListFiles(folder))
         {
-            if (name.EndsWith(IndexFileName.TemporarySuffix, StringComparison.Ordinal))
+            if (name.EndsWith(IndexFileName.TemporarySuffix, StringComparison.Ordinal)
+                && disk.FileExistsIfKnown($"{folder}/{name}") == true)
             {
                 disk.Delete($"{folder}/{name}");
             }

@@ -126,19 +126,22 @@ public sealed class ReplicaRebuildTests
         disk.ListDirectories("").ShouldNotContain("damaged");
     }
 
-    [Fact]
-    public async Task A_foreign_folder_that_cannot_be_examined_does_not_stop_the_sweep()
+    [Theory]
+    [InlineData("0.bak")]
+    [InlineData("0.3")]
+    [InlineData("7")]
+    public async Task An_unused_folder_that_cannot_be_examined_does_not_stop_the_sweep(string name)
     {
         await using NodesWorld world = await StartAsync();
         SimDisk disk = world.DiskOf(0, "/d0");
         await world.StopAsync(0);
-        disk.CreateDirectory(disk.Unexaminable = "partitions/0.bak");
+        disk.CreateDirectory(disk.Unexaminable = $"partitions/{name}");
         disk.CreateDirectory("partitions/9");
         disk.Open("partitions/9/dropped", create: true).Dispose();
 
         await world.StartAsync(0);
 
-        disk.ListDirectories("partitions").ShouldBe(["0", "0.bak"]);
+        disk.ListDirectories("partitions").ShouldBe(["0", name]);
     }
 
     [Fact]

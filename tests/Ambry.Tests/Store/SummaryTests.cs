@@ -65,11 +65,15 @@ public sealed class SummaryTests
         again.Status.State.ShouldBe(StoreState.Quarantined);
     }
 
-    [Fact]
-    public async Task A_store_opens_without_a_summary_that_cannot_be_examined()
+    [Theory]
+    [InlineData(Summary)]
+    [InlineData($"{Folder}/index/left.tmp")]
+    [InlineData($"{Folder}/log/manifest.tmp")]
+    public async Task A_store_opens_without_a_dispensable_file_that_cannot_be_examined(string file)
     {
         await FillAsync(0, 30, Large);
-        _disk.Unexaminable = Summary;
+        _disk.Open(file, create: true).Dispose();
+        _disk.Unexaminable = file;
 
         await using BlobStore store = await OpenAsync();
 
