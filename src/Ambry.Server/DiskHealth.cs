@@ -14,7 +14,12 @@ namespace Ambry.Server;
 /// </remarks>
 internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, ILogger logger)
 {
+    private const int NotExaminedMax = 100;
+
     private readonly Lock _gate = new();
+
+    // Guarded by _gate.
+    private readonly HashSet<string> _notExamined = [];
     private volatile DiskState _state;
     private volatile string? _reason;
     private volatile bool _suspect;
@@ -68,6 +73,18 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         if (Volatile.Read(ref _writeErrors) != 0)
         {
             Volatile.Write(ref _writeErrors, 0);
+        }
+    }
+
+    /// <summary>Logs a name that cannot be examined, once. Its caller may go on without the file.</summary>
+    public void OnNotExamined(string path, IOException fault)
+    {
+        lock (_gate)
+        {
+            if (_notExamined.Count < NotExaminedMax && _notExamined.Add(path))
+            {
+                Log.FileNotExamined(logger, mountPath, path, fault.Message);
+            }
         }
     }
 

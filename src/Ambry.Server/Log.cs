@@ -66,6 +66,9 @@ internal static partial class Log
         "The unused folder partitions/{Folder} of the disk at {MountPath} stays for now: {Reason}")]
     public static partial void FolderNotSwept(ILogger logger, string mountPath, string folder, string reason);
 
+    [LoggerMessage(4599, LogLevel.Warning, "The disk at {MountPath} cannot show whether {Path} exists: {Reason}")]
+    public static partial void FileNotExamined(ILogger logger, string mountPath, string path, string reason);
+
     [LoggerMessage(4527, LogLevel.Warning,
         "The disk at {MountPath} holds a folder partitions/{Folder} that is no replica of this node; it is left alone")]
     public static partial void UnexpectedFolder(ILogger logger, string mountPath, string folder);

@@ -37,8 +37,19 @@ internal sealed class ObservedDisk(IDisk disk, DiskHealth health) : IDisk
         }
     }
 
-    /// <remarks>It is not observed, because repeated calls for one bad inode must not fail the whole disk.</remarks>
-    public bool FileExists(string path) => disk.FileExists(path);
+    /// <remarks>A fault is only logged, because repeated calls for one bad inode must not fail the disk.</remarks>
+    public bool FileExists(string path)
+    {
+        try
+        {
+            return disk.FileExists(path);
+        }
+        catch (IOException fault)
+        {
+            health.OnNotExamined(path, fault);
+            throw;
+        }
+    }
 
     public void CreateDirectory(string path) => Change(() => disk.CreateDirectory(path));
 
