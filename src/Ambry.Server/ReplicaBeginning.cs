@@ -36,7 +36,9 @@ internal static class ReplicaBeginning
             await flags.DeleteFolderAsync(token);
         }
 
-        (bool hasStore, bool isMarked, bool wasClosed) = (flags.HasStore, flags.HasBootstrap, flags.HasCleanStop);
+        (bool hasStore, bool isMarked) = (flags.HasStore, flags.HasBootstrap);
+        (bool? hasCleanStop, bool isVoid) = (flags.HasCleanStop, flags.HasCleanStopVoid);
+        bool wasClosed = hasCleanStop == true && !isVoid;
         bool mayHaveLost = hasStore && mode == DurabilityMode.Interval && !wasClosed;
         bool isBehind = IsBehind(peers, !hasStore, isMarked, mayHaveLost || isLeaving);
         if (isBehind && (!isMarked || (flags.HasProvisional && (!hasStore || mayHaveLost || isLeaving))))
@@ -49,9 +51,18 @@ internal static class ReplicaBeginning
         }
 
         // Cleared before the first append, after which a crash may lose data.
-        if (wasClosed)
+        if (hasCleanStop == true)
         {
             await flags.ClearAsync(ReplicaFlags.CleanStop, token);
+        }
+
+        if (hasCleanStop is null)
+        {
+            await flags.SetAsync(ReplicaFlags.CleanStopVoid, token);
+        }
+        else if (isVoid)
+        {
+            await flags.ClearAsync(ReplicaFlags.CleanStopVoid, token);
         }
 
         return isBehind;

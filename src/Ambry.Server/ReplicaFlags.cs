@@ -13,6 +13,9 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public const string Bootstrap = "bootstrap_in_progress";
     public const string CleanStop = "clean_stop";
 
+    /// <summary>Cancels a <see cref="CleanStop"/> that could not be removed, in case a repair brings it back.</summary>
+    public const string CleanStopVoid = "clean_stop_void";
+
     /// <summary>The replica is leaving, and its peers have had all its data.</summary>
     public const string Drained = "drained";
 
@@ -41,7 +44,10 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasBootstrap => disk.FileExists(PathOf(Bootstrap));
 
-    public bool HasCleanStop => disk.FileExists(PathOf(CleanStop));
+    /// <summary>Null if the flag cannot be examined.</summary>
+    public bool? HasCleanStop => disk.FileExistsIfKnown(PathOf(CleanStop));
+
+    public bool HasCleanStopVoid => disk.FileExists(PathOf(CleanStopVoid));
 
     public bool HasDrained => disk.FileExists(PathOf(Drained));
 

@@ -162,6 +162,33 @@ public class ReplicaJoiningTests
     }
 
     [Fact]
+    public async Task A_clean_stop_that_cannot_be_examined_never_counts()
+    {
+        var logger = new RecordingLogger();
+        await using NodesWorld world = await LevelAsync(
+            logger, new StorageNodeOptions { DurabilityMode = DurabilityMode.Interval });
+        await world.StopAsync(1);
+        world.DiskOf(1, "/d0").Unexaminable = "partitions/0/clean_stop";
+        await world.StartAsync(1);
+        world.StateOf(1, 0).ShouldBe(ReplicaState.Bootstrap);
+        logger.Warnings.ShouldContain(line => line.Contains("partitions/0/clean_stop exists"));
+        await world.RunAsync();
+        world.StatusOf(1, 0).IsInSync.ShouldBeTrue();
+
+        // A repair after a crash brings the flag back.
+        world.Crash(1);
+        world.DiskOf(1, "/d0").Unexaminable = null;
+        Marks(world, 1, 0).HasCleanStop.ShouldBe(true);
+        await world.StartAsync(1);
+        world.StateOf(1, 0).ShouldBe(ReplicaState.Bootstrap);
+
+        await world.RunAsync();
+        await world.StopAsync(1);
+        await world.StartAsync(1);
+        world.StateOf(1, 0).ShouldNotBe(ReplicaState.Bootstrap);
+    }
+
+    [Fact]
     public async Task A_lone_replica_leads_at_once_and_leaves_no_marks()
     {
         await using var world = new NodesWorld(nodes: 1);
