@@ -32,12 +32,18 @@ public sealed class ReplicaSalvage(IDisk disk, IIdSource ids, TimeProvider time)
             return null;
         }
 
-        disk.Delete($"{folder}/{TokenFile.FileName}");
+        string tokens = $"{folder}/{TokenFile.FileName}";
+        bool keepsTokens = disk.FileExistsIfKnown(tokens) is null;
+        if (!keepsTokens)
+        {
+            disk.Delete(tokens);
+        }
+
         await (catchesUp ? flags.SetAsync(ReplicaFlags.Bootstrap, token) : flags.ClearAsync(ReplicaFlags.Lost, token));
         IReadOnlyList<string> taken = disk.ListDirectories(AsideFolder);
         string name = Enumerable.Range(1, taken.Count + 1).Select(n => $"{place.Partition}-{n}").Except(taken).First();
         string aside = $"{AsideFolder}/{name}";
-        return await new StoreSalvage(disk, folder, aside, ids, time)
+        return await new StoreSalvage(disk, folder, aside, ids, time) { HasStaleFile = keepsTokens }
             .RunAsync(place.Partition, place.Fragment, Progress, token)
             ? aside
             : null;
