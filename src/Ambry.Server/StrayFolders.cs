@@ -68,6 +68,8 @@ internal static class StrayFolders
                 {
                     Log.FolderNotSwept(logger, disk.MountPath, folder, e.Message);
                     disk.NeedsSweep = isUnfinished = true;
+                    bool isReported = disk.UnfinishedSweeps >= QuietSweepsMax;
+                    kept.AddRange(isReported && IsOfAnotherTime(view, opener.Node, folder) ? [folder] : []);
                 }
             }
 
@@ -107,9 +109,14 @@ internal static class StrayFolders
             else if (hasCooled || partition?.Recoding is null)
             {
                 Log.UnexpectedFolder(logger, disk.MountPath, folder);
-                bool isOfOtherGeneration = partition is not null && partition.Generation != named?.Generation;
-                kept.AddRange(hasCooled || isOfOtherGeneration ? [folder] : []);
+                kept.AddRange(IsOfAnotherTime(view, opener.Node, folder) ? [folder] : []);
             }
         }
     }
+
+    /// <summary>Whether the folder's partition has cooled, or has settled on another generation.</summary>
+    private static bool IsOfAnotherTime(ClusterView view, DataNodeId node, string folder) =>
+        GenerationFolders.Parse(folder) is { } named
+        && (view.HasCooledFrom(node, named.Partition)
+            || (view.FindPartition(named.Partition) is { Recoding: null } now && now.Generation != named.Generation));
 }

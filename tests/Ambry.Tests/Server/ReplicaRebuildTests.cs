@@ -127,10 +127,10 @@ public sealed class ReplicaRebuildTests
     }
 
     [Theory]
-    [InlineData("0.bak")]
-    [InlineData("0.3")]
-    [InlineData("7")]
-    public async Task An_unused_folder_that_cannot_be_examined_does_not_stop_the_sweep(string name)
+    [InlineData("0.bak", false)]
+    [InlineData("0.3", true)]
+    [InlineData("7", false)]
+    public async Task An_unused_folder_that_cannot_be_examined_does_not_stop_the_sweep(string name, bool isListed)
     {
         await using NodesWorld world = await StartAsync();
         SimDisk disk = world.DiskOf(0, "/d0");
@@ -142,6 +142,8 @@ public sealed class ReplicaRebuildTests
         await world.StartAsync(0);
 
         disk.ListDirectories("partitions").ShouldBe(["0", name]);
+        await world.RunAsync();
+        world[0].OtherGenerations.ShouldBe(isListed ? [$"/d0/partitions/{name}"] : []);
     }
 
     [Fact]
