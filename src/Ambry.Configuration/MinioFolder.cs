@@ -95,7 +95,7 @@ internal static class MinioFolder
 
     public static string ToFullPath(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
 
-    private static bool Has(string folder, string name) => Path.Exists(Path.Combine(folder, name));
+    private static bool Has(string folder, string name) => PathKinds.IsListed(Path.Combine(folder, name));
 
     private static async Task<T[]> LookAsync<T>(IReadOnlyList<string> folders, Func<string, T> look)
     {
