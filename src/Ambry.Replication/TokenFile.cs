@@ -26,9 +26,8 @@ public sealed class TokenFile(
     public async ValueTask<ReplicaTokens> LoadAsync(CancellationToken token)
     {
         var none = new ReplicaTokens(store.IncarnationId, []);
-        if (disk.FileExistsIfKnown(_path) is null)
+        if (!await disk.HasValidFileAsync(_path, token))
         {
-            Log.TokensDamaged(logger, _path);
             return none;
         }
 

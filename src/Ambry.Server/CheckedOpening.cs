@@ -89,13 +89,14 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
     /// <exception cref="InvalidDataException">The only copy lost records.</exception>
     public async ValueTask<bool> IsRolledBackAsync(BlobStore store, CancellationToken token)
     {
-        if (positions?.FindLoss(store) is not { } loss)
-        {
-            return false;
-        }
-
         try
         {
+            var flags = new ReplicaFlags(disk, replica.Folder);
+            if (positions?.FindLoss(store, flags.HasNewDescriptor) is not { } loss)
+            {
+                return false;
+            }
+
             if (!replica.HasPeers)
             {
                 throw new InvalidDataException(loss);
@@ -103,8 +104,7 @@ internal sealed class CheckedOpening(ReplicaPositions? positions, IDisk disk, Ho
 
             // The tokens may cover the lost records. Syncing the flag also makes their deletion durable.
             Log.ReplicaRolledBack(logger, replica.Partition, replica.Host.MountPath, loss);
-            disk.Delete($"{replica.Folder}/{TokenFile.FileName}");
-            var flags = new ReplicaFlags(disk, replica.Folder);
+            await disk.DiscardAsync($"{replica.Folder}/{TokenFile.FileName}", token);
             await flags.SetAsync(ReplicaFlags.Bootstrap, token);
             if (positions.RefusesLoss)
             {

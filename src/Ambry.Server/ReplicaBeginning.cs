@@ -37,8 +37,7 @@ internal static class ReplicaBeginning
         }
 
         (bool hasStore, bool isMarked) = (flags.HasStore, flags.HasBootstrap);
-        (bool? hasCleanStop, bool isVoid) = (flags.HasCleanStop, flags.HasCleanStopVoid);
-        bool wasClosed = hasCleanStop == true && !isVoid;
+        bool wasClosed = await flags.HasCleanStopAsync(token);
         bool mayHaveLost = hasStore && mode == DurabilityMode.Interval && !wasClosed;
         bool isBehind = IsBehind(peers, !hasStore, isMarked, mayHaveLost || isLeaving);
         if (isBehind && (!isMarked || (flags.HasProvisional && (!hasStore || mayHaveLost || isLeaving))))
@@ -51,20 +50,7 @@ internal static class ReplicaBeginning
         }
 
         // Cleared before the first append, after which a crash may lose data.
-        if (hasCleanStop == true)
-        {
-            await flags.ClearAsync(ReplicaFlags.CleanStop, token);
-        }
-
-        if (hasCleanStop is null)
-        {
-            await flags.SetAsync(ReplicaFlags.CleanStopVoid, token);
-        }
-        else if (isVoid)
-        {
-            await flags.ClearAsync(ReplicaFlags.CleanStopVoid, token);
-        }
-
+        await flags.DiscardCleanStopAsync(token);
         return isBehind;
     }
 }

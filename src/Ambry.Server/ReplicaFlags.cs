@@ -13,9 +13,6 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public const string Bootstrap = "bootstrap_in_progress";
     public const string CleanStop = "clean_stop";
 
-    /// <summary>Cancels a <see cref="CleanStop"/> that could not be removed, in case a repair brings it back.</summary>
-    public const string CleanStopVoid = "clean_stop_void";
-
     /// <summary>The replica is leaving, and its peers have had all its data.</summary>
     public const string Drained = "drained";
 
@@ -30,6 +27,9 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public const string MovingAside = "moving_aside";
 
+    /// <summary>A salvage gave the log a new incarnation, so a position of the former one describes it.</summary>
+    public const string NewDescriptor = "new_descriptor";
+
     /// <summary>Qualifies <see cref="Bootstrap"/>, so an earlier release takes the replica for behind.</summary>
     public const string Provisional = "provisional";
 
@@ -43,11 +43,6 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public const string Staged = "staged";
 
     public bool HasBootstrap => disk.FileExists(PathOf(Bootstrap));
-
-    /// <summary>Null if the flag cannot be examined.</summary>
-    public bool? HasCleanStop => disk.FileExistsIfKnown(PathOf(CleanStop));
-
-    public bool HasCleanStopVoid => disk.FileExists(PathOf(CleanStopVoid));
 
     public bool HasDrained => disk.FileExists(PathOf(Drained));
 
@@ -67,6 +62,8 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasMovingAside => disk.FileExists(PathOf(MovingAside));
 
+    public bool HasNewDescriptor => disk.FileExists(PathOf(NewDescriptor));
+
     public bool HasProvisional => disk.FileExists(PathOf(Provisional));
 
     public bool HasRecoded => disk.FileExists(PathOf(Recoded));
@@ -83,6 +80,18 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
     public static string FrozenFor(long generation) => FormattableString.Invariant($"frozen_for_{generation}");
 
     public bool WasFrozenFor(long generation) => disk.FileExists(PathOf(FrozenFor(generation)));
+
+    public ValueTask<bool> HasCleanStopAsync(CancellationToken token) =>
+        disk.HasValidFileAsync(PathOf(CleanStop), token);
+
+    public async ValueTask DiscardCleanStopAsync(CancellationToken token)
+    {
+        if (disk.FileExistsIfKnown(PathOf(CleanStop)) != false)
+        {
+            await disk.DiscardAsync(PathOf(CleanStop), token);
+            await disk.SyncDirectoryAsync(folder, token);
+        }
+    }
 
     public async ValueTask SetAsync(string mark, CancellationToken token)
     {

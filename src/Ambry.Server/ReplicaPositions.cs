@@ -68,11 +68,12 @@ public sealed class ReplicaPositions(IEnumerable<KeyValuePair<PartitionId, Recor
     }
 
     /// <summary>Describes what a running store lacks; null if it has reached its position.</summary>
-    internal string? FindLoss(BlobStore store) => Find(store.PartitionId) switch
+    /// <param name="hasNewDescriptor">A salvage has changed its incarnation, and kept its LSNs.</param>
+    internal string? FindLoss(BlobStore store, bool hasNewDescriptor) => Find(store.PartitionId) switch
     {
         _ when store.Status.State != StoreState.Running => null,
         { IsOnlyCopy: true } known when known.Incarnation != store.IncarnationId => "its folder holds another replica",
-        { } known when known.Incarnation == store.IncarnationId && store.LastLsn < known.Lsn =>
+        { } known when (known.Incarnation == store.IncarnationId || hasNewDescriptor) && store.LastLsn < known.Lsn =>
             $"its log ends at record {store.LastLsn} and had reached {known.Lsn}",
         _ => null,
     };

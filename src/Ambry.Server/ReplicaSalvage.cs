@@ -32,20 +32,15 @@ public sealed class ReplicaSalvage(IDisk disk, IIdSource ids, TimeProvider time)
             return null;
         }
 
-        string tokens = $"{folder}/{TokenFile.FileName}";
-        bool keepsTokens = disk.FileExistsIfKnown(tokens) is null;
-        if (!keepsTokens)
-        {
-            disk.Delete(tokens);
-        }
-
+        await disk.DiscardAsync($"{folder}/{TokenFile.FileName}", token);
         await (catchesUp ? flags.SetAsync(ReplicaFlags.Bootstrap, token) : flags.ClearAsync(ReplicaFlags.Lost, token));
         IReadOnlyList<string> taken = disk.ListDirectories(AsideFolder);
         string name = Enumerable.Range(1, taken.Count + 1).Select(n => $"{place.Partition}-{n}").Except(taken).First();
         string aside = $"{AsideFolder}/{name}";
-        return await new StoreSalvage(disk, folder, aside, ids, time) { HasStaleFile = keepsTokens }
-            .RunAsync(place.Partition, place.Fragment, Progress, token)
-            ? aside
-            : null;
+        var salvage = new StoreSalvage(disk, folder, aside, ids, time)
+        {
+            BeforeNewDescriptor = () => catchesUp ? flags.SetAsync(ReplicaFlags.NewDescriptor, token) : default,
+        };
+        return await salvage.RunAsync(place.Partition, place.Fragment, Progress, token) ? aside : null;
     }
 }

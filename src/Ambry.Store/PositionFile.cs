@@ -24,7 +24,9 @@ public sealed class PositionFile(IDisk disk, string path, Guid owner)
         byte[] file;
         try
         {
-            file = await disk.TryReadAllAsync(path, FileBytesMax, token) ?? [];
+            file = await disk.HasValidFileAsync(path, token)
+                ? await disk.TryReadAllAsync(path, FileBytesMax, token) ?? []
+                : [];
         }
         catch (Exception fault) when (fault is IOException or InvalidDataException)
         {

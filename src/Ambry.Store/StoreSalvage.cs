@@ -13,8 +13,8 @@ namespace Ambry.Store;
 /// <param name="aside">The folder for the files that are replaced.</param>
 public sealed class StoreSalvage(IDisk disk, string folder, string aside, IIdSource ids, TimeProvider time)
 {
-    /// <summary>The caller could not delete a file that describes this incarnation of the store.</summary>
-    public bool HasStaleFile { get; init; }
+    /// <summary>Runs before a missing or damaged descriptor is replaced by one with a new incarnation.</summary>
+    public Func<ValueTask> BeforeNewDescriptor { get; init; } = () => default;
 
     /// <inheritdoc cref="LogSalvage.RunAsync"/>
     /// <exception cref="StoreFormatException">The folder holds another replica, or one of a newer release.</exception>
@@ -22,31 +22,23 @@ public sealed class StoreSalvage(IDisk disk, string folder, string aside, IIdSou
         PartitionId partition, FragmentId? fragment, Action<int, int>? progress, CancellationToken token)
     {
         string log = $"{folder}/{BlobStore.LogFolderName}";
-        StoreDescriptor? found = await TryReadDescriptorAsync(token);
-        if (found is { Partition: var held } && held != partition)
+        if (await TryReadDescriptorAsync(token) is not { } found)
         {
-            throw new StoreFormatException($"The folder '{folder}' holds partition {held}, not {partition}.");
-        }
-
-        // These files describe records by their places, so they go before the log changes.
-        ILookup<bool, string> byIsKnown = disk.ListFiles(folder)
-            .Where(name => name == SummaryFile.FileName || name.EndsWith(".position", StringComparison.Ordinal))
-            .Select(name => $"{folder}/{name}")
-            .ToLookup(path => disk.FileExistsIfKnown(path) is not null);
-        if (found is null)
-        {
+            await BeforeNewDescriptor();
             var made = new StoreDescriptor(partition, ids.NextId(), UnixMillis.From(time.GetUtcNow()));
             await (made with { Fragment = fragment }).WriteAsync(disk, folder, token);
         }
-        else if (HasStaleFile || byIsKnown.Contains(false))
+        else if (found.Partition != partition)
         {
-            // A repair of the file system may bring such a file back. It then belongs to another incarnation.
-            await (found.Value with { Incarnation = ids.NextId() }).WriteAsync(disk, folder, token);
+            throw new StoreFormatException(
+                $"The folder '{folder}' holds partition {found.Partition}, not {partition}.");
         }
 
-        foreach (string path in byIsKnown[true])
+        // These go first, because they describe records by their places.
+        foreach (string name in disk.ListFiles(folder).Where(name => name == SummaryFile.FileName
+            || name.EndsWith(".position", StringComparison.Ordinal)))
         {
-            disk.Delete(path);
+            await disk.DiscardAsync($"{folder}/{name}", token);
         }
 
         await disk.SyncDirectoryAsync(folder, token);

@@ -38,7 +38,7 @@ public sealed partial class SimDisk
     /// <summary>Called with the path of every file that is about to be opened.</summary>
     public Action<string>? Opening { get; set; }
 
-    /// <summary>This file or folder has a bad inode, so it cannot be examined, listed or deleted.</summary>
+    /// <summary>This file or folder has a bad inode, so it cannot be examined, listed, replaced or deleted.</summary>
     public string? Unexaminable { get; set; }
 
     /// <summary>Gets the target of each rename, and may refuse it with an exception.</summary>

@@ -146,6 +146,7 @@ public sealed partial class SimDisk : MemoryDisk, IDisk
     public void Rename(string from, string to)
     {
         Renaming?.Invoke(to);
+        ThrowIfUnexaminable(to);
         lock (_gate)
         {
             ThrowIfDead();

@@ -32,7 +32,7 @@ internal sealed class SummaryFile(IDisk disk, string folder, Guid incarnation)
     /// <summary>Leaves the large filters on disk. Returns null if there is no usable summary.</summary>
     public async ValueTask<StoreSummary?> ReadAsync(CancellationToken token)
     {
-        if (disk.FileExistsIfKnown(_path) != true)
+        if (!await disk.HasValidFileAsync(_path, token))
         {
             return null;
         }
@@ -103,10 +103,10 @@ internal sealed class SummaryFile(IDisk disk, string folder, Guid incarnation)
         return ToSummary(disk.Open(_path, create: false), table, segments, files);
     }
 
-    public ValueTask DeleteAsync()
+    public async ValueTask DeleteAsync()
     {
-        disk.Delete(_path);
-        return disk.SyncDirectoryAsync(folder, CancellationToken.None);
+        await disk.DiscardAsync(_path, CancellationToken.None);
+        await disk.SyncDirectoryAsync(folder, CancellationToken.None);
     }
 
     private static int BytesOf(in IndexFileHeader header) =>

@@ -178,7 +178,7 @@ public class ReplicaJoiningTests
         // A repair after a crash brings the flag back.
         world.Crash(1);
         world.DiskOf(1, "/d0").Unexaminable = null;
-        Marks(world, 1, 0).HasCleanStop.ShouldBe(true);
+        world.DiskOf(1, "/d0").FileExists("partitions/0/clean_stop").ShouldBeTrue();
         await world.StartAsync(1);
         world.StateOf(1, 0).ShouldBe(ReplicaState.Bootstrap);
 
