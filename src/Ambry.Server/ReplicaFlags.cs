@@ -62,7 +62,8 @@ internal sealed class ReplicaFlags(IDisk disk, string folder)
 
     public bool HasMovingAside => disk.FileExists(PathOf(MovingAside));
 
-    public bool HasNewDescriptor => disk.FileExists(PathOf(NewDescriptor));
+    /// <summary>Also true if the flag cannot be examined, because it only adds a comparison.</summary>
+    public bool HasNewDescriptor => disk.FileExistsIfKnown(PathOf(NewDescriptor)) != false;
 
     public bool HasProvisional => disk.FileExists(PathOf(Provisional));
 

@@ -61,8 +61,10 @@ internal sealed class ReplicaRebuilder(
     {
         try
         {
-            return ReplicaTokens.TryRead(
-                await disk.TryReadAllAsync($"{folder}/{TokenFile.FileName}", ReplicaTokens.MaxEncodedLength, token));
+            string path = $"{folder}/{TokenFile.FileName}";
+            return await disk.HasValidFileAsync(path, token)
+                ? ReplicaTokens.TryRead(await disk.TryReadAllAsync(path, ReplicaTokens.MaxEncodedLength, token))
+                : null;
         }
         catch (InvalidDataException)
         {

@@ -1,4 +1,3 @@
-using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Server;
 using Ambry.Testing;
@@ -24,6 +23,7 @@ public sealed class ReplicaSalvageTests
         await StopAsync(world);
         SimDisk disk = world.DiskOf(0, "/d0");
         string path = $"{Folder}/{name}";
+        byte[] stale = [1, 2, 3];
         await SalvageAsync(world, name);
         await RestartAsync(world);
         world.StatusOf(0, 0).IsInSync.ShouldBeTrue();
@@ -31,11 +31,13 @@ public sealed class ReplicaSalvageTests
 
         await StopAsync(world);
         disk.Unexaminable = null;
-        disk.FileExists(path).ShouldBeTrue();
-        (await disk.HasValidFileAsync(path, default)).ShouldBeFalse();
+        disk.Overwrite(path, stale);
+        disk.FileExists($"{path}.void").ShouldBeTrue();
+        await RestartAsync(world);
+        await PassPositionTests.StepAsync(world[0].Maintenance.Scrub[0].RunOnceAsync, world.Time);
 
-        await disk.WriteAtomicAsync(path, new byte[1], default);
-        (await disk.HasValidFileAsync(path, default)).ShouldBeTrue();
+        disk.FileExists($"{path}.void").ShouldBeFalse();
+        (disk.FileExists(path) ? disk.Contents(path) : []).ShouldNotBe(stale);
     }
 
     [Theory]
