@@ -42,10 +42,7 @@ def info(s3):
 def restart(s3, flags="--wait", **how):
     def errors(rows):
         """mc prints nothing while it waits for a server that has not come back."""
-        found = [one.get("err") for row in rows[-1:] for one in row["result"]["results"]]
-        # A peer of MinIO begins its restart before it replies, so the restart can cut the reply off.
-        may_be_cut = s3.name == "MinIO" and "--dry-run" not in flags
-        return [None if may_be_cut and error == "remote disconnected" else error for error in found]
+        return [one.get("err") for row in rows[-1:] for one in row["result"]["results"]]
 
     # Two of mc's goroutines wait for each result, and only one prints it. On a single thread, that one waits first.
     return s3.mc(f"admin service restart s3 {flags}", errors, variables={"GOMAXPROCS": "1"}, **how)
