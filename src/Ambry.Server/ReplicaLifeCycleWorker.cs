@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Replication;
 using Ambry.Store;
@@ -13,6 +14,10 @@ namespace Ambry.Server;
 /// </summary>
 public sealed class ReplicaLifeCycleWorker
 {
+    // The tries of a drained flag last longer than a set needs to close a failed disk.
+    private const int FlagTriesMax = 6;
+    private static readonly TimeSpan FlagPause = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan WaitLogInterval = TimeSpan.FromMinutes(1);
 
     // A peer that is silent for this long cannot be the leader.
@@ -33,6 +38,9 @@ public sealed class ReplicaLifeCycleWorker
 
     // Since when the replicas that lost records have been in sync with peers that are incomplete too.
     private readonly Dictionary<HostedReplica, long> _unfilledAt = [];
+
+    // The drained replicas that could not write their flag.
+    private readonly Dictionary<HostedReplica, (int Tries, long At)> _unflagged = [];
 
     // The inputs of the last ranking; guarded by _ranking.
     private (ClusterView View, IReadOnlyList<HostedReplica> Replicas, HashSet<DataNodeId> Answering)? _ranked;
@@ -208,6 +216,7 @@ public sealed class ReplicaLifeCycleWorker
     }
 
     /// <param name="holds">Whether the flag is still true, once the disk is locked.</param>
+    /// <returns>Whether the step that follows the flag may begin.</returns>
     private async ValueTask<bool> TryMarkAsync(
         HostedReplica replica, string flag, Func<bool> holds, CancellationToken token)
     {
@@ -228,7 +237,7 @@ public sealed class ReplicaLifeCycleWorker
         catch (IOException e)
         {
             MaintenanceFaults.Report(replica, e, _logger);
-            return false;
+            return flag == ReplicaFlags.Drained && DiskException.FaultOf(e) is DiskFault.Full or DiskFault.None;
         }
         finally
         {
@@ -326,8 +335,8 @@ public sealed class ReplicaLifeCycleWorker
         _replication?.IsDrained(replica.Partition, _opener.SuccessorOf(replica)) ?? false;
 
     /// <summary>
-    /// With tiers, a flag precedes the report, so that a cooled replica is deleted after a restart too. The report does
-    /// not depend on it, because a full disk must still cool.
+    /// With tiers, a flag precedes the report, so that a cooled replica is deleted after a restart too. The report
+    /// goes without it if the disk is full, or stays in service although the flag fails. Such a disk must still cool.
     /// </summary>
     private async ValueTask<bool> DrainAsync(HostedReplica replica, CancellationToken token)
     {
@@ -335,8 +344,7 @@ public sealed class ReplicaLifeCycleWorker
         bool isDrained = IsDrained(replica);
         if (isDrained && !wasDrained && _opener.View.Layout.Tiers is not null)
         {
-            await TryMarkAsync(replica, ReplicaFlags.Drained, () => IsDrained(replica), token);
-            isDrained = IsDrained(replica);
+            isDrained = await MayReportDrainedAsync(replica, token) && IsDrained(replica);
         }
 
         replica.IsDrained = isDrained;
@@ -346,6 +354,25 @@ public sealed class ReplicaLifeCycleWorker
         }
 
         return replica.IsDrained && !wasDrained;
+    }
+
+    /// <summary>A failing disk must not report, since it could neither flag nor delete the folder.</summary>
+    private async ValueTask<bool> MayReportDrainedAsync(HostedReplica replica, CancellationToken token)
+    {
+        if (_unflagged.TryGetValue(replica, out var failed) && _time.GetElapsedTime(failed.At) < FlagPause)
+        {
+            return false;
+        }
+
+        if (await TryMarkAsync(replica, ReplicaFlags.Drained, () => IsDrained(replica), token)
+            || failed.Tries + 1 >= FlagTriesMax)
+        {
+            _unflagged.Remove(replica);
+            return true;
+        }
+
+        _unflagged[replica] = (failed.Tries + 1, _time.GetTimestamp());
+        return false;
     }
 
     /// <summary>Warns once an interval for the whole disk, and only of peers that have not answered in it.</summary>

@@ -1,4 +1,5 @@
 using Ambry.ClusterMap;
+using Ambry.Disks;
 using Ambry.Protocol;
 using Ambry.Server;
 using Ambry.Testing;
@@ -144,6 +145,33 @@ public sealed class CooledFolderTests : IAsyncLifetime
         await _world.ApplyAsync();
 
         _world.HasFolder(0, 0).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_device_error_of_the_flag_holds_the_report_back_for_a_while(bool heals)
+    {
+        SimDisk disk = _world.DiskOf(0, Mount);
+        int tries = 0;
+        disk.SyncFault = path => path.Contains(ReplicaFlags.Drained, StringComparison.Ordinal)
+            ? new DiskException(DiskFault.Device, $"EIO {++tries}", null)
+            : null;
+        Place(Leaving);
+        await _world.ApplyAsync();
+        for (int round = 0; round < 40 && tries == 0; round++)
+        {
+            await _world.RunAsync(rounds: 1);
+        }
+
+        await _world.RunAsync(rounds: 12);
+        (_world.StatusOf(0, 0).IsDrained, tries).ShouldBe((false, 3));
+
+        disk.SyncFault = heals ? null : disk.SyncFault;
+        await _world.RunAsync(rounds: 15);
+
+        _world.StatusOf(0, 0).IsDrained.ShouldBeTrue();
+        disk.FileExists($"partitions/0/{ReplicaFlags.Drained}").ShouldBe(heals);
     }
 
     private static ReplicaEntry On(int node) => new("localhost", NodesWorld.IdOf(node).Port, Mount);
