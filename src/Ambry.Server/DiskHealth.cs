@@ -24,11 +24,20 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
     private volatile string? _reason;
     private volatile bool _suspect;
     private volatile bool _isUnprobed;
+    private volatile Doubt _doubt;
     private int _readErrors;
     private int _writeErrors;
 
     // Guarded by _gate. The space that a refused write needed; the disk counts as full until that much is free.
     private long _bytesWanted;
+
+    private enum Doubt
+    {
+        None,
+        Raised,
+        Probing,
+        Answered,
+    }
 
     public string MountPath => mountPath;
 
@@ -41,6 +50,12 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
 
     /// <summary>Whether the process was idle since the last probe. The device may then sleep, or have failed.</summary>
     public bool IsUnprobed => _isUnprobed;
+
+    /// <summary>
+    /// Whether the disk still serves after a fault that no probe has judged. Faults that go on after a passed probe, as
+    /// at a bad sector, raise no new doubt until <see cref="OnQuiet"/>.
+    /// </summary>
+    public bool IsInDoubt => _doubt is Doubt.Raised or Doubt.Probing && _state is DiskState.Healthy or DiskState.Full;
 
     public ProcessActivity? Activity { get; init; }
 
@@ -112,7 +127,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
                 return;
             }
 
-            _suspect = true;
+            SuspectLocked();
             int errors = isWrite ? Interlocked.Increment(ref _writeErrors) : Interlocked.Increment(ref _readErrors);
             if (fault is DiskFault.Hung or DiskFault.Gone || errors >= options.ConsecutiveErrorsMax)
             {
@@ -121,8 +136,34 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         }
     }
 
+    /// <summary>Records a fault that a call outside the stores has met.</summary>
+    public void OnOutsideFault()
+    {
+        OnUse();
+        lock (_gate)
+        {
+            SuspectLocked();
+        }
+    }
+
+    /// <summary>Records that the last probe is a while ago. Without a fault since, the next one raises doubt.</summary>
+    public void OnQuiet()
+    {
+        lock (_gate)
+        {
+            _doubt = _doubt == Doubt.Answered && !_suspect ? Doubt.None : _doubt;
+        }
+    }
+
     /// <summary>Marks the start of a probe. Later faults trigger another one.</summary>
-    public void OnProbing() => _suspect = false;
+    public void OnProbing()
+    {
+        lock (_gate)
+        {
+            _suspect = false;
+            _doubt = _doubt == Doubt.Raised ? Doubt.Probing : _doubt;
+        }
+    }
 
     /// <param name="hungCalls">Any hung call keeps the disk out of service, because late writes may still land.</param>
     public void OnProbed(DiskProbeResult result, long freeBytes, int hungCalls)
@@ -150,6 +191,7 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
             }
 
             _isUnprobed = false;
+            _doubt = _doubt == Doubt.Probing ? Doubt.Answered : _doubt;
         }
     }
 
@@ -167,6 +209,12 @@ internal sealed class DiskHealth(string mountPath, DiskHealthOptions options, IL
         DiskFault.ReadOnly => DiskState.ReadOnly,
         _ => DiskState.Failed,
     };
+
+    private void SuspectLocked()
+    {
+        _suspect = true;
+        _doubt = _doubt == Doubt.None ? Doubt.Raised : _doubt;
+    }
 
     private void SetLocked(DiskState state, string? reason)
     {

@@ -12,6 +12,9 @@ namespace Ambry.Server;
 /// </summary>
 public sealed class DiskWorker
 {
+    /// <summary>A disk without a fault for this long after a probe has ended its series of faults.</summary>
+    private static readonly TimeSpan QuietMin = TimeSpan.FromSeconds(2);
+
     private readonly HostedDisk _disk;
     private readonly Func<IReadOnlyList<HostedDisk>> _all;
     private readonly StoreOpener _opener;
@@ -99,6 +102,11 @@ public sealed class DiskWorker
     private async ValueTask<int> ProbeWhenDueAsync()
     {
         TimeSpan age = ProbeAge;
+        if (age >= QuietMin)
+        {
+            _disk.Health.OnQuiet();
+        }
+
         if (_activity.IsIdle && _disk.Health is { State: DiskState.Healthy, IsSuspect: false })
         {
             _disk.Health.OnIdle();
@@ -117,7 +125,7 @@ public sealed class DiskWorker
         }
 
         // A time before the last probe means that the clock was set back.
-        bool isDue = age >= interval || age < TimeSpan.Zero || _disk.Health.IsUnprobed;
+        bool isDue = age >= interval || age < TimeSpan.Zero || _disk.Health.IsUnprobed || _disk.Health.IsInDoubt;
         return isDue || (_disk.Health.IsSuspect && _disk.Health.State == DiskState.Healthy) ? await ProbeAsync() : 0;
     }
 

@@ -100,8 +100,8 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
     /// <summary>State of every disk.</summary>
     public IReadOnlyList<DiskStatus> Disks => [.. _state.Hosted.Disks.Select(d => d.ToStatus())];
 
-    /// <summary>Whether a disk has missed its regular probes, because the process is or just was idle.</summary>
-    public bool HasUnprobedDisk => _state.Hosted.Disks.Any(disk => disk.Health.IsUnprobed);
+    /// <summary>Whether a disk awaits a probe: it has had a fault, or the process is or just was idle.</summary>
+    public bool HasUnprobedDisk => _state.Hosted.Disks.Any(disk => disk.Health.IsUnprobed || disk.Health.IsInDoubt);
 
     /// <summary>An estimate of the deleted content that compaction has yet to free.</summary>
     public long DeletedBytes => _state.Hosted.Replicas.Values.Sum(replica => replica.Store?.Deleted.HeldBytes ?? 0);
@@ -173,6 +173,15 @@ public sealed class StorageNode : IPeerService, IAsyncDisposable
         Log.Opened(
             setup.Logger, setup.Node, change.Added.Count, change.Added.Count(r => r.Store is null));
         return node;
+    }
+
+    /// <summary>Has the disks probed soon, because a call outside the node has failed on them.</summary>
+    public void SuspectDisks()
+    {
+        foreach (HostedDisk disk in _state.Hosted.Disks)
+        {
+            disk.Health.OnOutsideFault();
+        }
     }
 
     public ValueTask<PeerError> PutAsync(PutBlobRequest request, CancellationToken token) =>

@@ -50,6 +50,11 @@ internal sealed class ClusterObserver(
         NodeSummary[] further = await AskAllAsync(here, members, token);
         NodeSummary[] others = await asking;
         bool hasNoWayBack = await leaving;
+        while (probes && view.Node.StorageNodes.Any(node => node.HasUnprobedDisk)
+            && view.Time.GetElapsedTime(began) < ProbeLimit)
+        {
+            await Task.Delay(ProofPause / 10, view.Time, token);
+        }
 
         // A probe may have closed a disk of this process.
         here = LookAt(here.Layout);
@@ -180,18 +185,12 @@ internal sealed class ClusterObserver(
         }
     }
 
-    /// <summary>Asks the data nodes. It wakes idle processes, also this one, and waits for their probes.</summary>
+    /// <summary>Asks the data nodes. It wakes idle processes, also this one, and awaits the others' probes.</summary>
     private async Task<NodeSummary[]> AskProbedAsync(Viewpoint here, CancellationToken token)
     {
         long began = view.Time.GetTimestamp();
         view.Activity?.Note();
-        NodeSummary[] others = await Task.WhenAll(here.OthersOf(here.DataNodes).Select(AskUntilProbedAsync));
-        while (view.Node.StorageNodes.Any(node => node.HasUnprobedDisk) && HasTime())
-        {
-            await Task.Delay(ProofPause / 10, view.Time, token);
-        }
-
-        return others;
+        return await Task.WhenAll(here.OthersOf(here.DataNodes).Select(AskUntilProbedAsync));
 
         bool HasTime() => view.Time.GetElapsedTime(began) < ProbeLimit;
 

@@ -70,7 +70,7 @@ public sealed record NodeCondition(string Node, long MapVersion, IReadOnlyList<R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesSpace { get; init; }
 
-    /// <summary>Whether a disk has had no probe since its process was idle.</summary>
+    /// <summary>Whether a disk has had no probe since a fault, or since its process was idle.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unprobed { get; init; }
 }

@@ -112,6 +112,11 @@ internal sealed class DiskSupervisor(RunningSet set, SetSlot slot, LocalNodes lo
             return $"no longer holds the disk of node {node.Id}";
         }
 
+        if (facts.Fault is not null)
+        {
+            node.Storage?.SuspectDisks();
+        }
+
         bool isSpare = set.Roster is { IsMirror: true } roster && roster.Survivor?.Node != node.Id
             && set.Nodes.Any(other => other != node && other.CanGoOnAlone);
         string? fault = node.Fault ?? facts.Fault ?? (isSpare && node.Hangs ? "hangs" : null);

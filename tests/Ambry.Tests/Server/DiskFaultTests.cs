@@ -88,6 +88,45 @@ public class DiskFaultTests
     }
 
     [Fact]
+    public async Task A_fault_leaves_the_disk_unproven_until_its_probe_but_a_series_of_faults_only_once()
+    {
+        await using var world = new DiskWorld();
+        await world.OpenAsync();
+        await world.PutAsync(0, 1);
+        world.Disks[0].ReadFault = path => path.Contains("/log/", StringComparison.Ordinal)
+            ? new DiskException(DiskFault.Device, "bad sector", null)
+            : null;
+
+        List<(bool AfterFault, bool AfterProbe)> unproven = [];
+        foreach (int quietSeconds in (int[])[0, 0, 1, 3])
+        {
+            world.Time.Advance(TimeSpan.FromSeconds(quietSeconds));
+            await world.RunAsync(0);
+            (await world.GetAsync(0, 1)).ShouldBe(PeerError.TemporarilyDisabled);
+            bool afterFault = world.Node.HasUnprobedDisk;
+            await world.RunAsync(0);
+            unproven.Add((afterFault, world.Node.HasUnprobedDisk));
+        }
+
+        unproven.ShouldBe([(true, false), (false, false), (false, false), (true, false)]);
+        world.StatusOf(0).State.ShouldBe(DiskState.Healthy);
+    }
+
+    [Fact]
+    public async Task A_fault_outside_the_node_has_the_disk_probed_at_once()
+    {
+        await using var world = new DiskWorld(disks: 1);
+        await world.OpenAsync();
+        world.Disks[0].Broken = DiskFault.Device;
+
+        world.Node.SuspectDisks();
+        world.Node.HasUnprobedDisk.ShouldBeTrue();
+        await world.RunAsync(0);
+
+        (world.StatusOf(0).State, world.Node.HasUnprobedDisk).ShouldBe((DiskState.Failed, false));
+    }
+
+    [Fact]
     public async Task A_failed_store_on_a_disk_that_is_well_is_opened_anew_at_once()
     {
         await using var world = new DiskWorld(disks: 1, partitions: 2);
