@@ -17,6 +17,7 @@ public sealed class ReplicaLifeCycleWorker
     // The tries of a drained flag last longer than a set needs to close a failed disk.
     private const int FlagTriesMax = 6;
     private static readonly TimeSpan FlagPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FlagMemory = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan WaitLogInterval = TimeSpan.FromMinutes(1);
 
@@ -359,6 +360,12 @@ public sealed class ReplicaLifeCycleWorker
     /// <summary>A failing disk must not report, since it could neither flag nor delete the folder.</summary>
     private async ValueTask<bool> MayReportDrainedAsync(HostedReplica replica, CancellationToken token)
     {
+        // A later drain begins with all its tries.
+        foreach (var ended in _unflagged.Where(one => _time.GetElapsedTime(one.Value.At) > FlagMemory).ToList())
+        {
+            _unflagged.Remove(ended.Key);
+        }
+
         if (_unflagged.TryGetValue(replica, out var failed) && _time.GetElapsedTime(failed.At) < FlagPause)
         {
             return false;
