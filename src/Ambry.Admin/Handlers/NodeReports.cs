@@ -36,6 +36,12 @@ internal static class NodeReports
         };
     }
 
+    /// <summary>Whether a disk has stopped serving since its node's status was read.</summary>
+    public static bool HasFailedSince(Server.StorageNode storage, NodeStatus status) => storage.Disks
+        .Zip(status.Disks)
+        .Any(disk => disk.First.State is Server.DiskState.Failed or Server.DiskState.ReadOnly
+            && ToStatus(disk.First).State != disk.Second.State);
+
     /// <summary>All nodes have the same mount path, so their folders take its place.</summary>
     private static NodeStatus OfSet(INodeComponents open, long version)
     {

@@ -125,7 +125,7 @@ internal sealed class ProcessReporter(ProcessView view, ServerOptions options, I
                 var server => server,
             },
             SharesSpace = !OnePerFileSystem().Contains(storage),
-            Unprobed = storage.HasUnprobedDisk,
+            Unprobed = storage.HasUnprobedDisk || NodeReports.HasFailedSince(storage, status),
             DeletedBytes = storage.DeletedBytes,
             Recodings = storage.Recodings is [_, ..] recodings ? recodings : null,
             DiskRooms = storage.View.IsDiskSet ? null : storage.Disks
