@@ -40,16 +40,25 @@ internal sealed class DiskThreads : IDisposable
     /// <param name="count">Zero runs each call on its caller's thread, without a timeout.</param>
     /// <param name="hungMax">With this many hung threads, every call is refused at once.</param>
     /// <param name="pieceBytes">The size of each thread's buffer.</param>
+    /// <exception cref="IOException">The process cannot start the threads. None is left running.</exception>
     public DiskThreads(
         string name, int count, int hungMax, int pieceBytes, int queuedMax, TimeSpan limit, TimeProvider time)
     {
         (_name, _hungMax, _pieceBytes, _limit, _time) = (name, hungMax, pieceBytes, limit, time);
         _places = new SemaphoreSlim(queuedMax);
         _countMin = count;
-        _workers = [.. Enumerable.Range(0, count).Select(NewWorker)];
-        Array.ForEach(_workers, worker => worker.Start());
+        _workers = [];
         _clock = time.CreateTimer(
             static threads => ((DiskThreads)threads!).Look(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        while (_workers.Length < count)
+        {
+            if (!TryAddWorker())
+            {
+                Dispose();
+                throw new IOException(
+                    $"Disk {name} gets no thread: the process is at its limit of threads, open files or memory.");
+            }
+        }
     }
 
     /// <summary>Called on the caller's thread before a call is queued.</summary>
@@ -272,7 +281,21 @@ internal sealed class DiskThreads : IDisposable
         }
     }
 
-    private Worker NewWorker(int number) => new(this, $"disk {_name} {number}", _pieceBytes);
+    /// <summary>On Linux, the start of a thread also needs free file descriptors.</summary>
+    private bool TryAddWorker()
+    {
+        try
+        {
+            var added = new Worker(this, $"disk {_name} {_workers.Length}", _pieceBytes);
+            added.Start();
+            _workers = [.. _workers, added];
+            return true;
+        }
+        catch (Exception fault) when (fault is OutOfMemoryException or ThreadStartException)
+        {
+            return false;
+        }
+    }
 
     private void WakeOneLocked()
     {
@@ -298,19 +321,9 @@ internal sealed class DiskThreads : IDisposable
             return false;
         }
 
-        if (_workers.Length < depth.Current && !_ends)
+        if (_workers.Length < depth.Current && !_ends && !TryAddWorker())
         {
-            try
-            {
-                Worker added = NewWorker(_workers.Length);
-                added.Start();
-                _workers = [.. _workers, added];
-            }
-            catch (Exception fault) when (fault is OutOfMemoryException or ThreadStartException)
-            {
-                // The process has reached its limit of threads.
-                depth.OnIdle();
-            }
+            depth.OnIdle();
         }
 
         return true;

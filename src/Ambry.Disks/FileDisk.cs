@@ -69,11 +69,21 @@ public class FileDisk : IFolderDisk, ISnapshotView
             Depth = options.DeepReadThreads > reads && reads > 0 ? new(reads, options.DeepReadThreads, time) : null,
         };
         int pieceBytes = _direct is null ? 0 : options.DirectBufferBytes;
-        _writers = new DiskThreads(
-            $"{name} writes", writes, hungMax: 1, pieceBytes, queued, options.WriteLimit, time)
+        try
         {
-            OnCall = options.OnWrite,
-        };
+            _writers = new DiskThreads(
+                $"{name} writes", writes, hungMax: 1, pieceBytes, queued, options.WriteLimit, time)
+            {
+                OnCall = options.OnWrite,
+            };
+        }
+        catch (IOException)
+        {
+            _readers.Dispose();
+            _direct?.Dispose();
+            throw;
+        }
+
         (_time, _inline) = (time, new InlineReads(_readers, new CacheStatus(isWanted: true)));
     }
 
