@@ -40,8 +40,9 @@ internal sealed class HomeDisk(IFileSystem files, Func<string?> home) : IDisk, I
             {
                 return _disks.GetOrAdd(folder, path => new(() => files.Open(path, SmallDisk))).Value;
             }
-            catch (IOException)
+            catch
             {
+                // A lazy value keeps its exception, and the cause may pass.
                 _disks.TryRemove(folder, out _);
                 throw;
             }
