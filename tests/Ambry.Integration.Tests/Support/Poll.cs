@@ -9,13 +9,18 @@ internal static class Poll
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Fails with the description if the condition does not hold within the limit.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> holds, TimeSpan limit, string what)
+    public static Task UntilAsync(Func<Task<bool>> holds, TimeSpan limit, string what) =>
+        UntilAsync(holds, limit, () => what);
+
+    /// <param name="what">Called only on failure, so it can describe the state at that time.</param>
+    public static async Task UntilAsync(Func<Task<bool>> holds, TimeSpan limit, Func<string> what)
     {
         long began = TimeProvider.System.GetTimestamp();
         using var timer = new PeriodicTimer(Interval);
         while (!await holds())
         {
-            TimeProvider.System.GetElapsedTime(began).ShouldBeLessThan(limit, what);
+            TimeSpan waited = TimeProvider.System.GetElapsedTime(began);
+            waited.ShouldBeLessThan(limit, waited < limit ? null : what());
             await timer.WaitForNextTickAsync();
         }
     }

@@ -5,6 +5,7 @@ using Ambry.Configuration;
 using Ambry.Integration.Tests.Losses;
 using Ambry.Integration.Tests.Support;
 using Ambry.Metadata;
+using Ambry.Metadata.Placement;
 using Ambry.Protocol;
 using Ambry.Testing.Metadata;
 using Xunit.Abstractions;
@@ -24,11 +25,12 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
 
     /// <summary>
-    /// Nodes poll their peers in turn, and this process holds both ends of each connection. If unused ones stayed for
-    /// the usual two minutes, a hundred nodes would exceed a limit of 20,000 open files. They also share its cores.
+    /// This process holds both ends of each connection, and after their start all nodes call each other within seconds.
+    /// For a hundred nodes these are 19,800 sockets, so unused ones must close early to stay within a limit of 20,000
+    /// open files. The nodes also share the cores.
     /// </summary>
     private static readonly PeerTimeouts Timeouts =
-        new(Answer: TimeSpan.FromSeconds(10), Connect: TimeSpan.FromSeconds(5)) { Idle = TimeSpan.FromSeconds(10) };
+        new(Answer: TimeSpan.FromSeconds(10), Connect: TimeSpan.FromSeconds(5)) { Idle = TimeSpan.FromSeconds(2) };
 
     [Theory]
     [InlineData(30)]
@@ -82,8 +84,25 @@ public sealed class IdleRequestsTests(ITestOutputHelper output)
             () => Task.FromResult(store.Placements.Current!.IsSettled
                 && nodes.All(node => node.Node is { Workers.Activity.IsIdle: true, Fault: null })),
             Limit,
-            "the nodes do not come to rest");
+            () => DescribeUnrest(store.Placements.Current!, nodes));
         store.Placements.Current!.Holders.ShouldBe(all, ignoreOrder: true);
+    }
+
+    private static string DescribeUnrest(ShardPlacement placement, List<TestNode> nodes)
+    {
+        var faults = nodes
+            .SelectMany(node => node.Node.Workers.ToReports()
+                .Where(worker => worker.IsFailing)
+                .Select(worker => $"{worker.Name}: {worker.LastError}")
+                .Append(node.Node.Fault))
+            .OfType<string>()
+            .CountBy(fault => fault)
+            .Select(fault => $"{fault.Value} times {fault.Key}");
+        return string.Join('\n', [
+            $"the nodes do not come to rest: {nodes.Count(node => !node.Node.Workers.Activity.IsIdle)} are active",
+            $"the placement is {(placement.IsSettled ? "settled" : "not settled")}: {placement.Fault}",
+            .. placement.Moves.Select(move => $"{move}"),
+            .. faults]);
     }
 
     private static async Task<ConcurrentDictionary<string, int>> CountRequestsAsync()
