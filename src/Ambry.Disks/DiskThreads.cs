@@ -40,7 +40,8 @@ internal sealed class DiskThreads : IDisposable
     /// <param name="count">Zero runs each call on its caller's thread, without a timeout.</param>
     /// <param name="hungMax">With this many hung threads, every call is refused at once.</param>
     /// <param name="pieceBytes">The size of each thread's buffer.</param>
-    /// <exception cref="IOException">The process cannot start the threads. None is left running.</exception>
+    /// <exception cref="InsufficientMemoryException">The process cannot start the threads, and none is left running. It
+    /// is no <see cref="IOException"/>, because callers would then pass over an intact disk.</exception>
     public DiskThreads(
         string name, int count, int hungMax, int pieceBytes, int queuedMax, TimeSpan limit, TimeProvider time)
     {
@@ -55,7 +56,7 @@ internal sealed class DiskThreads : IDisposable
             if (!TryAddWorker())
             {
                 Dispose();
-                throw new IOException(
+                throw new InsufficientMemoryException(
                     $"Disk {name} gets no thread: the process is at its limit of threads, open files or memory.");
             }
         }

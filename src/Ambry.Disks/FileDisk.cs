@@ -77,7 +77,7 @@ public class FileDisk : IFolderDisk, ISnapshotView
                 OnCall = options.OnWrite,
             };
         }
-        catch (IOException)
+        catch (InsufficientMemoryException)
         {
             _readers.Dispose();
             _direct?.Dispose();
