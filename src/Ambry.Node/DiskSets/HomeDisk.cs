@@ -36,14 +36,15 @@ internal sealed class HomeDisk(IFileSystem files, Func<string?> home) : IDisk, I
         get
         {
             string folder = home() ?? throw new DiskException(DiskFault.Gone, "No disk of the set serves.", null);
+            Lazy<IFolderDisk> disk = _disks.GetOrAdd(folder, path => new(() => files.Open(path, SmallDisk)));
             try
             {
-                return _disks.GetOrAdd(folder, path => new(() => files.Open(path, SmallDisk))).Value;
+                return disk.Value;
             }
             catch
             {
                 // A lazy value keeps its exception, and the cause may pass.
-                _disks.TryRemove(folder, out _);
+                _disks.TryRemove(KeyValuePair.Create(folder, disk));
                 throw;
             }
         }
