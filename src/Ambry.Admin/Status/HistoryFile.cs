@@ -28,7 +28,8 @@ internal sealed class HistoryFile(IDisk disk, ILogger logger) : IAsyncDisposable
     {
         lock (_gate)
         {
-            return (_rings ??= ReadAsync()).WaitAsync(token);
+            _rings = _rings is null or { IsFaulted: true } ? ReadAsync() : _rings;
+            return _rings.WaitAsync(token);
         }
     }
 

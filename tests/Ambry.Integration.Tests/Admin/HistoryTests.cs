@@ -99,6 +99,18 @@ public sealed class HistoryTests
         (await RunAsync(Noon)).ShouldBe([2]);
     }
 
+    [Fact]
+    public async Task A_read_that_failed_for_lack_of_a_thread_is_repeated()
+    {
+        await RunAsync(Noon);
+        await using var file = new HistoryFile(_disk, _log);
+        _disk.ReadFault = _ => throw new InsufficientMemoryException();
+        await Should.ThrowAsync<InsufficientMemoryException>(file.WriteAsync);
+        _disk.ReadFault = null;
+
+        (await file.OpenAsync(default)).ToReport(Noon, Minutes).Points.ShouldHaveSingleItem().Requests.ShouldBe(1);
+    }
+
     private static HistorySample Sample(long requests, int bucket = 0) => new()
     {
         Milliseconds = 5000,
