@@ -29,8 +29,13 @@ internal static class DiskErrors
         }
     }
 
-    public static IOException Create(int error, string action, string path) => Create(
-        Classify(error), $"Cannot {action} {path}: {Marshal.GetPInvokeErrorMessage(error)} (errno {error}).", null);
+    public static IOException Create(int error, string action, string path)
+    {
+        string message = $"Cannot {action} {path}: {Marshal.GetPInvokeErrorMessage(error)} (errno {error}).";
+        return ErrorNumbers.OfSystem.Exhausted.Contains(error)
+            ? new IOException(message, error)
+            : Create(Classify(error), message, null);
+    }
 
     private static IOException Create(DiskFault kind, string message, Exception? cause) => kind switch
     {

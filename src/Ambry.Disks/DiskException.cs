@@ -11,6 +11,12 @@ public class DiskException : IOException
 
     public DiskFault Fault { get; }
 
+    /// <summary>Whether the process lacked open files, threads or memory. That says nothing about a file.</summary>
+    public static bool IsProcessLimit(Exception? exception) => exception is not null
+        && (exception is InsufficientMemoryException
+            || (exception is IOException && ErrorNumbers.OfSystem.Exhausted.Contains(exception.HResult))
+            || IsProcessLimit(exception.InnerException));
+
     /// <summary>Finds the disk fault in the chain of inner exceptions.</summary>
     public static DiskFault FaultOf(Exception? exception)
     {

@@ -5,7 +5,8 @@ namespace Ambry.Disks;
 /// Unix, and the Win32 error as an HRESULT on Windows. Immutable.
 /// </summary>
 /// <param name="Held">Another process has locked the file.</param>
-internal sealed record ErrorNumbers(int[] Full, int[] ReadOnly, int[] Device, int[] Held)
+/// <param name="Exhausted">The process or the system has no more open files or memory.</param>
+internal sealed record ErrorNumbers(int[] Full, int[] ReadOnly, int[] Device, int[] Held, int[] Exhausted)
 {
     // These are the same on every Unix.
     public const int AccessDenied = 13;
@@ -24,7 +25,10 @@ internal sealed record ErrorNumbers(int[] Full, int[] ReadOnly, int[] Device, in
 
         // ESTALE, EUCLEAN and ENOMEDIUM: a lost network or unplugged device, corrupt metadata, and a removed medium.
         Device: [IoError, NoSuchDeviceAddress, NoSuchDevice, 116, 117, 123],
-        Held: [LibC.WouldBlock]);
+        Held: [LibC.WouldBlock],
+
+        // ENOMEM, ENFILE and EMFILE.
+        Exhausted: [12, 23, 24]);
 
     /// <summary>EDQUOT is 69, ESTALE 70, EPWROFF 82, EDEVERR 83, and EWOULDBLOCK 35.</summary>
     public static ErrorNumbers MacOS { get; } = Linux with
@@ -46,7 +50,10 @@ internal sealed record ErrorNumbers(int[] Full, int[] ReadOnly, int[] Device, in
         Device: Win32(21, 23, 27, 29, 30, 55, 1117, 1167, 1392, 1393),
 
         // ERROR_SHARING_VIOLATION and LOCK_VIOLATION.
-        Held: Win32(32, 33));
+        Held: Win32(32, 33),
+
+        // ERROR_TOO_MANY_OPEN_FILES, NOT_ENOUGH_MEMORY and NO_SYSTEM_RESOURCES.
+        Exhausted: Win32(4, 8, 1450));
 
     public static ErrorNumbers OfSystem { get; } =
         OperatingSystem.IsWindows() ? Windows : OperatingSystem.IsMacOS() ? MacOS : Linux;
