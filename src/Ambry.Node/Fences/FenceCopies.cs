@@ -90,7 +90,7 @@ internal sealed class FenceCopies(ServerOptions options, IFileSystem files, IFol
             using IFolderDisk? disk = TryOpen(folder);
             return disk is null ? null : await TryReadAsync(disk, DiskFileName, token);
         }
-        catch (IOException fault)
+        catch (IOException fault) when (!DiskException.IsProcessLimit(fault))
         {
             Log.FenceIgnored(logger, folder, fault.Message);
             return null;
@@ -104,7 +104,7 @@ internal sealed class FenceCopies(ServerOptions options, IFileSystem files, IFol
             using IFolderDisk? disk = TryOpen(folder);
             await (disk?.WriteAtomicAsync(DiskFileName, bytes, CancellationToken.None) ?? ValueTask.CompletedTask);
         }
-        catch (IOException fault)
+        catch (Exception fault) when (fault is IOException or InsufficientMemoryException)
         {
             Log.FenceNotWritten(logger, folder, fault.Message);
         }

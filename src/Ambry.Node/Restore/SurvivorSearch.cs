@@ -102,7 +102,8 @@ internal sealed class SurvivorSearch(OfflineBlobs blobs, Func<string, Task> prin
             await Replicas.AddAsync(Open(Path.GetDirectoryName(path) ?? path), Path.GetFileName(path), node, token);
             return null;
         }
-        catch (IOException fault) when (fault is not (DiskFullException or LogFullException))
+        catch (IOException fault) when (fault is not (DiskFullException or LogFullException)
+            && !DiskException.IsProcessLimit(fault))
         {
             return fault.Message;
         }
